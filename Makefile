@@ -131,6 +131,7 @@ REWRITES := museum docs transcript safety viz viz_sliders viz_in_flight viz_play
 rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
 	@REWRITE=1 tests/host/mutants.sh hardest_are_found
+	@REWRITE=1 tests/host/transcripts.sh
 
 # Regenerate the README's pictures by running Ringside.
 pictures: all

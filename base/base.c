@@ -1,6 +1,8 @@
 /* base/base.c - reports failed CHECKs and reads the system's clocks. */
 #include "base/base.h"
 
+#include "base/progress_line.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,7 +44,7 @@ _Noreturn void check_abort(const struct failed_check *check)
     if (failure_handler != NULL) failure_handler(check);
 
     check_format(check, text, sizeof(text));
-    fprintf(stderr, "ringside: %s%s\n", message_prefix, text);
+    progress_line_interrupt("ringside: %s%s\n", message_prefix, text);
     if (check->is_out_of_memory)
         fprintf(stderr, "ringside: check the available memory with: ulimit -v; free -m\n");
     else if (active_bug != NULL)

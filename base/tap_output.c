@@ -3,6 +3,7 @@
 
 #include "base/base.h"
 #include "base/control_character.h"
+#include "base/progress_line.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@ enum { TEXT_SIZE = 8192, SUBTEST_INDENT = 4 };
 
 /* In a terminal, a verdict has four letters, and its details are indented by as much. */
 #define MARGIN "     "
+#define CONTINUATION MARGIN "  "
 
 __attribute__((format(printf, 2, 3))) static void put(const struct tap *tap, const char *format,
                                                       ...)
@@ -40,6 +42,33 @@ static void end_line(const struct tap *tap)
     if (tap->file != NULL) fflush(tap->file);
 }
 
+/* Return the length of the next word, with the spaces before it. `Quoted code` is one word. */
+static int word_length(const char *text)
+{
+    const char *end = text + strspn(text, " ");
+    if (*end == '`' && strchr(end + 1, '`') != NULL) end = strchr(end + 1, '`');
+    return (int)(strchrnul(end, ' ') - text);
+}
+
+/* Continue a line that has `used` characters after its margin. */
+static void put_words(const struct tap *tap, size_t used, const char *text, bool is_one_word)
+{
+    int column = (int)(strlen(MARGIN) + used);
+    for (bool may_break = used > 0; *text != '\0'; may_break = true) {
+        const char *end = is_one_word ? strchr(text, '\0') : text + word_length(text);
+        bool overflows = tap->is_terminal && tap->indent + column + (end - text) > tap->columns;
+        if (overflows && may_break) {
+            put(tap, "\n%*s" CONTINUATION, tap->indent, "");
+            column = strlen(CONTINUATION);
+            text += strspn(text, " ");
+        }
+
+        put(tap, "%.*s", (int)(end - text), text);
+        column += (int)(end - text);
+        text = end;
+    }
+}
+
 struct tap tap_open(FILE *file, bool is_verbose)
 {
     const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
@@ -50,6 +79,7 @@ struct tap tap_open(FILE *file, bool is_verbose)
                          .is_terminal = is_terminal,
                          .has_color = is_terminal && !refuses_color,
                          .is_brief = is_terminal && !is_verbose,
+                         .columns = terminal_columns(fileno(file)),
                          .began_ns = real_now_ns() };
 }
 
@@ -92,7 +122,8 @@ static void put_point(struct tap *tap, enum tap_color color, const char *word, c
     put(tap, "%*s", tap->indent, "");
     if (tap->is_terminal) {
         put_colored(tap, color, word);
-        put(tap, "%s%s", &MARGIN[strlen(word)], name);
+        put(tap, "%s", &MARGIN[strlen(word)]);
+        put_words(tap, 0, name, false);
         return;
     }
 
@@ -116,10 +147,21 @@ void tap_point(struct tap *tap, bool ok, const char *format, ...)
 void tap_skip(struct tap *tap, const char *name, const char *reason)
 {
     char text[TEXT_SIZE];
-    snprintf(text, sizeof(text), "%s", name);
+    snprintf(text, sizeof(text), tap->is_terminal ? "%s: %s" : "%s", name, reason);
     put_point(tap, TAP_YELLOW, "skip", text);
-    put(tap, "%s%s", tap->is_terminal ? ": " : " # SKIP ", reason);
+    if (!tap->is_terminal) put(tap, " # SKIP %s", reason);
     end_line(tap);
+}
+
+void tap_cause(struct tap *tap, const char *label, const char *cause)
+{
+    int length = (int)strcspn(cause, "\n");
+    if (tap->unexplained[0] != '\0')
+        tap_point(tap, false, "%s: %.*s", tap->unexplained, length, cause);
+    else tap_labeled(tap, TAP_RED, label, "%.*s", length, cause);
+
+    tap->unexplained[0] = '\0';
+    tap_comment(tap, "%s", cause + length);
 }
 
 void tap_bail_out(struct tap *tap, const char *reason)
@@ -139,25 +181,45 @@ void tap_tally(struct tap *tap, enum tap_color color, const char *text)
 
 /* ---- comments ---- */
 
-/* `label` begins the first line, unless it is NULL. */
-__attribute__((format(printf, 5, 0))) static void put_lines(const struct tap *tap,
-                                                            const char *margin,
-                                                            enum tap_color color, const char *label,
-                                                            const char *format, va_list arguments)
+struct style {
+    const char *margin; /* in a terminal */
+    const char *label;  /* begins the first line, unless it is NULL */
+    enum tap_color color;
+    bool keeps_lines_whole;
+};
+
+static void put_lines(const struct tap *tap, struct style style, const char *lines)
 {
     char *text, *save = NULL;
-    if (tap->file == NULL) return;
-    CHECK(vasprintf(&text, format, arguments) >= 0);
+    CHECK(asprintf(&text, "%s%s", style.label != NULL ? " " : "", lines) >= 0);
 
     for (char *line = strtok_r(text, "\n", &save); line != NULL;
          line = strtok_r(NULL, "\n", &save)) {
         text_replace_controls(line);
-        put(tap, "%*s%s", tap->indent, "", tap->is_terminal ? margin : "# ");
-        if (label != NULL) put_colored(tap, color, label);
-        put(tap, "%s%s", label != NULL ? ": " : "", line);
+        put(tap, "%*s%s", tap->indent, "", tap->is_terminal ? style.margin : "# ");
+        if (style.label != NULL) {
+            put_colored(tap, style.color, style.label);
+            put(tap, ":");
+        }
+
+        put_words(tap, style.label != NULL ? strlen(style.label) + 1 : 0, line,
+                  style.keeps_lines_whole);
         end_line(tap);
-        label = NULL;
+        style.label = NULL;
     }
+    free(text);
+}
+
+__attribute__((format(printf, 3, 0))) static void put_formatted(const struct tap *tap,
+                                                                struct style style,
+                                                                const char *format,
+                                                                va_list arguments)
+{
+    char *text;
+    if (tap->file == NULL) return;
+
+    CHECK(vasprintf(&text, format, arguments) >= 0);
+    put_lines(tap, style, text);
     free(text);
 }
 
@@ -165,7 +227,7 @@ void tap_comment(struct tap *tap, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    put_lines(tap, MARGIN, TAP_BOLD, NULL, format, arguments);
+    put_formatted(tap, (struct style){ .margin = MARGIN }, format, arguments);
     va_end(arguments);
 }
 
@@ -173,23 +235,36 @@ void tap_labeled(struct tap *tap, enum tap_color color, const char *label, const
 {
     va_list arguments;
     va_start(arguments, format);
-    put_lines(tap, MARGIN, color, label, format, arguments);
+    put_formatted(tap, (struct style){ MARGIN, label, .color = color }, format, arguments);
     va_end(arguments);
+}
+
+void tap_command(struct tap *tap, const char *label, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    put_formatted(tap, (struct style){ MARGIN, label, .keeps_lines_whole = true }, format,
+                  arguments);
+    va_end(arguments);
+}
+
+void tap_listing(struct tap *tap, const char *lines)
+{
+    put_lines(tap, (struct style){ CONTINUATION, .keeps_lines_whole = true }, lines);
 }
 
 void tap_heading(struct tap *tap, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    put_lines(tap, "", TAP_BOLD, NULL, format, arguments);
+    put_formatted(tap, (struct style){ .margin = "" }, format, arguments);
     va_end(arguments);
 }
 
 void tap_progress(struct tap *tap, const char *text)
 {
-    if (tap->is_terminal) put(tap, "\r\033[K%s", text != NULL ? text : "");
+    if (tap->is_terminal) progress_line_show(text != NULL ? text : "");
     else if (text != NULL) tap_comment(tap, "%s", text);
-    if (tap->file != NULL) fflush(tap->file);
 }
 
 /* ---- YAML ---- */

@@ -1,5 +1,6 @@
 /* base/tap_output.h - writes test results: as TAP version 13, or for a person at a terminal.
- * Owns   the format of test points, comments, YAML blocks and subtests, colors, and escaping.
+ * Owns   the format of test points, comments, YAML blocks and subtests, colors, escaping, and
+ *        wrapping: in a terminal, prose wraps at words, and commands and plans stay whole.
  * Leaves the content to its callers. */
 #ifndef BASE_TAP_OUTPUT_H
 #define BASE_TAP_OUTPUT_H
@@ -13,7 +14,9 @@ struct tap {
     FILE *file;
     int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
     bool is_terminal, has_color;
-    bool is_brief; /* callers should omit steps and counters */
+    bool is_brief;         /* callers should omit steps and counters */
+    int columns;           /* of the terminal */
+    char unexplained[512]; /* the name of a failed test whose point waits for tap_cause(), or "" */
     uint64_t began_ns;
     uint32_t points, failed;
 };
@@ -36,6 +39,13 @@ void tap_tally(struct tap *tap, enum tap_color color, const char *text);
 /* Write "ok 3 - NAME" or "not ok 3 - NAME". */
 void tap_point(struct tap *tap, bool ok, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Write "FAIL NAME: CAUSE" for an unexplained test, and otherwise the comment "LABEL: CAUSE". */
+void tap_cause(struct tap *tap, const char *label, const char *cause);
+/* Write the comment "LABEL: COMMAND". A command that does not fit gets a line of its own. */
+void tap_command(struct tap *tap, const char *label, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Write the lines of a file as comments, without wrapping them. */
+void tap_listing(struct tap *tap, const char *lines);
 /* Write each line of the formatted string as a comment: "# line". */
 void tap_comment(struct tap *tap, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Write a comment that begins with "LABEL: ". */

@@ -155,16 +155,18 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
         if ((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)
             out_add(&out, "dropped lines: a node %s; ", node_problem_text(problem));
 
+    bool is_course = subject_has(coverage.subject, HAS_PARTS);
     if (name_rules(&out, coverage, LACKS_MEMBERS)) {
-        out_add(&out, ": the nodes must report ");
+        out_add(&out, is_course ? ": Ringside has not found " : ": the nodes must report ");
         coverage_name_members(&out, coverage_missing_for_all_rules(coverage));
         out_add(&out, "; ");
     }
-    if (name_rules(&out, coverage, NOT_DECLARED)) out_add(&out, ": not declared by the nodes; ");
+    if (name_rules(&out, coverage, NOT_DECLARED))
+        out_add(&out, is_course ? ": not visible in this run; " : ": not declared by the nodes; ");
     if (name_rules(&out, coverage, LACKS_INDEXES)) {
         out_add(&out, ": no ");
         coverage_name_members(&out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
-        out_add(&out, " in the reports; ");
+        out_add(&out, is_course ? " in your Raft; " : " in the reports; ");
     }
     name_rules(&out, coverage, IMPOSSIBLE);
     out_add(&out, ": not possible for nodes (docs/verdicts.md)");

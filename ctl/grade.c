@@ -152,7 +152,6 @@ static err_t grade_folder(struct grade *grade)
 {
     struct go_source source = shared_options_go_source(&grade->options.shared);
     source.is_untrusted = !grade->no_sandbox;
-    grade->report.is_course = subject_has(grade->options.shared.subject.kind, HAS_PARTS);
     grade_report_select(&grade->report, source.directory);
 
     char program[PATH_MAX];
@@ -180,6 +179,8 @@ static err_t grade_folders(struct grade *grade, const struct path_list *folders)
 
 static err_t grade_submissions(struct grade *grade)
 {
+    grade->report.subject = &grade->options.shared.subject;
+    grade->report.tap = tap_open(stdout, false);
     grade->report.has_sandbox = !grade->no_sandbox;
     if (!grade->no_sandbox &&
         child_check_jail(&(struct jail){ .memory_bytes = MEMORY_BYTES }) != ERR_OK)

@@ -149,7 +149,8 @@ static err_t open_nodes(const struct subject *subject, const struct plan_files *
 {
     if (!subject_has(subject->kind, RUNS_PROGRAM)) return ERR_OK;
 
-    err_t err = virtual_nodes_open((struct virtual_program){ .command = subject->command }, nodes);
+    err_t err = virtual_nodes_open(
+        (struct virtual_program){ subject->command, .subject = subject->kind }, nodes);
     return err == ERR_OK ? check_declarations(files, *nodes) : err;
 }
 

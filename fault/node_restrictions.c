@@ -37,11 +37,6 @@ static bool duplicates_on_clients(const struct command *command)
            (command->group[0].has_clients || command->group[1].has_clients);
 }
 
-static const char *option_of(enum subject_kind subject)
-{
-    return subject == SUBJECT_SERVER ? "--server" : "--node";
-}
-
 /* Return the reasons that differ from those for nodes, which would advise the impossible. */
 static const char *server_reason(const struct command *command)
 {
@@ -96,6 +91,8 @@ static err_t check_declarations(const struct command *command, struct coverage c
     state_set missing = coverage_missing(coverage, needed_declarations(command));
     if (missing != 0 && subject_has(coverage.subject, SENDS_PACKETS))
         return err_set(ERR_INPUT, "%s (docs/servers.md)", serve_reason(missing));
+    if (missing != 0 && subject_has(coverage.subject, HAS_PARTS))
+        return err_set(ERR_INPUT, "the course's Raft does not have this feature");
 
     coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);
     if (missing != 0)
@@ -137,12 +134,12 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (duplicates_on_clients(command) && !coverage_has(coverage, STATE_BIT(RETRIES)))
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
     if (command->verb == VERB_ELECTABLE && !coverage_has(coverage, STATE_BIT(LOG)))
-        reason = "the peers have not reported their logs";
+        reason = "Ringside cannot see the peers' logs";
     if (subject_has(coverage.subject, SENDS_PACKETS) && server_reason(command) != NULL)
         reason = server_reason(command);
     if (reason == NULL) return check_declarations(command, coverage);
-    return err_set(ERR_INPUT, "this command does not work with %s: %s", option_of(coverage.subject),
-                   reason);
+    return err_set(ERR_INPUT, "this command does not work with --%s: %s",
+                   subject_rows[coverage.subject].option, reason);
 }
 
 err_t node_restrictions_check_settings(const struct settings *settings, enum subject_kind subject)
@@ -151,8 +148,8 @@ err_t node_restrictions_check_settings(const struct settings *settings, enum sub
     if (features->pre_vote || features->check_quorum || features->reads != READS_LOG)
         return err_set(ERR_INPUT,
                        "pre-vote, check-quorum, reads and the preset production do not "
-                       "work with %s: nodes choose their own features",
-                       option_of(subject));
+                       "work with --%s: nodes choose their own features",
+                       subject_rows[subject].option);
 
     struct settings preset = preset_settings(settings->preset);
     bool has_preset_timers = settings->election_min_ns == preset.election_min_ns &&
@@ -160,6 +157,6 @@ err_t node_restrictions_check_settings(const struct settings *settings, enum sub
                              settings->heartbeat_ns == preset.heartbeat_ns;
     if (has_preset_timers) return ERR_OK;
     return err_set(ERR_INPUT,
-                   "election and heartbeat do not work with %s: nodes have their own timers",
-                   option_of(subject));
+                   "election and heartbeat do not work with --%s: nodes have their own timers",
+                   subject_rows[subject].option);
 }

@@ -3,6 +3,7 @@
 
 #include "base/embed.h"
 #include "base/process/interrupt.h"
+#include "base/progress_line.h"
 #include "base/text.h"
 #include "host/node/node_files.h"
 #include "host/process/jail.h"
@@ -214,7 +215,6 @@ static err_t install_builder(const struct build *build)
 {
     if (access(build->builder, X_OK) == 0) return ERR_OK;
 
-    if (isatty(STDERR_FILENO)) fputs("ringside: the first build can take a minute\n", stderr);
     const struct script script = { build->workspace, IN_MODULE "exec go build -o \"$1\" ./build",
                                    .arguments = { build->builder } };
     return run_step(&script, ERR_SYSTEM) == ERR_OK ? ERR_OK
@@ -284,6 +284,7 @@ static err_t compile_if_changed(const struct build *build)
 /* Lock the cache, and prepare the module and the builder. Call end_build() even if that fails. */
 static err_t begin_build(struct build *build)
 {
+    progress_line_show("building; the first time, this can take a minute");
     char cache[CACHE_PATH_MAX];
     err_t err = find_cache(cache);
     if (err != ERR_OK) return err;
@@ -303,6 +304,7 @@ static err_t begin_build(struct build *build)
 /* Return `err`, unless a signal has ended the build. That is no fault of the code. */
 static err_t end_build(const struct build *build, err_t err)
 {
+    progress_line_show("");
     if (build->module[0] != '\0') node_files_delete(build->module);
     if (build->lock != NULL) fclose(build->lock);
     return interrupt_check() == ERR_OK ? err : ERR_SYSTEM;

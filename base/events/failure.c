@@ -67,7 +67,8 @@ enum failure_kind failure_find(const char *name)
 void failure_add_label(struct out *out, enum failure_kind kind, bool has_name)
 {
     bool is_in_name = has_name && !failure_is_rule(kind);
-    bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR;
+    bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR ||
+                      kind == FAILURE_NODE_FAILED;
 
     if (has_name) out_add(out, "%s: ", failure_name(kind));
     if (!is_in_name && !is_in_text) out_add(out, "%s: ", failure_title(kind));

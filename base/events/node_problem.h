@@ -18,7 +18,7 @@
     X(TOO_EARLY, "writes a message before init_ok")                                                \
     X(TOO_FAST, "writes faster than other nodes read")                                             \
     X(SILENT, "does not react to its input")                                                       \
-    X(LOG_WITHDRAWN, "withdraws the reports of its log")
+    X(LOG_WITHDRAWN, "no longer shows its log")
 #define NODE_PROBLEM_ENUM(name, text) PROBLEM_##name,
 enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
 #undef NODE_PROBLEM_ENUM

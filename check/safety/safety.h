@@ -71,6 +71,7 @@ struct safety_rules {
     struct features features;
     /* Peers use a configuration as soon as it is in their log, and change it as in [T §4]. */
     bool has_thesis_membership;
+    bool are_fixed; /* the user cannot declare anything, so no violation advises it */
 };
 
 /* Return a new checker, or NULL if out of memory. */

@@ -72,7 +72,7 @@ static void explain_shorter_log(const struct safety *safety, struct violation *v
 
 void safety_name_declaration(const struct safety *safety, struct violation *violation)
 {
-    if (subject_has(safety->subject, SHOWS_ALL_STATE)) return;
+    if (subject_has(safety->subject, SHOWS_ALL_STATE) || safety->rules.are_fixed) return;
 
     switch (violation->reason) {
     case VIOLATION_TOO_FEW_VOTES:

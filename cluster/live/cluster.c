@@ -5,6 +5,7 @@
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
 #include "base/process/spawn.h"
+#include "base/progress_line.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/live/forced_cluster.h"
 #include "cluster/sim/given_disk.h"
@@ -207,8 +208,8 @@ static void extend_start_deadline(const struct cluster *cluster, uint32_t peer,
     cluster_read_status(cluster, peer, &page);
     if (page.start_bytes == *read_bytes) return;
     if (page.start_bytes >> 30 > *read_bytes >> 30)
-        fprintf(stderr, "ringside: peer %u is starting: it has read %llu GiB of its data\n", peer,
-                (unsigned long long)(page.start_bytes >> 30));
+        progress_line_interrupt("ringside: peer %u is starting: it has read %llu GiB of its data\n",
+                                peer, (unsigned long long)(page.start_bytes >> 30));
     *read_bytes = page.start_bytes;
     *end_ns = real_now_ns() + START_TIMEOUT_NS;
 }

@@ -50,6 +50,7 @@ struct cluster_config {
     bool has_stopped_clock; /* start with the cluster clock stopped; see clock_stop_at */
     /* print the peers' stderr only at the end, because a dashboard is using the terminal */
     bool defers_stderr;
+    bool hides_stderr;     /* never print it, because the verdict quotes why a peer has ended */
     const struct bug *bug; /* the bug to inject into all peers (node/bugs/bug.h), or NULL */
     struct subject subject;
     const struct jail *jail; /* the sandbox for users' nodes, or NULL */

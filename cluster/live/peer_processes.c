@@ -5,6 +5,7 @@
 
 #include "base/exit_code.h"
 #include "base/process/spawn.h"
+#include "base/progress_line.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/temporary_files.h"
 #include "host/process/reaper.h"
@@ -178,6 +179,10 @@ err_t cluster_prepare_servers(struct cluster *cluster)
 
 void cluster_copy_stderr(struct cluster *cluster)
 {
+    bool has_news = lseek(cluster->stderr_fd, 0, SEEK_END) > cluster->stderr_copied;
+    if (!has_news || cluster->config.hides_stderr) return;
+
+    progress_line_show("");
     cluster->stderr_copied = file_copy(cluster->stderr_fd, cluster->stderr_copied, stderr);
 }
 
@@ -236,7 +241,8 @@ static void reap_packet_switch(struct child *child)
 
     child->pid = 0;
     exit_status_describe(&info, child->death_reason, sizeof(child->death_reason));
-    fprintf(stderr, "ringside: the servers' network has ended with %s\n", child->death_reason);
+    progress_line_interrupt("ringside: the servers' network has ended with %s\n",
+                            child->death_reason);
     raise(SIGTERM); /* stop the cluster, because a verdict would blame the servers */
 }
 
@@ -410,8 +416,8 @@ void cluster_kill_all(struct cluster *cluster)
         struct child *child = &cluster->children[id];
         siginfo_t info;
         if (child->pid != 0 && !wait_for_child(cluster, child->pid, 0, until_ns, &info))
-            fprintf(stderr, "ringside: peer %u (pid %d) will exit when its disk responds\n", id,
-                    (int)child->pid);
+            progress_line_interrupt("ringside: peer %u (pid %d) will exit when its disk responds\n",
+                                    id, (int)child->pid);
         if (child->pidfd >= 0) close(child->pidfd);
     }
     process_kill(&cluster->packet_switch.pid);

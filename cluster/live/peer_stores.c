@@ -2,6 +2,7 @@
  * to one cluster. */
 #include "cluster/live/peer_stores.h"
 
+#include "base/progress_line.h"
 #include "cluster/live/data_marks.h"
 #include "cluster/temporary_files.h"
 
@@ -185,7 +186,7 @@ static err_t write_marks(const struct peer_stores *stores, uint32_t peers)
 void peer_stores_mark(struct peer_stores *stores)
 {
     if (write_marks(stores, stores->peers) != ERR_OK)
-        fprintf(stderr, "ringside: %s\n", err_context());
+        progress_line_interrupt("ringside: %s\n", err_context());
 }
 
 err_t peer_stores_ban_others(struct peer_stores *stores, uint32_t survivor)

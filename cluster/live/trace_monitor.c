@@ -37,6 +37,8 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->safety = safety_new();
     CHECK_ALLOCATED(monitor->safety);
     safety_ignore(monitor->safety, config->ignored);
+    if (subject_has(cluster->config.subject.kind, HAS_PARTS))
+        safety_set_rules(monitor->safety, (struct safety_rules){ .are_fixed = true });
     if (subject_has(cluster->config.subject.kind, OBEYS_SETTINGS))
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });

@@ -32,10 +32,9 @@ struct runner_config {
     struct run_times *times; /* the run adds its samples; may be NULL */
 };
 
-/* To the simulator, all programs are nodes, however they were built. */
 static inline enum subject_kind runner_subject(const struct runner_config *config)
 {
-    return config->nodes != NULL ? SUBJECT_NODE : SUBJECT_OWN;
+    return config->nodes != NULL ? virtual_nodes_subject(config->nodes) : SUBJECT_OWN;
 }
 
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */

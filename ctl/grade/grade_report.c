@@ -3,6 +3,7 @@
 
 #include "base/control_character.h"
 #include "base/exit_code.h"
+#include "ctl/runner/report.h"
 #include "ctl/runner/result_print.h"
 
 #include <jansson.h>
@@ -61,7 +62,7 @@ void grade_report_select(struct grade_report *report, const char *name)
 
 void grade_report_begin(const struct grade_report *report)
 {
-    if (report->is_json || report->is_summary) return;
+    if (report->is_json || report->is_summary || report->tap.is_brief) return;
     if (report->submission.name != NULL) print_folder("folder: ", &report->submission);
     if (report->jail == NULL) return;
 
@@ -75,13 +76,15 @@ void grade_report_begin(const struct grade_report *report)
 
 /* Join the warnings of a test into one clean line. Omit those in `shown`, unless it is NULL, and
  * add the others to it. */
-static void join_remarks(const struct totals *totals, struct warning_list *shown,
+static void join_remarks(const struct totals *totals, struct warning_list *shown, bool omits_notes,
                          char text[REMARKS_SIZE])
 {
     struct out out = { text, REMARKS_SIZE, 0 };
     text[0] = '\0';
     for (size_t i = 0; i < totals->warnings.count; i++) {
         const struct warning *warning = &totals->warnings.items[i];
+        if (warning->is_note && omits_notes) continue;
+
         bool concerns_program = warning->runs == 0;
         if (shown != NULL && concerns_program && warning_list_find(shown, warning->id) != NULL)
             continue;
@@ -97,7 +100,7 @@ static void print_row(struct grade_submission *submission, const struct grade_te
 {
     const struct artifacts *files = &result->artifacts;
     char remarks[REMARKS_SIZE];
-    join_remarks(result->totals, &submission->warnings, remarks);
+    join_remarks(result->totals, &submission->warnings, false, remarks);
 
     printf("%-11s %6.1f s  %s\n", verdict_names[result->verdict], result->totals->seconds,
            test->name);
@@ -105,6 +108,34 @@ static void print_row(struct grade_submission *submission, const struct grade_te
     if (remarks[0] != '\0') printf("    %s\n", remarks);
     if (files->recording[0] != '\0') printf("    ringside play %s\n", files->recording);
     if (files->logs[0] != '\0') printf("    stderr of the nodes: %s\n", files->logs);
+}
+
+static void print_brief_row(struct grade_report *report, const struct grade_test *test,
+                            const struct grade_result *result)
+{
+    struct tap *tap = &report->tap;
+    char text[REMARKS_SIZE] = "";
+    struct out out = { text, sizeof(text), 0 };
+    if (result->failed != NULL) {
+        if (test->first_seed != 0)
+            out_add(&out, ", seed %llu", U(result->totals->failures.seeds->seed));
+        out_add(&out, ": ");
+        result_add_cause(&out, result->failed, false);
+    } else if (result->verdict == GRADE_PASSED) {
+        report_add_work(&out, result->totals);
+    } else {
+        out_add(&out, ": %s", result->reason);
+    }
+
+    clean_text(text);
+    if (result->verdict == GRADE_NOT_CHECKED) tap_skip(tap, test->name, result->reason);
+    else tap_point(tap, result->verdict == GRADE_PASSED, "%s%s", test->name, text);
+    if (result->failed != NULL) result_print_evidence(result->failed, tap);
+
+    join_remarks(result->totals, &report->submission.warnings, true, text);
+    tap_comment(tap, "%s", text);
+    result_print_logs(&result->artifacts, tap);
+    result_print_recording(&result->artifacts, tap);
 }
 
 static void set_text(json_t *object, const char *key, const char *text)
@@ -116,7 +147,7 @@ static json_t *row_json(const struct grade_test *test, const struct grade_result
 {
     const struct failure_list *failures = &result->totals->failures;
     char remarks[REMARKS_SIZE];
-    join_remarks(result->totals, NULL, remarks);
+    join_remarks(result->totals, NULL, false, remarks);
 
     json_t *row = json_object();
     set_text(row, "plan", test->name);
@@ -160,6 +191,7 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
     clean_text(shown.reason);
     if (report->is_summary) keep_row(report, test, &shown);
     else if (report->is_json) print_json(row_json(test, &shown));
+    else if (report->tap.is_brief) print_brief_row(report, test, &shown);
     else print_row(submission, test, &shown);
     fflush(stdout);
 }
@@ -192,19 +224,33 @@ static void print_distinct_failures(const struct summary *summary)
     totals_delete(total);
 }
 
-static void print_totals(const struct grade_report *report, const struct summary *summary,
+static void print_unchecked(struct coverage coverage)
+{
+    char text[COVERAGE_TEXT];
+    if (!subject_has(coverage.subject, SHOWS_ALL_STATE))
+        printf("\nunchecked: %s\n", coverage_describe(coverage, text));
+    for (unsigned gap = 0; gap < GAP_NONE; gap++)
+        if (coverage.disk_gaps >> gap & 1) printf("unchecked: %s\n", disk_gap_rows[gap].text);
+}
+
+static void print_totals(struct grade_report *report, const struct summary *summary,
                          const int *total)
 {
-    if (report->is_course && total[GRADE_FAILED] > 0) printf("\n%s\n", COURSE_NUMBERS);
-    print_distinct_failures(summary);
+    bool is_course = subject_has(report->subject->kind, HAS_PARTS);
+    bool has_failed = total[GRADE_FAILED] > 0;
+    if (is_course && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
-    char text[COVERAGE_TEXT];
-    if (!subject_has(report->submission.coverage.subject, SHOWS_ALL_STATE))
-        printf("\nunchecked: %s\n", coverage_describe(report->submission.coverage, text));
-    for (unsigned gap = 0; gap < GAP_NONE; gap++)
-        if (report->submission.coverage.disk_gaps >> gap & 1)
-            printf("unchecked: %s\n", disk_gap_rows[gap].text);
+    if (!report->tap.is_brief) {
+        print_distinct_failures(summary);
+        print_unchecked(report->submission.coverage);
+    } else if (!has_failed) {
+        report_unchecked(report->submission.coverage, report->subject, &report->tap);
+    } else if (report->jail != NULL && !is_course && total[GRADE_PASSED] == 0) {
+        printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
+    }
 
+    if (report->tap.is_brief && report->submission.name != NULL)
+        print_folder("\nfolder: ", &report->submission);
     printf("\npart   passed  failed  not checked  verdict\n");
     for (int part = 0; part < GRADE_PARTS; part++)
         print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
@@ -222,15 +268,17 @@ static void print_share(const char *label, const int *counts)
     if (all > 0) printf("  %s %*d/%d", label, all < 10 ? 1 : 2, counts[GRADE_PASSED], all);
 }
 
-static void print_summary(const struct grade_submission *submission, const int *total)
+static void print_summary(struct grade_report *report, const int *total)
 {
+    const struct grade_submission *submission = &report->submission;
     printf("%-11s", overall_verdict(submission, total));
     for (int part = 0; part < GRADE_PARTS; part++)
         print_share((char[]){ (char)('A' + part), '\0' }, submission->counts[part]);
     print_share("total", total);
     print_folder("  ", submission);
 
-    if (submission->reason[0] != '\0') printf("    %s\n", submission->reason);
+    if (report->tap.is_brief) tap_comment(&report->tap, "%s", submission->reason);
+    else if (submission->reason[0] != '\0') printf("    %s\n", submission->reason);
 }
 
 static json_t *counts_json(const int *counts)
@@ -274,7 +322,7 @@ void grade_report_end(struct grade_report *report, const struct summary *summary
             total[verdict] += submission->counts[part][verdict];
 
     if (report->is_json) print_json(totals_json(report, summary, total));
-    else if (report->is_summary || submission->is_unbuilt) print_summary(submission, total);
+    else if (report->is_summary || submission->is_unbuilt) print_summary(report, total);
     else print_totals(report, summary, total);
     fflush(stdout);
 

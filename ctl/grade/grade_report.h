@@ -22,7 +22,8 @@ struct grade_report {
     bool is_json;
     bool is_summary; /* each submission has one row, instead of one for each test */
     bool has_sandbox;
-    bool is_course;
+    const struct subject *subject;
+    struct tap tap;          /* if it is brief, the rows look like those of `run` and `sim` */
     const struct jail *jail; /* that of the running tests, or NULL */
     struct grade_submission submission;
     int code; /* the worst exit code so far */

@@ -161,6 +161,7 @@ static err_t begin_test(struct grade_runner *runner, const struct grade_test *te
     /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
     bool has_seeds = test->first_seed != 0;
     struct virtual_program program = { .command = options_of(runner)->subject.command,
+                                       .subject = options_of(runner)->subject.kind,
                                        .jail = runner->jail,
                                        .ignores_reset = !has_seeds };
     err_t err = virtual_nodes_open(program, &runner->nodes);
@@ -242,6 +243,7 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
         result_add_failure(&out, &worst->result, true);
         result.verdict = GRADE_FAILED;
         result.code = summary_exit_code(summary, totals);
+        result.failed = &worst->result;
         result.artifacts = worst->artifacts;
     } else if (verdict == TEST_INCOMPLETE || totals->runs == 0) {
         summary_add_reason(&out, summary, totals);

@@ -32,8 +32,9 @@ struct grade_result {
     enum grade_verdict verdict;
     int code;          /* exit code; EXIT_OK only if the test has passed */
     char reason[1100]; /* why the test has not passed. It can quote a node, so it is untrusted */
-    const struct totals *totals; /* their warnings are also untrusted */
-    struct artifacts artifacts;  /* only after GRADE_FAILED */
+    const struct totals *totals;     /* their warnings are also untrusted */
+    struct artifacts artifacts;      /* only after GRADE_FAILED */
+    const struct run_result *failed; /* the run that `reason` describes, or NULL */
 };
 
 /* Run a job in a worker (ctl/runner/job_loop.h). A node that does not start fails its test, so the

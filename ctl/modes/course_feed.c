@@ -370,6 +370,7 @@ struct course_feed *course_feed_open(const struct course_feed_config *config)
     feed->hashes = log_hashes_new();
     feed->safety = safety_new();
     CHECK_ALLOCATED(feed->safety);
+    safety_set_rules(feed->safety, (struct safety_rules){ .are_fixed = true });
     if (config->ignored != NULL) feed->ignored = *config->ignored;
     safety_ignore(feed->safety, &feed->ignored);
 

@@ -377,7 +377,7 @@ static err_t repeat(const struct suite *suite, const struct failure_case *failur
     if (run->log != NULL) artifact_close(run->log, files->logs);
     if (err != ERR_OK) {
         recording_free(recorder_take_recording(run->recorder));
-        tap_comment(tap, "output: %s", err_context());
+        tap_comment(tap, "the output is incomplete: %s", err_context());
         return ERR_OK;
     }
 
@@ -390,7 +390,6 @@ static err_t repeat(const struct suite *suite, const struct failure_case *failur
         tap_comment(tap, "%s: nothing was recorded, because no Raft was followed",
                     single_plan_option(options));
 
-    tap_comment(tap, "output: %s", files->logs);
     return save_recording(run, failure, chosen, files);
 }
 
@@ -461,7 +460,9 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
         print_blame(suite, &run, tap);
 
     uint64_t stop_ns = has_broken_rule(&run) ? run.findings.broken_ns : run.virtual_ms * NS_PER_MS;
-    tap_labeled(tap, TAP_BOLD, "to run it again", "%s", failure->command);
+    report_failure_remarks(failure->point, tap);
+    if (files.logs[0] != '\0') tap_comment(tap, "output: %s", files.logs);
+    tap_command(tap, "to run it again", "%s", failure->command);
     debug_print_command(failure->command, PEER_NONE, stop_ns, tap);
     result_print_recording(&files, tap);
     return ERR_OK;

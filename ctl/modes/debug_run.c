@@ -28,7 +28,7 @@ void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, s
     struct out out = { value, sizeof(value), 0 };
     if (peer != PEER_NONE) out_add(&out, "%u@", peer);
     out_decimal(&out, time_ns / NS_PER_MS, 1000);
-    tap_labeled(tap, TAP_BOLD, "to debug", "%s --debug %ss", command, value);
+    tap_command(tap, "to debug", "%s --debug %ss", command, value);
 }
 
 int debug_end(struct debugger *debugger, const struct run_result *result)

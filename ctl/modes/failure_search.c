@@ -4,9 +4,7 @@
 
 #include "base/process/interrupt.h"
 
-#include <string.h>
-
-enum { PRINTED_LINES_MAX = 40, HARM_SEEDS_MAX = 200, BLAME_SECONDS_MAX = 120 };
+enum { HARM_SEEDS_MAX = 200, BLAME_SECONDS_MAX = 120 };
 
 static uint64_t limit_ns; /* real time at which the search stops */
 
@@ -22,17 +20,16 @@ static search_stopped_fn *begin_search(uint64_t until_ns, const char *progress, 
     return should_stop;
 }
 
-void search_smallest(struct runner_config config, const struct plan_run *failed, uint64_t until_ns,
-                     struct plan_run *smallest, struct tap *tap)
+const char *search_smallest(struct runner_config config, const struct plan_run *failed,
+                            uint64_t until_ns, struct plan_run *smallest, struct tap *tap)
 {
     config.stopped = begin_search(
-        until_ns, "shrinking the plan; Ctrl-C prints the smallest plan found so far", tap);
+        until_ns, "shrinking the plan that has failed; Ctrl-C prints the smallest so far", tap);
     investigate_smallest(&config, failed, smallest);
     tap_progress(tap, NULL);
 
-    if (should_stop())
-        tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
-                    interrupt_has_arrived() ? "by a signal" : "at its time limit");
+    if (!should_stop()) return NULL;
+    return interrupt_has_arrived() ? "by a signal" : "at its time limit";
 }
 
 bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
@@ -57,9 +54,8 @@ bool search_harm(const struct suite *suite, const struct test *test, struct runn
 search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap)
 {
     if (until_ns == TIME_NEVER) until_ns = real_now_ns() + BLAME_SECONDS_MAX * NS_PER_S;
-    return begin_search(
-        until_ns, "repeating the run to find the lines that matter; Ctrl-C or --no-blame skips it",
-        tap);
+    return begin_search(until_ns,
+                        "searching for the lines that matter; Ctrl-C or --no-blame skips it", tap);
 }
 
 void search_end_blame(const struct blame *blame, struct tap *tap)
@@ -70,19 +66,4 @@ void search_end_blame(const struct blame *blame, struct tap *tap)
         tap_comment(tap, "the search for the lines that matter stopped %s",
                     interrupt_has_arrived() ? "by a signal"
                                             : "at its time limit, which --for sets");
-}
-
-void search_print_smallest(const struct shared_options *options, const char *smallest,
-                           const char *path, struct tap *tap)
-{
-    bool is_brief = tap->is_brief;
-    tap_comment(tap, "the smallest plan%s, for `ringside sim%s %s`:",
-                is_brief ? "" : " that fails in the same way", rerun_options_text(options), path);
-
-    size_t lines = 0;
-    for (const char *c = smallest; *c != '\0'; c++) lines += *c == '\n';
-    if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
-    else
-        for (const char *line = smallest; lines-- > 0; line = strchr(line, '\n') + 1)
-            tap_comment(tap, "%s%.*s", is_brief ? "    " : "", (int)strcspn(line, "\n"), line);
 }

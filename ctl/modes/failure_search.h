@@ -10,16 +10,14 @@
 
 typedef bool search_stopped_fn(void);
 
-/* `until_ns` is the real time at which a search stops, or TIME_NEVER. */
-void search_smallest(struct runner_config config, const struct plan_run *failed, uint64_t until_ns,
-                     struct plan_run *smallest, struct tap *tap);
+/* `until_ns` is the real time at which a search stops, or TIME_NEVER. Return NULL, or the words
+ * that say why it has stopped early. */
+const char *search_smallest(struct runner_config config, const struct plan_run *failed,
+                            uint64_t until_ns, struct plan_run *smallest, struct tap *tap);
 /* Search the test's seeds from *seed on for a run that does harm. Set *seed to the first one, and
  * shrink its plan. Return false if there is none. */
 bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
                  uint64_t *seed, struct plan_run *smallest, struct tap *tap);
-/* Print the smallest plan, and the command that runs its file. */
-void search_print_smallest(const struct shared_options *options, const char *smallest,
-                           const char *path, struct tap *tap);
 /* Call these around a search of cluster/sim/investigate/blame.h, which needs the returned function.
  * The second one prints the result. */
 search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap);

@@ -3,6 +3,7 @@
 #include "ctl/modes/real_mode.h"
 
 #include "base/process/interrupt.h"
+#include "base/progress_line.h"
 #include "cluster/sim/investigate/investigate.h"
 #include "ctl/modes/run_plan.h"
 #include "ctl/runner/result_print.h"
@@ -15,13 +16,19 @@
 #define OUTPUT_FILE "output.tap"
 enum { START_RETRIES = 2 };
 
+static bool is_brief(const struct suite *suite)
+{
+    return tap_open(stdout, suite->options->is_verbose).is_brief;
+}
+
 /* ---- a single run ---- */
 
 static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
                       struct job_outcome *outcome)
 {
     const char *const *name = suite->context;
-    struct run_config config = { *name, suite->options->shared, .times = job->times };
+    struct run_config config = { *name, suite->options->shared, .hides_stderr = is_brief(suite),
+                                 .times = job->times };
     return run_plan(&config, job->test->name, job->test->plan, steps, outcome);
 }
 
@@ -29,8 +36,9 @@ static err_t explain_run(const struct suite *suite, const struct failure_case *f
                          struct tap *tap)
 {
     UNUSED(suite);
-    result_print_failure("failed", &failure->outcome->result, tap);
-    result_print_recording(&failure->outcome->artifacts, tap);
+    result_print_failure("failed", &failure->point->outcome->result, tap);
+    report_failure_remarks(failure->point, tap);
+    result_print_recording(&failure->point->outcome->artifacts, tap);
     return ERR_OK;
 }
 
@@ -76,6 +84,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     struct run_config config = { .shared = *options,
                                  .keeps = KEEPS_FOLDER,
                                  .checks_machine = true,
+                                 .hides_stderr = is_brief(suite),
                                  .times = is_random ? NULL : job->times };
 
     /* A plan of the user's keeps its own line numbers, which the warnings name. */
@@ -89,7 +98,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */
     int retries = is_random && subject_has(options->subject.kind, RUNS_PROGRAM) ? START_RETRIES : 0;
     while (outcome->result.end == PLAN_RUNNING && !interrupt_has_arrived() && retries-- > 0) {
-        fprintf(stderr, "seed %llu: %s; trying again\n", U(job->seed), err_context());
+        progress_line_interrupt("seed %llu: %s; trying again\n", U(job->seed), err_context());
         err = run_quietly(&config, &seeded, outcome);
     }
 
@@ -102,13 +111,16 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
 {
     const char *folder = failure->failed->files;
     failed_seed_print(failure->failed, tap);
+    if (failure->point != NULL) result_print_evidence(&failure->point->outcome->result, tap);
+    report_failure_remarks(failure->point, tap);
     if (folder[0] == '\0') return ERR_OK; /* the worker has died */
 
-    tap_comment(tap, "runs in real time are not reproducible, so this plan is not shrunk");
+    if (!tap->is_brief)
+        tap_comment(tap, "runs in real time are not reproducible, so this plan is not shrunk");
     tap_comment(tap, "its steps, history and logs: %s", folder);
-    tap_comment(tap, "to try it again: ringside run%s %s/" PLAN_FILE,
+    tap_command(tap, "to try it again", "ringside run%s %s/" PLAN_FILE,
                 rerun_options_text(&suite->options->shared), folder);
-    tap_labeled(tap, TAP_BOLD, "to see why", "ringside play %s/" RUN_RECORDING_FILE, folder);
+    tap_command(tap, "to see why", "ringside play %s/" RUN_RECORDING_FILE, folder);
     return ERR_OK;
 }
 
@@ -124,7 +136,9 @@ static err_t probe_with(const struct shared_options *options, const char *steps,
 
     struct plan_run plan_run;
     struct job_outcome outcome;
-    struct run_config config = { .shared = *options, .keeps = KEEPS_NOTHING, .traits = traits };
+    struct run_config config = {
+        .shared = *options, .keeps = KEEPS_NOTHING, .hides_stderr = true, .traits = traits
+    };
     plan_run_parse(xstrdup(text), &plan_run);
     err_t err = run_plan(&config, PLAN_FILE, &plan_run.plan, &(struct tap){ 0 }, &outcome);
     plan_run_free(&plan_run);

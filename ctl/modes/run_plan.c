@@ -292,6 +292,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .subject = config->shared.subject,
                      .settings = plan->settings,
                      .jail = config->jail,
+                     .hides_stderr = config->hides_stderr,
                      .given = plan->given,
                      .log_limit = plan->log_limit },
         .listen = has_name,

@@ -27,6 +27,7 @@ struct run_config {
     int expected_code;       /* a plan that demonstrates a bug is expected to fail */
     enum run_keeps keeps;
     bool checks_machine;        /* if a step fails, take a second for cluster/live/starvation.h */
+    bool hides_stderr;          /* see struct cluster_config */
     struct run_times *times;    /* the run adds its samples; may be NULL */
     struct node_traits *traits; /* receives those of the program; may be NULL */
 };

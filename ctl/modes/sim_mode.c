@@ -17,7 +17,8 @@
 struct printed_run {
     struct plan_run plan_run;
     const struct plan *shrunk_from; /* the original plan, or NULL if the run has that one */
-    char path[ARTIFACT_PATH_MAX];   /* of a shrunk plan */
+    char command[6 * PATH_MAX];     /* runs it again */
+    const char *early_stop;         /* see search_smallest() */
     struct artifacts files;
     struct recorded_harm harm;
 };
@@ -121,18 +122,23 @@ static void save_smallest(const struct shared_options *options, const char *befo
                           struct printed_run *run)
 {
     /* put the comment last, so that line numbers in the file match those in the recording */
-    char *text;
+    char *text, path[ARTIFACT_PATH_MAX];
     CHECK(asprintf(&text, "%s# before shrinking: %.*s\n", run->plan_run.text,
                    (int)strcspn(before, "\n"), before) >= 0);
-    artifact_save_beside(options->record_path, "smallest", ".plan", text, run->path);
+    artifact_save_beside(options->record_path, "smallest", ".plan", text, path);
     free(text);
+
+    struct out out = { run->command, sizeof(run->command), 0 };
+    out_add(&out, "ringside sim%s ", rerun_options_text(options));
+    out_shell_word(&out, path);
 }
 
 /* Return false if the user's own plan is already the smallest. Otherwise, fill run->plan_run. */
 static bool shrink(const struct suite *suite, const struct failure_case *failure,
                    const struct plan_run *original, struct printed_run *run, struct tap *tap)
 {
-    search_smallest(config_of(suite), original, suite->until_ns, &run->plan_run, tap);
+    run->early_stop =
+        search_smallest(config_of(suite), original, suite->until_ns, &run->plan_run, tap);
 
     bool is_unchanged = strcmp(run->plan_run.text, original->text) == 0;
     if (is_unchanged && failure->test->plan != NULL) {
@@ -200,22 +206,43 @@ static void print_files(const struct shared_options *files, const struct artifac
     result_print_logs(artifacts, tap);
 }
 
-static void print_plan(const struct suite *suite, const struct failure_case *failure,
-                       const struct printed_run *run, struct tap *tap)
+/* The smallest plan has other lines and peers than the user's file. */
+static bool differs_from_written(const struct failure_case *failure, const struct printed_run *run)
+{
+    return failure->test->plan != NULL && run->shrunk_from != NULL &&
+           strcmp(failure->failed->failure,
+                  violation_describe(&run->plan_run.result.violation).text) != 0;
+}
+
+static void print_smallest(const struct printed_run *run, struct tap *tap)
+{
+    enum { PRINTED_LINES_MAX = 40 };
+    if (tap->is_terminal) tap_comment(tap, "the smallest plan:");
+    else tap_comment(tap, "the smallest plan that fails in the same way, for `%s`:", run->command);
+
+    size_t lines = 0;
+    for (const char *c = run->plan_run.text; *c != '\0'; c++) lines += *c == '\n';
+    if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
+    else tap_listing(tap, run->plan_run.text);
+}
+
+static void print_plan(const struct failure_case *failure, const struct printed_run *run,
+                       struct tap *tap)
 {
     const struct plan_run *plan_run = &run->plan_run;
-    bool is_random = failure->test->plan == NULL;
+    if (run->early_stop != NULL)
+        tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
+                    run->early_stop);
     if (run->shrunk_from == NULL) {
-        if (is_random) tap_comment(tap, "%s", plan_run->text);
+        if (failure->test->plan == NULL && !tap->is_brief) tap_listing(tap, plan_run->text);
         return;
     }
 
-    /* the smallest plan has other line numbers than the user's file */
     const char *before = failure->failed->failure;
-    if (!is_random && strcmp(before, plan_run->result.failure) != 0)
+    if (!tap->is_brief && differs_from_written(failure, run))
         tap_comment(tap, "before shrinking: %.*s", (int)strcspn(before, "\n"), before);
 
-    search_print_smallest(&suite->options->shared, plan_run->text, run->path, tap);
+    print_smallest(run, tap);
     if (!tap->is_brief && plan_run->plan.seed != run->shrunk_from->seed)
         tap_comment(tap,
                     "shrunk from seed %llu; the plan has its own seed, %llu, which repeats the "
@@ -229,7 +256,7 @@ static void print_harm(const struct bug *bug, const struct recorded_harm *harm, 
         struct plan_run own;
         tap_comment(tap, "harm, if the run continues: none before this plan ends");
         if (sim_run_bug_plan(bug, &own))
-            tap_comment(tap, "a run in which this bug causes harm: ringside bugs %s --play",
+            tap_command(tap, "a run in which this bug causes harm", "ringside bugs %s --play",
                         bug->name);
         plan_run_free(&own);
     }
@@ -239,9 +266,9 @@ static void print_harm(const struct bug *bug, const struct recorded_harm *harm, 
     result_print_failure(has_own_plan ? "harm, with another plan" : "harm, if the run continues",
                          &harm->result, tap);
     if (has_own_plan && bug != NULL)
-        tap_comment(tap, "smallest plan with harm: ringside sim --bug %s %s", bug->name,
+        tap_command(tap, "smallest plan with harm", "ringside sim --bug %s %s", bug->name,
                     harm->plan);
-    tap_comment(tap, "recording of the harm: ringside play %s", harm->files.recording);
+    tap_command(tap, "recording of the harm", "ringside play %s", harm->files.recording);
 }
 
 static void print_blame(const struct suite *suite, const struct plan *plan,
@@ -262,7 +289,9 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
 {
     const struct plan_run *plan_run = &run->plan_run;
     if (failure_id_equals(plan_run->result.id, failure->failed->id.text)) {
-        result_print_failure("failed", &plan_run->result, tap);
+        bool has_two_causes = tap->is_brief && differs_from_written(failure, run);
+        if (has_two_causes) failed_seed_print(failure->failed, tap);
+        result_print_failure(has_two_causes ? "after shrinking" : "failed", &plan_run->result, tap);
         result_print_size(suite->options->shared.subject.kind, &plan_run->plan, tap);
         print_blame(suite, &plan_run->plan, &plan_run->result, tap);
         return;
@@ -278,23 +307,17 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
 }
 
 /* Stop the peer that has broken a rule before its last turn. Other failures have no such moment. */
-static void print_debug_command(const struct suite *suite, const struct failure_case *failure,
-                                const struct printed_run *run, struct tap *tap)
+static void print_debug_command(const struct suite *suite, const struct printed_run *run,
+                                struct tap *tap)
 {
     const struct run_result *result = &run->plan_run.result;
     if (suite->nodes == NULL || result->end == PLAN_DONE) return;
 
-    char smallest[4 * PATH_MAX];
-    struct out out = { smallest, sizeof(smallest), 0 };
-    out_add(&out, "ringside sim%s ", rerun_options_text(&suite->options->shared));
-    out_shell_word(&out, run->path);
-    const char *command = run->shrunk_from != NULL ? smallest : failure->command;
-
     const struct violation *violation = &result->violation;
     uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
     if (peer != PEER_NONE && result->end == PLAN_UNSAFE)
-        debug_print_command(command, peer, result->end_ns, tap);
-    else debug_print_command(command, 1, 0, tap);
+        debug_print_command(run->command, peer, result->end_ns, tap);
+    else debug_print_command(run->command, 1, 0, tap);
 }
 
 /* The complete output is long, so there the cause comes after the plan and the harm. */
@@ -304,17 +327,19 @@ static void print_run(const struct suite *suite, const struct failure_case *fail
 {
     const struct recorded_harm *harm = &run->harm;
     if (tap->is_brief) print_cause(suite, failure, run, tap);
-    print_plan(suite, failure, run, tap);
+    report_failure_remarks(failure->point, tap);
+    print_plan(failure, run, tap);
     print_files(files, &run->files, tap);
     if (!tap->is_brief) {
         print_harm(files->bug, harm, tap);
         print_cause(suite, failure, run, tap);
     }
 
-    print_debug_command(suite, failure, run, tap);
+    bool is_as_typed = run->shrunk_from == NULL && !suite->options->has_seeds;
+    if (tap->is_terminal && !is_as_typed) tap_command(tap, "to run it again", "%s", run->command);
+    print_debug_command(suite, run, tap);
     if (tap->is_brief && harm->state == HARM_FOUND)
-        tap_comment(tap, "a second recording, %s, continues to the harm: %s", harm->files.recording,
-                    failure_title(violation_kind(&harm->result.violation)));
+        tap_command(tap, "to see the harm", "ringside play %s", harm->files.recording);
     result_print_recording(&run->files, tap);
 }
 
@@ -348,6 +373,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
 
     if (obstacle(failed->kind) != NULL) {
         failed_seed_print(failed, tap);
+        report_failure_remarks(failure->point, tap);
         if (options->has_seeds && output_option(&files) != NULL)
             tap_comment(tap, "%s: nothing was recorded, because %s", output_option(&files),
                         obstacle(failed->kind));
@@ -361,6 +387,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     bool repeats = failure_id_equals(original.result.id, failed->id.text);
 
     struct printed_run run = { 0 };
+    snprintf(run.command, sizeof(run.command), "%s", failure->command);
     bool can_shrink = repeats && !options->no_shrink && !failed_at_start(&original.result);
     bool is_shrunk = can_shrink && shrink(suite, failure, &original, &run, tap);
     if (is_shrunk) save_smallest(&files, failed->failure, &run);
@@ -377,7 +404,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
         print_run(suite, failure, &files, &run, tap);
     } else {
         failed_seed_print(failed, tap);
-        print_plan(suite, failure, &run, tap);
+        print_plan(failure, &run, tap);
     }
 
     if (is_shrunk) plan_run_free(&run.plan_run);

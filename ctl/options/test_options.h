@@ -50,4 +50,10 @@ void test_options_select_jobs(const struct test_options *options, struct test *t
 struct summary test_options_summary(const struct test_options *options, const struct test *tests,
                                     size_t count);
 
+/* Return true if each distinct failure is explained, and not only the first. */
+static inline bool test_options_explain_all(const struct test_options *options)
+{
+    return options->continues_after_failure && options->has_seeds;
+}
+
 #endif

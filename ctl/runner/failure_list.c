@@ -27,11 +27,14 @@ void failed_seed_describe(struct out *out, const struct failed_seed *failed, boo
 
 void failed_seed_print(const struct failed_seed *failed, struct tap *tap)
 {
-    char seed[32], label[64] = "";
-    bool has_name = !tap->is_brief && !failure_is_found_by_plan(failed->kind);
+    char seed[32], cause[2 * VIOLATION_TEXT];
+    struct out out = { cause, sizeof(cause), 0 };
+    failure_add_label(&out, failed->kind,
+                      !tap->is_brief && !failure_is_found_by_plan(failed->kind));
+    out_add(&out, "%s", failed->failure);
+
     snprintf(seed, sizeof(seed), "seed %llu", U(failed->seed));
-    failure_add_label(&(struct out){ label, sizeof(label), 0 }, failed->kind, has_name);
-    tap_labeled(tap, TAP_RED, seed, "%s%s", label, failed->failure);
+    tap_cause(tap, seed, cause);
 }
 
 static void replace_text(char **text, const char *value)

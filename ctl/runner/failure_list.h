@@ -38,7 +38,7 @@ struct failure_list {
 struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result);
 /* Append "seed 4: commit-quorum: early commit: ...". */
 void failed_seed_describe(struct out *out, const struct failed_seed *failed, bool names_seed);
-/* Print that as a comment. */
+/* Print that with tap_cause(). */
 void failed_seed_print(const struct failed_seed *failed, struct tap *tap);
 
 /* Set the commands, after the last failure_list_add(). `adds_seed` appends --seeds to them. */

@@ -4,6 +4,7 @@
 
 #include "base/process/interrupt.h"
 #include "base/process/spawn.h"
+#include "base/progress_line.h"
 #include "ctl/runner/progress.h"
 
 #include <errno.h>
@@ -159,12 +160,14 @@ static void end_job(struct state *state, struct worker *worker)
     double seconds = (double)(real_now_ns() - test->began_ns) / NS_PER_S;
     state->summary->seconds = (double)(real_now_ns() - state->progress.began_ns) / NS_PER_S;
     summary_add_job(state->summary, &exchange->job, &exchange->outcome, seconds);
-    progress_add_job(&state->progress, &exchange->job, &exchange->outcome);
+    bool ends_test =
+        job_has_failed(&exchange->outcome) && state->loop->after_failure != FAILURE_ENDS_NOTHING;
+    progress_add_job(&state->progress, &exchange->job, &exchange->outcome, ends_test);
     keep_if_worst(test, exchange);
     if (exchange->outcome.file_error[0] != '\0')
         stop_at_error(state, err_set(ERR_SYSTEM, "%s", exchange->outcome.file_error));
 
-    if (!job_has_failed(&exchange->outcome)) return;
+    if (!ends_test) return;
     test->has_ended_early = state->loop->after_failure == FAILURE_ENDS_TEST;
     if (state->loop->after_failure == FAILURE_ENDS_LOOP) stop(state, STOP_FAILURE);
 }
@@ -297,7 +300,7 @@ static void end_finished_tests(struct state *state)
         bool will_run = state->summary->stop == STOP_NONE && has_jobs_left(state, state->ended);
         if (will_run || test->running > 0) return;
 
-        progress_hide(&state->progress);
+        progress_line_show("");
         if (loop->end_test != NULL)
             stop_at_error(state, loop->end_test(loop->context, state->ended, test->worst));
         free(test->worst);

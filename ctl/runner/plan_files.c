@@ -156,10 +156,10 @@ static void explain_harmless_bug(const char *path, const struct plan *plan, cons
 
     tap_comment(tap, "the bug %s was on, but broke no rule in this run", bug->name);
     if (is_real)
-        tap_comment(tap, "%s: ringside sim --bug %s %s",
+        tap_command(tap,
                     bug->is_sim_only ? "only sim can show this bug"
                                      : "real runs vary; sim is deterministic",
-                    bug->name, path);
+                    "ringside sim --bug %s %s", bug->name, path);
 }
 
 void plan_files_explain_pass(const char *path, const struct plan *plan,

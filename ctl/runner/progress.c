@@ -2,6 +2,7 @@
 #include "ctl/runner/progress.h"
 
 #include "base/control_character.h"
+#include "base/progress_line.h"
 
 #include <unistd.h>
 
@@ -14,30 +15,16 @@ struct progress progress_begin(const char *name, const struct summary *summary, 
                               until_ns, now_ns,  .is_terminal = isatty(STDERR_FILENO) };
 }
 
-void progress_hide(struct progress *progress)
-{
-    if (progress->is_visible) fputs("\r\033[K", stderr);
-    progress->is_visible = false;
-}
-
-static void show_line(struct progress *progress, char *line)
-{
-    text_replace_controls(line);
-    progress_hide(progress);
-    fprintf(stderr, "%s: %s%s", progress->name, line, progress->is_terminal ? "" : "\n");
-    progress->is_visible = progress->is_terminal;
-}
-
 void progress_add_job(struct progress *progress, const struct job *job,
-                      const struct job_outcome *outcome)
+                      const struct job_outcome *outcome, bool ends_test)
 {
     progress->done++;
     progress->failed += job_has_failed(outcome);
-    if (outcome->folder[0] == '\0') return;
 
-    progress_hide(progress);
-    fprintf(stderr, "seed %llu: %s%s, see %s\n", U(job->seed), outcome->result.id.text,
-            outcome->is_inconclusive ? " (inconclusive)" : "", outcome->folder);
+    bool is_explained_soon = progress->is_terminal && ends_test;
+    if (outcome->folder[0] != '\0' && !is_explained_soon)
+        progress_line_interrupt("seed %llu: %s%s, see %s\n", U(job->seed), outcome->result.id.text,
+                                outcome->is_inconclusive ? " (inconclusive)" : "", outcome->folder);
 }
 
 static void add_pace(struct out *out, const struct progress *progress, uint64_t now_ns)
@@ -62,16 +49,19 @@ void progress_show(struct progress *progress)
 
     char line[128];
     struct out out = { line, sizeof(line), 0 };
-    out_add(&out, "%llu of %llu %s, ", U(progress->done), U(summary_planned(progress->summary)),
+    out_add(&out, "%s: %llu of %llu %s, ", progress->name, U(progress->done),
+            U(summary_planned(progress->summary)),
             progress->summary->test_count > 1 ? "runs" : "seeds");
     if (progress->done > 0) add_pace(&out, progress, now_ns);
     out_add(&out, "%llu failed", U(progress->failed));
-    show_line(progress, line);
+    if (progress->is_terminal) progress_line_show(line);
+    else fprintf(stderr, "%s\n", line);
 }
 
-void progress_show_job(struct progress *progress, const struct job *job)
+void progress_show_job(const struct progress *progress, const struct job *job)
 {
-    char line[64]; /* a line that wraps could not be erased */
+    char line[256];
     snprintf(line, sizeof(line), "running %s", job->test->name);
-    if (progress->name != NULL && progress->is_terminal) show_line(progress, line);
+    text_replace_controls(line);
+    if (progress->name != NULL) progress_line_show(line);
 }

@@ -10,19 +10,17 @@ struct progress {
     const struct summary *summary;
     uint64_t began_ns, until_ns, shown_ns;
     uint64_t done, failed;
-    bool is_terminal, is_visible;
+    bool is_terminal;
 };
 
 /* `name` begins the line; if it is NULL, nothing is shown. `until_ns` is the time limit. */
 struct progress progress_begin(const char *name, const struct summary *summary, uint64_t until_ns);
-/* Count a job that has ended. Name its folder at once, because the rest may take hours. */
+/* Count a job that has ended. Name its folder at once if the rest of its test may take hours. */
 void progress_add_job(struct progress *progress, const struct job *job,
-                      const struct job_outcome *outcome);
+                      const struct job_outcome *outcome, bool ends_test);
 /* Show the numbers, unless they were shown a moment ago. */
 void progress_show(struct progress *progress);
 /* In a terminal, name the job that this process is about to run. */
-void progress_show_job(struct progress *progress, const struct job *job);
-/* Erase the terminal's line, before other output. */
-void progress_hide(struct progress *progress);
+void progress_show_job(const struct progress *progress, const struct job *job);
 
 #endif

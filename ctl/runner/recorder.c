@@ -2,6 +2,7 @@
  */
 #include "ctl/runner/recorder.h"
 
+#include "base/progress_line.h"
 #include "check/history/history_event.h"
 #include "node/entry_text.h"
 #include "viz/record/entry_texts.h"
@@ -252,9 +253,9 @@ void recorder_warn_if_incomplete(const struct recording *recording)
 {
     uint64_t missing_ms = recording_missing_ns(recording) / NS_PER_MS;
     if (missing_ms == 0) return;
-    fprintf(stderr,
-            "ringside: the recording has lost its beginning: the first %.3f s are missing\n",
-            (double)missing_ms / 1000);
+    progress_line_interrupt(
+        "ringside: the recording has lost its beginning: the first %.3f s are missing\n",
+        (double)missing_ms / 1000);
 }
 
 err_t recorder_close(struct recorder *recorder, const char *path)

@@ -3,6 +3,7 @@
 
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
+#include "fault/plan/expect.h"
 
 #include <string.h>
 
@@ -20,7 +21,21 @@ static uint64_t runs_per_seed(const struct test_point *point)
     return is_total && point->summary->has_seeds ? point->summary->test_count : 1;
 }
 
+static bool is_single_run(const struct test_point *point)
+{
+    return !point->summary->has_seeds && point->outcome != NULL;
+}
+
 /* ---- the first line ---- */
+
+/* Append the title, and a comma if seeds follow. These are enough to name random plans. */
+static void add_title(struct out *out, const struct test_point *point, const struct tap *tap)
+{
+    bool is_random = point->test != NULL && point->test->plan == NULL;
+    if (is_random && tap->is_brief) return;
+
+    out_add(out, "%s%s", point->title, point->summary->has_seeds ? ", " : "");
+}
 
 static void add_seeds(struct out *out, const struct test_point *point)
 {
@@ -29,24 +44,63 @@ static void add_seeds(struct out *out, const struct test_point *point)
     uint64_t judged = totals->runs - totals_inconclusive(totals);
     bool is_partial = totals->failures.seed_count == 0 && judged < totals->planned;
 
-    out_add(out, ", ");
     if (is_partial) out_add(out, "%llu of the ", U(judged / runs_per_seed(point)));
     out_add(out, "seeds %llu..%llu", U(summary->from), U(summary->to));
     if (summary->shards > 1) out_add(out, ", shard %u of %u", summary->shard, summary->shards);
 }
 
-static void print_verdict(const struct test_point *point, enum test_verdict verdict,
+static void add_thousands(struct out *out, uint64_t number)
+{
+    if (number >= 1000) add_thousands(out, number / 1000);
+    out_add(out, number >= 1000 ? ",%03llu" : "%llu", U(number % 1000));
+}
+
+void report_add_work(struct out *out, const struct totals *totals)
+{
+    enum { SHOWN_MAX = 3 };
+    static const struct {
+        enum run_count counter;
+        const char *noun;
+    } rows[] = {
+        { COUNT_OPERATIONS_OK, "operation" },
+        { COUNT_KILLS, "kill" },
+        { COUNT_ELECTIONS, "election" },
+        { COUNT_LINK_CHANGES, "link change" },
+        { COUNT_PAUSES, "pause" },
+    };
+
+    for (size_t i = 0, shown = 0; i < COUNT(rows) && shown < SHOWN_MAX; i++) {
+        uint64_t count = totals->counts[rows[i].counter];
+        if (count == 0) continue;
+
+        out_add(out, shown++ == 0 ? ": " : ", ");
+        add_thousands(out, count);
+        out_add(out, " %s%s", rows[i].noun, plural(count));
+    }
+}
+
+/* The course's tests count nothing but their time. */
+static void add_foreign_work(struct out *out, const struct totals *totals)
+{
+    out_add(out, ": %llu run%s, ", U(totals->runs), plural(totals->runs));
+    if (totals->skipped > 0) out_add(out, "%llu skipped, ", U(totals->skipped));
+    out_add(out, "%.1f s of virtual time", (double)totals->counts[COUNT_VIRTUAL_MS] / 1000);
+}
+
+static void print_verdict(const struct test_point *point, bool is_ok, const char *reason,
                           struct tap *tap)
 {
-    char title[LINE_SIZE];
-    struct out out = { title, sizeof(title), 0 };
-    out_add(&out, "%s", point->title);
+    char line[LINE_SIZE];
+    struct out out = { line, sizeof(line), 0 };
+    add_title(&out, point, tap);
     if (point->summary->has_seeds) add_seeds(&out, point);
 
-    bool is_ok = verdict == TEST_PASSED;
-    if (is_ok && tap->is_brief && coverage_is_partial(point->totals->coverage))
-        out_add(&out, " (some rules were not checked; -v lists them)");
-    tap_point(tap, is_ok, "%s", title);
+    if (tap->is_brief) {
+        if (!is_ok) out_add(&out, ": %s", reason);
+        else if (point->summary->is_foreign) add_foreign_work(&out, point->totals);
+        else report_add_work(&out, point->totals);
+    }
+    tap_point(tap, is_ok, "%s", line);
 }
 
 /* ---- fields ---- */
@@ -107,9 +161,9 @@ static void print_fields(const struct test_point *point, const char *reason, str
 {
     tap_yaml_begin(tap);
     tap_yaml_optional(tap, "failure", reason);
-    if (point->outcome == NULL) print_totals(point, tap);
+    if (!is_single_run(point)) print_totals(point, tap);
     else
-        result_print_fields(&(struct result_report){ .plan = point->plan,
+        result_print_fields(&(struct result_report){ .plan = point->test->plan,
                                                      .bug = point->options->shared.bug,
                                                      .result = &point->outcome->result,
                                                      .artifacts = &point->outcome->artifacts },
@@ -122,15 +176,11 @@ static void print_fields(const struct test_point *point, const char *reason, str
 static void print_early_stop(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
-    const char *rest =
-        totals->runs < totals->planned ? "; --all also runs the remaining seeds" : "";
     bool has_failed = totals->failures.seed_count > 0 && !point->options->continues_after_failure;
     const char *cause = stop_rows[point->summary->stop].text;
     if (has_failed) cause = "a seed failed (--all continues)";
 
-    if (has_failed && tap->is_brief)
-        tap_comment(tap, "seed %llu failed%s", U(totals->failures.seeds->seed), rest);
-    else if (totals->runs < totals->planned)
+    if (totals->runs < totals->planned)
         tap_comment(tap, "stopped early, after %llu of %llu seeds: %s",
                     U(totals->runs / runs_per_seed(point)),
                     U(totals->planned / runs_per_seed(point)), cause);
@@ -141,7 +191,7 @@ static void print_range_remarks(const struct test_point *point, struct tap *tap)
     const char *file_option = output_option(&point->options->shared);
     bool has_failed = point->totals->failures.seed_count > 0;
     bool is_incomplete = summary_verdict(point->summary, point->totals) == TEST_INCOMPLETE;
-    if (!is_incomplete) print_early_stop(point, tap);
+    if (!is_incomplete && !tap->is_brief) print_early_stop(point, tap);
 
     if (point->options->is_one_number && !has_failed)
         tap_comment(tap, "--seeds %llu runs only this one seed; for a range, write --seeds 1..%llu",
@@ -150,36 +200,93 @@ static void print_range_remarks(const struct test_point *point, struct tap *tap)
         tap_comment(tap, "%s: nothing was recorded, because no seed failed", file_option);
 }
 
+/* Print the answers to the plan's questions, unless its steps have shown them. */
+static void print_answers(const struct test_point *point, struct tap *tap)
+{
+    const struct failure_list *failures = &point->totals->failures;
+    if (point->outcome == NULL || point->test->plan == NULL) return;
+
+    const char *answers = point->outcome->result.answers;
+    if (answers[0] == '\0' || (is_single_run(point) && !tap->is_brief)) return;
+
+    uint64_t seed = failures->seed_count > 0 ? failures->seeds->seed : point->test->first_seed;
+    if (point->summary->has_seeds) tap_comment(tap, "the answers in seed %llu:", U(seed));
+    tap_comment(tap, "%s", answers);
+}
+
+void report_unchecked(struct coverage coverage, const struct subject *subject, struct tap *tap)
+{
+    state_set missing = coverage_missing_for_all_rules(coverage);
+    bool can_show_more = subject_has(coverage.subject, REPORTS_EACH_CHANGE) && subject->part != 'A';
+    if (tap->is_brief && can_show_more && missing != 0) {
+        char reason[COVERAGE_TEXT];
+        expect_add_unreported(&(struct out){ reason, sizeof(reason), 0 }, coverage.subject,
+                              missing);
+        tap_comment(tap, "not checked: some rules, because %s", reason);
+    }
+
+    for (unsigned gap = 0; gap < GAP_NONE; gap++) {
+        bool is_chance = gap == GAP_NO_SYNC;
+        if ((coverage.disk_gaps >> gap & 1) && !(tap->is_brief && is_chance))
+            tap_comment(tap, "not checked: %s", disk_gap_rows[gap].text);
+    }
+}
+
+static void print_remarks(const struct test_point *point, struct tap *tap)
+{
+    const struct totals *totals = point->totals;
+    print_answers(point, tap);
+    if (is_single_run(point)) result_print_limits(&point->outcome->result, point->test->plan, tap);
+    if (!tap->is_brief || summary_verdict(point->summary, totals) == TEST_PASSED)
+        report_unchecked(totals->coverage, &point->options->shared.subject, tap);
+
+    result_print_warnings(&totals->warnings, is_single_run(point) ? 0 : totals->runs, tap);
+    result_print_ignored(&totals->ignored, totals->runs, tap);
+    if (point->summary->has_seeds && !point->summary->is_merged) print_range_remarks(point, tap);
+
+    bool is_course = subject_has(point->options->shared.subject.kind, HAS_PARTS);
+    if (is_course && totals->failures.seed_count > 0) tap_comment(tap, COURSE_NUMBERS);
+    if (is_single_run(point)) result_print_logs(&point->outcome->artifacts, tap);
+}
+
 void report_test(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
     enum test_verdict verdict = summary_verdict(point->summary, totals);
     char reason[LINE_SIZE] = "";
-    if (verdict != TEST_FAILED)
+    if (verdict != TEST_FAILED || tap->is_brief)
         summary_add_reason(&(struct out){ reason, sizeof(reason), 0 }, point->summary, totals);
 
     if (verdict == TEST_NOT_RUN) tap_skip(tap, point->title, reason);
     if (totals->runs == 0 && verdict != TEST_UNTESTED) return; /* the end says why */
+    if (verdict == TEST_FAILED && tap->is_brief && !point->summary->is_merged) return;
 
-    print_verdict(point, verdict, tap);
+    print_verdict(point, verdict == TEST_PASSED, reason, tap);
     if (!tap->is_brief) print_fields(point, reason, tap);
-    else if (verdict == TEST_FAILED) run_summary_comment_unchecked(totals->coverage, tap);
-
-    if (point->outcome != NULL) result_print_limits(&point->outcome->result, point->plan, tap);
-    run_summary_comment_gaps(totals->coverage.disk_gaps, tap);
-    result_print_warnings(&totals->warnings, point->outcome != NULL ? 0 : totals->runs, tap);
-    result_print_ignored(&totals->ignored, totals->runs, tap);
-    if (point->summary->has_seeds && !point->summary->is_merged) print_range_remarks(point, tap);
-    if (reason[0] != '\0') tap_comment(tap, "%s", reason);
-    if (point->outcome != NULL) result_print_logs(&point->outcome->artifacts, tap);
+    print_remarks(point, tap);
+    if (!tap->is_brief) tap_comment(tap, "%s", reason);
 }
 
-void report_failure_heading(const struct failure_list *list, size_t index, struct tap *tap)
+/* ---- a failure ---- */
+
+void report_begin_failure(const struct test_point *point, size_t index, struct tap *tap)
 {
+    const struct failure_list *list = &point->totals->failures;
     const struct distinct_failure *failure = &list->distinct[index];
-    tap_comment(tap, "---- failure %zu of %zu: %s, in %llu seed%s, first in seed %llu", index + 1,
-                list->distinct_count, failure->first.id.text, U(failure->count),
-                plural(failure->count), U(failure->first.seed));
+    if (tap->is_brief) {
+        struct out name = { tap->unexplained, sizeof(tap->unexplained), 0 };
+        if (!point->summary->is_foreign) add_title(&name, point, tap); /* the cause names a test */
+        if (point->summary->has_seeds) out_add(&name, "seed %llu", U(failure->first.seed));
+    } else if (test_options_explain_all(point->options)) {
+        tap_comment(tap, "---- failure %zu of %zu: %s, in %llu seed%s, first in seed %llu",
+                    index + 1, list->distinct_count, failure->first.id.text, U(failure->count),
+                    plural(failure->count), U(failure->first.seed));
+    }
+}
+
+void report_failure_remarks(const struct test_point *point, struct tap *tap)
+{
+    if (point != NULL && tap->is_brief) print_remarks(point, tap);
 }
 
 /* ---- the end ---- */
@@ -189,8 +296,10 @@ static void print_distinct_failures(const struct failure_list *list, struct tap 
     tap_heading(tap, "%zu distinct failure%s:", list->distinct_count, plural(list->distinct_count));
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct distinct_failure *failure = &list->distinct[i];
-        tap_labeled(tap, TAP_RED, failure->first.id.text, "%llu run%s; to repeat one: %s",
-                    U(failure->count), plural(failure->count), failure->command);
+        char label[LINE_SIZE];
+        snprintf(label, sizeof(label), "%s: %llu run%s; to repeat one", failure->first.id.text,
+                 U(failure->count), plural(failure->count));
+        tap_command(tap, label, "%s", failure->command);
     }
 }
 
@@ -224,23 +333,20 @@ static void print_tally(const struct summary *summary, const struct totals *tota
     tap_tally(tap, !has_passed ? TAP_RED : warnings > 0 ? TAP_YELLOW : TAP_GREEN, text);
 }
 
-void report_end(const char *subcommand, const struct summary *summary, const struct totals *total,
-                const char *error, struct tap *tap)
+void report_end(const char *subcommand, const struct test_point *total, const char *error,
+                struct tap *tap)
 {
-    /* a terminal still shows the only explanation */
-    const struct failure_list *failures = &total->failures;
-    bool is_visible = tap->is_brief && failures->distinct_count == 1 && !summary->is_merged;
-    if (failures->distinct_count > 0 && !is_visible) print_distinct_failures(failures, tap);
-
-    /* a written plan is not meant to reach everything */
-    bool is_written = summary->plan[0] != '\0' && !summary->is_foreign;
-    if (tap->is_brief && summary->has_seeds && failures->distinct_count == 0)
-        reach_tally_comment(&total->reach, !is_written, tap);
+    const struct summary *summary = total->summary;
+    const struct failure_list *failures = &total->totals->failures;
+    bool wants_list =
+        !tap->is_brief || summary->is_merged || test_options_explain_all(total->options);
+    bool has_many_points = summary->test_count > 1 && !summary->is_foreign;
+    if (failures->distinct_count > 0 && wants_list) print_distinct_failures(failures, tap);
 
     if (error != NULL) {
         tap_bail_out(tap, error);
         err_set(ERR_INPUT, "%s", error);
         subcommand_fail(subcommand);
     }
-    print_tally(summary, total, error != NULL, tap);
+    if (!tap->is_brief || has_many_points) print_tally(summary, total->totals, error != NULL, tap);
 }

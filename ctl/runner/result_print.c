@@ -1,6 +1,8 @@
 /* ctl/runner/result_print.c - prints the result of one run as TAP. */
 #include "ctl/runner/result_print.h"
 
+#include "ctl/runner/summary.h"
+
 #include <string.h>
 #include <unistd.h>
 
@@ -99,6 +101,9 @@ void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, stru
 void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap)
 {
     for (const struct warning *item = list->items; item < list->items + list->count; item++) {
+        bool is_routine = item->is_note && strcmp(item->id, WARNING_MISSED_EVENTS) != 0;
+        if (is_routine && tap->is_brief) continue;
+
         char share[96] = "";
         if (runs > 0 && item->runs > 0)
             snprintf(share, sizeof(share), "; in %llu of %llu run%s (first seed: %llu)",
@@ -110,8 +115,6 @@ void result_print_warnings(const struct warning_list *list, uint64_t runs, struc
 
 void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap)
 {
-    if (tap->is_brief && result->answers[0] != '\0') tap_comment(tap, "%s", result->answers);
-
     /* in a run that has passed, a fault without an effect is a warning */
     for (size_t i = 0; i < result->idle_count; i++) {
         const struct idle_line *idle = &result->idle_lines[i];
@@ -134,29 +137,42 @@ void result_add_failure(struct out *out, const struct run_result *result, bool h
     out_add(out, "%s", result->failure);
 }
 
-void result_print_failure(const char *label, const struct run_result *result, struct tap *tap)
+void result_add_cause(struct out *out, const struct run_result *result, bool has_name)
 {
+    bool has_details = violation_stall_details(&result->violation)[0] != '\0';
+    bool is_wrong_answer =
+        result->end == PLAN_UNSAFE && failure_is_found_by_plan(violation_kind(&result->violation));
+    bool omits_step = is_wrong_answer && !has_name; /* the step has only asked for the check */
+
+    if (has_details || omits_step) out_add(out, "%s", violation_describe(&result->violation).text);
+    else result_add_failure(out, result, has_name);
+}
+
+void result_print_evidence(const struct run_result *result, struct tap *tap)
+{
+    const char *details = violation_stall_details(&result->violation);
+    for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
+        tap_comment(tap, "%s%.*s", tap->is_terminal ? "" : "  ", (int)(end - details), details);
+
     const char *passed = result->ignored.first_passed.text;
     if (passed[0] != '\0')
         tap_comment(tap,
                     "this failure may be a consequence of an ignored one; to end runs at that one, "
                     "add --ignore %s",
                     passed);
+}
 
+void result_print_failure(const char *label, const struct run_result *result, struct tap *tap)
+{
     enum failure_kind kind = violation_kind(&result->violation);
     bool is_complete = !tap->is_brief;
     if (is_complete && failure_is_rule(kind))
         tap_comment(tap, "%s requires that %s", failure_name(kind), failure_text(kind));
 
-    const char *details = violation_stall_details(&result->violation);
-    char text[2 * VIOLATION_TEXT];
-    struct out out = { text, sizeof(text), 0 };
-    if (details[0] != '\0') out_add(&out, "%s", violation_describe(&result->violation).text);
-    else result_add_failure(&out, result, is_complete);
-    tap_labeled(tap, TAP_RED, label, "%s", text);
-
-    for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
-        tap_comment(tap, "  %.*s", (int)(end - details), details);
+    char cause[2 * VIOLATION_TEXT];
+    result_add_cause(&(struct out){ cause, sizeof(cause), 0 }, result, is_complete);
+    tap_cause(tap, label, cause);
+    result_print_evidence(result, tap);
 }
 
 void result_print_size(enum subject_kind subject, const struct plan *plan, struct tap *tap)
@@ -180,7 +196,6 @@ void result_print_recording(const struct artifacts *artifacts, struct tap *tap)
 {
     const char *path = artifacts->recording;
     if (access(path, R_OK) == 0)
-        tap_labeled(tap, TAP_BOLD, tap->is_terminal ? "to see why" : "recording",
-                    "ringside play %s", path);
+        tap_command(tap, tap->is_terminal ? "to see why" : "recording", "ringside play %s", path);
     else if (path[0] != '\0') tap_comment(tap, "recording: %s", path);
 }

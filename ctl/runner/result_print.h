@@ -9,8 +9,7 @@
 #include "fault/plan/run_result.h"
 #include "node/bugs/bug.h"
 
-#define COURSE_NUMBERS                                                                             \
-    "Ringside counts from 1: its peer 1, or n1, is `me` 0 in your code and the course's tests"
+#define COURSE_NUMBERS "Ringside counts from 1: its peer 1, or n1, is `me` 0 in your code"
 
 struct result_report {
     const struct plan *plan;
@@ -22,14 +21,16 @@ struct result_report {
 
 /* Print the fields into an open YAML block. */
 void result_print_fields(const struct result_report *report, struct tap *tap);
-/* Name the answers that no step has shown, the lines without an effect that are no warnings, and a
- * busy machine. */
+/* Name the lines without an effect that are no warnings, and a busy machine. */
 void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap);
 /* Print the warnings and the notes. Unless `runs` is 0, say in how many of them each occurred. */
 void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap);
 /* Append the reason why a run has failed, after the name of the rule if `has_name` is true. */
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name);
-/* Print that reason after `label`. In a pipe, also name and state the broken rule. */
+/* The same in two parts: one sentence, and comments with the rest. */
+void result_add_cause(struct out *out, const struct run_result *result, bool has_name);
+void result_print_evidence(const struct run_result *result, struct tap *tap);
+/* Print both with tap_cause(). In a pipe, also name and state the broken rule. */
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap);
 /* Say how often each ignored failure has occurred in so many runs. */
 void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, struct tap *tap);

@@ -4,8 +4,6 @@
 #include "base/process/interrupt.h"
 #include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
-#include "ctl/runner/report.h"
-#include "ctl/runner/result_print.h"
 #include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
@@ -130,26 +128,21 @@ static const struct test *test_of(const struct suite_run *run, const struct fail
     return &run->tests[index];
 }
 
-/* Explain the first failure, or with --all each distinct one. `test` is NULL for the total. */
-static err_t explain_failures(struct suite_run *run, const struct test *test,
-                              const struct failure_list *list, const struct job_outcome *outcome)
+/* Explain the first failure, or with --all each distinct one. */
+static err_t explain_failures(struct suite_run *run, const struct test_point *point)
 {
-    const struct suite *suite = run->suite;
-    bool lists_all = suite->options->continues_after_failure && suite->options->has_seeds;
-    size_t count = lists_all ? list->distinct_count : MIN_OF(list->distinct_count, 1u);
-
-    bool is_course = subject_has(suite->options->shared.subject.kind, HAS_PARTS);
-    if (is_course && count > 0 && !run->has_explained) tap_comment(&run->tap, COURSE_NUMBERS);
+    const struct failure_list *list = &point->totals->failures;
+    size_t count = list->distinct_count;
+    if (!test_options_explain_all(point->options)) count = MIN_OF(count, 1u);
 
     err_t err = ERR_OK;
     for (size_t i = 0; i < count && err == ERR_OK; i++) {
         const struct failed_seed *failed = &list->distinct[i].first;
-        if (lists_all) report_failure_heading(list, i, &run->tap);
-
-        struct failure_case failure = { test != NULL ? test : test_of(run, failed), failed,
-                                        list->distinct[i].command, outcome,
+        struct failure_case failure = { point->test != NULL ? point->test : test_of(run, failed),
+                                        failed, list->distinct[i].command, i == 0 ? point : NULL,
                                         .is_first = !run->has_explained };
-        err = suite->mode->explain(suite, &failure, &run->tap);
+        report_begin_failure(point, i, &run->tap);
+        err = run->suite->mode->explain(run->suite, &failure, &run->tap);
         run->has_explained = true;
     }
     return err;
@@ -160,13 +153,7 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
                           const struct totals *totals, const struct job_outcome *worst)
 {
     const struct test_options *options = run->suite->options;
-    bool is_single = !options->has_seeds && worst != NULL;
-    struct test_point point = { .title = title,
-                                .summary = &run->summary,
-                                .totals = totals,
-                                .options = options,
-                                .plan = is_single ? test->plan : NULL,
-                                .outcome = is_single ? worst : NULL };
+    struct test_point point = { title, &run->summary, totals, options, test, worst };
 
     /* the command may be killed while it prints or explains */
     bool is_last = totals->name == NULL || test == &run->tests[run->summary.test_count - 1];
@@ -179,7 +166,7 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
     if (has_passed && test != NULL && test->plan != NULL)
         plan_files_explain_pass(test->name, test->plan, &options->shared, run->summary.is_real_time,
                                 &run->tap);
-    return explain_failures(run, test, &totals->failures, point.outcome);
+    return explain_failures(run, &point);
 }
 
 static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
@@ -226,7 +213,8 @@ static int finish(const char *subcommand, const struct test_options *options,
         out_add(&out, "%s", err_context());
     int code = MAX_OF(summary_exit_code(summary, total), out.length > 0 ? EXIT_INPUT : EXIT_OK);
 
-    report_end(subcommand, summary, total, out.length > 0 ? error : NULL, tap);
+    struct test_point point = { .summary = summary, .totals = total, .options = options };
+    report_end(subcommand, &point, out.length > 0 ? error : NULL, tap);
     totals_delete(total);
     summary_free(summary);
     return code;
@@ -286,7 +274,8 @@ static struct job_loop make_loop(struct suite_run *run)
     bool is_foreign = suite->mode->is_foreign;
     bool has_processes =
         suite->mode->is_real_time || subject_has(options->shared.subject.kind, RUNS_PROGRAM);
-    bool prints_meanwhile = shows_steps(run) || options->shared.log != NULL;
+    bool may_export_here = !options->has_seeds && output_option(&options->shared) != NULL;
+    bool prints_meanwhile = shows_steps(run) || may_export_here;
 
     struct job_loop loop = test_options_loop(options, run->tests);
     bool shares_time = options->has_seeds && loop.until_ns != TIME_NEVER;
@@ -367,7 +356,7 @@ int suite_merge(const struct test_options *options, char *const *paths, size_t c
     summary.is_strict |= options->is_strict;
 
     struct totals *total = summary_total(&summary);
-    report_test(&(struct test_point){ title, &summary, .totals = total }, &tap);
+    report_test(&(struct test_point){ title, &summary, total, .options = options }, &tap);
     totals_delete(total);
     return finish("sim", options, &summary, ERR_OK, &tap);
 }

@@ -9,7 +9,7 @@
 
 #include "ctl/options/test_options.h"
 #include "ctl/runner/plan_files.h"
-#include "ctl/runner/summary.h"
+#include "ctl/runner/report.h"
 #include "host/node/virtual_nodes.h"
 
 struct suite;
@@ -18,8 +18,8 @@ struct suite;
 struct failure_case {
     const struct test *test;
     const struct failed_seed *failed;
-    const char *command;               /* runs this job again */
-    const struct job_outcome *outcome; /* only without --seeds; otherwise NULL */
+    const char *command;            /* runs this job again */
+    const struct test_point *point; /* only for the first failure of a test; otherwise NULL */
     bool is_first; /* of this command; the files that the user has named show only this one */
 };
 
@@ -31,8 +31,8 @@ struct test_mode {
      * silent. Return an error if the job has no result, for example because of a signal. */
     err_t (*run)(const struct suite *suite, const struct job *job, struct tap *steps,
                  struct job_outcome *outcome);
-    /* Print what has happened, the smallest plan, and the command to type next. This runs in the
-     * main process. Return an error if a file cannot be written. */
+    /* Print the cause, report_failure_remarks(), the smallest plan, and the commands to type next.
+     * This runs in the main process. Return an error if a file cannot be written. */
     err_t (*explain)(const struct suite *suite, const struct failure_case *failure,
                      struct tap *tap);
 };

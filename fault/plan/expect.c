@@ -553,9 +553,11 @@ void expect_add_unreported(struct out *out, enum subject_kind subject, state_set
         return;
     }
 
-    out_add(out, "the nodes have not reported ");
+    bool is_course = subject_has(subject, HAS_PARTS);
+    out_add(out,
+            is_course ? "Ringside has not found your Raft's " : "the nodes have not reported ");
     coverage_name_members(out, missing);
-    out_add(out, " (docs/node-protocol.md, level 2)");
+    out_add(out, is_course ? " (docs/course.md)" : " (docs/node-protocol.md, level 2)");
 }
 
 bool expect_holds(const struct expect_view *view, const struct step *step,

@@ -155,12 +155,19 @@ static void count_attempt(struct interpreter *run, const struct command *command
 }
 
 /* A terminal shows no steps, so the result keeps the answers to the plan's questions. */
-static void keep_answer(struct run_result *result, const struct step *step,
-                        const struct command_effect *effect)
+static void keep_answer(struct run_result *result, const struct step *step, const char *answer)
 {
-    struct out out = { result->answers, sizeof(result->answers), strlen(result->answers) };
-    out_add(&out, "%sline %u: ", out.length > 0 ? "\n" : "", step->line);
-    electable_describe(&out, &effect->prospects);
+    static const char more[] = "-v shows more answers";
+    char question[256];
+    step_print(step, question, sizeof(question));
+
+    bool is_full = result->answers[result->answers_length] != '\0';
+    if (is_full) return;
+
+    struct out out = { result->answers, sizeof(result->answers), result->answers_length };
+    out_add(&out, "line %u: %s: %s\n", step->line, question, answer);
+    if (out.length + sizeof(more) <= out.size) result->answers_length = out.length;
+    else memcpy(result->answers + result->answers_length, more, sizeof(more));
 }
 
 /* Execute a command that completes immediately. If TAP output is enabled, describe the effect
@@ -177,7 +184,6 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, command, &effect);
-    if (err == ERR_OK && command->verb == VERB_ELECTABLE) keep_answer(&run->result, step, &effect);
     if (command->verb == VERB_FAIL_DISK && command->disk_errno == ENOSPC)
         run->result.has_planned_enospc = true;
     if (err == ERR_OK) note_comeback(run, step, &effect);
@@ -186,6 +192,7 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     if (run->tap == NULL) return err;
     if (err == ERR_OK) command_describe(command, &effect, outcome, MESSAGE_SIZE);
     else snprintf(outcome, MESSAGE_SIZE, "%s", err_context());
+    if (err == ERR_OK && command->verb == VERB_ELECTABLE) keep_answer(&run->result, step, outcome);
     /* outside of `every`, an error is reported as the failure of the step */
     if (err == ERR_OK || step->kind == STEP_EVERY)
         interpreter_record_effect(run, step, err == ERR_OK ? &effect : NULL, outcome);
@@ -313,6 +320,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     if (run->failed_attempts > 0)
         out_add(&(struct out){ text, sizeof(text), strlen(text) },
                 " in attempt %u; an earlier one may still take effect", run->failed_attempts + 1);
+    if (run->tap != NULL && step->command->verb == VERB_GET) keep_answer(&run->result, step, text);
     interpreter_trace_step(run, step, text);
     interpreter_comment_step(run, step, text);
     return true;

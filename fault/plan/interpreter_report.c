@@ -189,7 +189,7 @@ static bool may_elect_slowly(const struct interpreter *run)
     bool is_known =
         subject_has(view.coverage.subject, OBEYS_SETTINGS) || view.coverage.election_ms != 0;
     bool has_terms = coverage_has(view.coverage, STATE_BIT(TERM));
-    if (is_known || !has_terms) return false;
+    if (is_known || !has_terms || subject_has(view.coverage.subject, HAS_PARTS)) return false;
 
     for (uint32_t id = 1; id <= view.slots; id++)
         if (peer_in(view.live, id) && view.peer[id].term > 0) return false;

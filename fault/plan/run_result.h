@@ -81,7 +81,8 @@ struct run_result {
     /* If there are too many, the last one has the line 0, and says how many more. */
     struct idle_line idle_lines[IDLE_LINES_MAX];
     size_t idle_count;
-    char answers[2048]; /* a line for each `electable`, as far as they fit */
+    char answers[2048];    /* a line for each `electable` and `get`, as far as they fit */
+    size_t answers_length; /* without the last line, if that only says that there are more */
     /* The number of operations with a latency (operation_wait), and its percentiles. */
     uint64_t answered, p50_ns, p99_ns, max_ns;
     uint64_t gave_up; /* how many of these got no definite answer in time */

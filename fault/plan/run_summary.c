@@ -95,16 +95,3 @@ void run_summary_unchecked(struct coverage coverage, struct tap *tap)
     char text[COVERAGE_TEXT];
     tap_yaml_optional(tap, "unchecked", coverage_describe(coverage, text));
 }
-
-void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap)
-{
-    char text[COVERAGE_TEXT];
-    if (!subject_has(coverage.subject, SHOWS_ALL_STATE))
-        tap_comment(tap, "unchecked: %s", coverage_describe(coverage, text));
-}
-
-void run_summary_comment_gaps(uint8_t disk_gaps, struct tap *tap)
-{
-    for (unsigned gap = 0; gap < GAP_NONE; gap++)
-        if (disk_gaps >> gap & 1) tap_comment(tap, "not checked: %s", disk_gap_rows[gap].text);
-}

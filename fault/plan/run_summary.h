@@ -82,10 +82,7 @@ void run_summary_counts(const uint64_t *counts, struct coverage coverage, struct
 void run_summary_sim_counts(const uint64_t *counts, struct tap *tap);
 /* Return the verdict on safety of a run without a violation. */
 const char *run_summary_safe(struct coverage coverage);
-/* Write the rules that were not checked, if there are any: into a YAML block, or as a comment. */
+/* Write the rules that were not checked, if there are any, into a YAML block. */
 void run_summary_unchecked(struct coverage coverage, struct tap *tap);
-void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap);
-/* Write a comment for each bit of coverage.disk_gaps. */
-void run_summary_comment_gaps(uint8_t disk_gaps, struct tap *tap);
 
 #endif

@@ -105,25 +105,6 @@ void reach_tally_print(const struct reach_tally *tally, struct tap *tap)
     print_names(tap, "not_applicable", ALL & ~tally->applicable);
 }
 
-void reach_tally_comment(const struct reach_tally *tally, bool names_rest, struct tap *tap)
-{
-    situation_set never = never_reached(tally);
-    int applicable = __builtin_popcountll(tally->applicable);
-    int others = __builtin_popcountll(ALL) - applicable;
-    if (applicable == 0) return;
-
-    char text[1024];
-    struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "reached %d of %d situations", applicable - __builtin_popcountll(never),
-            applicable);
-    if (others > 0) out_add(&out, " (the nodes cannot have or report %d more)", others);
-
-    situation_set named = names_rest ? never : tally->applicable & ~never;
-    for (const char *before = names_rest ? "; never: " : ": "; named != 0; before = ", ")
-        out_add(&out, "%s%s", before, take_name(&named));
-    tap_comment(tap, "%s", text);
-}
-
 /* ---- JSON ---- */
 
 static json_t *pack_names(situation_set set)

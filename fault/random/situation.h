@@ -77,9 +77,6 @@ void reach_tally_add(struct reach_tally *tally, struct reach reach);
 void reach_tally_merge(struct reach_tally *sum, const struct reach_tally *part);
 /* Print the fields `reached`, `never_reached` and `not_applicable`, unless no situation applies. */
 void reach_tally_print(const struct reach_tally *tally, struct tap *tap);
-/* Print a comment such as "reached 24 of 27 situations", unless none applies. It names either these
- * or the rest. */
-void reach_tally_comment(const struct reach_tally *tally, bool names_rest, struct tap *tap);
 /* Add the same three members to an object, or read them. Unknown names are ignored. */
 void reach_tally_to_json(const struct reach_tally *tally, struct json_t *object);
 struct reach_tally reach_tally_from_json(const struct json_t *object);

@@ -12,6 +12,7 @@
 #ifndef HOST_NODE_VIRTUAL_NODES_H
 #define HOST_NODE_VIRTUAL_NODES_H
 
+#include "base/raft/subject.h"
 #include "base/text.h"
 #include "host/node/node_warnings.h"
 #include "host/node/session.h"
@@ -22,13 +23,15 @@ struct virtual_nodes;
 
 struct virtual_program {
     const char *command;
-    const struct jail *jail; /* the sandbox, which must outlive the nodes, or NULL */
+    const struct jail *jail;   /* the sandbox, which must outlive the nodes, or NULL */
+    enum subject_kind subject; /* if it is not set, SUBJECT_NODE */
     bool ignores_reset; /* true if each restart gets a new process, so that no memory survives */
 };
 /* Return ERR_INPUT if the program cannot be executed, or ERR_STORAGE if the directory for the
  * nodes' files cannot be created. */
 err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **nodes);
 void virtual_nodes_close(struct virtual_nodes *nodes);
+enum subject_kind virtual_nodes_subject(const struct virtual_nodes *nodes);
 /* Begin a run with empty directories. If `is_fresh` is true, start new processes instead of using
  * `reset`. */
 void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);

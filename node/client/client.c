@@ -557,7 +557,9 @@ static struct peer_error decode_error(const struct client *client, const struct 
         /* a free slot keeps its request until it is reused */
         if (slot->generation == frame->client.request >> 32 && slot->length == sizeof(error.change))
             memcpy(&error.change, slot->bytes, sizeof(error.change));
-    } else if (!subject_has(client->config.subject, SERVES_SESSIONS) && frame->flag != 0) {
+    } else if (!subject_has(client->config.subject, SERVES_SESSIONS | HAS_PARTS) &&
+               frame->flag != 0) {
+        /* only a user who has written the code knows its meaning */
         error.has_code = true;
         error.code = (int64_t)frame->client.index;
     } else {

@@ -146,6 +146,19 @@ static void pictures_match_the_program(void **state)
     assert_int_equal(sandbox_close(), 0);
 }
 
+/* tests/host/transcripts.sh has the files that take longer. */
+static void terminal_shows_what_the_transcripts_do(void **state)
+{
+    UNUSED(state);
+    static const char *const kinds[] = { "own", "node" };
+    for (size_t i = 0; i < COUNT(kinds); i++) {
+        char line[1024];
+        snprintf(line, sizeof(line), "tests/harness/transcript.py '%s' tests/ctl/terminal/%s.md",
+                 program_path(), kinds[i]);
+        assert_int_equal(system(line), 0);
+    }
+}
+
 static void documents_name_every_preset_and_topic(void **state)
 {
     UNUSED(state);
@@ -251,6 +264,7 @@ int main(void)
         cmocka_unit_test(control_socket_is_documented),
         cmocka_unit_test(members_of_status_are_documented),
         cmocka_unit_test(pictures_match_the_program),
+        cmocka_unit_test(terminal_shows_what_the_transcripts_do),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

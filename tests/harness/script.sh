@@ -15,6 +15,7 @@ never_says() { ! grep -q -e "$1" "$work/out" || fail "did not expect '$1'"; }
 # skip_for package|feature NAME: see tests/harness/skip.h.
 skip_for() { echo "# needs $1: $2"; exit $SKIPPED; }
 needs_go() { command -v go >/dev/null || skip_for package golang-go; }
+needs_namespaces() { unshare --map-root-user --net true || skip_for feature 'user namespaces'; }
 needs_package() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>&1)" = installed ] || skip_for package "$1"; }
 
 # run_tests SETUP TEST...: run the function SETUP and then a test, in one subshell for each test. Print TAP.

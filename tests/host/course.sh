@@ -11,7 +11,7 @@ cd "$work"
 run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
-is_fully_checked() { never_says 'must report\|in the reports\|warning\|not checked'; }
+is_fully_checked() { never_says 'has not found\|in your Raft\|warning\|not checked'; }
 
 # Make a new lab, and change its raft.go with the arguments of sed.
 variant() {
@@ -56,7 +56,7 @@ follower_indexes() {
         -e 's/rf.matchIndex\[rf.me\] = rf.last()/& - 1/; s/index := stored\[.*/& + 1/' \
         -e 's/rf.nextIndex\[i\], rf.heard\[i\] = /rf.matchIndex[i] = -1; &/'
     passes sim "$plan"
-    says 'no `match_index` and `next_index` in the reports'
+    says 'no `match_index` and `next_index` in your Raft'
     never_says warning
 }
 
@@ -122,7 +122,7 @@ habits() {
     passes sim --part C --lanes - "$root/examples/3-restart.plan"
     says 'Start returns index -1'
     for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
-    never_says 'must report'
+    never_says 'has not found'
 
     # the first index is stored in a way that Ringside cannot guess
     variant 's/rf.First, rf.snapshot = index,/rf.Minus, rf.snapshot = -index,/; s/rf\.First/(-rf.Minus)/g; s/First int/Minus int/'

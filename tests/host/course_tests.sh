@@ -195,7 +195,7 @@ END
 
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
-    never_says 'must report\|note:'
+    never_says 'has not found\|note:'
     [ "$(sed -n '/not_applicable:/,$p' out | grep -c 'disk-error\|paused-leader')" = 2 ] ||
         fail 'a tester has neither disks nor pauses'
 

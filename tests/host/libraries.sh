@@ -29,7 +29,6 @@ needs_version() {
     needs_package "$1"
     case $(dpkg-query -W -f '${Version}' "$1") in "$2"[.-]*) ;; *) skip_for feature "version $2 of $1" ;; esac
 }
-needs_namespaces() { unshare --map-root-user --net true || skip_for feature 'user namespaces'; }
 
 etcd_raft() {
     needs_go

@@ -39,7 +39,8 @@ void oracle_set_subject(struct oracle *oracle, enum subject_kind subject)
 {
     oracle->subject = subject;
     if (!subject_has(subject, OBEYS_SETTINGS))
-        safety_set_rules(oracle->safety, (struct safety_rules){ 0 });
+        safety_set_rules(oracle->safety,
+                         (struct safety_rules){ .are_fixed = subject_has(subject, HAS_PARTS) });
 }
 
 void oracle_close(struct oracle *oracle)

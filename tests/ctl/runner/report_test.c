@@ -23,8 +23,7 @@
 static const char *shown(int code, const char *const *words)
 {
     static struct terminal terminal;
-    terminal_open(&terminal, 200, 50, words);
-    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, " s\r\n") != NULL));
+    terminal_open(&terminal, 80, 24, words);
     assert_int_equal(terminal_close(&terminal), code);
 
     for (char *erase; (erase = strstr(terminal.output, "\r\033[K")) != NULL;) {
@@ -36,42 +35,33 @@ static const char *shown(int code, const char *const *words)
 }
 #define SHOWN(code, ...) shown(code, (const char *const[]){ __VA_ARGS__, NULL })
 
-static void pass_is_one_line_and_a_tally(void **state)
+static void verbose_terminal_has_steps_and_counters(void **state)
 {
     UNUSED(state);
     static const char *const subcommands[] = { "sim", "run" };
     const char *plan = sandbox_file("a.plan", PASSES);
     for (size_t i = 0; i < COUNT(subcommands); i++) {
-        const char *text = SHOWN(EXIT_OK, subcommands[i], plan);
-        assert_int_equal(count_matches(text, "\n"), 2);
-        assert_contains(text, "\033[1;32m1 passed\033[m in ");
-
-        text = SHOWN(EXIT_OK, subcommands[i], plan, "--seeds", "1..2");
-        assert_int_equal(count_matches(text, "\n"), 3);
-        assert_contains(text, " of 31 situations");
-
-        text = SHOWN(EXIT_OK, subcommands[i], "-v", plan);
+        const char *text = SHOWN(EXIT_OK, subcommands[i], "-v", plan);
         assert_contains(text, "line 2: wait leader");
         assert_contains(text, "commits: ");
+        assert_contains(text, "\033[1;32m1 passed\033[m in ");
     }
-    assert_contains(SHOWN(EXIT_OK, "sim", "--seeds", "1..2"), " situations; never: ");
+    assert_contains(SHOWN(EXIT_OK, "sim", "-v", "--seeds", "1..2"), "never_reached:");
 }
 
-static void failure_is_a_block_with_the_next_command(void **state)
+static void cause_precedes_the_end_of_shrinking(void **state)
 {
     UNUSED(state);
-    setenv("NO_COLOR", "1", 1);
-    const char *text = SHOWN(EXIT_UNMET, "sim", sandbox_file("a.plan", FAILS));
-    unsetenv("NO_COLOR");
+    const char *text = SHOWN(EXIT_UNMET, "sim", "--for", "1ns", sandbox_file("a.plan", FAILS));
+    assert_ptr_equal(strstr(text, "\033[1;31mFAIL"), text);
+    assert_contains(text, "\n     shrinking stopped at its time limit");
+}
 
-    assert_null(strchr(text, '\033'));
-    assert_memory_equal(text, "FAIL /", 6);
-    assert_contains(text, "\n     failed: line 5: expect value a 2");
-    assert_contains(text, "\n     before shrinking: line 6: expect value a 2");
-    assert_contains(text, "\n     the smallest plan, for `ringside sim ");
-    assert_null(strstr(text, "delay 1ms"));
-    assert_contains(text, "\n     to see why: ringside play ");
-    assert_contains(text, ".rec\r\n1 failed in ");
+static void export_does_not_join_the_progress_line(void **state)
+{
+    UNUSED(state);
+    assert_null(
+        strstr(SHOWN(EXIT_OK, "sim", "--lanes", "-", sandbox_file("a.plan", PASSES)), "running"));
 }
 
 static void answers_are_shown_once(void **state)
@@ -81,9 +71,12 @@ static void answers_are_shown_once(void **state)
         sandbox_file("a.plan", "cluster 3 preset hand\nlog 1 terms 1\nlog 2 terms 1\n"
                                "electable\nkill 1\nelectable\n");
     const char *text = SHOWN(EXIT_OK, "sim", plan);
-    assert_contains(text, "\n     line 4: peers 1 2 could win");
+    assert_contains(text, "\n     line 4: electable: peers 1 2 could win");
     assert_contains(text, "\n     line 6: ");
     assert_int_equal(count_matches(SHOWN(EXIT_OK, "sim", "-v", plan), "peers 1 2 could win"), 1);
+
+    text = SHOWN(EXIT_OK, "sim", sandbox_file("a.plan", PASSES "repeat 200\nget a\nend\n"));
+    assert_contains(text, "line 5: get a: value: 1\r\n     -v shows more answers\r\n");
 }
 
 static void one_number_is_one_seed(void **state)
@@ -269,8 +262,9 @@ static void signal_ends_a_probe(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        IN_SANDBOX(pass_is_one_line_and_a_tally),
-        IN_SANDBOX_FAILED(failure_is_a_block_with_the_next_command),
+        IN_SANDBOX(verbose_terminal_has_steps_and_counters),
+        IN_SANDBOX_FAILED(cause_precedes_the_end_of_shrinking),
+        IN_SANDBOX(export_does_not_join_the_progress_line),
         IN_SANDBOX(answers_are_shown_once),
         IN_SANDBOX(one_number_is_one_seed),
         IN_SANDBOX_FAILED(pipe_ends_with_the_distinct_failures),

@@ -348,7 +348,7 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_int_equal(terminal_close(&terminal), 2);
     assert_null(strstr(terminal.output, "  commits: "));
     assert_null(strstr(terminal.output, "put_ok"));
-    assert_contains(terminal.output, " failed: line 5: ");
+    assert_contains(terminal.output, "a.plan:");
     words[0] = "run";
     run(words);
     /* if stdout is not a terminal, counters that are zero are also printed */
@@ -366,23 +366,6 @@ static const char *terminal_output(const char **words, const char *last, int cod
     return terminal.output;
 }
 
-static void range_of_seeds_ends_with_its_verdict(void **state)
-{
-    UNUSED(state);
-    const char *plan = sandbox_file("a.plan", UNMET);
-    const char *text =
-        terminal_output((const char *[]){ "sim", "--seeds", "1..9", "--jobs", "1", plan, NULL },
-                        "to see why: ringside play ", 2);
-    assert_contains(text, " seed 1 failed; --all also runs the remaining seeds");
-    assert_contains(text, " failed: ");
-    assert_contains(strstr(text, " failed: "), " the smallest plan, for ");
-    assert_null(strstr(text, " trace: "));
-    assert_null(strstr(text, "  ---"));
-    text = terminal_output((const char *[]){ "sim", "--seeds", "1..2", NULL },
-                           "1 passed (2 runs) in ", 0);
-    assert_contains(text, "ok   random plans, seeds 1..2\r\n");
-}
-
 static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **state)
 {
     UNUSED(state);
@@ -390,10 +373,9 @@ static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **st
         "sim", "--no-shrink", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
         NULL
     };
-    const char *text = terminal_output(words, " to see why: ringside play ", 3);
-    assert_contains(text, ".rec, continues to the harm: peers diverge\r\n     to see why: ");
-    assert_null(strstr(strstr(text, "ringside play") + 1, "ringside play"));
-    assert_contains(text, " failed: early commit: <<COMMITS_OLD_TERM peer=1 term=4>>");
+    const char *text = terminal_output(words, "to see why", 3);
+    assert_contains(text, "to see the harm");
+    assert_contains(text, "commit-by-counting.plan: early commit: ");
     assert_null(strstr(text, "commit-quorum"));
     assert_null(strstr(text, "elections: "));
     run(words);
@@ -564,7 +546,6 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
-        IN_SANDBOX_FAILED(range_of_seeds_ends_with_its_verdict),
         IN_SANDBOX_FAILED(passing_run_says_that_its_bug_was_on),
         IN_SANDBOX_FAILED(terminal_gets_no_counters_or_abbreviations_after_a_failure),
         IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),

@@ -64,6 +64,7 @@ int terminal_close(struct terminal *terminal)
     int status = 0;
     WAIT_UNTIL(
         (terminal_read(terminal), waitpid(terminal->pid, &status, WNOHANG) == terminal->pid));
+    terminal_read(terminal);
     close(terminal->master);
     return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
 }
