@@ -21,6 +21,7 @@ struct pair {
     uint64_t drained_ns, drained_requests;
     uint32_t last_sender;
     uint64_t unanswered;
+    uint64_t terms[2]; /* at the last batch in each direction */
 };
 struct storms {
     uint64_t requests; /* to all nodes */
@@ -58,27 +59,47 @@ static void drain(struct pair *pair, uint64_t time_ns, uint64_t requests)
     if (flood->level == 0) *flood = (struct flood){ .begin_ns = now_ns };
 }
 
+/* Return the repeats of all flooding pairs that no backlog explains (MS3) (MS4). */
+static uint64_t count_repeats(struct storms *storms, uint64_t time_ns)
+{
+    uint64_t sum = 0;
+    for (uint32_t a = 1; a <= PEER_MAX; a++)
+        for (uint32_t b = a; b <= PEER_MAX; b++) {
+            struct pair *pair = &storms->pairs[a][b];
+            if (pair->flood.repeat_level < CALM_MAX) continue;
+
+            drain(pair, time_ns, storms->requests);
+            uint64_t repeats = pair->flood.repeat_level;
+            sum += repeats - MIN_OF(repeats, CATCH_UP_MESSAGES * pair->unanswered);
+        }
+    return sum;
+}
+
 static bool add_messages(struct storms *storms, const struct trace_event *event,
                          struct violation *violation)
 {
     struct pair *pair = pair_of(storms, event->self, event->other);
     struct flood *flood = &pair->flood;
-    uint64_t count = event->a, new_count = event->b;
+    uint64_t count = event->a;
     drain(pair, event->time_ns, storms->requests);
 
     bool is_one_sided = pair->last_sender == event->self && event->other != event->self;
     if (is_one_sided && flood->level < CALM_MAX) pair->unanswered += count;
     pair->last_sender = event->self;
 
+    uint64_t *term = &pair->terms[event->self < event->other];
+    bool has_news = event->b > 0 && event->term == *term; /* (MS5) */
+    *term = event->term;
+
     flood->messages += count;
     flood->level += count;
-    flood->repeat_level = new_count > 0 ? 0 : flood->repeat_level + count;
+    flood->repeat_level = has_news ? 0 : flood->repeat_level + count;
 
     uint64_t backlog = CATCH_UP_MESSAGES * pair->unanswered; /* (MS3) */
     uint64_t whole_log = CATCH_UP_MESSAGES * storms->requests;
-    if (flood->repeat_level <= REPEATS_MAX + backlog &&
-        flood->level <= MESSAGES_MAX + backlog + whole_log)
-        return false;
+    bool repeats = flood->repeat_level >= CALM_MAX + backlog &&
+                   count_repeats(storms, event->time_ns) > REPEATS_MAX;
+    if (!repeats && flood->level <= MESSAGES_MAX + backlog + whole_log) return false;
 
     *violation = VIOLATION(BETWEEN_NODES, .peer = MIN_OF(event->self, event->other),
                            .other = MAX_OF(event->self, event->other), .count = flood->messages,

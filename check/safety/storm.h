@@ -6,7 +6,9 @@
  *        (MS2) the buckets of a follower are emptied whenever it makes progress. A leader's own
  *              progress does not excuse its exchange with a follower that is stuck
  *        (MS3) messages that a node has left unanswered raise the limits, because it may answer
- *              them all at once. */
+ *              them all at once
+ *        (MS4) all pairs share the limit for repeats, so a large cluster takes no longer to fail
+ *        (MS5) messages count as repeats while their sender's term keeps changing. */
 #ifndef CHECK_SAFETY_STORM_H
 #define CHECK_SAFETY_STORM_H
 

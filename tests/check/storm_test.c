@@ -13,6 +13,7 @@ static const struct row {
     uint32_t rounds, round_ms;
     uint32_t more_nodes, new_messages, requests;
     uint32_t unanswered; /* batches of heartbeats before the first round */
+    uint32_t elections;  /* in each round */
     struct trace_event progress;
 } rows[] = {
     { "ping-pong", true, 70, .round_ms = 10 },
@@ -21,6 +22,10 @@ static const struct row {
     { "only the leader makes progress", true, 80, 10, .requests = 2,
       .progress = { .kind = TRACE_COMMITTED, .self = 1 } },
     { "a backlog does not end", true, 300, 10, .unanswered = 60 },
+    { "ping-pong with four followers", true, 20, 10, .more_nodes = 3 },
+    { "each message starts an election", true, 70, 10, .new_messages = BATCH, .elections = BATCH },
+    { "fast elections", false, 5000, 100, .new_messages = BATCH, .elections = BATCH },
+    { "four followers step back", false, 400, 10, .more_nodes = 3, .new_messages = BATCH },
     { "heartbeats every millisecond", false, 5000, .round_ms = 100 },
     { "a large cluster", false, 500, 100, .more_nodes = PEER_MAX - 2 },
     { "40,000 steps back or chunks", false, 400, 10, .new_messages = BATCH },
@@ -31,12 +36,13 @@ static const struct row {
 };
 
 static struct storms *storms;
-static uint64_t now_ns;
+static uint64_t now_ns, term;
 static struct violation violation;
 
 static void add_traffic(uint8_t from, uint8_t to, uint64_t count, uint64_t new_count)
 {
     struct trace_event event = { now_ns, TRACE_TRAFFIC, from, to, .a = count, .b = new_count };
+    event.term = term;
     storms_check_event(storms, &event, &violation);
 }
 
@@ -48,6 +54,7 @@ static void only_storms_are_reported(void **state)
     for (uint32_t i = 0; i < row->unanswered; i++, now_ns += NS_PER_S) add_traffic(1, 2, BATCH, 0);
 
     for (uint32_t i = 0; i < row->rounds; i++, now_ns += row->round_ms * NS_PER_MS) {
+        term += row->elections;
         add_traffic(1, PEER_NONE, row->requests, 0);
         storms_check_event(storms, &row->progress, &violation);
         for (uint32_t other = 2; other <= 2 + row->more_nodes; other++) {
