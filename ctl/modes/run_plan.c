@@ -180,10 +180,8 @@ static void save_events(const struct run_config *config, FILE *trace, uint32_t p
 /* Return true if a lack of time can explain the failure. */
 static bool may_be_lateness(const struct run_result *result)
 {
-    const struct violation *violation = &result->violation;
-    bool is_silent = violation_kind(violation) == FAILURE_PROTOCOL_ERROR &&
-                     violation->signature == PROBLEM_SILENT;
-    return is_silent || (violation->reason == VIOLATION_STEP_FAILED && result->unreported == 0);
+    bool is_unmet = result->violation.reason == VIOLATION_STEP_FAILED && result->unreported == 0;
+    return is_unmet || run_result_is_hang(result);
 }
 
 /* Keep only the starvation that occurs while the current step counts elections. */

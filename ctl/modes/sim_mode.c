@@ -383,7 +383,9 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     struct plan_run original;
     struct runner_config config = config_of(suite);
     config.is_fresh = true;
-    plan_run_simulate(&config, suite_plan_text(suite, failure->test, failed->seed), &original);
+    plan_run_parse(suite_plan_text(suite, failure->test, failed->seed), &original);
+    bool only_records = options->no_shrink && options->has_seeds;
+    if (!only_records) runner_run(&config, &original.plan, NULL, &original.result);
     bool repeats = failure_id_equals(original.result.id, failed->id.text);
 
     struct printed_run run = { 0 };

@@ -16,6 +16,8 @@ enum { FEW_LINES = 10, PAIR_LINES = 16 };
 enum { SEEDS_TRIED = 20, FEW_SEEDS = 3 };
 /* After so many turns of a user's nodes, try neither other seeds nor pairs of lines. */
 enum { THOROUGH_TURNS = 150000 };
+/* A storm or a hang takes seconds to recognize, so stop after so many of them. */
+enum { SLOW_FAILURES_MAX = 4 };
 
 struct shrink {
     struct runner_config config;
@@ -28,7 +30,7 @@ struct shrink {
     const struct step *failed_step;
     /* the steps before the failed one that are not faults, as text */
     char *non_faults;
-    uint32_t runs_left;
+    uint32_t runs_left, slow_failures;
     uint64_t node_turns; /* of a user's nodes, in all runs so far */
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
     uint32_t seeds;
@@ -269,12 +271,16 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     runner_run(&shrink->config, plan, NULL, &outcome);
     if (!subject_has(runner_subject(&shrink->config), HAS_CHEAP_TURNS))
         shrink->node_turns += outcome.counts[COUNT_TURNS];
+    bool is_storm = violation_kind(&outcome.violation) == FAILURE_MESSAGE_STORM;
+    shrink->slow_failures += is_storm || run_result_is_hang(&outcome);
+
     *hash = outcome.hash;
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
 
 static bool has_reached_limit(const struct shrink *shrink)
 {
+    if (shrink->slow_failures >= SLOW_FAILURES_MAX) return true;
     if (shrink->is_thorough && shrink->node_turns > THOROUGH_TURNS) return true;
     return shrink->runs_left == 0 || (shrink->config.stopped != NULL && shrink->config.stopped());
 }
