@@ -8,11 +8,6 @@ bool link_rule_is_faultless(const struct link_rule *rule)
            rule->bytes_per_s == 0 && rule->unreliable == UNRELIABLE_OFF;
 }
 
-bool link_rule_loses_messages(const struct link_rule *rule)
-{
-    return rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
-}
-
 bool link_rule_blocks(const struct link_rule *rule)
 {
     return rule->cut || rule->loss_ppm == PPM || rule->corrupt_ppm == PPM;

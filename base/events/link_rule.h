@@ -47,8 +47,6 @@ struct link_latency {
 struct link_rule link_rule_with_latency(const struct link_rule *rule,
                                         const struct link_latency *latency);
 bool link_rule_is_faultless(const struct link_rule *rule);
-/* Return true if the rule drops or corrupts messages at random. A cut does not count. */
-bool link_rule_loses_messages(const struct link_rule *rule);
 /* Return true if no message gets through, because the link is cut, or drops or corrupts 100%. */
 bool link_rule_blocks(const struct link_rule *rule);
 /* Return true if all rates are at most PPM, delay_min <= delay_max, cut is 0 or 1, and unreliable

@@ -77,7 +77,6 @@ struct history {
     bool has_origin;
     uint64_t origin_ns;
     bool has_literals; /* true if strings keep their quotes, so that 4 is not "4" */
-    bool has_retries;  /* true if clients are known to repeat requests that get no answer */
     struct expected_failures expected;
     struct operation_errors errors;
 };

@@ -258,9 +258,6 @@ void workload_add_pending(struct workload *workload)
 
 void workload_end(struct workload *workload)
 {
-    const struct virtual_nodes *nodes = workload->world->nodes;
-    workload->history.has_retries = nodes == NULL || virtual_nodes_traits(nodes)->can_retry;
-
     size_t completed = workload->history.count;
     workload_add_pending(workload);
     for (size_t i = completed; i < workload->history.count; i++)

@@ -116,18 +116,7 @@ static uint64_t history_now(const struct interpreter *run)
     return backend->history_now != NULL ? backend->history_now(backend->state) : run->now_ns;
 }
 
-/* Call this before a command. Return true if the command can change the conditions. */
-static bool end_stretch(struct interpreter *run, const struct command *command)
-{
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    if (!conditions_depend_on(command, view.coverage.election_ms)) return false;
-
-    conditions_update(&run->conditions, &view, history_now(run));
-    return true;
-}
-
-static void begin_stretch(struct interpreter *run, const struct command *command)
+static void update_conditions(struct interpreter *run, const struct command *command)
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
@@ -177,10 +166,8 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     const struct command *command = step->command;
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
-    bool changes_conditions = end_stretch(run, command);
     err_t err = run->backend->execute(run->backend->state, command, &effect);
-    if (err == ERR_OK && changes_conditions && command_had_effect(command, &effect))
-        begin_stretch(run, command);
+    if (err == ERR_OK && command_had_effect(command, &effect)) update_conditions(run, command);
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, command, &effect);
@@ -296,6 +283,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
         run->result.excuses.operations.of[verb_operation(step->command->verb)]++;
     if (step->no_answer) {
+        if (run->conditions.is_harsh) conditions_begin_stall(&run->conditions, history_now(run));
         check_no_answer(run, step, &answer);
         return true;
     }
@@ -335,7 +323,7 @@ static bool may_wait_for_leader(const struct interpreter *run)
 static bool submit_change(struct interpreter *run, const struct step *step)
 {
     err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
-    if (err == ERR_OK) begin_stretch(run, step->command);
+    if (err == ERR_OK) update_conditions(run, step->command);
 
     bool may_wait = may_wait_for_leader(run);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) {
@@ -817,10 +805,8 @@ static void end_expectation(struct interpreter *run, const struct step *step)
     bool has_waited = step->for_ns == 0 && run->now_ns > run->step_start_ns;
     if (has_leader && has_waited) run->conditions.leader_ns = history_now(run);
 
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    conditions_end_stall(&run->conditions, has_leader ? CONDITION_HARSH : CONDITION_DEGRADED, &view,
-                         history_now(run));
+    if (has_leader || !run->conditions.is_harsh)
+        conditions_end_stall(&run->conditions, history_now(run));
 }
 
 /* Check an expectation. Return true when the step is done, whether it passed or failed. */
@@ -1043,7 +1029,7 @@ static void decide_result(struct interpreter *run)
 
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    conditions_update(&run->conditions, &view, history_now(run));
+    conditions_finish(&run->conditions, &view, history_now(run));
 
     bool is_judged = subject_has(view.coverage.subject, REPORTS_EACH_CHANGE);
     bool shows_elections =

@@ -59,7 +59,7 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
     free(successes_ns);
 }
 
-/* Faults can make so many attempts of one kind fail in a correct program, with no success. */
+/* With faults, so few failures of one kind deserve no warning. */
 enum { UNLUCKY_ATTEMPTS = 8 };
 
 /* A history may be empty if the plan has blocked its operations on purpose. */
@@ -72,41 +72,38 @@ static bool is_empty_on_purpose(const struct run_result *result, const struct hi
            !attempts_are_in_vain(&operations.writes);
 }
 
-static void add_excused(struct attempt_list *list, struct attempts attempts)
-{
-    attempts.excused = MIN_OF(attempts.excused, attempts.tried - attempts.worked);
-    attempt_list_add(list, &attempts);
-}
-
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions)
 {
-    struct attempt_list *list = &result->attempts;
-    for (struct attempts *item = list->items; item < list->items + list->count; item++)
-        if (result->excuses.is_disturbed)
-            item->excused = MIN_OF((uint64_t)UNLUCKY_ATTEMPTS, item->tried - item->worked);
-
-    size_t failures[OPERATION_COUNT][EXCUSE_COUNT] = { 0 };
+    struct expected_failures of_steps = result->excuses.operations;
+    struct expected_failures expected = of_steps, excused = of_steps;
+    bool has_ignored = ignore_list_total(&result->ignored).runs > 0; /* it may be the true cause */
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         if (operation->status == HISTORY_OK) continue;
 
-        failures[operation->op][conditions_excuse(conditions, operation, history->has_retries)]++;
-    }
+        bool is_expected = conditions_expect_failure(conditions, operation);
+        if (is_expected && !operation->is_load && of_steps.of[operation->op] > 0) {
+            of_steps.of[operation->op]--; /* its step has already counted it */
+            continue;
+        }
 
-    struct expected_failures expected = result->excuses.operations;
-    for (size_t op = 0; op < OPERATION_COUNT; op++) expected.of[op] += failures[op][EXCUSE_BLOCKED];
+        bool is_cut_off = !has_ignored && conditions_cut_off(conditions, operation);
+        expected.of[operation->op] += is_expected;
+        excused.of[operation->op] += is_expected || is_cut_off;
+    }
     if (is_empty_on_purpose(result, history, expected)) result->unchecked_history[0] = '\0';
 
-    bool has_ignored = ignore_list_total(&result->ignored).runs > 0; /* it may be the true cause */
-    for (size_t op = 0; op < OPERATION_COUNT && !has_ignored; op++)
-        expected.of[op] += failures[op][EXCUSE_CUT_OFF] +
-                           MIN_OF(failures[op][EXCUSE_BAD_LUCK], (size_t)UNLUCKY_ATTEMPTS);
+    struct attempt_list *list = &result->attempts;
+    struct history_attempts operations = history_count_attempts(history, excused);
+    attempt_list_add(list, &operations.reads);
+    attempt_list_add(list, &operations.writes);
+    for (size_t op = 0; op < OPERATION_COUNT; op++) attempt_list_add(list, &operations.kinds[op]);
 
-    struct history_attempts operations = history_count_attempts(history, expected);
-    add_excused(list, operations.reads);
-    add_excused(list, operations.writes);
-    for (size_t op = 0; op < OPERATION_COUNT; op++) add_excused(list, operations.kinds[op]);
+    for (struct attempts *item = list->items; item < list->items + list->count; item++) {
+        if (result->excuses.is_disturbed && !item->is_required) item->excused += UNLUCKY_ATTEMPTS;
+        item->excused = MIN_OF(item->excused, item->tried - item->worked);
+    }
 }
 
 void run_result_check_comeback(struct run_result *result, const struct history *history)
@@ -188,6 +185,12 @@ err_t failure_id_check(const char *name)
                    "unknown failure '%.64s' (expected a rule such as commit-quorum, or an ID from "
                    "`sim --all` such as commit-quorum/commits-old-term)%s",
                    name, suggestion.text);
+}
+
+bool run_result_is_hang(const struct run_result *result)
+{
+    return violation_kind(&result->violation) == FAILURE_PROTOCOL_ERROR &&
+           result->violation.signature == PROBLEM_SILENT;
 }
 
 /* The kernel does not tell Ringside how a node's call has ended, so only the node's words do. */

@@ -116,6 +116,8 @@ void run_result_set_unsafe(struct run_result *result, const struct violation *vi
 struct failure_id failure_id_of_step(const struct step *step);
 /* Return ERR_INPUT unless `name` is a kind of failure or an ID that a run can end with. */
 err_t failure_id_check(const char *name);
+/* Return true if the run has failed because a node did not react. */
+bool run_result_is_hang(const struct run_result *result);
 /* Return true if the failure quotes a node's ENOSPC, and the plan has not asked for one. */
 bool run_result_has_real_enospc(const struct run_result *result);
 

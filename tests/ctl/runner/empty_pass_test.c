@@ -1,5 +1,5 @@
 /* tests/ctl/runner/empty_pass_test.c - a pass needs attempts that have worked, and a correct
- * program is not blamed for those that its plan dooms. */
+ * program is not blamed for those that its plan expects to fail. */
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
@@ -97,11 +97,21 @@ static const struct row {
       { NODE "drops-write retries=true" },
       EXIT_UNMET,
       NO_WRITES },
-    { "a write that is sent once may be unlucky",
-      "cluster 3\nkill 3\n" FEW_CLIENTS "wait 1s\n",
+    { "heavy faults excuse no write",
+      "cluster 3\ndrop 30%\nskew +10%\nkill 3\n" FEW_CLIENTS "wait 1s\n",
       { NODE "drops-write" },
+      EXIT_UNMET,
+      NO_WRITES },
+    { "an expected stall ends with its faults",
+      "cluster 1\npause 1\nput a 1 expect no answer for 1s\nresume 1\nevery 9s put a 2\nwait 2s\n",
+      { NODE "drops-write" },
+      EXIT_UNMET,
+      NO_WRITES },
+    { "a load may fail beside a write that is expected to",
+      NO_MAJORITY "load put 50/s\nput a 1 expect no answer for 2s\n",
+      { "--strict" },
       EXIT_OK,
-      "warning: nothing to check" },
+      "" },
     { "the end of the plan excuses no old write",
       "cluster 1\nevery 100ms put a 1\nwait 3s\nget a\n",
       { NODE "drops-write" },
@@ -142,11 +152,11 @@ static const struct row {
       { "--strict" },
       EXIT_OK,
       "" },
-    { "a load without a majority is only a warning",
+    { "a load without a majority tests nothing",
       NO_MAJORITY "load put 50/s\nwait 9s\n",
       { "--seeds=1..3" },
-      EXIT_OK,
-      "warning: nothing to check" },
+      EXIT_UNMET,
+      NO_WRITES },
     { "an answered question is a result",
       "cluster 3 preset hand\nlog 1 terms 1\nelectable\n",
       { "--strict" },
