@@ -8,8 +8,8 @@ RUN apt-get update && apt-get build-dep -y --no-install-recommends ./ && make de
 
 FROM docker.io/library/debian:13-slim
 COPY --from=build /source/build/deb/ringside_*.deb /tmp/
-RUN apt-get update && apt-get install -y --no-install-recommends /tmp/ringside_*.deb bubblewrap golang-go \
-    && rm -rf /tmp/*.deb /var/lib/apt/lists/* && useradd --create-home ringside
+RUN apt-get update && apt-get install -y --no-install-recommends /tmp/ringside_*.deb bubblewrap golang-go delve \
+    && rm -rf /tmp/*.deb /var/lib/apt/lists/* && useradd --create-home --uid 1000 ringside
 USER ringside
 WORKDIR /home/ringside
 ENV LANG=C.UTF-8 TERM=xterm-256color
