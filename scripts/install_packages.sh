@@ -1,6 +1,6 @@
 #!/bin/sh
 # scripts/install_packages.sh PACKAGE... - install those of these Debian packages that are missing, or print the command
-# if that needs a password. Does nothing on a system without apt-get. Run by `make run`, `make test` and .ci/run.
+# if that fails. Does nothing on a system without apt-get. Run by `make run`, `make test` and .ci/run.
 command -v apt-get >/dev/null || exit 0
 
 installed=$(dpkg-query -W -f '${db:Status-Status} ${Package}\n' "$@" 2>/dev/null)
@@ -10,10 +10,17 @@ for package; do
 done
 [ -n "$missing" ] || exit 0
 
-apt="env DEBIAN_FRONTEND=noninteractive apt-get -q"
-[ "$(id -u)" = 0 ] || apt="sudo -n $apt"
+if [ "$(id -u)" = 0 ]; then
+    sudo=""
+elif [ -t 2 ]; then
+    sudo="sudo"
+else
+    sudo="sudo -n" # without a terminal, a question for the password would wait forever
+fi
+
+# One sudo asks only once. A failed update is ignored, because only an unrelated source may be unreachable.
 echo "installing missing packages:$missing"
-$apt update >/dev/null 2>&1 # this also fails if only an unrelated source is unreachable
-$apt install -y --no-install-recommends $missing >/dev/null 2>&1 && exit 0
+$sudo env DEBIAN_FRONTEND=noninteractive sh -c \
+    'exec >/dev/null 2>&1; apt-get update; apt-get install -y --no-install-recommends "$@"' sh $missing && exit 0
 echo "ringside needs some packages; type: sudo apt-get install$missing" >&2
 exit 1

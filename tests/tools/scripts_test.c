@@ -31,6 +31,37 @@ static void museum_explores_a_bug_in_the_core(void **state)
         0);
 }
 
+/* A test must not install packages, so this user's `sudo` only prints its first argument. */
+static void sudo_may_ask_only_in_a_terminal(void **state)
+{
+    UNUSED(state);
+    setenv("D", sandbox_path(""), 1);
+    int status = system("echo 'echo 1000' >$D/id; echo 'echo sudo $1' >$D/sudo; : >$D/apt-get;"
+                        "chmod +x $D/id $D/sudo $D/apt-get; PATH=$D:$PATH; exec </dev/null;"
+                        "scripts/install_packages.sh absent >$D/piped 2>&1 &&"
+                        "script -qec 'scripts/install_packages.sh absent' /dev/null >$D/typed");
+    assert_int_equal(status, 0);
+
+    char *piped = file_read_text(sandbox_path("piped"));
+    char *typed = file_read_text(sandbox_path("typed"));
+    assert_contains(piped, "packages: absent\nsudo -n\n");
+    assert_contains(typed, "packages: absent\r\nsudo env\r\n");
+    free(piped);
+    free(typed);
+}
+
+static void kubernetes_job_keeps_a_failure_on_its_volume(void **state)
+{
+    UNUSED(state);
+    setenv("R", program_path(), 1);
+    setenv("D", sandbox_path(""), 1);
+    int status = system("job=$(grep -A 1 'exec ringside' examples/kubernetes-job.yaml | xargs |"
+                        "      sed 's|ringside|$R|; s|/results|$D|g');"
+                        "JOB_COMPLETION_INDEX=3 sh -c \"$job --bug apply-all\" >$D/output");
+    assert_int_equal(WEXITSTATUS(status), 3);
+    assert_int_equal(system("test -s $D/3.json && $R play --dump $D/3.rec >$D/output"), 0);
+}
+
 /* A shell script that acts like a test program, and the end of the runner's output. */
 static const struct report {
     const char *name, *script;
@@ -71,6 +102,8 @@ int main(void)
 {
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(kubernetes_job_keeps_a_failure_on_its_volume));
     for (size_t i = 0; i < COUNT(commands); i++)
         group_add_test(&(struct CMUnitTest){ commands[i], script_fails_if_nothing_was_tested,
                                              sandbox_setup, sandbox_teardown,
