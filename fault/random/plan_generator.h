@@ -145,12 +145,15 @@ void generator_print_needless_snapshot(struct plan_generator *plan);
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
 /* Require a leader, and a write that succeeds. */
 void generator_expect_progress(struct plan_generator *plan);
+/* End the load and the plan. No fault may be left. */
+void generator_print_agreement(struct plan_generator *plan);
 void generator_print_liveness_phase(struct plan_generator *plan);
 
 /* ---- fault/random/random_server.c: safety phases for unmodified servers ---- */
 struct server_phase {
     uint32_t peers; /* the size of its cluster */
     void (*print)(struct plan_generator *plan, const struct node_traits *server);
+    bool is_whole_plan; /* no liveness phase follows, but only the agreement */
 };
 /* Return the phase for a seed. Its `print` is NULL if the plan is to have an ordinary phase. */
 struct server_phase generator_choose_server_phase(const struct plan_generator *plan, uint64_t seed,

@@ -351,7 +351,7 @@ static void print_final_reads(struct plan_generator *plan)
     if (plan->burst_keys > 0) emit(plan, "load get burst %u", plan->burst_keys);
 }
 
-static void print_agreement(struct plan_generator *plan)
+void generator_print_agreement(struct plan_generator *plan)
 {
     if (!has(plan, CLIENTS)) {
         expect_leader(plan);
@@ -395,5 +395,4 @@ void generator_print_liveness_phase(struct plan_generator *plan)
         print_true_clocks(plan);
         print_repair(plan);
     }
-    print_agreement(plan);
 }

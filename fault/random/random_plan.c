@@ -332,7 +332,9 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
     if (phase.print != NULL) phase.print(&plan, node);
     else if (plan.has_opening) print_opening_and_safety_phase(&plan, seed, node);
     else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
-    generator_print_liveness_phase(&plan);
+
+    if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);
+    generator_print_agreement(&plan);
 
     CHECK(fclose(plan.file) == 0);
     return text;

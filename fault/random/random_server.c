@@ -4,8 +4,10 @@
 #include "fault/random/plan_generator.h"
 
 #include "base/events/state_member.h"
+#include "base/raft/time_scale.h"
 
 enum { USUAL_COMPACTION_WRITES = 2000, SMALL_BYTES = 16 };
+enum { STABLE_MS = 1200 }; /* some servers accept changes only after such a time without faults */
 
 /* Stop as many voters as a quorum allows, except for `needed`, and require progress. */
 static void rely_on(struct plan_generator *plan, peer_set voters, uint32_t needed,
@@ -92,34 +94,68 @@ static uint32_t fewest_voters(const struct node_traits *server)
     return MAX_OF(server->peers_min, 2u);
 }
 
-/* The first request may be refused or lost, so ask until the change is confirmed. */
+static bool can_change(const struct plan_generator *plan, const struct node_traits *server)
+{
+    bool has_functions = (server->members & STATE_BIT(SINGLE_CHANGES)) != 0;
+    return has(plan, ROLES) && has_functions && fewest_voters(server) + 2 <= PEER_MAX;
+}
+
+static peer_set choose_several(struct plan_generator *plan, uint32_t count)
+{
+    peer_set chosen = 0;
+    while (peer_count(chosen) < count) chosen |= peer_bit(random_between(plan, 1, plan->peers));
+    return chosen;
+}
+
+/* A server changes one member per request. */
+static void emit_for_each(struct plan_generator *plan, const char *before, peer_set peers,
+                          const char *after)
+{
+    for (uint32_t id = 1; id <= plan->peers; id++)
+        emit_peers(plan, before, peers & peer_bit(id), after);
+}
+
+/* A request may be refused or lost, so ask until these peers have joined or left. Many leaders
+ * refuse to remove themselves, so peers that are slow to leave are paused for most of the time. */
+static void confirm_changes(struct plan_generator *plan, peer_set changed, peer_set *voters)
+{
+    peer_set leaving = changed & *voters;
+    *voters ^= changed;
+
+    emit(plan, "repeat 1");
+    emit_for_each(plan, leaving != 0 ? "every {250..350}ms remove" : "every 300ms add", changed,
+                  "");
+    generator_expect_progress(plan);
+
+    emit_peers(plan, "every 5s resume", leaving, "\nwait 1s");
+    emit_peers(plan, "every 5s pause", leaving, "");
+    emit_peers(plan, "wait voters", *voters, " within 30s\nend");
+    emit_peers(plan, "resume", leaving, "");
+}
+
 static void print_change(struct plan_generator *plan, uint32_t id, peer_set *voters)
 {
     bool is_removal = peer_in(*voters, id);
-    const char *verb = is_removal ? "remove" : "add";
     generator_expect_progress(plan);
     if (is_removal && has(plan, TRANSFERS) && chance(plan, 30))
         emit(plan, "transfer %u nowait", id);
-    emit_wait(plan, 300, 1200); /* some servers accept changes only from a stable cluster */
+    emit_wait(plan, 300, STABLE_MS);
 
-    emit(plan, "%s %u nowait", verb, id);
+    emit(plan, "%s %u nowait", is_removal ? "remove" : "add", id);
     interrupt(plan, id, is_removal ? 10 : 200);
-
-    *voters ^= peer_bit(id);
-    emit(plan, "repeat 1\nevery 300ms %s %u", verb, id);
-    generator_expect_progress(plan);
-    emit_peers(plan, "wait voters", *voters, " within 30s\nend");
+    confirm_changes(plan, peer_bit(id), voters);
 }
 
-/* Peers leave and return under load. The liveness phase finds them all as voters again. */
-static void print_changes(struct plan_generator *plan, const struct node_traits *server)
+static void print_light_load(struct plan_generator *plan)
 {
-    peer_set all = peers_up_to(plan->peers), voters = all;
     plan->load_keys = 20;
     emit(plan, "load put+get 60/s keys %u clients 12", plan->load_keys);
+}
 
-    do print_change(plan, generator_choose_peer(plan, voters), &voters);
-    while (peer_count(voters) > fewest_voters(server) && chance(plan, 40));
+/* The liveness phase must find all peers as voters again. */
+static void print_returns(struct plan_generator *plan, peer_set voters)
+{
+    peer_set all = peers_up_to(plan->peers);
     rely_on(plan, voters, generator_choose_peer(plan, voters), 20);
 
     while (voters != all) {
@@ -130,26 +166,110 @@ static void print_changes(struct plan_generator *plan, const struct node_traits 
     emit(plan, "load off");
 }
 
+/* Peers leave and return under load. */
+static void print_changes(struct plan_generator *plan, const struct node_traits *server)
+{
+    peer_set voters = peers_up_to(plan->peers);
+    print_light_load(plan);
+
+    do print_change(plan, generator_choose_peer(plan, voters), &voters);
+    while (peer_count(voters) > fewest_voters(server) && chance(plan, 40));
+    print_returns(plan, voters);
+}
+
+/* A leader and one follower are cut off, and the leader is asked to remove two of the other three.
+ * If it begins the second change before the first is committed, both sides have a quorum
+ * [T §4.1]. */
+static void print_cut_off_changes(struct plan_generator *plan, const struct node_traits *server)
+{
+    UNUSED(server);
+    peer_set voters = peers_up_to(plan->peers), leaving = choose_several(plan, 2);
+    print_light_load(plan);
+
+    /* neither `leader` nor `follower` selects a dead peer */
+    emit_peers(plan, "kill", leaving, "");
+    generator_expect_progress(plan);
+    emit(plan, "wait 1s\npartition leader follower | rest\nrestart all");
+
+    emit_for_each(plan, "remove", leaving, " nowait\nwait {5..30}ms");
+    emit(plan, "wait {1500..2500}ms\nheal");
+    confirm_changes(plan, leaving, &voters);
+    print_returns(plan, voters);
+}
+
+/* ---- everything at once ---- */
+
+/* Each fault begins before the previous one ends. */
+static void print_dense_round(struct plan_generator *plan)
+{
+    emit_wait(plan, 300, chance(plan, 30) ? 2 * STABLE_MS : 700);
+    emit(plan, "kill minority");
+    emit_wait(plan, 50, 250);
+    emit(plan, "partition {@ random,@ random,minority} | rest");
+    emit_wait(plan, 150, 450);
+    emit(plan, "restart all\npause random");
+    emit_wait(plan, 150, 450);
+    emit(plan, "heal\nkill {majority,majority,all,@ random}\nresume all");
+    emit_wait(plan, 20, 120);
+    emit(plan, "restart all");
+}
+
+/* The load has no rate, so each client sends as soon as it has an answer. No request has to
+ * succeed, and the voters are unknown afterwards. */
+static void print_dense_faults(struct plan_generator *plan, const struct node_traits *server)
+{
+    peer_set changing = 0;
+    if (can_change(plan, server))
+        changing =
+            choose_several(plan, random_between(plan, 2, plan->peers - fewest_voters(server)));
+
+    plan->subject = has(plan, ROLES) ? "leader" : "random";
+    plan->load_keys = 8;
+    emit(plan, "load put+get+cas keys %u clients 20", plan->load_keys);
+    emit_for_each(plan, "every {100..250}ms add", changing, "");
+
+    emit(plan, "repeat 1");
+    if (has(plan, SNAPSHOTS)) emit(plan, "every {100..400}ms snapshot random");
+    emit_for_each(plan, "wait {50..200}ms\nevery {300..900}ms remove", changing, "");
+
+    /* about a minute of real time, but between 20 and 100 election timeouts */
+    uint32_t minute_ms = 60000 * USUAL_ELECTION_MS / MAX_OF(server->election_ms, 600u);
+    while (plan->at_ms < MAX_OF(minute_ms, 20u * USUAL_ELECTION_MS)) print_dense_round(plan);
+    emit(plan, "end\nwait %ums", STABLE_MS);
+}
+
 /* ---- the choice ---- */
 
 struct server_phase generator_choose_server_phase(const struct plan_generator *plan, uint64_t seed,
                                                   const struct node_traits *server)
 {
-    struct server_phase ordinary = { plan->peers, NULL };
+    struct server_phase ordinary = { .peers = plan->peers };
     if (!server->is_polled || !has(plan, CLIENTS | RESTARTS)) return ordinary;
 
-    uint32_t with_spare = MAX_OF(plan->peers, 3u);
-    struct server_phase changes = { MAX_OF(plan->peers, fewest_voters(server) + 1), print_changes };
-    bool can_change = has(plan, ROLES) && (server->members & STATE_BIT(SINGLE_CHANGES)) != 0;
+    bool changes = can_change(plan, server);
+    uint32_t smallest = MAX_OF(server->peers_min, 1u), with_spare = MAX_OF(plan->peers, 3u);
+    uint32_t shrinkable = MAX_OF(plan->peers, fewest_voters(server) + 1);
+    uint32_t large = MAX_OF(changes ? fewest_voters(server) + 2 : smallest, 5u);
 
-    switch (seed % 10) {
-    case 2:
-        return (struct server_phase){ MAX_OF(server->peers_min, 1u), print_early_acknowledgments };
-    case 3:
-    case 8: return can_change && changes.peers <= PEER_MAX ? changes : ordinary;
-    case 4: return (struct server_phase){ with_spare, print_many_writes };
-    case 6: return (struct server_phase){ plan->peers, print_early_acknowledgments };
-    case 9: return (struct server_phase){ with_spare, print_large_writes };
-    default: return ordinary;
-    }
+    struct server_phase dense = { large, print_dense_faults, .is_whole_plan = true };
+    struct server_phase members = { shrinkable, .print = print_changes };
+    struct server_phase cut_off = { large, .print = print_cut_off_changes };
+    const struct server_phase turns[] = {
+        [0] = ordinary,
+        [1] = dense,
+        [2] = { smallest, .print = print_early_acknowledgments },
+        [3] = changes ? members : ordinary,
+        [4] = { with_spare, .print = print_many_writes },
+        [5] = ordinary,
+        [6] = { plan->peers, .print = print_early_acknowledgments },
+        [7] = dense,
+        [8] = changes ? cut_off : ordinary,
+        [9] = { with_spare, .print = print_large_writes },
+        [10] = dense,
+        [11] = ordinary,
+        [12] = dense,
+        [13] = changes ? members : ordinary,
+        [14] = dense,
+    };
+    return turns[seed % COUNT(turns)];
 }

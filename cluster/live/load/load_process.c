@@ -182,6 +182,11 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     count_operation(process->config->counts, result->status == RESULT_OK,
                     now_ns - MIN_OF(client->call_ns, now_ns));
     if (process->config->is_burst) advance_burst(process, client, result, now_ns);
+
+    /* without a rate, a server's quick errors would leave too many open writes to check */
+    bool is_server = subject_has(region_subject(process->config->region), SENDS_PACKETS);
+    if (is_server && process->period_ns == 0 && result->status == RESULT_UNKNOWN)
+        process->next_ns = now_ns + LOAD_RETRY_NS;
     return true;
 }
 
