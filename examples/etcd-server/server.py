@@ -51,10 +51,11 @@ def cas(key, old, new):
 
 
 def status():
-    result = call("maintenance/status")
-    is_leader = result.get("leader") == result["header"]["member_id"]
-    return {"role": "leader" if is_leader else "follower",
-            "term": int(result["raftTerm"]), "commit": int(result["raftIndex"])}
+    """The term in maintenance/status is only that of the last applied entry."""
+    with urlopen("http://127.0.0.1:2379/debug/vars") as response:
+        raft = json.load(response)["raft.status"]
+    return {"role": "leader" if raft["raftState"] == "StateLeader" else "follower",
+            "term": raft["term"], "commit": raft["commit"]}
 
 
 def find_member(peer):

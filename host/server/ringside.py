@@ -1,4 +1,4 @@
-"""Connect an unmodified server to `ringside --server`. See docs/servers.md.
+"""Connect an unmodified server to `ringside --server`. See docs/server-scripts.md.
 
 Ringside contains this file, and puts it on the PYTHONPATH of your command.
 """
@@ -64,6 +64,7 @@ def serve(start, read, write, cas=None, status=None, setup=None,
         if setup and is_new and node.name == "n1":
             node.set_up(setup, start_timeout_s)
         node.await_service(start_timeout_s, election_timeout_ms / 1000, status)
+        os.write(admin.log, _SCRIPT_MARK + b"finds the server ready\n")
         os.sync()  # a power cut must not undo the installation
     elif is_member and is_new:
         node.warn("a server restarts with an empty directory: it was wiped, or the data is elsewhere")
@@ -76,7 +77,7 @@ def serve(start, read, write, cas=None, status=None, setup=None,
         **({"max_value_bytes": max_value_bytes} if max_value_bytes else {})})
     admin.watch_members()
     if status:
-        _spawn(node.poll, admin.status)
+        _spawn(node.poll, admin.checked_status)
     for line in node.input:
         message = json.loads(line)
         is_admin = message["body"]["type"] in ("change", "snapshot")
@@ -198,7 +199,7 @@ class _Node:
             self.count_call(function, error="")
 
     def count_call(self, function, error):
-        """The error is shown only if the function never works."""
+        """The error is shown if the function never works, or if it keeps a change open."""
         self.send("ringside", "warning", text=error, function=function)
 
     def count_exception(self, function, error):
@@ -339,12 +340,42 @@ class _Node:
             time.sleep(_POLL_S)
 
 
+class _Terms:
+    """Checks the terms of one process of a server. They may not be Raft's, so this only warns."""
+
+    def __init__(self, node):
+        self.node, self.last, self.led = node, 0, 0
+
+    def check(self, role, term):
+        if not isinstance(term, int) or term <= 0:  # the server does not know it
+            return
+
+        if term < self.last:
+            self.node.count(f"the term of a running server has decreased: {self.node.name} "
+                            f"reported {self.last}, and then {term}", is_note=False)
+        self.last = term
+
+        if role == "leader" and term != self.led:
+            self.led = term
+            self.claim(term)
+
+    def claim(self, term):
+        path = f"{os.environ['RINGSIDE_SERVED']}-term-{term}"
+        with contextlib.suppress(FileExistsError):
+            os.symlink(self.node.name, path)
+
+        if (first := os.readlink(path)) != self.node.name:
+            self.node.count(f"two servers claim to lead the same term: {first} and "
+                            f"{self.node.name} in term {term}", is_note=False)
+
+
 class _Admin:
     """Starts the server, and executes changes, transfers and snapshots."""
 
     def __init__(self, node, timeout_s, **functions):
         self.node, self.timeout_s, self.functions = node, timeout_s, functions
         self.peers = self.members = self.reported = None
+        self.terms = _Terms(node)
         self.log = os.dup(2)  # the server's lines bypass _mark_own_output()
         self.report_lock, self.snapshot_lock = threading.Lock(), threading.Lock()
 
@@ -361,6 +392,7 @@ class _Admin:
         return self.members.is_member
 
     def launch(self, me, members, excuses_exit):
+        self.terms = _Terms(self.node)
         return _start_server(self.functions["start"](me, members), self.log, excuses_exit)
 
     def count_exit(self, code):
@@ -398,6 +430,13 @@ class _Admin:
             self.node.count_call("status", f"status returns {state!r}")
         return state
 
+    def checked_status(self):
+        """Only one thread may call this, because answers to several could overtake each other."""
+        terms, state = self.terms, self.status()
+        if terms is self.terms and isinstance(state, dict):  # the same process has answered
+            terms.check(state.get("role"), state.get("term"))
+        return state
+
     def may_lead(self):
         with contextlib.suppress(Exception):
             return not self.functions["status"] or self.status()["role"] == "leader"
@@ -415,9 +454,9 @@ class _Admin:
                 raise TypeError("it must raise an exception if it fails, not return False")
         except BaseException as error:
             self.node.count_exception(name, error)
-            reason = "declined" if _is_refusal(error) else "unconfirmed"
+            reason = "declined" if isinstance(error, Refused) else "unconfirmed"
             raise Failure(reason, f"{name} raises {_describe(error)}") from None
-        self.node.count_success(name)
+        self.node.count_call(name, error="")
 
     def take_snapshot(self):
         if self.snapshot_lock.acquire(blocking=False):

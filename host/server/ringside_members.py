@@ -1,8 +1,8 @@
 """Change the members of a cluster of servers. This is a private part of the module `ringside`.
 
 The peers' scripts share a roster in a file, which no fault reaches. The roster has the members
-that a server has confirmed, and at most one open change. An open change may take effect at any
-time, so it is never abandoned: the leader repeats it until its server confirms it.
+that a server has confirmed, and the open changes. An open change may take effect at any time, so
+it is never abandoned: the leader repeats it until its server confirms it.
 """
 import contextlib
 import fcntl
@@ -11,7 +11,6 @@ import os
 import pathlib
 import shutil
 import signal
-import threading
 import time
 
 _POLL_S, _RETRY_S = 0.2, 1
@@ -22,16 +21,34 @@ class Failure(Exception):
 
 
 class Roster:
-    """`invited` may start its server. `open` joins or leaves. `left` has an ID for each removal."""
+    """Lists of IDs: `invited` may start, `open` join or leave, and `left` has each removal."""
 
     def __init__(self, members, outsiders):
-        self.members, self.invited, self.open, self.left = members, None, None, outsiders
+        self.members, self.invited, self.open, self.left = members, [], [], outsiders
 
     def voters(self):
-        """During a change, the real voters are one of two sets, and progress needs both."""
-        new = set(self.members) ^ {self.open} if self.open else self.members
-        return {"voters": [f"n{id}" for id in sorted(new)],
+        """During a change, the real voters are between two sets, and progress needs both."""
+        return {"voters": [f"n{id}" for id in sorted({*self.members} ^ {*self.open})],
                 "old_voters": [f"n{id}" for id in self.members if self.open]}
+
+    def begin(self, op, id):
+        """Only removals of a minority may overlap. They test the server's own limit [T 4.1]."""
+        changing = {*self.open, id}
+        is_minority = changing <= {*self.members} and 2 * len(changing) < len(self.members)
+        if self.open and (id in self.open or not is_minority):
+            raise Failure("busy", f"the change of n{self.open[0]} is not confirmed")
+        if (id in self.members) == (op == "add"):
+            raise Failure("is-member" if op == "add" else "not-member", "")
+        if self.members == [id]:
+            raise Failure("last-voter", "")
+
+        self.open.append(id)
+        self.invited = sorted({*self.invited, id} - {*self.members})
+
+    def confirm(self):
+        self.left += [id for id in self.open if id in self.members]
+        self.members = sorted({*self.members} ^ {*self.open})
+        self.invited, self.open = sorted({*self.invited} - {*self.open}), []
 
 
 def _descendants(pid):
@@ -50,32 +67,38 @@ class Members:
         self.me, self.peers, self.server = me, peers, server
         self.first = sorted(voters), sorted(set(peers) - set(voters))
         self.folder = pathlib.Path.cwd().parent.parent  # it lasts as long as the servers' data
-        self.lock, self.keeper = threading.Lock(), None
+        self.keeper = None
         self.is_member = self.is_joining = self.is_erasing = False
 
     def read(self):
         roster = Roster(*map(list, self.first))
         with contextlib.suppress(FileNotFoundError):
             vars(roster).update(json.loads((self.folder / "members.json").read_text()))
+
+        for name in "invited", "open":  # version 1.1 has written one ID, or null
+            if not isinstance(ids := getattr(roster, name), list):
+                setattr(roster, name, [ids] if ids else [])
         return roster
 
     @contextlib.contextmanager
-    def editing(self):
-        """Yield the roster. The locks are held during a call, so that calls cannot overlap."""
-        with contextlib.ExitStack() as stack:
+    def locking(self, name, mode):
+        with open(self.folder / name, "w+") as file:
             try:
-                if not self.lock.acquire(blocking=False):
-                    raise BlockingIOError
-                stack.callback(self.lock.release)
-                file = stack.enter_context(open(self.folder / "members.lock", "w"))
-                fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                fcntl.flock(file, mode)
             except BlockingIOError:
                 raise Failure("busy", "") from None
-            yield self.read()
 
-    def write(self, roster):
-        (self.folder / "members.new").write_text(json.dumps(vars(roster)))
-        os.replace(self.folder / "members.new", self.folder / "members.json")
+            try:
+                yield
+            finally:
+                fcntl.flock(file, fcntl.LOCK_UN)  # a new keeper may have inherited the file
+
+    @contextlib.contextmanager
+    def editing(self):
+        with self.locking("members.lock", fcntl.LOCK_EX):
+            yield (roster := self.read())
+            (self.folder / "members.new").write_text(json.dumps(vars(roster)))
+            os.replace(self.folder / "members.new", self.folder / "members.json")
 
     def mark(self, roster, id, step):
         """Return the file that exists once a peer has taken this step since its last removal."""
@@ -83,62 +106,53 @@ class Members:
 
     # ---- changes ----
 
-    def attempt(self, roster):
-        """Ask the server for the open change. An addition also needs a new server that answers."""
-        id = roster.open
-        if id in roster.members:
-            self.server.call("remove_member", self.peers[id])
-            roster.members.remove(id)
-            roster.left.append(id)
-        else:
-            self.server.call("add_member", self.peers[id])
-            if not self.mark(roster, id, "answered").exists():
-                return
-            roster.members = sorted([*roster.members, id])
+    def attempt(self, roster, ids):
+        """Ask the server for these open changes. An addition also needs a server that answers."""
+        for id in ids:
+            is_removal = id in roster.members
+            self.server.call("remove_member" if is_removal else "add_member", self.peers[id])
+            if not (is_removal or self.mark(roster, id, "answered").exists()):
+                raise Failure("unconfirmed", f"n{id} does not answer")
 
-        roster.open = roster.invited = None
-        self.write(roster)
+        with self.editing() as current:
+            if current.open == ids:  # calls that overlap may undo each other, so they are repeated
+                current.confirm()
 
     def change(self, op, id, timeout_s):
         """Return when the change is confirmed, or raise Failure."""
-        with self.editing() as roster:
-            if roster.open:
-                raise Failure("busy", f"the change of n{roster.open} is not confirmed")
-            if (id in roster.members) == (op == "add"):
-                raise Failure("is-member" if op == "add" else "not-member", "")
-            if roster.members == [id]:
-                raise Failure("last-voter", "")
+        text = ""
+        with self.locking("calls.lock", fcntl.LOCK_SH | fcntl.LOCK_NB):
+            with self.editing() as roster:
+                roster.begin(op, id)
 
-            roster.open, roster.invited = id, id if op == "add" else None
-            self.write(roster)
-            text = f"n{id} does not answer"
             try:
-                self.attempt(roster)
+                self.attempt(roster, [id])
             except Failure as failure:
                 reason, text = failure.args
                 if reason == "declined":
-                    roster.open = None
-                    self.write(roster)
+                    with self.editing() as roster:
+                        roster.open.remove(id)
                     raise
 
         deadline = time.monotonic() + timeout_s
-        while self.read().open == id:
+        while id in self.read().open:
             if time.monotonic() > deadline:
                 raise Failure("unconfirmed", text)
             time.sleep(_POLL_S)
 
     def repeat_change(self):
         if self.is_member and self.read().open and self.server.may_lead():
-            with contextlib.suppress(Failure), self.editing() as roster:
-                if roster.open:
-                    self.attempt(roster)
+            alone = fcntl.LOCK_EX | fcntl.LOCK_NB
+            with contextlib.suppress(Failure), self.locking("calls.lock", alone):
+                roster = self.read()
+                self.attempt(roster, roster.open)
 
     # ---- this peer's server ----
 
     def excuses_exit(self, code):
         """A server may exit while it joins or leaves, and after its removal."""
         roster = self.read()
-        if self.me.id in roster.members and self.me.id != roster.open:
+        if self.me.id in roster.members and self.me.id not in roster.open:
             return False
 
         if not self.is_erasing:
@@ -163,7 +177,7 @@ class Members:
     def follow_roster(self, may_join=True):
         """Bring the server up if it belongs to the cluster. A new member starts without files."""
         roster, id = self.read(), self.me.id
-        self.is_member, self.is_joining = id in roster.members, id == roster.invited
+        self.is_member, self.is_joining = id in roster.members, id in roster.invited
         if not (self.is_member or (self.is_joining and may_join)):
             return
 
@@ -176,5 +190,5 @@ class Members:
             members = [self.peers[each] for each in sorted({*roster.members, id})]
             self.keeper = self.server.launch(self.me, members, self.excuses_exit)
 
-        if self.is_joining and id == roster.open and self.server.answers():
+        if self.is_joining and id in roster.open and self.server.answers():
             self.mark(roster, id, "answered").touch()

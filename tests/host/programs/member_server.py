@@ -32,6 +32,8 @@ def start(self, peers):
         raise KeyError("port")
     if me.is_added and FLAW == "never-runs":
         return ["no-such-program"]
+    if FLAW == "forgets-term":
+        (SHARED / "term").unlink(missing_ok=True)
 
     if me.is_added:
         note(me.name, "joins", *(peer.name for peer in peers), "with", os.listdir())
@@ -63,22 +65,43 @@ def write(key, value):
         path(key).write_text(value)
         raise TimeoutError
 
-    path(key).write_text(value[:5000] if FLAW == "truncates" else value)
+    new = path(f"new-{threading.get_native_id()}")
+    new.write_text(value[:5000] if FLAW == "truncates" else value)
+    new.rename(path(key))
+
+
+def leader():
+    """With the flaw `stays`, the lowest member that is not paused leads."""
+    if FLAW != "stays":
+        return int(read("leader") or 1)
+
+    path(f"alive-{me.id}").touch()
+    return min(int(file.name[-1]) for file in SHARED.glob("alive-*")
+               if file.stat().st_mtime > time.time() - 1)
 
 
 def status():
-    return {"role": "leader" if str(me.id) == (read("leader") or "1") else "follower", "term": 1}
+    id = leader()
+    state = {"role": "leader" if id == me.id else "follower"}
+    return state if FLAW == "stays" else {**state, "term": int(read("term") or id)}
 
 
 def remove_member(peer):
-    if FLAW == "declines":
+    if FLAW == "declines" or (FLAW == "stays" and peer == me):
         raise ringside.Refused
     if FLAW == "never-returns":
         sys.exit("no")
+    path(f"asked-{peer.id}").touch()
+    if FLAW == "needs-two" and len(list(SHARED.glob("asked-*"))) < 2:
+        raise TimeoutError("no quorum")
+
     was_member = member(peer).exists()
     member(peer).unlink(missing_ok=True)
     if FLAW == "never-confirms" or (FLAW == "confirms-late" and was_member):
         raise TimeoutError
+    if peer == me:  # its server has exited, and cannot confirm the change
+        (SHARED / "leader").write_text("2")
+        raise ConnectionRefusedError
 
 
 def transfer(peer):
