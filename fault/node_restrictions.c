@@ -90,7 +90,7 @@ static err_t check_declarations(const struct command *command, struct coverage c
     char names[64];
     state_set missing = coverage_missing(coverage, needed_declarations(command));
     if (missing != 0 && subject_has(coverage.subject, SENDS_PACKETS))
-        return err_set(ERR_INPUT, "%s (docs/servers.md)", serve_reason(missing));
+        return err_set(ERR_INPUT, "%s (docs/server-scripts.md)", serve_reason(missing));
     if (missing != 0 && subject_has(coverage.subject, HAS_PARTS))
         return err_set(ERR_INPUT, "the course's Raft does not have this feature");
 

@@ -334,9 +334,11 @@ void cause_refusal(struct diagnosis *diagnosis)
     bool refuses_change = question->promotes && change_is_refused(error->outcome);
     bool fails_operation =
         question->wait.kind == LIMIT_CLIENT && error->has_code && error->text[0] != '\0';
+    bool is_news = !question->knows_outcome && (refuses_change || fails_operation);
+    bool stays_open = (question->promotes || question->knows_outcome) &&
+                      error->outcome == CHANGE_UNCONFIRMED && error->text[0] != '\0';
 
-    if (diagnosis->can_commit && is_from_leader && !question->knows_outcome &&
-        (refuses_change || fails_operation))
+    if (diagnosis->can_commit && is_from_leader && (is_news || stays_open))
         diagnosis->source = SOURCE_ERROR;
 }
 

@@ -268,7 +268,7 @@ static bool check_history(void *state, struct expected_failures expected, struct
 static const struct violation *get_violation(void *state)
 {
     const struct live_backend *live = state;
-    if (live->node_failure.reason != VIOLATION_NONE) return &live->node_failure;
+    if (live->node_failure.violation.reason != VIOLATION_NONE) return &live->node_failure.violation;
     return live->supervisor->violated ? &live->supervisor->violation : NULL;
 }
 
@@ -284,9 +284,11 @@ static void diagnose_cluster(void *state, struct question question, struct diagn
     live_diagnose(live->supervisor, question, diagnosis);
 }
 
-static void add_node_problems(void *state, struct out *out)
+static void add_node_problems(void *state, struct out *out, struct last_words *words)
 {
     const struct live_backend *live = state;
+    *words = live->node_failure.words;
+
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
         const struct trace_event *event = &live->problems[problem];
         if (event->self == 0 || problem == PROBLEM_BAD_REPORT)
@@ -304,6 +306,7 @@ static void add_node_problems(void *state, struct out *out)
         if (!node_files_read_panic(&cluster->node_files, id, panic, sizeof(panic))) continue;
 
         out_add(out, NODE_PANIC_FORMAT, id, panic);
+        if (words->cause[0] == '\0') snprintf(words->cause, sizeof(words->cause), "%s", panic);
         return;
     }
 }
@@ -345,8 +348,9 @@ static void note_problem(struct live_backend *live, const struct trace_event *ev
     if (!subject_has(live->supervisor->cluster->config.subject.kind, REPORTS_EACH_CHANGE))
         return; /* their status is not judged */
 
-    live->node_failure = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
-    trace_event_text(event, live->node_failure.detail, sizeof(live->node_failure.detail));
+    struct violation *failure = &live->node_failure.violation;
+    *failure = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
+    trace_event_text(event, failure->detail, sizeof(failure->detail));
 }
 
 static void on_trace_event(void *context, const struct trace_event *event)

@@ -24,10 +24,10 @@ struct live_backend {
     struct checker_process checker;
     /* trace event counts, plus the RPC count from the link counters */
     struct expect_counts counts;
-    struct coverage coverage;      /* kept here because a restart clears a status page */
-    uint64_t kills;                /* number of peers killed with SIGKILL */
-    char crash[320];               /* why a peer died without being killed, or "" */
-    struct violation node_failure; /* how a user's node has ended the run, if it has */
+    struct coverage coverage;         /* kept here because a restart clears a status page */
+    uint64_t kills;                   /* number of peers killed with SIGKILL */
+    char crash[320];                  /* why a peer died without being killed, or "" */
+    struct node_failure node_failure; /* how a user's node has ended the run, if it has */
     struct trace_event problems[PROBLEM_COUNT]; /* the first protocol error of each kind */
 };
 

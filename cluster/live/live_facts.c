@@ -2,6 +2,7 @@
 #include "cluster/live/live_facts.h"
 
 #include "base/raft/time_scale.h"
+#include "host/node/node_warnings.h"
 
 struct coverage status_coverage(const struct cluster *cluster)
 {
@@ -88,9 +89,34 @@ struct cluster_facts live_facts(const struct supervisor *supervisor)
     return facts;
 }
 
+/* A server's script repeats an open change on its own, so no client gets the errors. */
+static void quote_open_change(const struct cluster *cluster, struct peer_error *error)
+{
+    struct cluster_view view;
+    cluster_get_view(cluster, &view);
+    if (view.leader == PEER_NONE || !configuration_is_joint(&view.configuration)) return;
+
+    char text[NODE_WARNING_SIZE];
+    peer_set changing = view.configuration.voters ^ view.configuration.old_voters;
+    bool adds = (changing & view.configuration.voters) != 0;
+    const char *function = adds ? "add_member" : "remove_member";
+    if (!node_warnings_read_error(cluster->node_files.root, function, text)) return;
+
+    *error =
+        (struct peer_error){ .count = 1,
+                             .peers = peer_bit(view.leader),
+                             .outcome = CHANGE_UNCONFIRMED,
+                             .change = { adds ? CHANGE_ADD : CHANGE_REMOVE, .peers = changing } };
+    out_add(&(struct out){ error->text, sizeof(error->text), 0 }, "%s", text);
+}
+
 void live_diagnose(const struct supervisor *supervisor, struct question question,
                    struct diagnosis *diagnosis)
 {
     *diagnosis = (struct diagnosis){ .facts = live_facts(supervisor), .question = question };
+    bool awaits_change = question.promotes || question.knows_outcome;
+    if (awaits_change && subject_has(diagnosis->facts.coverage.subject, SENDS_PACKETS))
+        quote_open_change(supervisor->cluster, &diagnosis->facts.error);
+
     diagnose(diagnosis);
 }

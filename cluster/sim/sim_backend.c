@@ -497,11 +497,11 @@ static err_t submit(void *state, const struct command *command, struct pending_o
 
 /* ---- open and close ---- */
 
-static void add_node_problems(void *state, struct out *out)
+static void add_node_problems(void *state, struct out *out, struct last_words *words)
 {
     const struct sim_backend *backend = state;
     struct virtual_nodes *nodes = backend->world->nodes;
-    if (nodes != NULL && virtual_nodes_problem(nodes) == NULL) virtual_nodes_add_panic(nodes, out);
+    if (nodes != NULL) virtual_nodes_add_panic(nodes, out, words);
 }
 
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)

@@ -75,6 +75,18 @@ static err_t run_quietly(const struct run_config *config, const struct plan_run 
     return err;
 }
 
+static void warn_of_busy_machine(const struct suite *suite, const struct job *job,
+                                 struct job_outcome *outcome)
+{
+    struct warning warning = { WARNING_INCONCLUSIVE, .runs = 1, .first_seed = job->seed };
+    bool has_other_jobs = suite->options->workers > 1 && job->test->job_count > 1;
+    out_add(&(struct out){ warning.text, sizeof(warning.text), 0 },
+            "inconclusive: %s in line %u, while the machine was too busy; see %s%s",
+            outcome->result.id.text, outcome->result.violation.line, outcome->folder,
+            has_other_jobs ? " and try fewer --jobs" : "");
+    warning_list_add(&outcome->warnings, &warning);
+}
+
 static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
                       struct job_outcome *outcome)
 {
@@ -102,6 +114,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
         err = run_quietly(&config, &seeded, outcome);
     }
 
+    if (outcome->is_inconclusive) warn_of_busy_machine(suite, job, outcome);
     plan_run_free(&plan_run);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "seed %llu", U(job->seed));
 }

@@ -160,6 +160,10 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
                     "this failure may be a consequence of an ignored one; to end runs at that one, "
                     "add --ignore %s",
                     passed);
+
+    if (result->last_words.lines[0] == '\0') return;
+    tap_comment(tap, "the server's last lines:");
+    tap_listing(tap, result->last_words.lines);
 }
 
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap)

@@ -11,6 +11,7 @@
 #ifndef FAULT_PLAN_BACKEND_H
 #define FAULT_PLAN_BACKEND_H
 
+#include "base/events/last_words.h"
 #include "check/history/linearizable.h"
 #include "check/safety/safety.h"
 #include "check/stall/diagnosis.h"
@@ -73,9 +74,9 @@ struct backend {
      * interpreter calls this on every poll. The function pointer is NULL if peers cannot die this
      * way. */
     const char *(*get_crash)(void *state);
-    /* Append the protocol errors and panics of a user's nodes to a failure message. The function
-     * pointer may be NULL. */
-    void (*add_node_problems)(void *state, struct out *out);
+    /* Append the protocol errors and panics of a user's nodes to a failure message, and fill the
+     * zeroed `words`. The function pointer may be NULL. */
+    void (*add_node_problems)(void *state, struct out *out, struct last_words *words);
     /* Explain why the cluster makes no progress. The function pointer may be NULL. */
     void (*diagnose)(void *state, struct question question, struct diagnosis *diagnosis);
     /* Show a `say` statement to the user. Return false until the user has read it. The

@@ -549,7 +549,7 @@ void expect_add_unreported(struct out *out, enum subject_kind subject, state_set
         out_add(out,
                 hidden != 0 ? "Ringside cannot see a server's " : "status() has not returned ");
         coverage_name_members(out, hidden != 0 ? hidden : missing);
-        out_add(out, " (docs/servers.md)");
+        out_add(out, " (docs/server-scripts.md)");
         return;
     }
 

@@ -89,8 +89,10 @@ static void report_failure(struct interpreter *run, const char *name, const char
     char reason[sizeof(run->result.failure)];
     struct out out = { reason, sizeof(reason), 0 };
     out_add(&out, "%s", cause);
+
+    struct last_words words = { 0 };
     if (run->backend->add_node_problems != NULL)
-        run->backend->add_node_problems(run->backend->state, &out);
+        run->backend->add_node_problems(run->backend->state, &out, &words);
 
     enum failure_kind kind = violation_kind(violation);
     if (excuse(run, kind, id, reason)) return;
@@ -107,6 +109,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->end = end;
         result->id = id;
         result->violation = *violation;
+        result->last_words = words;
         if (is_unmet && stall == NULL) violation_set_detail(&result->violation, reason);
         if (step != NULL) set_failed_step(result, step);
     }
@@ -232,6 +235,9 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
 
     /* without a cause, the symptom and the states of the peers are all that the reader has */
     fail_step(run, step, reason, diagnosis.has_cause ? &words : NULL);
+
+    char *cause = run->result.last_words.cause;
+    if (cause[0] == '\0') snprintf(cause, LAST_CAUSE_SIZE, "%s", diagnosis.facts.error.text);
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */

@@ -196,5 +196,8 @@ bool run_result_is_hang(const struct run_result *result)
 /* The kernel does not tell Ringside how a node's call has ended, so only the node's words do. */
 bool run_result_has_real_enospc(const struct run_result *result)
 {
-    return !result->has_planned_enospc && strcasestr(result->failure, strerror(ENOSPC)) != NULL;
+    const struct last_words *words = &result->last_words;
+    bool has_enospc = strcasestr(words->cause, strerror(ENOSPC)) != NULL ||
+                      strcasestr(words->lines, strerror(ENOSPC)) != NULL;
+    return has_enospc && !result->has_planned_enospc;
 }

@@ -6,6 +6,7 @@
 #define FAULT_PLAN_RUN_RESULT_H
 
 #include "base/events/attempts.h"
+#include "base/events/last_words.h"
 #include "base/exit_code.h"
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
@@ -61,6 +62,7 @@ struct run_result {
 
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;
+    struct last_words last_words;
     struct failure_id id;
     char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */
     /* For PLAN_UNMET, the step that was running, if any. */
@@ -118,7 +120,7 @@ struct failure_id failure_id_of_step(const struct step *step);
 err_t failure_id_check(const char *name);
 /* Return true if the run has failed because a node did not react. */
 bool run_result_is_hang(const struct run_result *result);
-/* Return true if the failure quotes a node's ENOSPC, and the plan has not asked for one. */
+/* Return true if a node's last words name ENOSPC, and the plan has not asked for one. */
 bool run_result_has_real_enospc(const struct run_result *result);
 
 #endif

@@ -443,7 +443,8 @@ static int report_end(struct bridge *bridge)
     const struct session *session = &bridge->session;
     if (session->end == SESSION_KILLED) kill_peer(bridge);
 
-    save_file(bridge->config->paths.failure, &session->failure, sizeof(session->failure));
+    struct node_failure failure = { session->failure, session->last_words };
+    save_file(bridge->config->paths.failure, &failure, sizeof(failure));
     fprintf(stderr, "ringside: peer %u: the node %s\n", bridge->config->self,
             session->failure.detail);
     return session->end == SESSION_DAMAGED ? PEER_EXIT_DAMAGED : BRIDGE_EXIT;

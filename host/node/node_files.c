@@ -252,7 +252,7 @@ bool node_files_read_panic(const struct node_files *files, uint32_t peer, char *
 }
 
 bool node_files_read_failure(const struct node_files *files, uint32_t peer,
-                             struct violation *failure)
+                             struct node_failure *failure)
 {
     struct node_paths paths;
     if (files->root == NULL) return false;
@@ -260,10 +260,13 @@ bool node_files_read_failure(const struct node_files *files, uint32_t peer,
     FILE *file = fopen(paths.failure, "re");
     if (file == NULL) return false;
 
-    if (fread(failure, sizeof(*failure), 1, file) != 1) failure->reason = VIOLATION_NONE;
+    if (fread(failure, sizeof(*failure), 1, file) != 1) *failure = (struct node_failure){ 0 };
     fclose(file);
-    violation_sanitize(failure);
-    return failure->reason != VIOLATION_NONE;
+
+    violation_sanitize(&failure->violation);
+    text_sanitize(failure->words.cause, sizeof(failure->words.cause));
+    failure->words.lines[sizeof(failure->words.lines) - 1] = '\0';
+    return failure->violation.reason != VIOLATION_NONE;
 }
 
 void node_files_keep(struct node_files *files, char *logs, size_t size)

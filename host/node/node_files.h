@@ -7,6 +7,7 @@
 #define HOST_NODE_NODE_FILES_H
 
 #include "base/err.h"
+#include "base/events/last_words.h"
 #include "base/events/violation.h"
 #include "base/process/janitor.h"
 #include <limits.h>
@@ -30,7 +31,12 @@ struct node_paths {
     char files[PATH_MAX];     /* directory for the node's own data */
     char log[PATH_MAX];       /* file with the node's stderr */
     char panic[PATH_MAX];     /* file with the first panic of the current incarnation, if any */
-    char failure[PATH_MAX];   /* file with the struct violation that has last ended the node */
+    char failure[PATH_MAX];   /* file with the latest struct node_failure */
+};
+/* Why a node has ended. */
+struct node_failure {
+    struct violation violation;
+    struct last_words words;
 };
 
 /* Create a directory for each peer in `data`, or in a new temporary directory if `data` is NULL. */
@@ -47,7 +53,7 @@ bool node_files_has_long_log(const struct node_files *files, uint32_t peer);
 bool node_files_read_panic(const struct node_files *files, uint32_t peer, char *text, size_t size);
 /* Get the reason why a peer has last exited with BRIDGE_EXIT. Return false if it is unknown. */
 bool node_files_read_failure(const struct node_files *files, uint32_t peer,
-                             struct violation *failure);
+                             struct node_failure *failure);
 /* Keep temporary files after node_files_close. Store a glob pattern matching all logs in `logs`. */
 void node_files_keep(struct node_files *files, char *logs, size_t size);
 /* Wait up to two seconds for all node processes to exit and for temporary files to be deleted. Call

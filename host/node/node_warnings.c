@@ -116,7 +116,7 @@ void node_warnings_count(const char *root, bool is_note, const char *text)
 {
     char path[PATH_MAX], warning[NODE_WARNING_SIZE];
     snprintf(warning, sizeof(warning), "%c%s", is_note ? NOTE_MARK : WARNING_MARK, text);
-    int number = store_warning(root, FIRST_COUNTED, warning);
+    int number = store_warning(root, FIRST_COUNTED + (is_note ? NODE_COUNTED_MAX / 4 : 0), warning);
     if (number >= 0) add_to_tally(path_of(root, "tally", number, path));
 }
 
@@ -124,7 +124,7 @@ void node_warnings_read_counted(const char *root, uint64_t seed, struct warning_
 {
     char path[PATH_MAX], text[NODE_WARNING_SIZE];
     for (int number = FIRST_COUNTED; root != NULL && number < END_COUNTED; number++) {
-        if (!read_warning(path_of(root, "warning", number, path), text)) return;
+        if (!read_warning(path_of(root, "warning", number, path), text)) continue;
         uint64_t times = read_tally(path_of(root, "tally", number, path));
         if (times == 0) continue;
 
@@ -137,11 +137,18 @@ void node_warnings_read_counted(const char *root, uint64_t seed, struct warning_
     }
 }
 
+/* Return the function's index in `functions`, or -1. */
+static int function_number(const char *function)
+{
+    int number = (int)COUNT(functions) - 1;
+    while (number >= 0 && strcmp(functions[number], function) != 0) number--;
+    return number;
+}
+
 void node_warnings_count_call(const char *root, const char *function, const char *error)
 {
-    int number = 0;
-    while (number < (int)COUNT(functions) && strcmp(functions[number], function) != 0) number++;
-    if (number == (int)COUNT(functions)) return;
+    int number = function_number(function);
+    if (number < 0) return;
 
     char path[PATH_MAX], text[NODE_WARNING_SIZE];
     add_to_tally(path_of(root, error[0] == '\0' ? "worked" : "failed", number, path));
@@ -149,6 +156,12 @@ void node_warnings_count_call(const char *root, const char *function, const char
     snprintf(text, sizeof(text), "%s", error);
     unlink(path_of(root, "error", number, path));
     if (symlink(text, path) != 0) return; /* another peer was faster, or the text is empty */
+}
+
+bool node_warnings_read_error(const char *root, const char *function, char error[NODE_WARNING_SIZE])
+{
+    char path[PATH_MAX];
+    return read_warning(path_of(root, "error", function_number(function), path), error);
 }
 
 void node_warnings_read_calls(const char *root, struct attempt_list *list)

@@ -91,19 +91,33 @@ static void give_up(struct session *session, struct violation failure, const cha
     }
 }
 
+static void keep_last_words(struct session *session, const char *cause)
+{
+    struct last_words *words = &session->last_words;
+    if (session->end != SESSION_RUNNING) return;
+
+    out_add(&(struct out){ words->cause, sizeof(words->cause), 0 }, "%s", cause);
+    server_output_print(&(struct out){ words->lines, sizeof(words->lines), 0 },
+                        &child_stderr(session->child)->server);
+}
+
 /* `cause` is the part of `text` that distinguishes this crash from others. */
 static void crash(struct session *session, const char *text, const char *cause)
 {
     const char *origin = child_stderr(session->child)->origin;
     char whole[sizeof(session->failure.detail)];
     snprintf(whole, sizeof(whole), origin[0] != '\0' ? "%s (at %s)" : "%s", text, origin);
-    give_up(session, VIOLATION(NODE_CRASHED, .signature = panic_signature(cause, origin)), whole);
+
+    uint64_t signature = panic_scanner_signature(child_stderr(session->child), cause);
+    keep_last_words(session, cause);
+    give_up(session, VIOLATION(NODE_CRASHED, .signature = signature), whole);
 }
 
 static void report_own_failure(struct session *session, const char *action, const char *cause)
 {
     char text[sizeof(session->failure.detail)];
     snprintf(text, sizeof(text), "%s: %s", action, cause);
+    keep_last_words(session, cause);
     give_up(session, VIOLATION(NODE_FAILED, .signature = panic_signature(cause, "")), text);
 }
 

@@ -87,6 +87,7 @@ struct session {
     enum session_end end;
     /* Valid for SESSION_DAMAGED and SESSION_FAILED. `detail` continues the words "the node". */
     struct violation failure;
+    struct last_words last_words;
 };
 
 /* Begin an incarnation, whose first input is `init`. If the previous one was not stopped, its

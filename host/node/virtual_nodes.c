@@ -54,8 +54,9 @@ struct virtual_nodes {
     struct node_trial *trial;  /* or NULL */
     struct debugger *debugger; /* or NULL */
     uint64_t cluster_ns;
-    struct violation problem; /* its reason is VIOLATION_NONE if there is none */
-    bool has_failed_start;    /* the problem is that Ringside could not start a node */
+    struct violation problem;     /* its reason is VIOLATION_NONE if there is none */
+    struct last_words last_words; /* of the node with that problem */
+    bool has_failed_start;        /* the problem is that Ringside could not start a node */
     struct node node[PEER_MAX + 1];
 };
 
@@ -241,8 +242,13 @@ err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes, bool has_en
     return err_set(ERR_SYSTEM, "node n%u %s", nodes->problem.peer, nodes->problem.detail);
 }
 
-void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out)
+void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out, struct last_words *words)
 {
+    if (virtual_nodes_problem(nodes) != NULL) {
+        *words = nodes->last_words;
+        return;
+    }
+
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
         const struct session *session = &nodes->node[id].session;
         if (session->child == NULL || session->end != SESSION_RUNNING) continue;
@@ -252,6 +258,7 @@ void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out)
         if (panic[0] == '\0') continue;
 
         out_add(out, NODE_PANIC_FORMAT, id, panic);
+        snprintf(words->cause, sizeof(words->cause), "%s", panic);
         return;
     }
 }
@@ -263,6 +270,8 @@ static void set_problem(const struct node *node, const struct violation *failure
     if (problem->reason != VIOLATION_NONE) return;
 
     *problem = *failure;
+    node->nodes->last_words = node->session.last_words;
+
     struct out out = { problem->detail, sizeof(problem->detail), strlen(problem->detail) };
     if (node->input != NULL && failure->reason != VIOLATION_NODE_FAILED)
         out_add(&out, "; it had read: %.*s", NODE_QUOTE_MAX, node->input);

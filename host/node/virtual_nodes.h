@@ -12,6 +12,7 @@
 #ifndef HOST_NODE_VIRTUAL_NODES_H
 #define HOST_NODE_VIRTUAL_NODES_H
 
+#include "base/events/last_words.h"
 #include "base/raft/subject.h"
 #include "base/text.h"
 #include "host/node/node_warnings.h"
@@ -71,8 +72,10 @@ struct peer_status virtual_nodes_status(const struct virtual_nodes *nodes, uint3
 /* Return what the nodes have declared and reported in the latest run. */
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes);
 state_set virtual_nodes_members(const struct virtual_nodes *nodes);
-/* Append the panic message of the first node that has written one and has not exited. */
-void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out);
+/* Get the last words of the node with a problem. If there is none, get and append the panic of the
+ * first node that has written one and has not exited. */
+void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out,
+                             struct last_words *words);
 /* Return what a node did wrong in this run (VN2), or NULL. */
 const struct violation *virtual_nodes_problem(const struct virtual_nodes *nodes);
 /* Call this after a run has failed. Return an error if the cause is the machine: it has no room for

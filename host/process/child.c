@@ -226,6 +226,8 @@ void child_read_stderr(struct node_child *child)
 {
     char text[1 << 16]; /* the size of a pipe, so that a read does not end inside a line */
     ssize_t length;
+    server_output_set_time(&child->scanner.server, real_now_ns());
+
     /* read at most twice, so that a flood of output does not delay messages */
     for (int i = 0; i < 2; i++) {
         length = read(child->stderr_fd, text, sizeof(text));
@@ -282,6 +284,13 @@ void child_write(struct node_child *child, const char *line, size_t length)
 
 /* ---- stdout ---- */
 
+/* Before a segmentation fault, for example, the last line can be about anything. */
+static bool is_unexplained(const struct node_child *child)
+{
+    bool is_sudden = child->signal_number != 0 && child->signal_number != SIGABRT;
+    return is_sudden && !child->scanner.is_reason_fatal;
+}
+
 /* Find out whether the program has exited, and why. */
 static void check_exit(struct node_child *child)
 {
@@ -303,7 +312,11 @@ static void check_exit(struct node_child *child)
     int number = child->signal_number;
     if (number != 0) out_add(&out, "was killed by signal %d (%s)", number, strsignal(number));
     else out_add(&out, "exited with code %d", info.si_status);
-    if (child->scanner.reason[0] != '\0') out_add(&out, ": %s", child->scanner.reason);
+
+    const struct panic_scanner *scanner = &child->scanner;
+    const char *words = scanner->has_server && is_unexplained(child) ? "" : scanner->reason;
+    if (scanner->server.alarm[0] != '\0') words = scanner->server.alarm;
+    if (words[0] != '\0') out_add(&out, ": %s", words);
 }
 
 /* Handle a closed pipe. The program has probably exited. Return CHILD_ENDED. */
@@ -484,9 +497,8 @@ int child_exit_signal(const struct node_child *child)
 
 const char *child_exit_cause(const struct node_child *child)
 {
-    /* before a segmentation fault, for example, the last line can be about anything */
-    bool is_sudden = child->signal_number != 0 && child->signal_number != SIGABRT;
-    if (is_sudden && !child->scanner.is_reason_fatal) return strsignal(child->signal_number);
+    if (child->scanner.server.alarm[0] != '\0') return child->scanner.server.alarm;
+    if (is_unexplained(child)) return strsignal(child->signal_number);
 
     bool is_explained = child->has_ended && child->scanner.reason[0] != '\0';
     return is_explained ? child->scanner.reason : child->exit_reason;

@@ -163,11 +163,14 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
 {
     if (line[0] == '\0' || starts_with(line, "Node.js v")) return;
     if (strcmp(line, SCRIPT_MARK "starts the server") == 0) {
-        struct panic_scanner fresh = { .has_server = true };
+        struct panic_scanner fresh = { .has_server = true,
+                                       .server.now_ns = scanner->server.now_ns };
         memcpy(fresh.excused_crash, scanner->excused_crash, sizeof(fresh.excused_crash));
         *scanner = fresh;
         return;
     }
+    if (strcmp(line, SCRIPT_MARK "finds the server ready") == 0)
+        scanner->server.has_survived = true;
     if (starts_with(line, EXIT_MARK))
         scan_excused_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
     if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;
@@ -178,6 +181,10 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
     else if (begins_with_date(text)) scan_message(scanner, text);
     else if (text != line) scan_indented_frame(scanner, line);
     else scan_message(scanner, line);
+
+    bool is_reason = scanner->is_reason_fatal && strcmp(scanner->reason, text) == 0;
+    if (scanner->has_server && text[0] != '\0')
+        server_output_add(&scanner->server, text, is_reason && !is_python_heading(text));
 }
 
 void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t length)
@@ -212,6 +219,15 @@ static size_t color_length(const char *text)
     return length + (text[length] == 'm');
 }
 
+/* Return true for a word that differs between two occurrences of a message. */
+static bool is_variable(const char *word, size_t length)
+{
+    static const char dates[] = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec "
+                                "Mon Tue Wed Thu Fri Sat Sun";
+    bool is_date = length == 3 && memmem(dates, sizeof(dates), word, length) != NULL;
+    return is_date || strcspn(word, "0123456789") < length;
+}
+
 /* Hash the first words. Later ones may be cut off at a place that depends on the numbers. */
 static uint64_t hash_words(const char *text, uint64_t hash)
 {
@@ -220,9 +236,11 @@ static uint64_t hash_words(const char *text, uint64_t hash)
         /* a path counts as one word, because a temporary one has random parts */
         size_t length = *text == '/' ? strcspn(text, " ") : 0;
         while (isalnum((unsigned char)text[length])) length++;
+        /* so does a process with its role, such as 7:M */
+        bool has_role = isdigit((unsigned char)*text) && text[length] == ':';
+        if (has_role && isupper((unsigned char)text[length + 1])) length += 2;
 
-        bool has_digit = strcspn(text, "0123456789") < length;
-        if (length > 0 && depth == 0 && !has_digit) {
+        if (length > 0 && depth == 0 && !is_variable(text, length)) {
             hash = XXH3_64bits_withSeed(text, length, hash);
             words++;
         }
@@ -246,4 +264,9 @@ uint64_t panic_signature(const char *reason, const char *origin)
     /* directories differ between machines, and a module's version would hide the function */
     const char *slash = strrchr(origin, '/');
     return hash_words(slash != NULL ? slash + 1 : origin, hash);
+}
+
+uint64_t panic_scanner_signature(const struct panic_scanner *scanner, const char *cause)
+{
+    return panic_signature(cause, scanner->origin) + server_output_source_line(&scanner->server);
 }

@@ -3,7 +3,7 @@
 #ifndef HOST_PROCESS_PANIC_SCANNER_H
 #define HOST_PROCESS_PANIC_SCANNER_H
 
-#include "base/base.h"
+#include "host/process/server_output.h"
 
 enum { PANIC_LINE_SIZE = 320, PANIC_ORIGIN_SIZE = 160 };
 
@@ -16,6 +16,7 @@ struct panic_scanner {
     /* the first panic, as printable text. A program can outlive the thread that wrote it */
     char panic[PANIC_LINE_SIZE];
     bool has_server; /* a script has started a server, and only the server's lines count */
+    struct server_output server;
     /* how a server has crashed although its script goes on; kept when the server starts again */
     char excused_crash[PANIC_LINE_SIZE];
 
@@ -30,5 +31,8 @@ void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t l
 /* Return a hash that is the same for each occurrence of a crash. It ignores numbers, addresses and
  * the contents of brackets, so it also survives edits that only move the code. */
 uint64_t panic_signature(const char *reason, const char *origin);
+/* The same for the crash that a scanner has seen. A server's code does not move, so the line of its
+ * source also counts. */
+uint64_t panic_scanner_signature(const struct panic_scanner *scanner, const char *cause);
 
 #endif

@@ -49,8 +49,9 @@ static const struct row {
       LED("2") "remove 2\nwait voters 1\nremove 1 expect refusal last-voter\nget k\n",
       EXIT_OK, "" },
     { "an unconfirmed removal is not believed", "never-confirms",
-      LED("3") "remove 3 expect no answer\nadd 3 expect refusal busy\nwait voters 1 2 within 1s\n",
-      EXIT_UNMET, "not ok 4 - line 6" },
+      LED("3") "remove 3 expect no answer\nadd 3 expect refusal busy\n"
+               "remove 2 expect refusal busy\nwait voters 1 2 within 1s\n",
+      EXIT_UNMET, "not ok 5 - line 7" },
     { "an addition needs a server that answers", "never-joins", LED("2 voters 1") "add 2\n",
       EXIT_UNMET, "the server has not confirmed it" },
     { "the exit of an added member is a crash", "", LED("2 voters 1") "add 2\nkill 1\n"
@@ -58,6 +59,18 @@ static const struct row {
     { "a panic of a leaving server is a warning", "panics", LEAVES, EXIT_OK,
       "warning: a server that joins, leaves or has left has crashed (panic): panic: out of range" },
     { "so is the signal of a fault", "aborts", LEAVES, EXIT_OK, "has crashed (Aborted)" },
+    { "a leader may exit before it confirms its removal", "",
+      LED("3") "remove 1 nowait\nwait voters 2 3\nget k\n", EXIT_OK, "" },
+    { "a second removal reaches the server", "needs-two",
+      LED("5") "every 300ms remove 4\nevery 300ms remove 5\nwait voters 1 2 3\n", EXIT_OK, "" },
+    { "the error that keeps a change open is quoted", "needs-two",
+      LED("3") "remove 3 nowait\nwait voters 1 2 within 5s\n", EXIT_UNMET,
+      "`remove 3` with `unconfirmed`: remove_member raises TimeoutError: no quorum" },
+    { "a term that decreases is a warning", "",
+      LED("2") "put leader 2\nwait leader 2\nput leader 1\nwait leader 1\n", EXIT_OK,
+      "warning: the term of a running server has decreased" },
+    { "so are two leaders of one term", "", LED("2") "put term 1\nput leader 2\nwait leader 2\n",
+      EXIT_OK, "warning: two servers claim to lead the same term: n1 and n2 in term 1" },
     { "learners are refused", "", "cluster 2\ndemote 2\n", EXIT_INPUT, "only add or remove one" },
 }, long_rows[] = {
     { "a burst that makes no progress fails", "stalls", BURST, EXIT_UNMET, "1 of 300 operations" },
@@ -110,6 +123,17 @@ static void removed_peer_may_exit_and_returns_without_files(void **state)
     free(calls);
 }
 
+/* While it reads its log, a server may report any earlier term. */
+static void restarted_server_may_report_an_earlier_term(void **state)
+{
+    UNUSED(state);
+    const char *command = server("forgets-term");
+    const char *plan = sandbox_file(
+        "plan", LED("1") "put term 9\nwait term 9\nkill 1\nrestart 1\nwait leader 1\nget k\n");
+    struct output output = RUN("run", "--strict", "--server", command, plan);
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+}
+
 static void refusal_names_the_missing_function(void **state)
 {
     UNUSED(state);
@@ -128,16 +152,51 @@ static void refusal_names_the_missing_function(void **state)
 static void random_plans_have_each_phase(void **state)
 {
     UNUSED(state);
-    const char *plans = RUN("run", "--server", server(""), "--seeds", "1..10", "--show").out;
+    const char *plans = RUN("run", "--server", server(""), "--seeds", "1..15", "--show").out;
     assert_contains(plans, "cluster 1 ");
     assert_contains(plans, " expect any result\npower-cut all\n");
     assert_contains(plans, "load put burst 3");
     assert_contains(plans, " remove ");
     assert_int_equal(count_matches(plans, "load put burst"), 2);
     assert_int_equal(count_matches(plans, "load get burst"), 2);
+    assert_int_equal(count_matches(plans, "load put+get+cas keys"), 5);
+    assert_contains(plans, "partition leader follower | rest\nrestart all\nremove ");
 
     plans = RUN("run", "--server", server("limits"), "--seeds", "9", "--show").out;
     assert_contains(plans, " bytes 4096\n");
+}
+
+static void dense_plan_requires_progress_only_at_its_end(void **state)
+{
+    UNUSED(state);
+    const char *plan = RUN("run", "--server", server(""), "--seeds", "1", "--show").out;
+    const char *end = strstr(plan, "expect ");
+    assert_non_null(end);
+
+    static const char *const verbs[] = { "kill ", "partition ", "pause ", "snapshot ", "remove " };
+    for (size_t i = 0; i < COUNT(verbs); i++) {
+        assert_contains(plan, verbs[i]);
+        assert_null(strstr(end, verbs[i]));
+    }
+}
+
+/* Run the block of a random plan that removes peer 1, which leads here. */
+static void leader_need_not_remove_itself(void **state)
+{
+    UNUSED(state);
+    const char *command = server("stays");
+    const char *plans = RUN("run", "--server", command, "--seeds", "1..300", "--show").out;
+    const char *end = strstr(plans, "every 5s pause 1\n    wait voters 2 3 within");
+    assert_non_null(end);
+
+    const char *begin = end;
+    while (strncmp(begin, "\nrepeat", strlen("\nrepeat")) != 0) begin--;
+
+    char plan[1024];
+    snprintf(plan, sizeof(plan), LED("3") "%.*s\nend\n", (int)(strstr(end, "\nend") - begin),
+             begin);
+    struct output output = RUN("run", "--server", command, sandbox_file("plan", plan));
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
 }
 
 /* This node syncs each copy of a request, and its followers reject them late. */
@@ -157,10 +216,13 @@ int main(void)
         IN_SANDBOX(removed_peer_may_exit_and_returns_without_files),
         IN_SANDBOX(refusal_names_the_missing_function),
         IN_SANDBOX(random_plans_have_each_phase),
+        IN_SANDBOX(dense_plan_requires_progress_only_at_its_end),
+        IN_SANDBOX(leader_need_not_remove_itself),
+        IN_SANDBOX(restarted_server_may_report_an_earlier_term),
         IN_SANDBOX(burst_does_not_overload_a_slow_node),
     };
     GROUP_TESTS(tests);
-    TESTS_IN(LONG_RUN, "burst_does_not_overload*");
+    TESTS_IN(LONG_RUN, "burst_does_not_overload*", "leader_need_*", "dense_*");
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
     if (is_long_run())
         GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);

@@ -212,20 +212,26 @@ static void refusals_and_empty_answers_do_not_count_as_work(void **state)
 }
 
 static const struct crash {
-    const char *name, *script, *text;
+    const char *name, *script;
+    bool is_silent;
+    const char *text;
 } crashes[] = {
-    { "a crash names its signal", SLOPPY " segfaults",
-      "signal 11 (Segmentation fault): last words\"" },
+    { "a crash names its signal", SLOPPY " segfaults", false, "signal 11 (Segmentation fault)\"" },
+    { "a long report does not hide the cause", SLOPPY " reports", false,
+      "(Segmentation fault): fatal: no entry\"" },
     { "a shell hides neither signal nor last words", "true; " SLOPPY " aborts-in-shell; exit $?",
-      "signal 6 (Aborted): last words\"" },
-    { "a silent crash quotes nothing", SLOPPY " exits-silently", "exited with code 3\"" },
+      false, "signal 6 (Aborted): last words\"" },
+    { "a silent crash quotes nothing", SLOPPY " exits-silently", true, "exited with code 3\"" },
 };
 
 static void crash_quotes_only_the_server(void **state)
 {
     const struct crash *row = *state;
     const char *plan = "cluster 1\nput a 1\nevery 100ms put crash 1\nwait 100s\n";
-    assert_contains(run(row->script, plan, EXIT_UNSAFE).out, row->text);
+    const char *out = run(row->script, plan, EXIT_UNSAFE).out;
+    assert_contains(out, row->text);
+    assert_int_equal(strstr(out, "# last words\n") == NULL, row->is_silent);
+    assert_null(strstr(out, "a line of"));
     sandbox_delete_node_logs();
 }
 
@@ -246,6 +252,14 @@ static void start_waits_for_the_status_of_a_peer_that_refuses(void **state)
     assert_null(strstr(run(SLOPPY " boots-slowly", plan, EXIT_OK).out, "status raises"));
     assert_contains(run(SLOPPY " only-refuses", "cluster 2\nput a 1\n", EXIT_OK).out,
                     "is assumed to have booted");
+}
+
+static void shared_secret_outlives_a_power_cut(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *plan = "cluster 2\npower-cut all\nrestart all\nget k on 2\n";
+    assert_null(strstr(run(SLOPPY " sealed", plan, EXIT_OK).out, "warning"));
 }
 
 static void web_page_does_not_call_servers_safe(void **state)
@@ -416,6 +430,7 @@ int main(void)
         IN_SANDBOX(refusals_and_empty_answers_do_not_count_as_work),
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
+        IN_SANDBOX(shared_secret_outlives_a_power_cut),
         IN_SANDBOX(web_page_does_not_call_servers_safe),
         IN_SANDBOX(numbers_come_from_the_clients),
         IN_SANDBOX(unknown_term_is_not_shown_as_0),

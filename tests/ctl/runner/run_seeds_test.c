@@ -192,6 +192,9 @@ static void only_starved_peers_may_miss_a_deadline(void **state)
     struct output output = RUN("run", "--node", starved, "--seeds", "1", plan);
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.err, "too busy");
+    assert_contains(output.out, "inconclusive: unmet-expectation/value in line 2");
+    assert_contains(output.out, "too busy; see /");
+    assert_null(strstr(output.out, "--jobs"));
 }
 
 static void only_stalled_peers_may_lose_their_leader(void **state)

@@ -1,6 +1,8 @@
 """A command for --server. Its argument selects a mistake that authors of such scripts make."""
 import os
+import pathlib
 import sys
+import threading
 import time
 
 import ringside
@@ -41,8 +43,26 @@ def leader_only():
             "status": lambda: {"term": 1 if store["id"] == 1 else os.stat("installed").st_nlink}}
 
 
+def sealed():
+    """As in docs/servers.md, each start needs a secret that peer 1 has made."""
+    secret = pathlib.Path("../../secret")
+
+    def unseal():
+        while not (secret.exists() and secret.read_text()):
+            time.sleep(0.1)
+        store["unsealed"] = True
+
+    def start(me, peers):
+        threading.Thread(target=unseal, daemon=True).start()
+        return "touch data; exec sleep 1000"
+
+    return {"start": start, "setup": lambda: secret.write_text("key"),
+            "read": lambda key: store["unsealed"] and store.get(key)}
+
+
 LAST_WORDS = "ulimit -c 0; echo last words; sleep 0.5; "
 CRASHES = {"segfaults": LAST_WORDS + "kill -SEGV $$", "exits-silently": "exit 3",
+           "reports": "echo 'fatal: no entry'; seq -f 'region %g' 30; " + LAST_WORDS + "kill -SEGV $$",
            "aborts-in-shell": LAST_WORDS + "sh -c 'kill -ABRT $$'; exit $?"}
 CORRECT = {"start": lambda me, peers: ["sleep", 1000], "read": store.get, "write": store.__setitem__}
 MISTAKES = {
@@ -54,6 +74,7 @@ MISTAKES = {
     "refuses-at-first": {"start": lambda me, peers: INSTALL, "write": lambda key, value:
                          store.update({key: value}) if os.path.exists("installed")
                          else throw(ringside.Refused("booting"))},
+    "sealed": sealed(),
     "boots-slowly": leader_only(),
     "only-refuses": {**leader_only(), "status": None},
     "long-timeout": {"election_timeout_ms": 60000},

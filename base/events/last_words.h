@@ -1,0 +1,14 @@
+/* base/events/last_words.h - what a user's program has said about its own failure. None of this
+ * text is Ringside's, so code may search it. */
+#ifndef BASE_EVENTS_LAST_WORDS_H
+#define BASE_EVENTS_LAST_WORDS_H
+
+enum { LAST_CAUSE_SIZE = 320, LAST_LINES = 10, LAST_LINE_SIZE = 200 };
+
+/* A zeroed struct has no words. */
+struct last_words {
+    char cause[LAST_CAUSE_SIZE];             /* its panic, or the error that it has reported */
+    char lines[LAST_LINES * LAST_LINE_SIZE]; /* of a server; printable, each with a newline */
+};
+
+#endif

@@ -1,0 +1,76 @@
+/* host/process/server_output.c - recognizes alarms by their words. */
+#include "host/process/server_output.h"
+
+#include <regex.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A report begins within a moment, but may go on with a slow dump or a test of the memory. */
+static const uint64_t SURVIVED_NS = 2 * NS_PER_S, FORGOTTEN_NS = 15 * NS_PER_S;
+
+#define ALARM_WORD "(assert(ion)?(error)?|panic(ked)?|fatal|check failed|guru meditation)"
+enum pattern { ALARM, HEADING, SOURCE_LINE, LETTER, PATTERN_COUNT };
+
+/* Return where the pattern's first group begins in `line`, or NULL. */
+static const char *find(enum pattern pattern, const char *line)
+{
+    static const char *const texts[PATTERN_COUNT] = {
+        /* a color may precede the word, but "non-fatal" and "panic_on_error" are no alarms */
+        [ALARM] = "(^|[^a-z_/-]|[0-9]m)" ALARM_WORD "($|[^a-z_=-])",
+        [HEADING] = ALARM_WORD "( failed| failure| error)?[^a-z]*$",
+        [SOURCE_LINE] = "[a-z0-9]\\.[a-z]{1,4}:([0-9]+)",
+        [LETTER] = "([a-z])",
+    };
+    static regex_t compiled[PATTERN_COUNT];
+    if (compiled[pattern].re_nsub == 0)
+        CHECK(regcomp(&compiled[pattern], texts[pattern], REG_EXTENDED | REG_ICASE) == 0);
+
+    regmatch_t groups[2];
+    if (regexec(&compiled[pattern], line, COUNT(groups), groups, 0) != 0) return NULL;
+    return line + groups[1].rm_so;
+}
+
+void server_output_set_time(struct server_output *output, uint64_t now_ns)
+{
+    output->now_ns = now_ns;
+    if (now_ns > output->alarm_ns + SURVIVED_NS) output->has_survived = true;
+    if (now_ns > output->alarm_ns + FORGOTTEN_NS) output->alarm[0] = '\0';
+}
+
+static void set_alarm(struct server_output *output, const char *line)
+{
+    out_add(&(struct out){ output->alarm, sizeof(output->alarm), 0 }, "%s", line);
+    output->alarm_ns = output->now_ns;
+    output->has_survived = false;
+
+    bool says_no_more = find(HEADING, line) != NULL && find(SOURCE_LINE, line) == NULL;
+    output->is_heading = says_no_more || line[strlen(line) - 1] == ':';
+}
+
+void server_output_add(struct server_output *output, const char *line, bool is_panic)
+{
+    char *kept = output->lines[output->line_count++ % LAST_LINES];
+    out_add(&(struct out){ kept, sizeof(output->lines[0]), 0 }, "%s", line);
+    text_make_printable(kept);
+
+    struct out alarm = { output->alarm, sizeof(output->alarm), strlen(output->alarm) };
+    if (alarm.length == 0 || output->has_survived) {
+        if (is_panic || find(ALARM, line) != NULL) set_alarm(output, line);
+    } else if (output->is_heading && find(LETTER, line) != NULL) {
+        out_add(&alarm, " %s", line);
+        output->is_heading = false;
+    }
+}
+
+void server_output_print(struct out *out, const struct server_output *output)
+{
+    size_t count = output->line_count;
+    for (size_t i = count - MIN_OF(count, (size_t)LAST_LINES); i < count; i++)
+        out_add(out, "%s\n", output->lines[i % LAST_LINES]);
+}
+
+uint64_t server_output_source_line(const struct server_output *output)
+{
+    const char *number = find(SOURCE_LINE, output->alarm);
+    return number != NULL ? strtoull(number, NULL, 10) : 0;
+}
