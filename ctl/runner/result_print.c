@@ -122,7 +122,8 @@ void result_print_limits(const struct run_result *result, const struct plan *pla
         if (is_shown) tap_comment(tap, "no effect: %s", idle->text);
     }
 
-    if (result->longest_starvation_ns >= plan->settings.election_min_ns)
+    bool may_matter = !tap->is_brief || result->end != PLAN_DONE;
+    if (may_matter && result->longest_starvation_ns >= plan->settings.election_min_ns)
         tap_comment(
             tap,
             "the machine was busy: ringside did not run for %llu ms, and the peers probably "

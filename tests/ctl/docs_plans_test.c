@@ -44,7 +44,11 @@ static void collect_examples(const char *path)
 
     for (unsigned number = 1; rest != NULL; number++) {
         const char *line = strsep(&rest, "\n");
-        is_in_plan = is_in_plan && continues_plan(line, indentation);
+        bool ends_plan = is_in_plan && !continues_plan(line, indentation);
+        is_in_plan &= !ends_plan;
+
+        /* a shrunk plan in a sample of output can end before another seed has elected a leader */
+        if (ends_plan && indentation > 0) out_add(&plan, "wait 2s\n");
 
         if (!is_in_plan && (begins_plan(line) || strstr(previous, "```plan") != NULL)) {
             CHECK(example_count < COUNT(examples));

@@ -18,6 +18,12 @@ needs_go() { command -v go >/dev/null || skip_for package golang-go; }
 needs_namespaces() { unshare --map-root-user --net true || skip_for feature 'user namespaces'; }
 needs_package() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>&1)" = installed ] || skip_for package "$1"; }
 
+# Other versions have other interfaces and other bugs.
+needs_version() {
+    needs_package "$1"
+    case $(dpkg-query -W -f '${Version}' "$1") in "$2"[.-]*) ;; *) skip_for feature "version $2 of $1" ;; esac
+}
+
 # run_tests SETUP TEST...: run the function SETUP and then a test, in one subshell for each test. Print TAP.
 run_tests() {
     setup=$1 number=0 verdict=0

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """Type the commands of a Markdown file into a terminal of 80 columns, and compare what it shows.
 
-usage: transcript.py PROGRAM FILE, in the top folder. With REWRITE=1, the file gets the new output.
+usage: transcript.py PROGRAM FILE [--only-console], in the top folder.
+With REWRITE=1, the file gets the new output, unless a verdict has changed.
 
 In a `console` block, "$ " begins a command, and the other lines are its output. One line "..."
 stands for any lines. The numbers of `ringside run` are not compared, because it runs in real time.
-The commands of an `sh` block must only be accepted. A dashboard is closed at once.
+The commands of an `sh` block must only be accepted, and run one seed or one graded plan. Those with
+`sudo` are skipped. A dashboard is closed at once.
 
 A comment on the line before a block changes this:
     <!-- file: NAME -->       the block is saved under this name
@@ -13,7 +15,7 @@ A comment on the line before a block changes this:
     <!-- varies -->           only the first word and the last line are compared
     <!-- first: COMMAND -->   this command runs before the block; $SRC is the top folder
 
-All commands share a new home directory, with copies of examples/ and plans/.
+All commands share a new home directory, with copies of examples/, plans/ and tests/course/.
 """
 import difflib
 import fcntl
@@ -30,10 +32,11 @@ from pathlib import Path
 COLUMNS = 80
 CONTINUATION = " " * 7
 FULL_SCREEN, ERASE_LINE = b"\033[?1049h", "\r\033[K"
-VERDICT_CODES = 0, 2, 3
+FAILURE_CODES = 2, 3
+BUSY_REMARK = re.compile(rf"^ +the machine was busy.*\n(?:{CONTINUATION}.*\n)*", re.M)
 
 BLOCK = re.compile(r"^(?:<!-- (?P<mark>[a-z ]+)(?:: (?P<argument>.*))? -->\n)?"
-                   r"```(?P<language>\w*)\n(?P<body>(?:.*\n)*?)```$", re.M)
+                   r"```(?P<language>\w*).*\n(?P<body>(?:.*\n)*?)```$", re.M)
 COMMAND = r"(?P<command>.*<< ?'?(?P<end>\w+).*\n(?:.*\n)*?(?P=end)\n|(?:.*\\\n)*.+\n)"
 EXCHANGE = re.compile(r"^\$ " + COMMAND + r"(?P<output>(?:(?!\$ ).*\n)*)", re.M)
 
@@ -45,8 +48,9 @@ def is_real_time(command):
 class Terminal:
     def __init__(self, program, work):
         self.home, self.tmp = work / "home", work / "tmp"
+        self.folder = self.home
         self.real_paths = {}  # of the temporary files, by the names that the document shows
-        for folder in "examples", "plans":
+        for folder in "examples", "plans", "tests/course":
             shutil.copytree(folder, self.home / folder)
         self.tmp.mkdir()
 
@@ -57,13 +61,18 @@ class Terminal:
 
     def become_shell(self, command):
         fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("4H", 24, COLUMNS, 0, 0))
-        os.chdir(self.home)
+        os.chdir(self.folder)
         for shown, real in self.real_paths.items():
             command = command.replace(shown, real)
         os.execvpe("bash", ["bash", "-c", command], self.environment)
 
     def type(self, command):
         """Return what remains on the screen. Exit if the command is refused."""
+        if command.startswith("cd "):
+            self.folder /= command.split()[1]
+        if command.startswith(("cd ", "sudo ")):
+            return ""
+
         pid, master = pty.fork()
         if pid == 0:
             self.become_shell(command)
@@ -80,7 +89,8 @@ class Terminal:
         os.close(master)
 
         screen = self.screen(output.decode(errors="replace"))
-        if code not in (VERDICT_CODES if "ringside " in command else [0]):
+        has_verdict = "ringside " in command and (code in FAILURE_CODES or "inconclusive" in screen)
+        if code != 0 and not has_verdict:
             sys.exit(f"$ {command}{screen}exit code {code}")
         return "" if FULL_SCREEN in output else screen
 
@@ -100,7 +110,12 @@ class Terminal:
                 lines[-1] += " " + line.lstrip()
             else:
                 lines.append(line)
-        return "\n".join(lines)
+        return BUSY_REMARK.sub("", "\n".join(lines))
+
+
+def shorten(command):
+    command = re.sub(r"--seeds 1\.\.\d+", "--seeds 1..1", command)
+    return command.replace("ringside grade", "ringside grade ~/plans/course/a1-first-election.plan")
 
 
 def abridge(output, shown):
@@ -126,6 +141,9 @@ def renew_block(terminal, block):
     def renew_exchange(exchange):
         command, shown = exchange["command"], exchange["output"]
         output = abridge(terminal.type(command), shown)
+        if shown.startswith(("ok ", "FAIL ")) and output[:3] != shown[:3]:
+            sys.exit(f"$ {command}{output}the verdict has changed")
+
         is_current = essence(output, command, block["mark"]) == essence(shown, command, block["mark"])
         return exchange[0] if is_current else f"$ {command}{output}"
 
@@ -135,10 +153,10 @@ def renew_block(terminal, block):
         terminal.type(block["argument"] + "\n")
 
     if block["mark"] == "file":
-        (terminal.home / block["argument"]).write_text(block["body"])
-    elif block["language"] == "sh":
+        (terminal.folder / block["argument"]).write_text(block["body"])
+    elif block["language"] == "sh" and "--only-console" not in sys.argv:
         for command in re.finditer(COMMAND, block["body"]):
-            terminal.type(command[0])
+            terminal.type(shorten(command[0]))
     elif block["language"] == "console":
         return block[0].replace(block["body"], EXCHANGE.sub(renew_exchange, block["body"]))
     return block[0]
@@ -160,4 +178,4 @@ def main(program, document):
         sys.exit(f"{document} is out of date; run: make rewrite")
 
 
-main(*map(Path, sys.argv[1:]))
+main(*map(Path, sys.argv[1:3]))

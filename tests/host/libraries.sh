@@ -24,12 +24,6 @@ reports_timeout_now() {
     says '^ *timeout-now: '
 }
 
-# Other versions have other interfaces and other bugs.
-needs_version() {
-    needs_package "$1"
-    case $(dpkg-query -W -f '${Version}' "$1") in "$2"[.-]*) ;; *) skip_for feature "version $2 of $1" ;; esac
-}
-
 etcd_raft() {
     needs_go
     needs_version golang-etcd-server-dev 3.4

@@ -1,10 +1,18 @@
 #!/bin/sh
-# tests/host/transcripts.sh - compare what a terminal shows with the files of tests/ctl/terminal/ that need Go or a server.
+# tests/host/transcripts.sh - compare what a terminal shows with the README, the guides and tests/ctl/terminal/.
 # Run by `make test-long`. Arguments select tests. REWRITE=1 renews the output in the files.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 export XDG_CACHE_HOME="$work/cache"
 
-is_current() { tests/harness/transcript.py build/release/ringside "$1"; }
+is_current() { tests/harness/transcript.py build/release/ringside "$@"; }
+
+# guide FILE PATTERN: the prose explains one failure, which REWRITE=1 must not replace with another.
+guide() {
+    is_current "docs/$1"
+    sed -n '/^FAIL/,/^```/p' "docs/$1" | tr -s ' \n' ' ' >"$work/out"
+    says "$2"
+    [ "$(wc -w <"docs/$1")" -le 1200 ] || fail "$1 has more than 1,200 words"
+}
 
 go_layout() {
     needs_go
@@ -25,5 +33,50 @@ server_layout() {
     is_current tests/ctl/terminal/server.md
 }
 
-[ $# -gt 0 ] || set -- go_layout course_layout server_layout
+readme() {
+    needs_go
+    needs_namespaces
+    needs_package etcd-server
+    is_current README.md
+}
+
+course_guide() {
+    needs_go
+    needs_namespaces
+    guide course.md 'raft.go:370'
+}
+
+node_guide() { guide your-own-raft.md 'vote changed'; }
+
+library_guide() {
+    needs_version python3-pysyncobj 0.3.11
+    guide testing-a-library.md 'by counting replicas'
+}
+
+server_guide() {
+    needs_namespaces
+    needs_version etcd-server 3.4
+    guide servers.md 'found no value'
+}
+
+reference() { for page in plans simulation verdicts; do is_current docs/$page.md --only-console; done; }
+
+stale_output_is_noticed() {
+    sample() { printf '%s\n' '```console' "\$ $1" "$2" '```' >"$work/a.md"; }
+    is_refused() { ! is_current "$work/a.md" >"$work/out" 2>&1 && says "$1" || fail 'the sample is accepted'; }
+    unset REWRITE
+
+    sample 'ringside sim --no-such-option' ''
+    is_refused 'exit code 1'
+    sample 'ringside sim --seeds 1..1' 'FAIL seed 1'
+    is_refused 'the verdict has changed'
+    sample 'ringside sim --seeds 1..1' 'ok   seeds 1..1: 0 operations, 0 kills, 0 elections'
+    is_refused 'out of date'
+
+    (export REWRITE=1 && is_current "$work/a.md")
+    is_current "$work/a.md"
+}
+
+[ $# -gt 0 ] || set -- go_layout course_layout server_layout readme course_guide node_guide library_guide \
+    server_guide reference stale_output_is_noticed
 run_tests true "$@"
