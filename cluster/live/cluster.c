@@ -245,9 +245,9 @@ static err_t start_error(struct cluster *cluster, uint32_t id, const siginfo_t *
 
     /* `reason` has only the last line of stderr, so keep the full logs if there is more */
     if (!node_files_has_long_log(&cluster->node_files, id))
-        return err_set(ERR_STORAGE, "peer %u: %s", id, reason);
+        return err_set(ERR_DOWN, "peer %u: %s", id, reason);
     node_files_keep(&cluster->node_files, logs, sizeof(logs));
-    return err_set(ERR_STORAGE, "peer %u: %s; stderr of the nodes: %s", id, reason, logs);
+    return err_set(ERR_DOWN, "peer %u: %s; stderr of the nodes: %s", id, reason, logs);
 }
 
 /* Wait until all peers have started, except for those whose data directories are unusable. */

@@ -59,6 +59,15 @@ static void plan_gives_verdict(void **state)
     json_decref(result);
 }
 
+static void node_that_does_not_start_fails(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("grade", "--no-sandbox", "--json", "--node", "false",
+                               "plans/course/a1-first-election.plan");
+    assert_contains(output.out, "\"total\":{\"verdict\":\"failed\"");
+    assert_int_equal(output.code, EXIT_UNMET);
+}
+
 static void node_without_virtual_time_runs_in_real_time(void **state)
 {
     UNUSED(state);
@@ -140,6 +149,7 @@ int main(void)
         IN_SANDBOX(no_option_leaves_out_a_test_or_a_failure),
         cmocka_unit_test(graded_plans_skew_no_clock),
         IN_SANDBOX_FAILED(node_without_virtual_time_runs_in_real_time),
+        IN_SANDBOX(node_that_does_not_start_fails),
     };
     const struct CMUnitTest long_tests[] = { IN_SANDBOX(correct_node_passes_everything) };
     GROUP_ROWS_WITH(verdicts, name, plan_gives_verdict, sandbox_setup, sandbox_teardown);
