@@ -68,7 +68,7 @@ void failure_add_label(struct out *out, enum failure_kind kind, bool has_name)
 {
     bool is_in_name = has_name && !failure_is_rule(kind);
     bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR ||
-                      kind == FAILURE_NODE_FAILED;
+                      kind == FAILURE_NODE_FAILED || kind == FAILURE_CRASH;
 
     if (has_name) out_add(out, "%s: ", failure_name(kind));
     if (!is_in_name && !is_in_text) out_add(out, "%s: ", failure_title(kind));

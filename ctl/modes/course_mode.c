@@ -305,7 +305,8 @@ static void apply_strictness(const struct suite *suite, struct test_run *run)
 {
     bool has_passed = run->violation.reason == VIOLATION_NONE;
     if (has_passed && has_broken_rule(run) && suite->options->is_strict)
-        set_failure(run, "", "the tester is satisfied, but --strict allows no broken rule", "");
+        set_failure(run, failure_title(violation_kind(&run->findings.broken)),
+                    "the tester is satisfied, but --strict allows no broken rule", "");
 }
 
 static void warn_of_broken_rule(const struct test_run *run)

@@ -123,8 +123,7 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
                           struct tap *tap)
 {
     const char *folder = failure->failed->files;
-    failed_seed_print(failure->failed, tap);
-    if (failure->point != NULL) result_print_evidence(&failure->point->outcome->result, tap);
+    report_original_failure(failure->point, failure->failed, tap);
     report_failure_remarks(failure->point, tap);
     if (folder[0] == '\0') return ERR_OK; /* the worker has died */
 

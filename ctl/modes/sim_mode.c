@@ -289,9 +289,12 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
 {
     const struct plan_run *plan_run = &run->plan_run;
     if (failure_id_equals(plan_run->result.id, failure->failed->id.text)) {
-        bool has_two_causes = tap->is_brief && differs_from_written(failure, run);
-        if (has_two_causes) failed_seed_print(failure->failed, tap);
-        result_print_failure(has_two_causes ? "after shrinking" : "failed", &plan_run->result, tap);
+        if (tap->is_brief && differs_from_written(failure, run)) {
+            report_original_failure(failure->point, failure->failed, tap);
+            tap_cause(tap, "after shrinking", violation_describe(&plan_run->result.violation).text);
+        } else {
+            result_print_failure("failed", &plan_run->result, tap);
+        }
         result_print_size(suite->options->shared.subject.kind, &plan_run->plan, tap);
         print_blame(suite, &plan_run->plan, &plan_run->result, tap);
         return;

@@ -235,12 +235,15 @@ void report_unchecked(struct coverage coverage, const struct subject *subject, s
 static void print_remarks(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
+    enum test_verdict verdict = summary_verdict(point->summary, totals);
     print_answers(point, tap);
     if (is_single_run(point)) result_print_limits(&point->outcome->result, point->test->plan, tap);
-    if (!tap->is_brief || summary_verdict(point->summary, totals) == TEST_PASSED)
+    if (!tap->is_brief || verdict == TEST_PASSED)
         report_unchecked(totals->coverage, &point->options->shared.subject, tap);
 
-    result_print_warnings(&totals->warnings, is_single_run(point) ? 0 : totals->runs, tap);
+    bool is_in_verdict = tap->is_brief && verdict == TEST_WARNED && totals->warnings.count == 1;
+    if (!is_in_verdict)
+        result_print_warnings(&totals->warnings, is_single_run(point) ? 0 : totals->runs, tap);
     result_print_ignored(&totals->ignored, totals->runs, tap);
     if (point->summary->has_seeds && !point->summary->is_merged) print_range_remarks(point, tap);
 
@@ -284,6 +287,13 @@ void report_begin_failure(const struct test_point *point, size_t index, struct t
     }
 }
 
+void report_original_failure(const struct test_point *point, const struct failed_seed *failed,
+                             struct tap *tap)
+{
+    failed_seed_print(failed, tap);
+    if (point != NULL) result_print_evidence(&point->outcome->result, tap);
+}
+
 void report_failure_remarks(const struct test_point *point, struct tap *tap)
 {
     if (point != NULL && tap->is_brief) print_remarks(point, tap);
@@ -291,15 +301,17 @@ void report_failure_remarks(const struct test_point *point, struct tap *tap)
 
 /* ---- the end ---- */
 
-static void print_distinct_failures(const struct failure_list *list, struct tap *tap)
+static void print_distinct_failures(const struct failure_list *list, bool has_commands,
+                                    struct tap *tap)
 {
     tap_heading(tap, "%zu distinct failure%s:", list->distinct_count, plural(list->distinct_count));
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct distinct_failure *failure = &list->distinct[i];
         char label[LINE_SIZE];
-        snprintf(label, sizeof(label), "%s: %llu run%s; to repeat one", failure->first.id.text,
-                 U(failure->count), plural(failure->count));
-        tap_command(tap, label, "%s", failure->command);
+        snprintf(label, sizeof(label), "%s: %llu run%s%s", failure->first.id.text,
+                 U(failure->count), plural(failure->count), has_commands ? "; to repeat one" : "");
+        if (has_commands) tap_command(tap, label, "%s", failure->command);
+        else tap_comment(tap, "%s", label);
     }
 }
 
@@ -338,10 +350,11 @@ void report_end(const char *subcommand, const struct test_point *total, const ch
 {
     const struct summary *summary = total->summary;
     const struct failure_list *failures = &total->totals->failures;
-    bool wants_list =
-        !tap->is_brief || summary->is_merged || test_options_explain_all(total->options);
+    bool needs_commands = !tap->is_brief || summary->is_merged;
+    bool wants_list = needs_commands || test_options_explain_all(total->options);
     bool has_many_points = summary->test_count > 1 && !summary->is_foreign;
-    if (failures->distinct_count > 0 && wants_list) print_distinct_failures(failures, tap);
+    if (failures->distinct_count > 0 && wants_list)
+        print_distinct_failures(failures, needs_commands, tap);
 
     if (error != NULL) {
         tap_bail_out(tap, error);

@@ -23,6 +23,9 @@ struct test_point {
 void report_test(const struct test_point *point, struct tap *tap);
 /* Introduce the explanation of a distinct failure, which must begin with tap_cause(). */
 void report_begin_failure(const struct test_point *point, size_t index, struct tap *tap);
+/* Print the cause of a job as the loop has run it. Unless `point` is NULL, add its evidence. */
+void report_original_failure(const struct test_point *point, const struct failed_seed *failed,
+                             struct tap *tap);
 /* Print the remarks that report_test() has left out, after the evidence. `point` may be NULL. */
 void report_failure_remarks(const struct test_point *point, struct tap *tap);
 /* Append what the runs have done, such as ": 41,200 operations, 612 kills, 890 elections". */

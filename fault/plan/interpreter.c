@@ -409,8 +409,11 @@ static bool run_burst(struct interpreter *run, const struct step *step)
     if (run->now_ns < run->burst_moved_ns + limit_ns) return false;
 
     char text[MESSAGE_SIZE];
-    bool may_be_too_large =
-        left == step->command->load.burst && step->command->load.bytes > LOAD_BYTES;
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool may_be_too_large = !subject_has(view.coverage.subject, HAS_PARTS) &&
+                            left == step->command->load.burst &&
+                            step->command->load.bytes > LOAD_BYTES;
     snprintf(text, sizeof(text), "the burst has stopped with %llu of %u operations left%s", U(left),
              step->command->load.burst,
              may_be_too_large ? " (if the values are too large, declare `max_value_bytes`)" : "");

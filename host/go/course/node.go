@@ -48,7 +48,7 @@ func rehearseQuietly(lab Lab) (g guesses, warnings []string) {
 		return g, nil
 	}
 	if advice := g.advice(lab.part); advice != "" {
-		warnings = append(warnings, advice)
+		return g, append(warnings, advice) // an unfinished Raft needs no list of all that follows from this
 	}
 	return g, append(warnings, dialectWarnings(lab.part)...)
 }
