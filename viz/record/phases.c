@@ -94,7 +94,7 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
 
     struct link_rule rule;
     uint32_t from, to;
-    if (link_rule_decode(event, &from, &to, &rule) && from != LINK_CLIENTS && to != LINK_CLIENTS)
+    if (link_rule_decode(event, &from, &to, &rule))
         phases->changing.receivers[from] |= peer_bit(to);
 
     bool is_accepted = event->kind == TRACE_CHANGE && event->extra == CHANGE_PENDING;

@@ -154,6 +154,17 @@ static void clients_notice_an_outage_that_commit_times_hide(void **state)
     assert_false(phase_table_cell(&phases, rows[2], PHASE_CALL).is_worse);
 }
 
+static void fault_of_clients_begins_a_phase(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = "cluster 3 seed 1\n" LOAD "cut clients > all\nwait 2s\nheal\nwait 1s\n";
+    assert_int_equal(RUN("sim", "--record", path, sandbox_file("a.plan", plan)).code, 0);
+    assert_int_equal(measure_recording(load_recording(path)), 3);
+    assert_true(rows[0]->longest_gap_ns < NS_PER_S);
+    assert_true(rows[1]->longest_gap_ns > NS_PER_S);
+}
+
 static void clients_that_give_up_are_counted(void **state)
 {
     UNUSED(state);
@@ -205,6 +216,7 @@ int main(void)
         IN_SANDBOX(late_dashboard_measures_only_what_it_sees),
         IN_SANDBOX(table_is_exported_and_drawn),
         IN_SANDBOX(clients_notice_an_outage_that_commit_times_hide),
+        IN_SANDBOX(fault_of_clients_begins_a_phase),
         IN_SANDBOX(clients_that_give_up_are_counted),
         IN_SANDBOX(phases_count_unanswered_calls),
         IN_SANDBOX(time_without_a_waiting_client_is_no_outage),
