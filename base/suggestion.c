@@ -31,8 +31,8 @@ static size_t edit_distance(const char *a, size_t a_length, const char *b, size_
 static bool is_synonym(const struct suggestion *suggestion, const char *word)
 {
     static const char *const synonyms[][2] = {
-        { "crash", "kill" }, { "duplicate", "dup" },   { "latency", "delay" },
-        { "loss", "drop" },  { "split", "partition" },
+        { "crash", "kill" }, { "duplicate", "dup" }, { "latency", "delay" },
+        { "loss", "drop" },  { "sleep", "wait" },    { "split", "partition" },
     };
     for (size_t i = 0; i < COUNT(synonyms); i++) {
         bool is_typed = suggestion->length == strlen(synonyms[i][0]) &&

@@ -233,6 +233,7 @@ static const struct bad_row {
     uint32_t line, column;
     const char *error;
 } bad_rows[] = {
+    { "sleep 1s\n", 1, 1, STATEMENT_EXPECTED ", found 'sleep'; did you mean 'wait'?" },
     { "kill 1\n\n  kil 2\n", 3, 3, STATEMENT_EXPECTED ", found 'kil'; did you mean 'kill'?" },
     { "expct leader", 1, 1, STATEMENT_EXPECTED ", found 'expct'; did you mean 'expect'?" },
     { "\"kill\" 1", 1, 1, STATEMENT_EXPECTED ", found \"kill\"" },
