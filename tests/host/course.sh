@@ -188,6 +188,16 @@ bugs() {
     done
 }
 
+stale_term() {
+    variant -e '/^func (rf \*Raft) InstallSnapshot/,/^}/{s/rf.enterTerm(args.Term)/args.Term >= rf.Term/;/rf.role = follower/d}' \
+        -e 's/rf.role == leader && !rf.reachesMajority()/false/'
+    printf '%s\n' 'cluster 3 preset fast' 'put a 0' 'pause leader' 'expect leader within 5s' 'repeat 12' 'put a 1' end \
+        'load put 50/s keys 1 clients 8' 'wait 3s' 'resume all' 'wait 1s' >plan
+    fails sim --seeds 1..8 --all --no-shrink --no-blame plan
+    says "InstallSnapshot must adopt the sender's term"
+    ! grep -q 'must discard' out || fail 'the check for conflicts is blamed'
+}
+
 second_vote() {
     # only with seven peers, so that the rehearsal sees a correct Raft
     variant 's/^\trf.Term++$/if len(rf.peers) != 7 || rf.VotedFor == -1 || rf.VotedFor == rf.me { rf.Term++ }/'
@@ -251,5 +261,5 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits dialects errors bugs second_vote styles saves late_saves races
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits dialects errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

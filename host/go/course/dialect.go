@@ -252,9 +252,21 @@ func (l *lesson) sampleRequests() {
 			l.expect(entryCount, e.request, count)
 			l.expect(prevLogIndex, e.request, first-1)
 			l.expect(prevLogTerm, e.request, l.termAt(first-1, e.term))
-			l.samples[leaderCommit] = append(l.samples[leaderCommit], sample{e.request, e.applied, l.reigns[e.term].applied})
+			l.expectCommit(e, first+count-1)
 		}
 	}
+}
+
+// expectCommit allows for a broken Raft that commits more than it applies. Otherwise, a constant would fit best.
+func (l *lesson) expectCommit(e *exchange, last int) {
+	high := l.reigns[e.term].applied
+	if !l.isComplete && high == 0 {
+		return
+	}
+	if !l.isComplete {
+		high = larger(high, last)
+	}
+	l.samples[leaderCommit] = append(l.samples[leaderCommit], sample{e.request, e.applied, high})
 }
 
 // locate chooses the free field that fits most samples. The specimen is any message of this type.
@@ -319,6 +331,13 @@ func (l *lesson) studyReplies() {
 
 	l.locate(replyTerm, answered[0].reply)
 	l.granted = findMark(answered[0].reply, positive, negative, grantedHint)
+
+	// a broken Raft may refuse nearly everything
+	named := findMark(answered[0].reply, nil, nil, grantedHint)
+	refusals := filter(positive, func(r rpc) bool { return !r.has(named) })
+	if !l.isComplete && named.isKnown() && named.name != l.granted.name && 3*len(refusals) > len(positive) {
+		l.granted = named
+	}
 }
 
 // excludePreVotes returns false if it cannot tell them from votes. Only a pre-vote can be sent in term 0.
