@@ -84,7 +84,6 @@ bool change_order_has_stalled(enum change_outcome outcome)
 
 struct question command_question(const struct command *command, uint64_t waited_ns)
 {
-    const uint64_t precision_ns = 100 * NS_PER_MS; /* a client notices its timeout a little late */
     enum verb verb = command->verb;
     peer_set named = command->groups > 0 ? command->group[0].peers : 0;
     bool needs_others = verb == VERB_REMOVE || verb == VERB_DEMOTE;
@@ -94,8 +93,10 @@ struct question command_question(const struct command *command, uint64_t waited_
                                  .promotes =
                                      adds_voters || verb == VERB_PROMOTE || verb == VERB_VOTERS };
     question.has_failed = true;
+    question.writes = verb == VERB_PUT; /* other operations may be answered from the state */
     question.knows_outcome = verb_is_change(verb);
-    if (waited_ns >= precision_ns)
-        question.wait = (struct time_limit){ LIMIT_CLIENT, waited_ns - waited_ns % precision_ns };
+    if (waited_ns >= WAIT_PRECISION_NS)
+        question.wait =
+            (struct time_limit){ LIMIT_CLIENT, waited_ns - waited_ns % WAIT_PRECISION_NS };
     return question;
 }

@@ -55,7 +55,8 @@ void violation_set_stall_details(struct violation *violation, const char *lines)
 
 const char *violation_stall_details(const struct violation *violation)
 {
-    if (violation->reason != VIOLATION_STEP_FAILED) return "";
+    if (violation->reason != VIOLATION_STEP_FAILED && violation->reason != VIOLATION_TEST_FAILED)
+        return "";
     return violation->detail + stall_details_at(violation);
 }
 

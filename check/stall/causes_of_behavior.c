@@ -1,33 +1,29 @@
 /* check/stall/causes_of_behavior.c - the causes that only the past of a cluster shows. */
 #include "check/stall/causes.h"
 
-enum { DEPOSITIONS_MIN = 2, REIGNS_MIN = 2 };          /* fewer are normal */
-static const uint64_t BRIEF_DELAY_NS = 50 * NS_PER_MS; /* too short to cause many repetitions */
-
-/* Return true if the peers have had time to react to the faults, the leader and the members. */
-static bool is_settled(const struct cluster_facts *facts)
-{
-    const struct evidence *past = facts->evidence;
-    return !facts_is_recent(facts, past->fault_ns) &&
-           !facts_is_recent(facts, past->leadership_ns) &&
-           !facts_is_recent(facts, past->configured_ns);
-}
+enum { DEPOSITIONS_MIN = 2 }; /* fewer are normal */
 
 static bool sends_requests(const struct cluster_facts *facts, uint32_t from, uint32_t to)
 {
-    return facts_is_recent(facts, exchanges_last_request_ns(facts->evidence->exchanges, from, to));
+    return facts_is_recent(facts,
+                           exchanges_latest(facts->evidence->exchanges, from, to)->sent_ns[0]);
 }
 
 /* Return a finding if a peer's clock runs at half the normal speed or less, or at twice or more. */
 static struct finding clock_fault(const struct cluster_facts *facts, uint32_t id,
                                   enum finding_kind kind)
 {
-    uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
-    bool is_so = kind == FINDING_SLOW_CLOCK ? rate_ppm <= PPM / 2 : rate_ppm >= 2 * PPM;
-    if (rate_ppm == 0 || !is_so) return FINDING(NONE, id);
+    struct finding clock = facts_clock(facts, id);
+    bool is_far_off = clock.count <= 50 || clock.count >= 200;
+    return clock.kind == kind && is_far_off ? clock : FINDING(NONE, id);
+}
 
-    return (struct finding){ kind, peer_bit(id), .count = (rate_ppm * 100 + PPM - 1) / PPM,
-                             .duration_ns = facts_election_ns(facts) / rate_ppm * PPM };
+void causes_add_skew(struct diagnosis *diagnosis, uint32_t early, uint32_t late)
+{
+    struct finding fast = facts_clock(&diagnosis->facts, early);
+    struct finding slow = facts_clock(&diagnosis->facts, late);
+    if (3 * fast.count >= 4 * slow.count)
+        diagnosis_add(diagnosis, fast.kind == FINDING_FAST_CLOCK ? fast : slow);
 }
 
 /* ---- leaders that change ---- */
@@ -91,6 +87,9 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
 
     struct finding fault = contact_fault(diagnosis, reign->leader, reign->challenger);
     if (fault.kind != FINDING_NONE) return fault;
+
+    if (reign->disk_ns > MAX_OF(facts_election_ns(facts) / 2, SHORTEST_TIMEOUT_NS))
+        return FINDING(HAD_SLOW_DISK, reign->leader, .duration_ns = reign->disk_ns);
 
     /* the links have changed again since then, so they no longer show what has happened */
     bool were_links_changed = follows_link_change && reign->links_ns < facts->evidence->links_ns;
@@ -178,6 +177,14 @@ void cause_disruptions(struct diagnosis *diagnosis)
 
 /* ---- followers ---- */
 
+/* Return how many entries a peer has appended in the last one to two seconds. */
+static uint64_t recent_growth(const struct cluster_facts *facts, uint32_t id)
+{
+    const struct gauge *last = &facts->evidence->peer[id].last;
+    uint64_t second = MAX_OF(facts->now_ns / NS_PER_S, 1u) - 1;
+    return gauge_at(last, TIME_NEVER) - gauge_at(last, second * NS_PER_S);
+}
+
 /* The leader's log grows faster than that of a follower behind a narrow link. */
 void cause_overload(struct diagnosis *diagnosis)
 {
@@ -187,32 +194,16 @@ void cause_overload(struct diagnosis *diagnosis)
 
     for (uint32_t id = 1; id <= facts->slots; id++) {
         struct handicap handicap = support_handicap(diagnosis, leader, id);
-        bool is_narrow = handicap.fault.kind == FINDING_NARROW && handicap.severity >= SEVERE;
         bool is_behind = facts->peer[id].last_index < facts->peer[leader].commit_index;
-        if (!is_narrow || !is_behind || !peer_in(support_needed(diagnosis), id)) continue;
+        if (!is_behind || !peer_in(support_needed(diagnosis), id)) continue;
 
-        uint64_t gained = evidence_growth(facts->evidence, id, facts->now_ns);
-        if (evidence_growth(facts->evidence, leader, facts->now_ns) > gained + REPETITIONS_MIN)
+        /* the sizes of entries are unknown, so a wide link counts only while entries cross it */
+        uint64_t gained = recent_growth(facts, id);
+        bool is_full =
+            handicap.fault.kind == FINDING_NARROW && (handicap.severity >= SEVERE || gained > 0);
+        if (is_full && recent_growth(facts, leader) > gained + REPETITIONS_MIN)
             diagnosis_add(diagnosis,
                           FINDING(OVERLOADED, id, .other = leader, .count = handicap.fault.count));
-    }
-}
-
-void cause_silent_leader(struct diagnosis *diagnosis)
-{
-    const struct cluster_facts *facts = &diagnosis->facts;
-    uint32_t leader = diagnosis->leader;
-    if (!diagnosis->can_commit || !facts_has_timers(facts) || !is_settled(facts)) return;
-    if (facts_fault(facts, leader, leader).kind != FINDING_NONE) return;
-
-    peer_set followers = support_of(diagnosis, timing_obstacle, leader) &
-                         configuration_members(&diagnosis->configuration);
-    for (uint32_t id = 1; id <= facts->slots; id++) {
-        if (id == leader || !peer_in(followers, id) || sends_requests(facts, leader, id)) continue;
-
-        diagnosis_add(diagnosis, clock_fault(facts, leader, FINDING_SLOW_CLOCK));
-        diagnosis_add(diagnosis, FINDING(SILENT_LEADER, id, .other = leader,
-                                         .duration_ns = facts_quiet_ns(facts)));
     }
 }
 
@@ -227,16 +218,11 @@ static bool is_successor(const struct diagnosis *diagnosis, uint32_t id)
            coverage_has(facts->coverage, STATE_BIT(ROLE));
 }
 
-static bool has_campaigned(const struct cluster_facts *facts, uint32_t id)
-{
-    return facts_is_recent(facts, facts->evidence->peer[id].campaign_ns);
-}
-
 static bool is_idle(const struct diagnosis *diagnosis, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
-    return is_successor(diagnosis, id) && is_settled(facts) && !has_campaigned(facts, id) &&
-           facts->peer[id].role != PRE_CANDIDATE;
+    return is_successor(diagnosis, id) && facts_is_settled(facts) &&
+           !facts_has_campaigned(facts, id);
 }
 
 /* Return a peer whose requests may keep resetting the timer of peer `id`, or 0. */
@@ -265,6 +251,7 @@ void cause_idle_candidates(struct diagnosis *diagnosis)
         else
             diagnosis_add(diagnosis,
                           FINDING(NO_CANDIDATE, id, .duration_ns = facts_quiet_ns(facts)));
+        diagnosis->stuck = id;
     }
 }
 
@@ -274,8 +261,11 @@ void cause_held_back(struct diagnosis *diagnosis)
         uint32_t holder = find_holder(&diagnosis->facts, id);
         if (!is_idle(diagnosis, id) || holder == PEER_NONE) continue;
 
-        if (support_handicap(diagnosis, holder, id).severity < SEVERE) /* (DG2) */
-            diagnosis_add(diagnosis, FINDING(HELD_BACK, id, .other = holder));
+        if (support_handicap(diagnosis, holder, id).severity >= SEVERE) continue; /* (DG2) */
+
+        if (diagnosis->facts.peer[holder].role != LEADER) causes_add_skew(diagnosis, holder, id);
+        diagnosis_add(diagnosis, FINDING(HELD_BACK, id, .other = holder));
+        if (!diagnosis->has_cause) diagnosis->stuck = id;
     }
 }
 
@@ -300,100 +290,28 @@ void cause_timers_running(struct diagnosis *diagnosis)
     }
 }
 
-static void add_refusals(struct diagnosis *diagnosis, uint32_t candidate)
+/* Without timers, one lost election is final. */
+void cause_lost_election(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
+    const struct peer_evidence *peers = facts->evidence->peer;
+    if (diagnosis->can_commit || facts_has_timers(facts) || !diagnosis->question.has_failed) return;
+
+    uint32_t last = 1;
+    for (uint32_t id = 2; id <= facts->slots; id++)
+        if (peers[id].campaign_term != 0 && peers[id].campaign_ns >= peers[last].campaign_ns)
+            last = id;
+
     for (uint32_t id = 1; id <= facts->slots; id++) {
-        struct refusal refusal = evidence_refusal(facts->evidence, id, candidate);
-        bool goes_on =
-            peer_in(diagnosis->working, id) && facts_is_recent(facts, refusal.times.last_ns);
-        if (!goes_on || refusal.times.count < REPETITIONS_MIN) continue;
+        struct refusal refusal = evidence_refusal(facts->evidence, id, last);
+        if (refusal.times.count == 0 || refusal.times.last_ns < peers[last].campaign_ns) continue;
 
-        /* requests that are lost or wait in a queue lose the race for a term (DG2) */
-        enum finding_kind fault = facts_fault(facts, candidate, id).kind;
-        bool is_race =
-            refusal.reason == FINDING_REFUSES_TERM || refusal.reason == FINDING_REFUSES_VOTED;
-        if (is_race && fault != FINDING_NONE && fault != FINDING_DELAYED) continue;
-
-        if (refusal.reason == FINDING_REFUSES_LOG && !facts_has_newer_log(facts, id, candidate))
-            refusal.reason = FINDING_REFUSES_GOOD_LOG;
-        diagnosis_add(diagnosis, (struct finding){ refusal.reason, peer_bit(id), candidate,
-                                                   .count = refusal.times.count });
-    }
-}
-
-void cause_refused_votes(struct diagnosis *diagnosis)
-{
-    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
-        if (is_successor(diagnosis, id) && has_campaigned(&diagnosis->facts, id))
-            add_refusals(diagnosis, id);
-}
-
-/* Users' nodes do not say why they refuse a pre-vote. */
-void cause_few_pre_votes(struct diagnosis *diagnosis)
-{
-    const struct cluster_facts *facts = &diagnosis->facts;
-    for (uint32_t id = 1; id <= facts->slots && is_settled(facts); id++) {
-        bool stays_pre_candidate = facts->peer[id].role == PRE_CANDIDATE &&
-                                   !facts_is_recent(facts, facts->evidence->peer[id].candidacy_ns);
-        if (is_successor(diagnosis, id) && stays_pre_candidate)
+        if (refusal.reason == FINDING_REFUSES_VOTED)
+            diagnosis_add(diagnosis, FINDING(HAD_VOTED, id, .other = last, .count = refusal.term));
+        if (refusal.reason == FINDING_REFUSES_TERM)
             diagnosis_add(diagnosis,
-                          FINDING(FEW_PRE_VOTES, id, .duration_ns = facts_quiet_ns(facts)));
+                          FINDING(HAD_LATER_TERM, id, .other = last, .count = refusal.term));
+        if (refusal.reason == FINDING_REFUSES_LOG && facts_has_newer_log(facts, id, last))
+            diagnosis_add(diagnosis, FINDING(NEWER_LOG, id, .other = last));
     }
-}
-
-/* ---- exchanges ---- */
-
-/* Return the members whose exchanges with peer `id` should work (DG2). */
-static peer_set partners_of(const struct diagnosis *diagnosis, uint32_t id)
-{
-    const struct cluster_facts *facts = &diagnosis->facts;
-    peer_set partners = support_of(diagnosis, timing_obstacle, id);
-    if (!peer_in(diagnosis->connected, id)) return 0;
-
-    for (uint32_t other = 1; other <= facts->slots; other++) {
-        enum finding_kind fault = facts_fault(facts, id, other).kind;
-        /* the labs' unreliable network is the normal one for students' nodes */
-        bool is_usual = subject_has(facts->coverage.subject, RUNS_PROGRAM) &&
-                        fault == FINDING_LOSSY &&
-                        facts->rule(facts->links, id, other)->unreliable != UNRELIABLE_OFF;
-        bool is_brief =
-            fault == FINDING_DELAYED && facts_reply_ns(facts, id, other) < BRIEF_DELAY_NS;
-        if (fault != FINDING_NONE && !is_usual && !is_brief) partners &= ~peer_bit(other);
-    }
-
-    if (id == diagnosis->leader) return partners & configuration_members(&diagnosis->configuration);
-    bool should_win = !diagnosis->can_commit && peer_in(diagnosis->electable, id);
-    return should_win ? partners & support_voters(diagnosis, id) : 0;
-}
-
-/* Look for the kinds of exchanges up to `last_kind`. */
-static void find_exchange(struct diagnosis *diagnosis, enum stall_kind last_kind)
-{
-    const struct cluster_facts *facts = &diagnosis->facts;
-    const struct evidence *past = facts->evidence;
-    if (!facts_has_timers(facts) || past->fault_ns + facts_election_ns(facts) > facts->now_ns)
-        return;
-
-    peer_set partners[PEER_MAX + 1] = { 0 };
-    for (uint32_t id = 1; id <= facts->slots; id++) partners[id] = partners_of(diagnosis, id);
-    struct stall stall = stall_find(past->exchanges, partners, facts->now_ns);
-
-    bool is_premature = stall.kind == STALL_SILENCE ? !is_settled(facts)
-                                                    : stall.request.time_ns < past->configured_ns;
-    if (stall.kind > last_kind || is_premature) return;
-
-    diagnosis->stall = stall;
-    if (!diagnosis->has_cause) diagnosis->source = SOURCE_STALL;
-}
-
-void cause_stuck_exchange(struct diagnosis *diagnosis)
-{
-    find_exchange(diagnosis, STALL_IGNORED_REPLY);
-}
-
-/* Unused votes and silence are often only the effect of another cause. */
-void cause_futile_exchange(struct diagnosis *diagnosis)
-{
-    find_exchange(diagnosis, STALL_SILENCE);
 }

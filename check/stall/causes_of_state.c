@@ -14,7 +14,9 @@ static void add_obstacles(struct diagnosis *diagnosis, obstacle_finder *find, ui
 static void add_faults(struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
 {
     struct faults faults = facts_faults(&diagnosis->facts, asker, id);
-    for (uint32_t i = 0; i < faults.count; i++) diagnosis_add(diagnosis, faults.fault[i]);
+    for (uint32_t i = 0; i < faults.count; i++)
+        if (!support_is_harmless(diagnosis, asker, id, &faults.fault[i]))
+            diagnosis_add(diagnosis, faults.fault[i]);
 }
 
 /* ---- majorities ---- */
@@ -139,6 +141,18 @@ static uint32_t wanted_leader(const struct diagnosis *diagnosis)
 
     const struct reign *last = evidence_ended_reign(past, 0);
     return last->challenger == PEER_NONE ? last->leader : PEER_NONE;
+}
+
+void cause_no_member(struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    if (question->promotes || question->knows_outcome || !question->has_failed) return;
+
+    peer_set named =
+        (question->peers | peer_bit(question->leader)) & peers_up_to(diagnosis->facts.slots);
+    peer_set outside = named & ~configuration_members(&diagnosis->configuration);
+    if (outside != 0 && coverage_has(diagnosis->facts.coverage, STATE_BIT(VOTERS)))
+        diagnosis_add(diagnosis, (struct finding){ FINDING_NO_MEMBER, .peers = outside });
 }
 
 void cause_wanted_leader(struct diagnosis *diagnosis)
@@ -507,6 +521,21 @@ void cause_same_timers(struct diagnosis *diagnosis)
 }
 
 /* ---- details ---- */
+
+bool causes_are_needless(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct question *question = &diagnosis->question;
+    if (!question->has_failed || question->keeps_leader) return false;
+    if (question->wait.ns == 0) return true;
+    if (!diagnosis->can_commit || question->wait.kind == LIMIT_CLIENT || question->needs_all)
+        return false;
+
+    const struct peer_facts *leader = &facts->peer[diagnosis->leader];
+    bool commits = facts->evidence != NULL && facts_is_recent(facts, facts->evidence->commit_ns);
+    bool is_idle = leader->commit_index >= leader->last_index && !question->needs_load;
+    return question->needs_no_commit || commits || is_idle;
+}
 
 /* Count the votes for the best candidate of each side and of each configuration. */
 static void add_tallies(struct diagnosis *diagnosis)

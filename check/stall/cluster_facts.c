@@ -33,6 +33,16 @@ struct time_limit facts_election_limit(const struct cluster_facts *facts, uint32
                                 facts_slowed_ns(facts, id, facts_election_ns(facts)) };
 }
 
+struct finding facts_clock(const struct cluster_facts *facts, uint32_t id)
+{
+    uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
+    if (rate_ppm == 0 || rate_ppm == PPM) return FINDING(NONE, id, .count = 100);
+
+    return (struct finding){ rate_ppm < PPM ? FINDING_SLOW_CLOCK : FINDING_FAST_CLOCK, peer_bit(id),
+                             .count = (rate_ppm * 100 + PPM - 1) / PPM,
+                             .duration_ns = facts_election_ns(facts) / rate_ppm * PPM };
+}
+
 /* A node is told its first voters, but a server chooses them itself. */
 bool facts_knows_voters(const struct cluster_facts *facts)
 {
@@ -54,6 +64,20 @@ uint64_t facts_quiet_ns(const struct cluster_facts *facts)
 bool facts_is_recent(const struct cluster_facts *facts, uint64_t time_ns)
 {
     return time_ns + facts_quiet_ns(facts) >= facts->now_ns;
+}
+
+bool facts_is_settled(const struct cluster_facts *facts)
+{
+    const struct evidence *past = facts->evidence;
+    return !facts_is_recent(facts, past->fault_ns) &&
+           !facts_is_recent(facts, past->leadership_ns) &&
+           !facts_is_recent(facts, past->configured_ns);
+}
+
+bool facts_has_campaigned(const struct cluster_facts *facts, uint32_t id)
+{
+    return role_is_campaigning(facts->peer[id].role) ||
+           facts_is_recent(facts, facts->evidence->peer[id].campaign_ns);
 }
 
 uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns)

@@ -55,6 +55,8 @@ uint64_t facts_election_ns(const struct cluster_facts *facts);
 uint64_t facts_slowed_ns(const struct cluster_facts *facts, uint32_t id, uint64_t timer_ns);
 /* Return the longest election timeout, slowed in that way. */
 struct time_limit facts_election_limit(const struct cluster_facts *facts, uint32_t id);
+/* Return FINDING_SLOW_CLOCK, FINDING_FAST_CLOCK or FINDING_NONE, with the speed in percent. */
+struct finding facts_clock(const struct cluster_facts *facts, uint32_t id);
 /* Return false if Ringside only assumes that all peers vote. */
 bool facts_knows_voters(const struct cluster_facts *facts);
 /* Return false if elections begin only by command. */
@@ -63,8 +65,13 @@ bool facts_has_timers(const struct cluster_facts *facts);
 uint64_t facts_quiet_ns(const struct cluster_facts *facts);
 /* Return true if a cluster time is at most facts_quiet_ns() ago. */
 bool facts_is_recent(const struct cluster_facts *facts, uint64_t time_ns);
-/* Return how many leaders have lost their office recently, or within the last `wait_ns`. It needs
- * `evidence`. */
+
+/* The next three need `evidence`. Return true if the peers have had time to react to the faults,
+ * the leader and the members. */
+bool facts_is_settled(const struct cluster_facts *facts);
+/* Return true if a peer tries to be elected, or has recently tried. */
+bool facts_has_campaigned(const struct cluster_facts *facts, uint32_t id);
+/* Return how many leaders have lost their office recently, or within the last `wait_ns`. */
 uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns);
 
 /* Return the share of the messages that one direction of a link drops or corrupts at random. */

@@ -6,8 +6,9 @@
 enum cause_trait {
     IS_OBSTACLE = 1 << 0, /* the faults or the peers' state prove it */
     NEEDS_EVIDENCE = 1 << 1,
-    IS_FALLBACK = 1 << 2, /* it is only plausible, so any earlier cause rules it out */
-    NEEDS_DELAY = 1 << 3  /* a cluster may work in spite of it, so progress must be overdue */
+    IS_FALLBACK = 1 << 2,  /* it is only plausible, so any earlier cause rules it out */
+    UNLESS_STUCK = 1 << 3, /* it would only be the effect of a missing step */
+    NEEDS_DELAY = 1 << 4   /* a cluster may work in spite of it, so progress must be overdue */
 };
 
 /* The first cause that applies makes the sentence. Later ones add details. */
@@ -20,6 +21,7 @@ static const struct cause {
 
     /* progress is impossible */
     { cause_no_majority, IS_OBSTACLE },
+    { cause_no_member, IS_OBSTACLE | IS_FALLBACK },
     { cause_wanted_leader, IS_OBSTACLE | IS_FALLBACK },
     { cause_held_messages, IS_OBSTACLE },
     { cause_clients_cut_off, IS_OBSTACLE },
@@ -39,20 +41,17 @@ static const struct cause {
     { cause_same_timers, IS_FALLBACK | NEEDS_DELAY },
 
     /* no fault explains what the peers do (DG2) */
-    { cause_stuck_exchange, NEEDS_EVIDENCE },
+    { cause_missing_step, NEEDS_EVIDENCE },
     { cause_disruptions, NEEDS_EVIDENCE }, /* a leader that is stuck is deposed again and again */
-    { cause_silent_leader, NEEDS_EVIDENCE },
-    { cause_refused_votes, NEEDS_EVIDENCE },
-    { cause_few_pre_votes, NEEDS_EVIDENCE | IS_FALLBACK },
-    { cause_idle_candidates, NEEDS_EVIDENCE },
+    { cause_idle_candidates, NEEDS_EVIDENCE | UNLESS_STUCK },
 
     /* another peer could take over, but has not yet */
     { cause_leader_without_majority, IS_OBSTACLE },
-    { cause_held_back, NEEDS_EVIDENCE },
+    { cause_held_back, NEEDS_EVIDENCE | UNLESS_STUCK },
+    { cause_lost_election, NEEDS_EVIDENCE | IS_FALLBACK },
     { cause_no_timers, 0 },
     { cause_no_heartbeats, IS_FALLBACK | NEEDS_DELAY },
     { cause_timers_running, NEEDS_EVIDENCE | IS_FALLBACK },
-    { cause_futile_exchange, NEEDS_EVIDENCE | IS_FALLBACK },
 
     /* nothing is in the way, but another peer leads than the caller wants */
     { cause_former_leader, NEEDS_EVIDENCE | IS_FALLBACK },
@@ -80,12 +79,12 @@ static bool may_apply(const struct diagnosis *diagnosis, const struct cause *cau
         facts->evidence != NULL && subject_has(facts->coverage.subject, REPORTS_EACH_CHANGE);
     if ((cause->traits & NEEDS_EVIDENCE) != 0 && !sees_raft) return false;
     if ((cause->traits & NEEDS_DELAY) != 0 && !is_overdue(diagnosis)) return false;
+    if ((cause->traits & UNLESS_STUCK) != 0 && diagnosis->stuck != PEER_NONE) return false;
     return (cause->traits & IS_FALLBACK) == 0 || !diagnosis->has_cause;
 }
 
 void diagnose(struct diagnosis *diagnosis)
 {
-    diagnosis->stall.kind = STALL_NONE;
     support_survey(diagnosis); /* (DG3) */
 
     for (const struct cause *cause = causes; cause < causes + COUNT(causes); cause++) {
@@ -100,5 +99,7 @@ void diagnose(struct diagnosis *diagnosis)
         diagnosis->has_cause = diagnosis->source != SOURCE_NONE;
         diagnosis->cause_count = MIN_OF(diagnosis->count, CAUSE_FINDINGS_MAX);
     }
+
+    diagnosis->is_unexplained = !diagnosis->has_cause && !causes_are_needless(diagnosis);
     causes_add_background(diagnosis);
 }

@@ -17,10 +17,16 @@ void diagnose(struct diagnosis *diagnosis);
 enum { DIAGNOSIS_LINE_SIZE = 256, DETAILS_MAX = 24 };
 struct diagnosis_text {
     char cause[DIAGNOSIS_LINE_SIZE]; /* one sentence; without `has_cause`, it may say "unknown" */
+    uint32_t stuck;                  /* as in struct diagnosis */
     uint32_t detail_count;
     char details[DETAILS_MAX][DIAGNOSIS_LINE_SIZE]; /* the most important comes first */
 };
 void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_text *text);
+/* Put a line before the other details. If there are too many, drop the last one. */
+void diagnosis_prepend_detail(struct diagnosis_text *text, const char *line);
+/* Keep the words and the stuck peer in a violation, so that verdicts and recordings quote them. */
+struct violation;
+void diagnosis_keep(const struct diagnosis_text *text, struct violation *violation);
 
 /* Append the sentence and the details as one line. `symptom` says what the caller has seen, and may
  * be NULL. */

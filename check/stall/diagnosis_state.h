@@ -5,6 +5,8 @@
 
 #include "check/stall/cluster_facts.h"
 
+#define WAIT_PRECISION_NS (100 * NS_PER_MS) /* a client's wait is rounded down to this */
+
 /* What the caller has waited for, besides a leader that can commit. */
 struct question {
     peer_set peers;         /* these peers must keep up with the leader */
@@ -14,6 +16,7 @@ struct question {
     bool skips_unreachable; /* `needs_all` excludes those that the leader cannot reach */
     bool keeps_leader;      /* it has expected that the leader stays the same */
     bool needs_no_commit;   /* it has asked only about roles and terms */
+    bool writes;            /* its command needs a new entry */
     bool needs_load;        /* it has waited for entries that a load should bring */
     uint64_t since_ns;      /* with `keeps_leader`, the cluster time at which that period began */
     uint32_t leader;        /* the peer that should lead, or 0 */
@@ -22,7 +25,7 @@ struct question {
 };
 
 /* The member of a diagnosis that its sentence is made from. */
-enum cause_source { SOURCE_NONE, SOURCE_FINDINGS, SOURCE_STALL, SOURCE_ERROR };
+enum cause_source { SOURCE_NONE, SOURCE_FINDINGS, SOURCE_ERROR };
 
 enum { FINDINGS_MAX = 16 };
 #define CAUSE_FINDINGS_MAX 4u
@@ -38,8 +41,9 @@ struct diagnosis {
     bool can_commit;                    /* there is a leader, and a quorum can answer it */
     uint32_t focus; /* that leader, or else the peer that comes closest to a majority, or 0 */
 
-    bool has_obstacle; /* the faults or the peers' state prove that there can be no progress */
-    bool has_cause;    /* false if the cause is unknown, or if nothing is wrong */
+    bool has_obstacle;   /* the faults or the peers' state prove that there can be no progress */
+    bool has_cause;      /* false if the cause is unknown, or if nothing is wrong */
+    bool is_unexplained; /* there is no cause, although the cluster does not seem to work */
     enum cause_source source;
 
     /* The first `cause_count` findings make the sentence, and the others are details. With
@@ -47,7 +51,7 @@ struct diagnosis {
     uint32_t count, cause_count;
     bool has_effect;
     struct finding findings[FINDINGS_MAX];
-    struct stall stall; /* an exchange of messages that leads nowhere */
+    uint32_t stuck; /* the peer that has not taken its step although it could, or 0 */
 };
 
 /* Add a finding, or add its peers to an equal one. FINDING_NONE is ignored. */

@@ -1,6 +1,10 @@
 /* check/stall/diagnosis_text.c - writes a diagnosis as one sentence and lines of details. */
 #include "check/stall/diagnosis.h"
 
+#include "base/events/violation.h"
+
+#include <string.h>
+
 enum { SENTENCE_BYTES = 125 }; /* about 25 words */
 
 static void add_error(struct out *out, const struct peer_error *error)
@@ -152,19 +156,16 @@ static peer_set peers_to_describe(const struct diagnosis *diagnosis)
     return peers;
 }
 
-static void add_messages(struct diagnosis_text *text, const struct diagnosis *diagnosis)
+static void add_last_error(struct diagnosis_text *text, const struct diagnosis *diagnosis)
 {
-    if (diagnosis->stall.kind != STALL_NONE && diagnosis->source != SOURCE_STALL) {
-        struct out line = next_detail(text);
-        stall_describe(&diagnosis->stall, &line);
-    }
-
     const struct peer_error *error = &diagnosis->facts.error;
     const struct question *question = &diagnosis->question;
     bool is_known = question->knows_outcome && error->count == 1 && error->text[0] == '\0';
     bool awaits_change =
         question->knows_outcome || question->promotes || question->leader != PEER_NONE;
     bool is_related = error->outcome == CHANGE_PENDING || awaits_change;
+    if (error->is_redirection && diagnosis->has_cause) return;
+
     if (error->count > 0 && is_related && !is_known && diagnosis->source != SOURCE_ERROR) {
         struct out line = next_detail(text);
         add_error(&line, error);
@@ -187,7 +188,7 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
 
     for (uint32_t i = MAX_OF(told, (uint32_t)diagnosis->has_effect); i < diagnosis->count; i++)
         if (!is_assumed_tally(diagnosis, &findings[i])) add_finding(text, &findings[i]);
-    add_messages(text, diagnosis);
+    add_last_error(text, diagnosis);
 
     while (left != 0 && !diagnosis->has_obstacle)
         left &= ~add_peers(text, diagnosis, (uint32_t)__builtin_ctzll(left), left);
@@ -200,12 +201,36 @@ void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_
     switch (diagnosis->source) {
     case SOURCE_NONE: out_add(&cause, "the cause is unknown"); break;
     case SOURCE_FINDINGS: told = write_causes(diagnosis, text->cause, sizeof(text->cause)); break;
-    case SOURCE_STALL: stall_describe(&diagnosis->stall, &cause); break;
     case SOURCE_ERROR: add_error(&cause, &diagnosis->facts.error); break;
     }
 
+    text->stuck = diagnosis->stuck;
     text->detail_count = 0;
-    add_details(text, diagnosis, told);
+    if (diagnosis->has_cause || diagnosis->is_unexplained) add_details(text, diagnosis, told);
+    else add_last_error(text, diagnosis);
+}
+
+void diagnosis_prepend_detail(struct diagnosis_text *text, const char *line)
+{
+    if (text->detail_count < DETAILS_MAX) text->detail_count++;
+    memmove(text->details[1], text->details[0],
+            (text->detail_count - 1) * sizeof(text->details[0]));
+    out_add(&(struct out){ text->details[0], DIAGNOSIS_LINE_SIZE, 0 }, "%s", line);
+}
+
+void diagnosis_keep(const struct diagnosis_text *text, struct violation *violation)
+{
+    char lines[sizeof(violation->detail)] = "";
+    struct out out = { lines, sizeof(lines), 0 };
+    for (uint32_t i = 0; i < text->detail_count; i++) out_add(&out, "%s\n", text->details[i]);
+
+    violation->peer = text->stuck;
+    violation_set_stall_details(violation_set_detail(violation, text->cause), lines);
+}
+
+static void add_clause(struct out *out, const char *text)
+{
+    out_add(out, "%s%s", out->length > 0 ? "; " : "", text);
 }
 
 void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, const char *symptom)
@@ -214,9 +239,8 @@ void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, cons
     diagnosis_put_in_words(diagnosis, &text);
 
     /* a cause comes first, because small screens show only the first clause */
-    if (out->length > 0) out_add(out, "; ");
-    if (symptom != NULL && !diagnosis->has_cause) out_add(out, "%s; ", symptom);
-    out_add(out, "%s", text.cause);
-    if (symptom != NULL && diagnosis->has_cause) out_add(out, "; %s", symptom);
-    for (uint32_t i = 0; i < text.detail_count; i++) out_add(out, "; %s", text.details[i]);
+    if (diagnosis->has_cause) add_clause(out, text.cause);
+    if (symptom != NULL) add_clause(out, symptom);
+    if (diagnosis->is_unexplained) add_clause(out, text.cause);
+    for (uint32_t i = 0; i < text.detail_count; i++) add_clause(out, text.details[i]);
 }

@@ -1,7 +1,10 @@
 /* check/stall/evidence.c - counts refused votes, and notes how leaders lose their office. */
 #include "check/stall/evidence.h"
 
+#include "base/events/state_member.h"
+
 #include <stdlib.h>
+#include <string.h>
 
 static const uint64_t PAUSE_STEP_NS = 100 * NS_PER_MS; /* so that similar pauses are equal */
 
@@ -39,25 +42,13 @@ static void add_vote(struct evidence *evidence, const struct trace_event *vote,
     struct refusal last = evidence_refusal(evidence, vote->self, vote->other);
     uint32_t count = last.reason == reason ? last.times.count + 1 : 1;
     evidence->refusals[pair_of(evidence, vote->self, vote->other)] =
-        (struct refusal){ reason, { count, vote->time_ns } };
+        (struct refusal){ reason, { count, vote->time_ns }, vote->term };
 }
 
 static enum finding_kind pre_vote_reason(uint32_t decision)
 {
     if (decision == PRE_VOTE_STALE_TERM) return FINDING_REFUSES_TERM;
     return decision == PRE_VOTE_LIVE_LEADER ? FINDING_REFUSES_LEADER : FINDING_REFUSES_LOG;
-}
-
-static void add_candidacy(struct evidence *evidence, const struct trace_event *event)
-{
-    struct peer_evidence *peer = &evidence->peer[event->self];
-    bool is_first = true;
-    for (uint32_t id = 1; id <= evidence->slots; id++)
-        is_first &= evidence->peer[id].candidate_term != event->term;
-
-    if (is_first && !peer->is_prompted) peer->candidate_term = event->term;
-    peer->campaign_ns = peer->candidacy_ns = event->time_ns;
-    peer->is_prompted = false;
 }
 
 /* Count only what has happened under the current faults. */
@@ -69,23 +60,54 @@ static void repeat(const struct evidence *evidence, struct repetition *times, ui
 
 /* ---- logs ---- */
 
-static struct growth growth_at(struct growth growth, uint64_t time_ns)
+uint64_t gauge_at(const struct gauge *gauge, uint64_t time_ns)
 {
-    uint64_t second = time_ns / NS_PER_S;
-    if (second <= growth.second) return growth;
-    return (struct growth){ second, { 0, second == growth.second + 1 ? growth.entries[0] : 0 } };
+    for (size_t i = 0; i < COUNT(gauge->readings); i++)
+        if (gauge->readings[i].time_ns <= time_ns) return gauge->readings[i].index;
+    return 0;
 }
 
-uint64_t evidence_growth(const struct evidence *evidence, uint32_t id, uint64_t now_ns)
+static void raise_gauge(struct gauge *gauge, uint64_t index, uint64_t time_ns)
 {
-    struct growth growth = growth_at(evidence->peer[id].growth, now_ns);
-    return growth.entries[0] + growth.entries[1];
+    struct reading *newest = gauge->readings;
+    if (index <= newest->index || time_ns < newest->time_ns) return;
+
+    if (time_ns / NS_PER_S != newest->time_ns / NS_PER_S)
+        memmove(newest + 1, newest, sizeof(*gauge) - sizeof(*newest));
+    *newest = (struct reading){ index, time_ns };
 }
 
-static void add_entries(struct peer_evidence *peer, const struct trace_event *event)
+static void reset_gauge(struct gauge *gauge, uint64_t index, uint64_t time_ns)
 {
-    peer->growth = growth_at(peer->growth, event->time_ns);
-    peer->growth.entries[0] += event->last_index - event->first_index + 1;
+    *gauge = (struct gauge){ .readings[0] = { index, time_ns } };
+}
+
+void evidence_add_message(struct evidence *evidence, const struct message_event *message)
+{
+    bool is_between_peers = MIN_OF(message->from, message->to) != PEER_NONE &&
+                            MAX_OF(message->from, message->to) <= evidence->slots;
+    if (message->event != TRACE_SENT || !is_between_peers) return;
+
+    struct peer_evidence *sender = &evidence->peer[message->from];
+    exchanges_add(evidence->exchanges, message);
+    if (!message->is_from_node) return;
+
+    /* the RPCs of a user's node may show more than its reports */
+    if (message->kind == MESSAGE_VOTE_REQUEST) {
+        sender->campaign_ns = MAX_OF(sender->campaign_ns, message->time_ns);
+        sender->campaign_term = message->term;
+    } else if (message->kind == MESSAGE_APPEND_REQUEST) {
+        sender->append_ns = message->time_ns;
+        if (!sender->reports_log)
+            raise_gauge(&sender->last, message_event_last_index(message), message->time_ns);
+        raise_gauge(&sender->commit, message->detail, message->time_ns);
+    }
+}
+
+static void add_members(struct peer_evidence *peer, const struct trace_event *event)
+{
+    peer->hides_votes = (event->unreported & STATE_BIT(VOTED_FOR)) != 0;
+    peer->reports_log = (~event->unreported & STATE_ANY_LOG) != 0;
 }
 
 /* ---- reigns ---- */
@@ -131,6 +153,44 @@ static void end_reign(struct evidence *evidence, uint32_t id, struct finding end
 
     reign->ended_ns = now_ns;
     reign->end = end;
+    reign->disk_ns = evidence->peer[id].disk_ns;
+}
+
+static void add_rival(struct evidence *evidence, uint32_t id, uint64_t now_ns)
+{
+    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
+    if (reign->leader == PEER_NONE || id == PEER_NONE || reign->first_rival != PEER_NONE) return;
+
+    reign->first_rival = id;
+    reign->silence_ns =
+        exchanges_silence_ns(evidence->exchanges, reign->leader, id, reign->begun_ns, now_ns);
+}
+
+static void add_candidacy(struct evidence *evidence, const struct trace_event *event)
+{
+    struct peer_evidence *peer = &evidence->peer[event->self];
+    bool is_first = true;
+    for (uint32_t id = 1; id <= evidence->slots; id++)
+        is_first &= evidence->peer[id].candidate_term != event->term;
+
+    if (is_first && !peer->is_prompted) peer->candidate_term = event->term;
+    peer->campaign_ns = peer->candidacy_ns = event->time_ns;
+    peer->campaign_term = event->term;
+    peer->is_prompted = false;
+    repeat(evidence, &peer->candidacies, event->time_ns);
+    if (event->term > evidence->reigns[newest_reign(evidence)].term)
+        add_rival(evidence, event->self, event->time_ns);
+}
+
+/* The first peer that is in a term has begun it. */
+static void add_term(struct evidence *evidence, const struct trace_event *event)
+{
+    struct peer_evidence *peer = &evidence->peer[event->self];
+    bool has_begun_it = peer->hides_votes && event->term > evidence->term;
+    if (event->kind == TRACE_BECAME_CANDIDATE || has_begun_it) add_candidacy(evidence, event);
+
+    peer->term_ns = event->time_ns;
+    evidence->term = MAX_OF(evidence->term, event->term);
 }
 
 static struct finding last_pause(const struct evidence *evidence, uint32_t id)
@@ -162,13 +222,14 @@ static void challenge(struct evidence *evidence, uint32_t challenger, uint64_t n
 static void add_victory(struct evidence *evidence, const struct trace_event *event)
 {
     evidence->leadership_ns = event->time_ns;
-    exchanges_add_victory(evidence->exchanges, event->self, event->term, event->time_ns);
+    evidence->peer[event->self].inherited_index = event->leader_last_index;
+    reset_gauge(&evidence->peer[event->self].last, event->leader_last_index, event->time_ns);
     challenge(evidence, event->self, event->time_ns);
 
     evidence->reigns[newest_reign(evidence)].replaced_ns = event->time_ns;
     evidence->reign_count++;
     evidence->reigns[newest_reign(evidence)] =
-        (struct reign){ event->self, event->time_ns, .end.kind = FINDING_NONE };
+        (struct reign){ event->self, event->term, event->time_ns, .end.kind = FINDING_NONE };
 }
 
 /* Now it is known for how long a leader was paused. */
@@ -198,6 +259,8 @@ static void add_step_down(struct evidence *evidence, const struct trace_event *e
     }
 
     bool is_newest = evidence->reigns[newest_reign(evidence)].leader == event->self;
+    if (is_newest && evidence->term == event->term && event->term == event->old_term)
+        add_rival(evidence, event->self, event->time_ns);
     if (is_newest) challenge(evidence, challenger, event->time_ns);
 }
 
@@ -218,6 +281,15 @@ static void add_fault(struct evidence *evidence, const struct trace_event *event
     evidence->fault_ns = event->time_ns;
 
     switch (event->kind) {
+    case TRACE_STARTED:
+        add_members(&evidence->peer[event->self], event);
+        reset_gauge(&evidence->peer[event->self].last, event->last_index, event->time_ns);
+        reset_gauge(&evidence->peer[event->self].commit, 0, event->time_ns);
+        break;
+    case TRACE_SLOW_DISK:
+        for (uint32_t id = 1; id <= evidence->slots; id++)
+            if (peer_in(trace_others(event), id)) evidence->peer[id].disk_ns = event->a;
+        break;
     case TRACE_KILLED:
     case TRACE_DIED:
         end_reign(evidence, event->other, FINDING(WAS_KILLED, event->other), event->time_ns);
@@ -249,6 +321,7 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
     case TRACE_SKEWED:
     case TRACE_DISK_FAILED:
     case TRACE_DISK_RESUMED: add_fault(evidence, event); break;
+    case TRACE_REPORTS_MORE: add_members(peer, event); break;
 
     case TRACE_TIMEOUT_FORCED:
         peer->is_prompted = true;
@@ -260,7 +333,8 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
                   event->time_ns);
         break;
     case TRACE_BECAME_PRE_CANDIDATE: peer->campaign_ns = event->time_ns; break;
-    case TRACE_BECAME_CANDIDATE: add_candidacy(evidence, event); break;
+    case TRACE_TERM_SEEN:
+    case TRACE_BECAME_CANDIDATE: add_term(evidence, event); break;
     case TRACE_BECAME_LEADER: add_victory(evidence, event); break;
     case TRACE_STEPPED_DOWN: add_step_down(evidence, event); break;
 
@@ -271,12 +345,16 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
     case TRACE_VOTE_REJECTED_LEADER: add_vote(evidence, event, FINDING_REFUSES_LEADER); break;
     case TRACE_PRE_VOTE_REJECTED: add_vote(evidence, event, pre_vote_reason(event->extra)); break;
 
-    case TRACE_COMMITTED: evidence->commit_ns = event->time_ns; break;
+    case TRACE_COMMITTED:
+        evidence->commit_ns = event->time_ns;
+        raise_gauge(&peer->commit, event->index, event->time_ns);
+        break;
+    case TRACE_COMMIT_LEARNED: raise_gauge(&peer->commit, event->index, event->time_ns); break;
     case TRACE_PROPOSED:
         if (evidence->proposal_ns <= evidence->commit_ns) evidence->proposal_ns = event->time_ns;
-        add_entries(peer, event);
+        raise_gauge(&peer->last, event->last_index, event->time_ns);
         break;
-    case TRACE_APPENDED: add_entries(peer, event); break;
+    case TRACE_APPENDED: raise_gauge(&peer->last, event->last_index, event->time_ns); break;
     case TRACE_SNAPSHOT_SENDING:
         repeat(evidence, &evidence->peer[event->other].snapshots, event->time_ns);
         break;

@@ -1,13 +1,12 @@
 /* check/stall/evidence.h - what a diagnosis needs to know about the past of a cluster.
  * Owns   a summary of the events so far. Its size depends only on the number of peers.
- * Leaves messages to check/stall/stall.h, and conclusions to check/stall/diagnosis.h. */
+ * Leaves messages to check/stall/exchanges.h, and conclusions to check/stall/diagnosis.h. */
 #ifndef CHECK_STALL_EVIDENCE_H
 #define CHECK_STALL_EVIDENCE_H
 
+#include "check/stall/exchanges.h"
 #include "check/stall/finding.h"
-#include "check/stall/stall.h"
 
-enum { REPETITIONS_MIN = 3 }; /* fewer refusals or restarts are normal */
 struct repetition {
     uint32_t count;
     uint64_t last_ns;
@@ -15,28 +14,41 @@ struct repetition {
 struct refusal { /* of votes or pre-votes, for the same reason, since the last change */
     enum finding_kind reason;
     struct repetition times;
+    uint64_t term; /* the voter's, at the last time */
 };
 enum { REIGNS_MAX = 16 };
 struct reign { /* the time from one election to the next */
     uint32_t leader;
-    uint64_t begun_ns;
+    uint64_t term, begun_ns;
     uint64_t ended_ns;    /* 0 while it lasts */
     uint64_t replaced_ns; /* when the next one has begun, or 0 */
     uint32_t challenger;  /* the peer whose newer term has ended it, or 0 */
     struct finding end;   /* FINDING_NONE unless the events show why it has ended */
     uint64_t links_ns;    /* when links last changed during it, or 0 */
     peer_set ahead;       /* the peers that had begun newer terms by then */
+    uint64_t disk_ns;     /* the delay of its leader's writes when it ended */
+    uint32_t first_rival; /* the first peer to begin a newer term, or the leader if it gave up */
+    uint64_t silence_ns;  /* see exchanges_silence_ns(); toward that peer, at that time */
 };
-struct growth { /* of a log, in whole seconds of cluster time */
-    uint64_t second;
-    uint64_t entries[2]; /* in that second, and in the one before */
+struct gauge { /* an index, at its last change in each of the last seconds in which it changed */
+    struct reading {
+        uint64_t index, time_ns;
+    } readings[16]; /* the newest comes first */
 };
 struct peer_evidence {
     uint64_t candidacy_ns;          /* when it last began a term */
     uint64_t forced_ns;             /* when a command last made it time out */
     uint64_t paused_ns, resumed_ns; /* when that last happened to it */
     bool is_paused;
-    struct growth growth;
+    bool reports_log;
+    bool hides_votes; /* it does not report them, so no event says that it is a candidate */
+    uint64_t disk_ns; /* the delay of its writes */
+    struct gauge last, commit; /* from its reports, and from the appends that it sends */
+    uint64_t inherited_index;  /* its last index when it last won, or 0 if that is unknown */
+    uint64_t append_ns;        /* when it last sent an append */
+    uint64_t term_ns;          /* when its term last rose */
+    struct repetition candidacies;
+    uint64_t campaign_term;        /* the last term in which it was a candidate */
     uint64_t campaign_ns;          /* when it last asked for votes or pre-votes */
     uint64_t candidate_term;       /* the last term that it began because its own timer expired */
     bool is_prompted;              /* a command or a leader has told it to start an election */
@@ -47,6 +59,7 @@ struct peer_evidence {
 struct evidence {
     uint32_t slots;
     struct exchanges *exchanges;
+    uint64_t term;                      /* the highest one */
     uint64_t fault_ns;                  /* when a fault last began or ended */
     uint64_t links_ns;                  /* when a link last changed */
     uint64_t leadership_ns;             /* when a leader last won or stepped down */
@@ -63,8 +76,10 @@ struct evidence {
 /* Return an empty summary for peers 1..slots. */
 struct evidence *evidence_new(uint32_t slots);
 void evidence_free(struct evidence *evidence);
-/* Add an event, which may contain any bytes. Messages go to exchanges_add() instead. */
+/* Add an event, which may contain any bytes. Messages go to the next function instead. */
 void evidence_add(struct evidence *evidence, const struct trace_event *event);
+/* Only TRACE_SENT counts. Each sender's messages must be in order. */
+void evidence_add_message(struct evidence *evidence, const struct message_event *message);
 struct refusal evidence_refusal(const struct evidence *evidence, uint32_t voter,
                                 uint32_t candidate);
 /* Return how many of the remembered reigns have ended at or after `since_ns`. */
@@ -73,7 +88,7 @@ uint32_t evidence_count_ended_reigns(const struct evidence *evidence, uint64_t s
 uint32_t evidence_count_reigns_lost_since(const struct evidence *evidence, uint64_t since_ns);
 /* Return one of them. `age` is 0 for the last one. */
 const struct reign *evidence_ended_reign(const struct evidence *evidence, uint32_t age);
-/* Return how many entries a peer has appended in the last one to two seconds. */
-uint64_t evidence_growth(const struct evidence *evidence, uint32_t id, uint64_t now_ns);
+/* Return an index that the gauge had reached at a time, or 0. It may be a second older. */
+uint64_t gauge_at(const struct gauge *gauge, uint64_t time_ns);
 
 #endif

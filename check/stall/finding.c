@@ -1,6 +1,8 @@
 /* check/stall/finding.c - fills in the texts of FINDING_LIST. */
 #include "check/stall/finding.h"
 
+#include "base/events/message_text.h"
+
 #include <string.h>
 
 enum finding_trait {
@@ -53,7 +55,8 @@ bool finding_is_in_transit(enum finding_kind kind)
 bool finding_equals(const struct finding *a, const struct finding *b)
 {
     return a->kind == b->kind && a->other == b->other && a->count == b->count &&
-           a->duration_ns == b->duration_ns && a->counted == b->counted;
+           a->duration_ns == b->duration_ns && a->counted == b->counted &&
+           a->request.prev_index == b->request.prev_index;
 }
 
 void finding_add_subject(struct out *out, peer_set peers)
@@ -90,7 +93,14 @@ static void add_member(struct out *out, const struct finding *finding, const cha
     else if (begins_with(text, "{count}")) out_add(out, "%llu", U(finding->count));
     else if (begins_with(text, "{duration}")) out_time(out, finding->duration_ns);
     else if (begins_with(text, "{quorum}")) add_quorum(out, finding);
-    else {
+    else if (begins_with(text, "{prev}"))
+        out_add(out, "prevLogIndex %llu, prevLogTerm %llu", U(finding->request.prev_index),
+                U(finding->request.prev_term));
+    else if (begins_with(text, "{request}")) {
+        char request[96];
+        message_event_text(&finding->request, request, sizeof(request));
+        out_add(out, "%s", request);
+    } else {
         CHECK(begins_with(text, "{limit}"));
         out_add(out, "%s ", limit_texts[finding->limit.kind]);
         out_time(out, finding->limit.ns);

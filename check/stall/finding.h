@@ -4,6 +4,7 @@
 #ifndef CHECK_STALL_FINDING_H
 #define CHECK_STALL_FINDING_H
 
+#include "base/events/message_event.h"
 #include "base/raft/configuration.h"
 
 /* X(KIND, name, traits, predicate, details): the texts follow a subject such as "peers 2 3", unless
@@ -111,6 +112,57 @@
       " {count} times: [it|they] had already voted in each term")                                  \
     X(REFUSES_LEADER, "refuses-leader", 0, TEXT_REFUSES,                                           \
       " {count} times: [it believes|they believe] that a leader is alive")                         \
+    X(REFUSES, "stuck", 0, TEXT_REFUSES, " {count} times in a row")                                \
+    X(SAME_TERM, "stuck", 0, "remains a candidate in term {count}, and begins no new term", "")    \
+    X(SEQUENTIAL_VOTES, "stuck", 0,                                                                \
+      "sends sequential vote requests: it waits for peer {other}, which cannot answer",            \
+      " (send RPCs in parallel)")                                                                  \
+    X(SEQUENTIAL_APPENDS, "stuck", 0,                                                              \
+      "sends sequential appends: it waits for peer {other}, which cannot answer",                  \
+      " (send RPCs in parallel)")                                                                  \
+    X(NOT_ASKED, "stuck", 0,                                                                       \
+      "[gets|get] no vote request from peer {other}, which keeps starting elections", "")          \
+    X(NO_REPLY, "stuck", 0, "[does|do] not answer peer {other}", " ({request})")                   \
+    X(NO_VOTE, "stuck", 0, "[does|do] not vote for peer {other}, which keeps starting elections",  \
+      "")                                                                                          \
+    X(UNUSED_VOTES, "stuck", 0,                                                                    \
+      "got the votes of a majority in term {count}, but did not become the leader", "")            \
+    X(RARE_HEARTBEATS, "stuck", 0, "led, but sent no heartbeat to peer {other} for {duration}",    \
+      ", and that peer started an election")                                                       \
+    X(IMPATIENT, "stuck", 0,                                                                       \
+      "started an election when leader {other} had been silent for at most {duration}",            \
+      " (heartbeats must restart its timer)")                                                      \
+    X(RESIGNS, "stuck", 0,                                                                         \
+      "stopped leading, although it reached a majority and no other peer had a newer term", "")    \
+    X(NOT_FOLLOWING, "stuck", 0,                                                                   \
+      "[does|do] not follow leader {other}, which keeps sending [it|them] requests", "")           \
+    X(NOT_APPENDED, "stuck", 0, "leads, but appends no entry for the client's write", "")          \
+    X(NOT_SENT, "stuck", 0, "leads, but sends no entry for the client's write", "")                \
+    X(REJECTS, "stuck", 0, "[has|have] rejected {count} requests in a row from peer {other}",      \
+      " (the latest request: {request})")                                                          \
+    X(REJECTS_SAME, "stuck", 0,                                                                    \
+      "[has|have] rejected the same append from peer {other} {count} times", " ({prev})")          \
+    X(NOT_STORED, "stuck", 0, "[has|have] not stored entry {count}",                               \
+      ", which leader {other} has had for over {duration}")                                        \
+    X(IGNORES_REPLY, "stuck", 0, "keeps sending peer {other} entries that it has acknowledged",    \
+      " ({prev})")                                                                                 \
+    X(NOT_COMMITTED, "stuck", 0,                                                                   \
+      "leads, but does not commit entry {count}, which a majority has stored", "")                 \
+    X(NOT_LEARNED, "stuck", 0, "[has|have] not learned that entry {count} is committed",           \
+      ", which leader {other} has known for over {duration}")                                      \
+    X(NOT_APPLIED, "stuck", 0, "[has|have] not applied entry {count}",                             \
+      ", which was committed over {duration} ago")                                                 \
+    X(NOT_ANSWERED, "stuck", 0,                                                                    \
+      "leads and has applied entry {count}, but the client gets no result", "")                    \
+    X(ONLY_COMMITTED, "stuck", 0,                                                                  \
+      "leads and has committed entry {count}, but the client gets no result", "")                  \
+    X(HAD_VOTED, "had-voted", 0, "had already voted in term {count} when peer {other} asked", "")  \
+    X(HAD_LATER_TERM, "had-later-term", 0,                                                         \
+      "[was|were] already in term {count} when peer {other} asked for votes in an earlier one",    \
+      "")                                                                                          \
+    X(HAD_SLOW_DISK, "had-slow-disk", 0, "had [a slow disk while it|slow disks while they] led",   \
+      " ({duration} per write)")                                                                   \
+    X(NO_MEMBER, "no-member", 0, "[is not a member|are not members] of the cluster", "")           \
     X(SLOW_COMMITS, "slow-commits", 0, "is slow to commit", "")                                    \
     X(NO_LASTING_LEADER, "no-lasting-leader", NO_SUBJECT, "no leader lasts", "")                   \
     X(FALLS_BEHIND, "falls-behind", NO_SUBJECT, "replication lags", "")                            \
@@ -138,6 +190,7 @@ struct finding {
     uint32_t other;
     uint64_t count, duration_ns;
     struct time_limit limit;
+    struct message_event request; /* also for {prev} */
 
     /* for {quorum} */
     struct configuration configuration;

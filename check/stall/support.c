@@ -259,7 +259,26 @@ struct handicap support_handicap(const struct diagnosis *diagnosis, uint32_t ask
     struct faults faults = facts_faults(&diagnosis->facts, asker, id);
     for (uint32_t i = 0; i < faults.count; i++) {
         uint64_t severity = severity_of(diagnosis, asker, id, &faults.fault[i]);
-        if (severity > worst.severity) worst = (struct handicap){ faults.fault[i], severity };
+        bool is_first_limit = worst.severity == 0 && faults.fault[i].kind == FINDING_NARROW;
+        if (severity > worst.severity || is_first_limit)
+            worst = (struct handicap){ faults.fault[i], severity };
     }
     return worst;
+}
+
+bool support_is_harmless(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id,
+                         const struct finding *fault)
+{
+    /* a queue can grow behind any limit */
+    bool may_queue = fault->kind == FINDING_NARROW || fault->kind == FINDING_SLOW_WORK;
+    if (may_queue || finding_blocks(fault->kind)) return false;
+    return severity_of(diagnosis, asker, id, fault) < NOTICEABLE;
+}
+
+bool support_is_unhindered(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
+{
+    struct faults faults = facts_faults(&diagnosis->facts, asker, id);
+    for (uint32_t i = 0; i < faults.count; i++)
+        if (!support_is_harmless(diagnosis, asker, id, &faults.fault[i])) return false;
+    return !finding_blocks(timing_obstacle(diagnosis, asker, id).kind);
 }

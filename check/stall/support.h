@@ -31,13 +31,19 @@ uint32_t support_best_candidate(const struct diagnosis *diagnosis, peer_set peer
 /* Fill in the members of a diagnosis from `leader` to `focus`. */
 void support_survey(struct diagnosis *diagnosis);
 
-/* A fault that slows a peer down. From SEVERE on, it can keep Raft from working. */
-enum { SEVERE = 100 };
+/* A fault that slows a peer down. From SEVERE on, it can keep Raft from working. Below
+ * NOTICEABLE, it is harmless. */
+enum { NOTICEABLE = 33, SEVERE = 100 };
 struct handicap {
     struct finding fault;
     uint64_t severity; /* 0 without a fault */
 };
 /* Return the worst handicap of peer `id` when it answers `asker`, which may be LINK_CLIENTS. */
 struct handicap support_handicap(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id);
+/* Return true if a fault from facts_faults() is too mild to excuse a peer, or to be listed. */
+bool support_is_harmless(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id,
+                         const struct finding *fault);
+/* Return true if all faults between the two are harmless. */
+bool support_is_unhindered(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id);
 
 #endif

@@ -84,7 +84,7 @@ const struct evidence *trace_monitor_evidence(struct trace_monitor *monitor)
         for (uint64_t left = trace_available(reader); left > 0 && trace_read(reader, &event);
              left--)
             if (message_event_decode(&event, &message))
-                exchanges_add(monitor->evidence->exchanges, &message);
+                evidence_add_message(monitor->evidence, &message);
     }
     return monitor->evidence;
 }
@@ -129,6 +129,10 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
     monitor->counts[event->kind] += trace_weight(event);
     monitor->cluster->page.checked++;
     monitor->cluster->page.node_problems |= node_problem_bit(event);
+
+    /* the messages are read only when they matter: a new term is judged by the last heartbeats */
+    if (event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_TERM_SEEN)
+        trace_monitor_evidence(monitor);
     evidence_add(monitor->evidence, event);
     trace_columns_update(&monitor->columns, event);
     write_event(monitor, event);

@@ -34,7 +34,7 @@ static void trace_message(struct world *world, const struct frame *frame,
     if (message.to < 1 || message.to > world->slots) return;
     message.time_ns = world->now_ns;
     message_event_set_frame(&message, frame);
-    if (is_evidence) exchanges_add(world->evidence->exchanges, &message);
+    if (is_evidence) evidence_add_message(world->evidence, &message);
     if (message.event == TRACE_RECEIVED) situation_watch_see_arrival(&world->situations, &message);
     if (world->observer.each_message == NULL) return;
 

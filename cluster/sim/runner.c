@@ -63,7 +63,10 @@ static void collect_result(struct run_result *result)
     result->ignored = run.ignored;
     result->reach = reach_of(world->situations.reached,
                              world->nodes != NULL ? virtual_nodes_traits(world->nodes) : NULL);
-    if (world->oracle.violated) run_result_set_unsafe(result, &world->oracle.violation);
+
+    /* the interpreter has added the exchange of a storm */
+    if (world->oracle.violated && violation_kind(&result->violation) != FAILURE_MESSAGE_STORM)
+        run_result_set_unsafe(result, &world->oracle.violation);
 
     memcpy(result->counts, world->counts, sizeof(result->counts));
     result->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;

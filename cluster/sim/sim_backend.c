@@ -356,6 +356,22 @@ static void hide_pending_write(const struct machine *machine, struct peer_facts 
     peer->last_applied = MIN_OF(peer->last_applied, machine->commit_seen);
 }
 
+void sim_backend_copy_status(struct peer_facts *peer, const struct peer_status *status)
+{
+    peer->role = status->role;
+    peer->leader = status->leader;
+    peer->term = status->term;
+    peer->first_index = status->log.first_index;
+    peer->last_index = status->log.last_index;
+    peer->last_term = log_last(&status->log).term;
+    peer->durable_index = status->durable_index;
+    peer->commit_index = status->commit_index;
+    peer->last_applied = status->last_applied;
+    peer->state_hash = status->state_hash;
+    peer->configuration = status->configuration;
+    peer->transfer_target = status->transfer_target;
+}
+
 static struct peer_facts machine_facts(const struct machine *machine)
 {
     if (!machine->up) return (struct peer_facts){ .is_dead = true };
@@ -373,19 +389,8 @@ static struct peer_facts machine_facts(const struct machine *machine)
                                 .awaits_disk = peer->disk_errno != 0,
                                 .slow_disk_ns = write_ns,
                                 .slow_work_ns = disk.delay_ns - write_ns,
-                                .clock_rate_ppm = machine->rate_ppm,
-                                .role = status.role,
-                                .leader = status.leader,
-                                .term = status.term,
-                                .first_index = status.log.first_index,
-                                .last_index = status.log.last_index,
-                                .last_term = log_last(&status.log).term,
-                                .durable_index = status.durable_index,
-                                .commit_index = status.commit_index,
-                                .last_applied = status.last_applied,
-                                .state_hash = status.state_hash,
-                                .configuration = status.configuration,
-                                .transfer_target = status.transfer_target };
+                                .clock_rate_ppm = machine->rate_ppm };
+    sim_backend_copy_status(&facts, &status);
     hide_pending_write(machine, &facts);
     return facts;
 }

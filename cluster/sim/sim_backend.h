@@ -31,5 +31,7 @@ void sim_backend_close(struct sim_backend *backend);
 void sim_backend_run(struct sim_backend *backend, uint64_t plan_ns);
 /* Return what a user's nodes have reported in this run. */
 struct coverage sim_backend_coverage(const struct world *world);
+/* Copy Raft's state into the facts, and leave their faults as they are. */
+void sim_backend_copy_status(struct peer_facts *peer, const struct peer_status *status);
 
 #endif

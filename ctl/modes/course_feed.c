@@ -4,6 +4,8 @@
 
 #include "base/events/message_event.h"
 #include "check/safety/safety.h"
+#include "check/stall/diagnosis.h"
+#include "cluster/sim/sim_backend.h"
 #include "fault/command_event.h"
 #include "fault/random/situation_watch.h"
 #include "host/node/protocol.h"
@@ -20,6 +22,7 @@ enum { STEP_NS = 100 }; /* between two lines of a look, so that a recording keep
 struct followed_peer {
     struct mirror mirror;
     uint64_t starts;
+    bool is_alive;
     uint64_t sent[PEER_MAX + 1];
 };
 struct course_feed {
@@ -28,6 +31,7 @@ struct course_feed {
     struct recorder *recorder; /* or NULL */
     struct ignore_list ignored;
     struct safety *safety;
+    struct evidence *evidence;
     struct situation_watch situations;
     struct log_hashes *hashes;
     struct followed_peer peer[PEER_MAX + 1];
@@ -132,6 +136,7 @@ static void publish(void *context, const struct trace_event *original)
     event.time_ns = feed->now_ns;
     record(feed, event);
     narrate_event(feed, &event);
+    evidence_add(feed->evidence, &event);
 
     if (!is_claim(event.kind)) {
         check(feed, &event);
@@ -197,6 +202,7 @@ static bool start_peer(struct course_feed *feed, uint64_t id, uint64_t count)
     feed->findings.coverage.subject = SUBJECT_COURSE;
 
     struct followed_peer *peer = &feed->peer[id];
+    peer->is_alive = true;
     if (peer->starts++ > 0) {
         mirror_close(&peer->mirror);
         publish(feed, &(struct trace_event){ .kind = TRACE_RESTARTED, .other = (uint8_t)id });
@@ -215,6 +221,7 @@ static bool kill_peer(struct course_feed *feed, uint64_t id, bool was_busy)
 {
     if (!has_started(feed, id)) return false;
 
+    feed->peer[id].is_alive = false;
     if (was_busy) safety_events_missed(feed->safety, (uint32_t)id);
     publish(feed, &(struct trace_event){ .kind = TRACE_KILLED, .other = (uint8_t)id });
     return true;
@@ -244,6 +251,7 @@ static void send_message(struct course_feed *feed, uint32_t id, const struct pro
     struct message_event message = { feed->now_ns, TRACE_SENT, .from = frame.from, .to = frame.to };
     message_event_set_frame(&message, &frame);
     record_message(feed, &message);
+    evidence_add_message(feed->evidence, &message);
 
     if (feed->message_count == feed->message_capacity) {
         feed->message_capacity = 2 * feed->message_capacity + 1;
@@ -368,6 +376,7 @@ struct course_feed *course_feed_open(const struct course_feed_config *config)
     struct course_feed *feed = xcalloc(1, sizeof(*feed));
     feed->config = *config;
     feed->hashes = log_hashes_new();
+    feed->evidence = evidence_new(PEER_MAX);
     feed->safety = safety_new();
     CHECK_ALLOCATED(feed->safety);
     safety_set_rules(feed->safety, (struct safety_rules){ .are_fixed = true });
@@ -404,6 +413,30 @@ const struct course_findings *course_feed_finish(struct course_feed *feed)
     return &feed->findings;
 }
 
+void course_feed_diagnose(struct course_feed *feed, struct violation *failure)
+{
+    struct diagnosis diagnosis = {
+        .question = { .needs_all = true, .skips_unreachable = true },
+        .facts = { feed->findings.peers, feed->now_ns, .coverage = feed->findings.coverage,
+                   .rule = link_table_rule, .links = &feed->links, .evidence = feed->evidence },
+    };
+    if (feed->findings.peers == 0) return;
+
+    for (uint32_t id = 1; id <= feed->findings.peers; id++) {
+        struct peer_status status = mirror_status(&feed->peer[id].mirror);
+        if (feed->peer[id].is_alive) sim_backend_copy_status(&diagnosis.facts.peer[id], &status);
+        else diagnosis.facts.peer[id].is_dead = true;
+    }
+    diagnose(&diagnosis);
+    if (diagnosis.stuck == PEER_NONE) return;
+
+    struct diagnosis_text text;
+    diagnosis_put_in_words(&diagnosis, &text);
+    diagnosis_prepend_detail(&text, failure->detail);
+    add_to_timeline(feed, "-- tester: ", failure->detail, strlen(failure->detail));
+    diagnosis_keep(&text, failure);
+}
+
 void course_feed_close(struct course_feed *feed, const struct violation *failure)
 {
     bool has_failed = failure->reason != VIOLATION_NONE;
@@ -421,6 +454,7 @@ void course_feed_close(struct course_feed *feed, const struct violation *failure
     for (uint32_t id = 1; id <= PEER_MAX; id++)
         if (feed->peer[id].starts > 0) mirror_close(&feed->peer[id].mirror);
     safety_free(feed->safety);
+    evidence_free(feed->evidence);
     log_hashes_free(feed->hashes);
     free(feed->claims);
     free(feed->messages);

@@ -57,6 +57,7 @@ struct test_run {
     struct course_findings findings;
     uint64_t hash, virtual_ms;
     bool is_skipped;
+    bool may_have_stalled; /* the tester has complained, and no deadlock explains that */
 };
 
 static struct test_run test_run_of(const struct suite *suite, const struct test *test,
@@ -205,6 +206,7 @@ static bool unpack_result(struct test_run *run, json_t *result)
     if (run->trial != NULL && run->suspect == NULL)
         unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
     if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
+    run->may_have_stalled = failure[0] != '\0' && place[0] != '\0' && deadlock[0] == '\0';
 
     unpack_warnings(run, json_object_get(result, "warnings"), false);
     unpack_warnings(run, json_object_get(result, "notes"), true);
@@ -267,6 +269,7 @@ static err_t run_test(struct test_run *run)
         &(struct course_feed_config){ run->log, run->suspect != NULL ? run->trial : NULL,
                                       run->ignored, open_recorder, attach_debugger, run });
     err_t err = run_process(run, result_fd, feed);
+    if (run->may_have_stalled) course_feed_diagnose(feed, &run->violation);
     course_feed_close(feed, &run->violation);
     close(result_fd);
     return err;
@@ -331,6 +334,11 @@ static struct run_result result_of(const struct test_run *run)
                                  .ignored = *run->ignored };
     result.counts[COUNT_VIRTUAL_MS] = run->virtual_ms;
     if (run->violation.reason != VIOLATION_NONE) run_result_set_unsafe(&result, &run->violation);
+
+    /* the tester's complaint follows the cause of a stall */
+    const char *details = violation_stall_details(&result.violation);
+    struct out failure = { result.failure, sizeof(result.failure), strlen(result.failure) };
+    if (details[0] != '\0') out_add(&failure, "; %.*s", (int)strcspn(details, "\n"), details);
 
     /* the tester does not say whether a failure concerns safety */
     if (result.violation.reason == VIOLATION_TEST_FAILED) result.end = PLAN_UNMET;
@@ -460,7 +468,8 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     if (run.violation.reason != VIOLATION_NONE && !suite->options->skips_blame)
         print_blame(suite, &run, tap);
 
-    uint64_t stop_ns = has_broken_rule(&run) ? run.findings.broken_ns : run.virtual_ms * NS_PER_MS;
+    uint64_t stop_ns = has_broken_rule(&run) ? run.findings.broken_ns
+                                             : debug_time_of_stall(run.virtual_ms * NS_PER_MS);
     report_failure_remarks(failure->point, tap);
     if (files.logs[0] != '\0') tap_comment(tap, "output: %s", files.logs);
     tap_command(tap, "to run it again", "%s", failure->command);

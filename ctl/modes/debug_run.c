@@ -31,6 +31,12 @@ void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, s
     tap_command(tap, "to debug", "%s --debug %ss", command, value);
 }
 
+uint64_t debug_time_of_stall(uint64_t end_ns)
+{
+    const uint64_t lead_ns = 3 * NS_PER_S; /* enough for an election timeout, or a client's retry */
+    return end_ns - MIN_OF(lead_ns, end_ns);
+}
+
 int debug_end(struct debugger *debugger, const struct run_result *result)
 {
     if (debugger_finish(debugger) != ERR_OK) return subcommand_fail("sim");

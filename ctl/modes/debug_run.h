@@ -15,5 +15,7 @@ void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, s
 /* Wait for the debugger, and print how the run has ended. Return the exit code. End the programs
  * first. */
 int debug_end(struct debugger *debugger, const struct run_result *result);
+/* Return when to attach if a run has waited in vain until `end_ns`, so that Raft still runs. */
+uint64_t debug_time_of_stall(uint64_t end_ns);
 
 #endif

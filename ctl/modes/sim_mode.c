@@ -318,8 +318,9 @@ static void print_debug_command(const struct suite *suite, const struct printed_
 
     const struct violation *violation = &result->violation;
     uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
-    if (peer != PEER_NONE && result->end == PLAN_UNSAFE)
-        debug_print_command(run->command, peer, result->end_ns, tap);
+    uint64_t stop_ns =
+        result->end == PLAN_UNSAFE ? result->end_ns : debug_time_of_stall(result->end_ns);
+    if (peer != PEER_NONE) debug_print_command(run->command, peer, stop_ns, tap);
     else debug_print_command(run->command, 1, 0, tap);
 }
 

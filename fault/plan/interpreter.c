@@ -236,13 +236,15 @@ static void fail_operation(struct interpreter *run, const struct step *step,
         return;
     }
 
-    if (answer->status == HISTORY_FAIL && answer->unanswered && step->command->groups > 0) {
+    bool has_asked_wrong_peer =
+        answer->status == HISTORY_FAIL && answer->unanswered && step->command->groups > 0;
+    if (has_asked_wrong_peer) {
         interpreter_add_leader(run, text, sizeof(text));
     } else if (answer->unanswered) {
         expect_add_uncommitted(&view, &out);
         out_add(&out, "%s", answer->reason);
     }
-    fail_command(run, step, answer->unanswered, text);
+    fail_command(run, step, answer->unanswered && !has_asked_wrong_peer, text);
 }
 
 /* Return true if a server's client sends the step's write again after an unknown outcome. Each
@@ -687,14 +689,34 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     return met;
 }
 
+/* Call this after a read has succeeded. */
+static bool are_writes_refused(const struct interpreter *run)
+{
+    if (run->backend->diagnose == NULL) return false;
+
+    struct diagnosis diagnosis;
+    run->backend->diagnose(run->backend->state, (struct question){ 0 }, &diagnosis);
+    const struct peer_error *error = &diagnosis.facts.error;
+    return error->count > 0 && error->outcome == CHANGE_PENDING && !error->is_redirection;
+}
+
 static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
 {
     const char *seen = run->observed[0] != '\0' ? run->observed : "no peer has answered the get";
+    if (run->has_read_value && are_writes_refused(run)) {
+        struct question question = { .has_failed = true, .wait.kind = LIMIT_CLIENT };
+        interpreter_fail_stalled(run, step, question, seen);
+        return;
+    }
     if (!expects_progress(step) || run->has_read_value || run->result.unreported != 0) {
         interpreter_fail_step(run, step, seen);
         return;
     }
 
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool has_extra_leader = step->expect == EXPECT_ELECTIONS ||
+                            (step->expect == EXPECT_TERM && view.counts.term > step->number);
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
                            step->expect == EXPECT_TERM;
     bool needs_entries = step->expect == EXPECT_COMMIT || step->expect == EXPECT_SNAPSHOTS;
@@ -705,7 +727,7 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         .needs_all = step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP,
         .promotes = step->expect == EXPECT_VOTERS,
         .skips_unreachable = step->expect == EXPECT_CAUGHT_UP,
-        .keeps_leader = step->expect == EXPECT_ELECTIONS || (is_about_leader && step->for_ns > 0),
+        .keeps_leader = has_extra_leader || (is_about_leader && step->for_ns > 0),
         .needs_no_commit =
             is_about_leader || step->expect == EXPECT_ELECTIONS || step->expect == EXPECT_CANDIDATE,
         .needs_load = needs_entries && run->has_load,

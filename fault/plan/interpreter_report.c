@@ -132,37 +132,26 @@ void interpreter_fail(struct interpreter *run, const char *name, const char *rea
     report_failure(run, name, reason, NULL, &violation, failure_id_of(&violation));
 }
 
-/* Append the exchange that repeats. */
-static void add_storm(struct out *out, const struct interpreter *run, const struct violation *storm)
+/* Name the exchange that repeats. */
+static void explain_storm(const struct interpreter *run, struct violation *storm)
 {
     if (run->backend->diagnose == NULL) return;
 
     struct diagnosis diagnosis;
     run->backend->diagnose(run->backend->state, (struct question){ 0 }, &diagnosis);
     if (diagnosis.facts.evidence != NULL)
-        stall_describe_storm(diagnosis.facts.evidence->exchanges, storm->peer, storm->other,
-                             diagnosis.facts.now_ns, out);
+        exchanges_describe(diagnosis.facts.evidence->exchanges, storm->peer, storm->other,
+                           &(struct out){ storm->detail, sizeof(storm->detail), 0 });
 }
 
 void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                              const struct violation *violation)
 {
-    char text[sizeof(run->result.failure)];
-    struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "%s", violation_describe(violation).text);
-    if (violation_kind(violation) == FAILURE_MESSAGE_STORM) add_storm(&out, run, violation);
+    struct violation explained = *violation;
+    if (violation_kind(violation) == FAILURE_MESSAGE_STORM) explain_storm(run, &explained);
 
-    report_failure(run, name, text, NULL, violation, failure_id_of(violation));
-}
-
-/* Keep the diagnosis in the violation, so that recordings can quote it. */
-static void keep_stall(struct violation *violation, const struct diagnosis_text *stall)
-{
-    char lines[sizeof(violation->detail)] = "";
-    struct out out = { lines, sizeof(lines), 0 };
-    for (uint32_t i = 0; i < stall->detail_count; i++) out_add(&out, "%s\n", stall->details[i]);
-
-    violation_set_stall_details(violation_set_detail(violation, stall->cause), lines);
+    report_failure(run, name, violation_describe(&explained).text, NULL, &explained,
+                   failure_id_of(violation));
 }
 
 static void fail_step(struct interpreter *run, const struct step *step, const char *reason,
@@ -173,7 +162,7 @@ static void fail_step(struct interpreter *run, const struct step *step, const ch
 
     struct violation violation = VIOLATION(STEP_FAILED, .line = step->line);
     add_statement(&(struct out){ violation.subject, sizeof(violation.subject), 0 }, run, step);
-    if (stall != NULL) keep_stall(&violation, stall);
+    if (stall != NULL) diagnosis_keep(stall, &violation);
 
     report_failure(run, name, reason, stall, &violation, failure_id_of_step(step));
 }
@@ -199,15 +188,6 @@ static bool may_elect_slowly(const struct interpreter *run)
     return view.live != 0;
 }
 
-/* Put a line before the other details. If there are too many, drop the last one. */
-static void add_detail(struct diagnosis_text *text, const char *line)
-{
-    if (text->detail_count < DETAILS_MAX) text->detail_count++;
-    memmove(text->details[1], text->details[0],
-            (text->detail_count - 1) * sizeof(text->details[0]));
-    snprintf(text->details[0], sizeof(text->details[0]), "%s", line);
-}
-
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom)
 {
@@ -225,13 +205,18 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     struct out line = { reason, sizeof(reason), 0 };
     diagnosis_describe(&line, &diagnosis, symptom);
 
-    if (may_elect_slowly(run)) {
-        const char *hint = "if elections take more than 1s, declare `election_timeout_ms`";
+    bool is_hasty = step->kind == STEP_EXPECT && step->within_ns == 0 && step->for_ns == 0 &&
+                    question.wait.kind == LIMIT_PLAN && !question.keeps_leader &&
+                    !diagnosis.has_obstacle && diagnosis.stuck == PEER_NONE;
+    if (is_hasty || may_elect_slowly(run)) {
+        const char *hint = is_hasty
+                               ? "to give the cluster time, add `within 5s`"
+                               : "if elections take more than 1s, declare `election_timeout_ms`";
         out_add(&line, "; %s", hint);
-        add_detail(&words, hint);
+        diagnosis_prepend_detail(&words, hint);
     }
 
-    add_detail(&words, symptom);
+    diagnosis_prepend_detail(&words, symptom);
 
     /* without a cause, the symptom and the states of the peers are all that the reader has */
     fail_step(run, step, reason, diagnosis.has_cause ? &words : NULL);

@@ -67,6 +67,7 @@ struct client {
 
     struct peer_error error;
     uint64_t error_ns;
+    bool is_error_of_write;
     bool is_error_routine; /* it only says that a peer is not the leader */
 };
 
@@ -594,7 +595,10 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     if (!is_change && frame->kind != MESSAGE_CLIENT_REPLY) return;
 
     if (is_change ? frame->client.index == CHANGE_DONE : frame->client.status == REPLY_OK) {
-        if (is_change == (client->error.outcome != CHANGE_PENDING)) client->error.count = 0;
+        /* a read says nothing about the refusal of a write */
+        bool is_unrelated = client->is_error_of_write && !slot->is_write;
+        if (is_change == (client->error.outcome != CHANGE_PENDING) && !is_unrelated)
+            client->error.count = 0;
         return;
     }
 
@@ -618,8 +622,11 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     if (knows_more && is_needless(&error) && !is_needless(&last)) return;
 
     client->error = error;
+    client->error.is_redirection =
+        is_routine && !subject_has(client->config.subject, SENDS_PACKETS);
     client->error_ns = now_ns;
     client->is_error_routine = is_routine;
+    client->is_error_of_write = is_operation && slot->is_write && !is_routine;
     if (last.count == 0 || !is_same_error(&last, &client->error)) return;
 
     client->error.count += last.count;

@@ -101,10 +101,8 @@ static const struct fault_row {
       "peer 2 needs 400ms to answer peer 1, longer than the election timeout", "peer 3" },
     { "a cluster without timers elects no leader", "cluster 3 preset hand\nwait leader\n",
       "no timers run", "stuck" },
-    { "a healthy cluster is only described", LED_BY_1("3") "kill 3\nexpect commit 9 within 9s\n",
-      "9s: the highest commit index is 2; the cause is unknown; peer 1: leader, term 1, last entry "
-      "2 of term 1, voters 1 2 3; peer 2: follower",
-      "stuck" },
+    { "a healthy cluster gets no diagnosis", LED_BY_1("3") "kill 3\nexpect commit 9 within 9s\n",
+      "9s: the highest commit index is 2", ";" },
     { "timers have not run out",
       "cluster 3 election 10s..11s heartbeat 3s\nwait leader\nkill leader\nput a 2\n",
       "their timers have not run out yet (a timeout takes up to 11s)", "unknown" },
@@ -130,7 +128,7 @@ static const struct fault_row {
                                       "3s\nexpect caught up within 2s\n",
       "2s: peer 3 cannot catch up, because the load exceeds its link to peer 1", "stuck" },
     { "a mild fault is not blamed", LED_BY_1("3") "drop 2% delay 2ms\nexpect commit 9 within 2s\n",
-      "the cause is unknown", ", so " },
+      "2s: the highest commit index is 2", "link" },
     { "a wrong value is no stall", LED_BY_1("3") "expect value a 2\n", "a is 1", "peer" },
     { "leaders that died before the period are not blamed",
       DIED_LONG_AGO "kill leader\nwait 1s\nrestart all\nwait 30s\ntimeout follower\n"
@@ -160,10 +158,10 @@ static const struct fault_row {
       LED_BY_1("3") "transfer 2\nwait 5s\nexpect leader 1 within 1s\n",
       "1s: peer 1 has handed over to peer 2", "majority" },
     { "a leader needs no commit",
-      OLD_LOG_ON_3("preset lab") "wait leader\nexpect leader 3 within 3s\n", "the cause is unknown",
-      "5.4.2" },
+      OLD_LOG_ON_3("preset lab") "wait leader\nexpect leader 3 within 3s\n",
+      "voters follow and reach it", ";" },
     { "a term needs no commit", OLD_LOG_ON_3("preset lab") "wait leader\nexpect term 9 within 3s\n",
-      "the cause is unknown", "5.4.2" },
+      "3s: the newest leader", ";" },
     { "the wanted leader has an old log",
       OLD_LOG_ON_3("preset hand") "timeout 3\nexpect leader 3 within 1s\n",
       "1s: peers 1 2 have newer logs than peer 3", "unknown" },
@@ -182,7 +180,7 @@ static const struct fault_row {
       LED_BY_1("3") "cut clients > 1\nload put 100/s\nexpect commit 50 within 3s\n",
       "3s: peer 1 cannot exchange messages with the clients", "cut off" },
     { "without a load, commits do not need the clients",
-      LED_BY_1("3") "cut clients > 1\nexpect commit 50 within 3s\n", "the cause is unknown",
+      LED_BY_1("3") "cut clients > 1\nexpect commit 50 within 3s\n", "3s: the highest commit",
       "clients" },
     { "the wanted leader steps down without replies",
       LED_BY_1("3 preset production") "cut 2 3 > 1\nexpect leader 1 on 1 for 2s\n",
@@ -195,6 +193,39 @@ static const struct fault_row {
     { "a refused transfer does not explain a write",
       LED_BY_1("3") "transfer 1 nowait\nwait 10ms\nkill 2 3\nput a 2\n", "peers 2 3 are dead",
       "transfer" },
+    { "a follower's refusal needs no cause", LED_BY_1("3") "delay 100ms on clients\nput a 2 on 2\n",
+      "the leader is peer 1", "unknown" },
+    { "a hasty expectation needs time",
+      LED_BY_1("3") "isolate 3\nput a 2\nheal\nexpect logs equal\n", "add `within", "unknown" },
+    { "time does not replace a majority", LED_BY_1("3") "kill 1 2\nexpect leader\n", "are dead",
+      "within" },
+    { "a removed peer follows no leader",
+      LED_BY_1("3") "remove 3\nwait 1s\nexpect leader 1 on 3 within 2s\n",
+      "2s: peer 3 is not a member", "unknown" },
+    { "a removed peer does not lead", LED_BY_1("3") "remove 1\nexpect leader 1 within 1s\n",
+      "1s: peer 1 is not a member", "unknown" },
+    { "a higher term is explained", LED_BY_1("3") REJOINS "wait 5s\nexpect term 1\n",
+      "came back with a higher term", "within" },
+    { "a disk was slow",
+      LED_BY_1("3") "load put 20/s\nslow-disk 1s on 1\nwait 1500ms\nslow-disk 0\nwait 2s\nexpect "
+                    "elections < 2\n",
+      "peer 1 had a slow disk while it led", "heartbeat" },
+    { "the others have voted",
+      "cluster 3 preset hand\nlog 1 term 3 vote 1 terms 1\nlog 2 term 2 terms 1\nlog 3 term 3 vote "
+      "1 terms 1\ntimeout 2\nexpect leader 2 within 1s\n",
+      "1s: peers 1 3 had already voted in term 3", "unknown" },
+    { "the others are in a later term",
+      "cluster 3 preset hand\nlog 1 term 5 terms 1\nlog 2 term 1 terms 1\nlog 3 term 5 terms "
+      "1\ntimeout 2\nexpect leader 2 within 1s\n",
+      "1s: peers 1 3 were already in term 5", "unknown" },
+    { "a fast clock is named, and a little loss is not",
+      "cluster 5 seed 4\ntimeout 1\nwait leader 1\ndrop 3%\nskew +500% on 5\ncut 1 2 3 4 > 5\nwait "
+      "2s\nput a 1\n",
+      "peer 5 has a fast clock", "loss" },
+    { "the load exceeds a wide link",
+      LED_BY_1("3 preset production") "bandwidth 2MB/s on 3\nload put 60/s bytes 50000\nwait "
+                                      "3s\nexpect caught up within 100ms\n",
+      "the load exceeds its link", "unknown" },
 };
 
 static void fault_is_named(void **state)
@@ -254,7 +285,7 @@ static const struct {
     { "transfer-restarts", "the transfer has started over" },
     { "pre-vote-term-ignored", "1's term is too low" },
     { "pre-vote-is-contact", "peers 3 4 5 could win an election, but start none while peer 2" },
-    { "learner-never-votes", "peer 3 is stuck: it does not answer peer 2" },
+    { "learner-never-votes", "peer 3 does not answer peer 2" },
 };
 
 static void liveness_bug_is_diagnosed(void **state)
@@ -292,10 +323,16 @@ static const struct node_row {
       "3s: peer 1 refused `add 3` with `busy`" },
     { "pre-votes are ignored", "sim", PUPPET " ignores",
       "cluster 3\nisolate 1\nexpect leader within 9s\n",
-      "peer 3 is stuck: it does not answer peer 2 (pre_vote" },
+      "peer 3 does not answer peer 2 (pre_vote" },
     { "pre-votes are refused", "sim", PUPPET " refuses",
       "cluster 3\nisolate 1\nexpect leader within 9s\n",
       "peer 2 could win an election, but gets too few pre-votes" },
+    { "a refused snapshot is no append", "sim", PUPPET " installs",
+      "cluster 2\nexpect commit 1 within 5s\n",
+      "requests in a row from peer 1 (the latest request: install" },
+    { "refused writes explain a missing value", "sim", PUPPET " full",
+      "cluster 1\nwait leader\nevery 700ms put a 1\nexpect value a 1 within 2s\n",
+      "2s: peer 1 answered error 14: no space" },
     { "sim quotes an error", "sim", NODE, "cluster 1\nexpect value a 1 within 1s\n",
       "peer 1 answered error 13: the table?is gone (" },
     { "run quotes an error", "run", NODE, "cluster 1\nput a 1\n",
@@ -316,9 +353,8 @@ static void storm_names_its_exchange(void **state)
 {
     UNUSED(state);
     const char *node = PUPPET " storm", *plan = sandbox_file("a.plan", "cluster 3\nwait 10s\n");
-    assert_contains(
-        RUN("sim", "--no-shrink", "--node", node, plan).out,
-        "without progress; peer 2 is stuck: it has rejected the same append from peer 1");
+    assert_contains(RUN("sim", "--no-shrink", "--node", node, "--seeds", "1", plan).out,
+                    "without progress (peer 1 last sent `");
 }
 
 /* ---- servers ---- */

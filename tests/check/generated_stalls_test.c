@@ -151,6 +151,10 @@ static bool is_true(const struct run *run, const struct world *world, const stru
     case FINDING_OLD_ENTRY:
         return status.role == LEADER && status.commit_index < finding->count &&
                log_last(&status.log).term < status.term;
+    case FINDING_NOT_STORED: return status.durable_index < finding->count;
+    case FINDING_NOT_COMMITTED:
+    case FINDING_NOT_LEARNED: return status.commit_index < finding->count;
+    case FINDING_NOT_APPLIED: return status.last_applied < finding->count;
     case FINDING_OVERLOADED: return status.log.last_index < other.log.last_index;
 
     case FINDING_WAS_PAUSED: return peer_in(run->were_paused & run->have_led, id);
@@ -267,6 +271,7 @@ static unsigned suspects_of(enum finding_kind kind)
     case FINDING_FAILED_DISK:
     case FINDING_FAILED_SNAPSHOT: return FAILS_DISK;
     case FINDING_LATE_DISK:
+    case FINDING_HAD_SLOW_DISK:
     case FINDING_SLOW_DISK: return SLOWS_DISK;
     case FINDING_SLOW_CLOCK:
     case FINDING_FAST_CLOCK: return SKEWS;
@@ -300,6 +305,7 @@ static unsigned suspects_of(enum finding_kind kind)
     case FINDING_TRANSFER:
     case FINDING_HANDED_OVER: return TRANSFERS;
     case FINDING_FORCED_TIMEOUT: return FORCES_TIMEOUT;
+    case FINDING_NO_MEMBER:
     case FINDING_LEARNER:
     case FINDING_STALE_LEARNER:
     case FINDING_REMOVED_DISRUPTS: return CHANGES_MEMBERS;

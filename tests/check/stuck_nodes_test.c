@@ -1,82 +1,206 @@
-/* tests/check/stuck_nodes_test.c - peer 1 repeats an exchange with peer 3, while peer 2 is dead. */
-#include "check/stall/stall.h"
+/* tests/check/stuck_nodes_test.c - peer 1 needs peer 3, because peer 2 is dead. One step of an
+ * election or a write is broken. However little the nodes show, no other step may be blamed. */
+#include "check/stall/diagnosis.h"
+#include "tests/harness/group.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdlib.h>
+enum step {
+    TIMER,
+    PARALLEL_VOTES,
+    REQUEST,
+    VOTE_REPLY,
+    GRANT,
+    COUNTING,
+    HEARTBEAT,
+    APPEND,
+    ACCEPTANCE,
+    STORE,
+    REPLY,
+    NEXT_INDEX,
+    COMMIT,
+    LEARNING,
+    APPLY,
+    ANSWER
+};
+enum sight { SEES_ALL, SEES_REPORTS, SEES_ROLES_AND_RPCS, SEES_RPCS, SEES_NOTHING, SIGHT_COUNT };
+enum { ROUNDS = 20, ROUND_MS = 500 };
 
-#include <cmocka.h>
-
-enum { ROUNDS = 12, VOTE = MESSAGE_VOTE_REQUEST, APPEND = MESSAGE_APPEND_REQUEST };
-
-static struct row {
+#define SAYS(a, b, c, d)                                                                           \
+    {                                                                                              \
+        FINDING_##a, FINDING_##b, FINDING_##c, FINDING_##d, FINDING_NONE                           \
+    }
+static const struct row {
     const char *name;
-    uint8_t request;
-    enum { NOT_ASKED, SILENT, NO, YES, WINS } reply;
-    int entries, index_step;
-    enum stall_kind kind;
-    uint32_t peer;
+    enum step broken;
+    uint32_t stuck;
+    enum finding_kind said[SIGHT_COUNT];
 } rows[] = {
-    { "heartbeats_are_healthy", APPEND, YES, 0, 0, STALL_NONE, 0 },
-    { "new_entries_are_healthy", APPEND, YES, 1, 1, STALL_NONE, 0 },
-    { "candidate_waits_for_dead_peer", VOTE, NOT_ASKED, 0, 0, STALL_SEQUENTIAL_VOTES, 1 },
-    { "leader_waits_for_dead_peer", APPEND, NOT_ASKED, 0, 0, STALL_SEQUENTIAL_APPENDS, 1 },
-    { "follower_does_not_answer", APPEND, SILENT, 0, 0, STALL_NO_REPLY, 3 },
-    { "follower_rejects_one_append", APPEND, NO, 1, 0, STALL_SAME_REJECTION, 3 },
-    { "leader_backs_up_slowly", APPEND, NO, 1, -1, STALL_SLOW_BACKUP, 3 },
-    { "leader_ignores_acks", APPEND, YES, 1, 0, STALL_IGNORED_REPLY, 1 },
-    { "candidate_ignores_votes", VOTE, YES, 0, 0, STALL_UNUSED_VOTES, 1 },
-    { "winner_sends_no_appends", VOTE, WINS, 0, 0, STALL_SILENT_LEADER, 1 },
-    { "winner_with_heartbeats_is_healthy", APPEND, WINS, 0, 0, STALL_NONE, 0 },
-    { "votes_are_refused", VOTE, NO, 0, 0, STALL_REFUSED_VOTES, 1 },
+    { "no timer expires", TIMER, 3, SAYS(NO_CANDIDATE, NO_CANDIDATE, NO_CANDIDATE, NONE) },
+    { "a candidate waits for a dead peer", PARALLEL_VOTES, 1,
+      SAYS(SEQUENTIAL_VOTES, NOT_ASKED, SEQUENTIAL_VOTES, SEQUENTIAL_VOTES) },
+    { "no vote is requested", REQUEST, 1, SAYS(NOT_ASKED, NOT_ASKED, NOT_ASKED, NONE) },
+    { "a voter is silent", VOTE_REPLY, 3, SAYS(NO_REPLY, NO_REPLY, NO_REPLY, NO_REPLY) },
+    { "votes are refused", GRANT, 3, SAYS(REFUSES, NO_VOTE, REFUSES, REFUSES) },
+    { "votes are not counted", COUNTING, 1, SAYS(UNUSED_VOTES, UNUSED_VOTES, UNUSED_VOTES, NONE) },
+    { "a leader is silent", HEARTBEAT, 1, SAYS(SILENT_LEADER, SILENT_LEADER, SILENT_LEADER, NONE) },
+    { "nothing is appended", APPEND, 1, SAYS(NOT_APPENDED, NOT_APPENDED, NOT_SENT, NOT_SENT) },
+    { "an append is rejected", ACCEPTANCE, 3,
+      SAYS(REJECTS_SAME, NOT_STORED, REJECTS_SAME, REJECTS_SAME) },
+    { "an entry is not stored", STORE, 3, SAYS(NOT_STORED, NOT_STORED, NO_REPLY, NO_REPLY) },
+    { "a follower is silent", REPLY, 3, SAYS(NO_REPLY, NOT_COMMITTED, NO_REPLY, NO_REPLY) },
+    { "replies are ignored", NEXT_INDEX, 1,
+      SAYS(IGNORES_REPLY, NOT_COMMITTED, IGNORES_REPLY, IGNORES_REPLY) },
+    { "nothing is committed", COMMIT, 1,
+      SAYS(NOT_COMMITTED, NOT_COMMITTED, NOT_COMMITTED, NOT_COMMITTED) },
+    { "a commit is not learned", LEARNING, 3, SAYS(NOT_LEARNED, NOT_LEARNED, NONE, NONE) },
+    { "an entry is not applied", APPLY, 1, SAYS(NOT_APPLIED, NOT_APPLIED, NONE, NONE) },
+    { "the client is not answered", ANSWER, 1, SAYS(NOT_ANSWERED, NOT_ANSWERED, NONE, NONE) },
 };
 
-static void exchange(struct exchanges *exchanges, const struct row *row, int round)
-{
-    struct message_event message = { .time_ns = round * NS_PER_S,
-                                     .event = TRACE_SENT,
-                                     .from = 1,
-                                     .to = 2,
-                                     .kind = row->request,
-                                     .term = round,
-                                     .count = (uint16_t)row->entries,
-                                     .prev_index = 50 + round * row->index_step };
-    exchanges_add(exchanges, &message);
-    message.to = 3;
-    if (row->reply != NOT_ASKED) exchanges_add(exchanges, &message);
+struct scene {
+    enum step broken;
+    bool shows_all, shows_roles, shows_rpcs;
+    uint64_t term;
+    struct evidence *evidence;
+    struct cluster_facts facts;
+};
 
-    struct message_event reply = { .time_ns = message.time_ns,
-                                   .event = TRACE_SENT,
-                                   .from = 3,
-                                   .to = 1,
-                                   .term = round,
-                                   .kind = row->request == VOTE ? MESSAGE_VOTE_REPLY
-                                                                : MESSAGE_APPEND_REPLY,
-                                   .granted = row->reply >= YES };
-    if (row->reply >= NO) exchanges_add(exchanges, &reply);
-    if (row->reply == WINS) exchanges_add_victory(exchanges, 1, message.term, message.time_ns);
+static void report(struct scene *scene, bool is_shown, uint8_t id, struct trace_event event)
+{
+    event.time_ns = scene->facts.now_ns;
+    event.self = id;
+    event.term = scene->term;
+    if (is_shown) evidence_add(scene->evidence, &event);
 }
 
-static void row_holds(void **state)
+static void send_rpc(struct scene *scene, uint8_t from, uint8_t to, struct message_event message)
+{
+    if (!scene->shows_rpcs) message = (struct message_event){ .kind = MESSAGE_NODE };
+    message.time_ns = scene->facts.now_ns;
+    message.event = TRACE_SENT;
+    message.from = from;
+    message.to = to;
+    message.term = scene->term;
+    message.is_from_node = true;
+    evidence_add_message(scene->evidence, &message);
+}
+
+static void campaign(struct scene *scene)
+{
+    struct peer_facts *peer = scene->facts.peer;
+    if (scene->broken == TIMER) return;
+
+    scene->term++;
+    report(scene, scene->shows_roles, 1,
+           (struct trace_event){ .kind =
+                                     scene->shows_all ? TRACE_BECAME_CANDIDATE : TRACE_TERM_SEEN });
+    if (scene->shows_roles) {
+        peer[1].role = scene->broken > COUNTING ? LEADER : CANDIDATE;
+        peer[1].term = peer[3].term = scene->term;
+    }
+
+    struct message_event request = { .kind = MESSAGE_VOTE_REQUEST };
+    struct message_event reply = { .kind = MESSAGE_VOTE_REPLY, .granted = scene->broken > GRANT };
+    if (scene->broken != REQUEST) send_rpc(scene, 1, 2, request);
+    if (scene->broken > REQUEST) send_rpc(scene, 1, 3, request);
+    if (scene->broken > VOTE_REPLY) send_rpc(scene, 3, 1, reply);
+
+    report(scene, scene->shows_all && reply.granted, 3,
+           (struct trace_event){ .kind = TRACE_VOTE_GRANTED, .other = 1 });
+    report(scene, peer[1].role == LEADER, 1, (struct trace_event){ .kind = TRACE_BECAME_LEADER });
+}
+
+/* Send entry 1, or a heartbeat after it. */
+static void replicate(struct scene *scene, bool is_first)
+{
+    enum step broken = scene->broken;
+    bool has_entry = broken > APPEND, is_done = broken > NEXT_INDEX && !is_first;
+    if (broken == HEARTBEAT) return;
+
+    send_rpc(scene, 1, 3,
+             (struct message_event){ .kind = MESSAGE_APPEND_REQUEST,
+                                     .count = has_entry && !is_done,
+                                     .prev_index = is_done,
+                                     .prev_term = is_done,
+                                     .detail = is_done && broken > COMMIT });
+    if (broken != STORE && broken != REPLY)
+        send_rpc(scene, 3, 1,
+                 (struct message_event){ .kind = MESSAGE_APPEND_REPLY,
+                                         .granted = broken != ACCEPTANCE });
+    if (!scene->shows_all || !is_first) return;
+
+    struct peer_facts *leader = &scene->facts.peer[1], *follower = &scene->facts.peer[3];
+    leader->last_index = leader->last_term = leader->durable_index = has_entry;
+    follower->last_index = follower->last_term = follower->durable_index = broken > STORE;
+    leader->commit_index = broken > COMMIT;
+    follower->commit_index = follower->last_applied = broken > LEARNING;
+    leader->last_applied = broken > APPLY;
+    report(scene, has_entry, 1, (struct trace_event){ .kind = TRACE_PROPOSED, .last_index = 1 });
+    report(scene, broken > COMMIT, 1, (struct trace_event){ .kind = TRACE_COMMITTED, .index = 1 });
+}
+
+static const struct link_rule *rule_of(const void *rule, uint32_t from, uint32_t to)
+{
+    UNUSED(from);
+    UNUSED(to);
+    return rule;
+}
+
+static struct diagnosis play(enum step broken, enum sight sight, int rounds, struct link_rule rule)
+{
+    struct scene scene = { broken, sight <= SEES_REPORTS, sight <= SEES_ROLES_AND_RPCS,
+                           sight != SEES_REPORTS && sight != SEES_NOTHING,
+                           .evidence = evidence_new(3) };
+    state_set members = STATE_BIT(RETRIES);
+    if (scene.shows_roles) members |= STATE_BIT(TERM) | STATE_BIT(ROLE);
+    if (scene.shows_all)
+        members |=
+            STATE_BIT(VOTED_FOR) | STATE_BIT(ENTRIES) | STATE_BIT(COMMIT) | STATE_BIT(APPLIED);
+
+    scene.facts = (struct cluster_facts){ 3, .coverage = { SUBJECT_NODE, members }, .rule = rule_of,
+                                          .links = &rule, .evidence = scene.evidence };
+    for (uint8_t id = 1; id <= 3; id++) {
+        scene.facts.peer[id] =
+            (struct peer_facts){ .is_dead = id == 2, .configuration = configuration_initial(3) };
+        report(&scene, true, id,
+               (struct trace_event){ .kind = TRACE_STARTED, .unreported = (uint32_t)~members });
+    }
+
+    scene.facts.now_ns = NS_PER_MS;
+    for (int round = 0; round < rounds; round++, scene.facts.now_ns += ROUND_MS * NS_PER_MS) {
+        if (round == 0 || broken <= COUNTING) campaign(&scene);
+        else replicate(&scene, round == 1);
+    }
+
+    struct diagnosis diagnosis = { scene.facts,
+                                   .question = { .needs_all = true,
+                                                 .writes = true,
+                                                 .has_failed = true,
+                                                 .wait = { LIMIT_CLIENT, scene.facts.now_ns } } };
+    diagnose(&diagnosis);
+    evidence_free(scene.evidence);
+    return diagnosis;
+}
+
+static void broken_step_is_named(void **state)
 {
     const struct row *row = *state;
-    const peer_set both = peer_bit(1) | peer_bit(3), connected[] = { 0, both, 0, both };
-    const peer_set cut[] = { 0, peer_bit(1), 0, peer_bit(3) };
-    struct exchanges *exchanges = exchanges_new(3);
-    for (int round = 1; round <= ROUNDS; round++) exchange(exchanges, row, round);
+    const struct link_rule healthy = { 0 }, mild = { .loss_ppm = PPM / 100 },
+                           bad = { .loss_ppm = PPM / 2 };
 
-    struct stall stall = stall_find(exchanges, connected, ROUNDS * NS_PER_S);
-    assert_int_equal(stall.kind, row->kind);
-    assert_int_equal(stall.peer, row->peer);
-    assert_int_equal(stall_find(exchanges, cut, ROUNDS * NS_PER_S).kind, STALL_NONE);
-    assert_int_equal(stall_find(exchanges, connected, 60 * NS_PER_S).kind, STALL_SILENCE);
-    free(exchanges);
+    for (enum sight sight = 0; sight < SIGHT_COUNT; sight++) {
+        struct diagnosis diagnosis = play(row->broken, sight, ROUNDS, mild);
+        enum finding_kind said = diagnosis.has_cause ? diagnosis.findings[0].kind : FINDING_NONE;
+        if (said != row->said[sight]) fail_msg("sight %d has finding %d", sight, said);
+        if (sight == SEES_ALL) assert_int_equal(diagnosis.stuck, row->stuck);
+
+        /* no peer is blamed if it has had too little time, or if a fault is in the way */
+        assert_int_equal(play(row->broken, sight, 3, healthy).stuck, PEER_NONE);
+        assert_int_not_equal(play(row->broken, sight, ROUNDS, bad).findings[0].kind, said);
+    }
 }
 
 int main(void)
 {
-    struct CMUnitTest tests[COUNT(rows)];
-    for (size_t i = 0; i < COUNT(rows); i++)
-        tests[i] = (struct CMUnitTest){ rows[i].name, row_holds, .initial_state = &rows[i] };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_ROWS(rows, name, broken_step_is_named);
+    return group_run("stuck nodes");
 }

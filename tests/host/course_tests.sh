@@ -58,6 +58,37 @@ failures() {
     says not-deterministic
 }
 
+stall() {
+    sed -i -f "$root/tests/course/bugs/no-backup.sed" lab/raft/raft.go
+    cat >lab/raft/behind_test.go <<'END'
+package raft
+
+import "testing"
+
+// A new leader needs the follower that has missed an entry.
+func TestBehind(t *testing.T) {
+	c := newCluster(t)
+	first := c.commit(1)
+	behind := (first + 1) % 3
+	c.cut(behind, true)
+	c.commit(2)
+	c.cut(first, true)
+	c.cut(behind, false)
+	c.commit(3)
+}
+END
+    cause='eer [1-3] has rejected the same append'
+    exits 2 tests Behind --seeds 1 --no-blame --record stall.rec
+    says "^  failure: .*TestBehind: p$cause.*_test.go"
+
+    attach=$(sed -n 's/^# to debug: .*--debug \([0-9]*\).*/\1/p' out)
+    end=$(sed -n "s/^ *\([0-9]*\).*-- FAIL: .*$cause.*/\1/p" "$(sed -n 's/^# output: //p' out)")
+    [ "$attach" -lt "$end" ] || fail "the debugger attaches at $attach s, and the timeline has the cause at $end s"
+
+    exits 0 ringside play stall.rec --dump --size 200x40 --keys v
+    [ "$(grep -c "P$cause" out)" = 2 ] || fail 'expected the cause in the headline and in the explanation'
+}
+
 replay() {
     exits 2 tests 'Commit$|Flaky' --seeds 1..12 --all
     [ "$(ls picture-* | wc -l)" = 1 ] || fail 'expected the files of one run'
@@ -272,5 +303,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures replay layout selection processes used_folder busy_loop rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures stall replay layout selection processes used_folder busy_loop rules recording late_links numbers errors
 run_tests new_lab "$@"

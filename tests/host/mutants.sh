@@ -15,6 +15,14 @@ hardest_are_found() {
     "$root/tests/mutants/hardest.py" "$root/build/release/ringside" "$work"
 }
 
+stalls_name_the_broken_step() {
+    "$root/tests/mutants/stalls.py" "$root/build/release/ringside" raft.py
+
+    # a rehearsal finds no log in these labs, and sees no successful reply or no applied entry
+    "$root/tests/mutants/stalls.py" "$root/build/release/ringside" 'args.PrevLogIndex > rf.last() => true' \
+        'go rf.apply(applyCh) => deleted'
+}
+
 found_and_listed_mutants_pass() {
     passes "$harmful" "$harmless" # also checks that all names in survivors.txt exist
     says '^raft.py: 2 mutants, 1 found, 1 listed$'
@@ -43,5 +51,6 @@ error_of_ringside_finds_nothing() {
     says ' 0 found'
 }
 
-[ $# != 0 ] || set -- hardest_are_found found_and_listed_mutants_pass wrong_list_fails error_of_ringside_finds_nothing
+[ $# != 0 ] || set -- hardest_are_found stalls_name_the_broken_step \
+    found_and_listed_mutants_pass wrong_list_fails error_of_ringside_finds_nothing
 run_tests needs_go "$@"

@@ -89,7 +89,7 @@ void model_observe(struct model *model, const struct trace_event *event)
 
     struct message_event message;
     if (message_event_decode(event, &message)) {
-        exchanges_add(behavior->evidence->exchanges, &message);
+        evidence_add_message(behavior->evidence, &message);
         behavior->message_ns = event->time_ns;
         return;
     }

@@ -293,9 +293,6 @@ static json_t *diagnosis_json(const struct supervisor *supervisor)
     if (!is_blocked && !diagnosis.has_cause) return json_null();
 
     json_t *findings = json_array();
-    if (diagnosis.stall.kind != STALL_NONE)
-        json_array_append_new(findings, json_pack("{s:s,s:[i]}", "kind", "stuck", "peers",
-                                                  (int)diagnosis.stall.peer));
     for (uint32_t i = 0; i < diagnosis.count; i++)
         json_array_append_new(findings, finding_json(&diagnosis.findings[i]));
 

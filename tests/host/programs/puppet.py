@@ -3,6 +3,8 @@
 ignores, refuses  n2 keeps asking n3 for a pre-vote
 storm             n2 rejects an append, and n1 repeats it at once
 busy              n1 refuses to add any node
+installs          n1 repeats a snapshot, which n2 rejects like an append
+full              n1 answers reads, but refuses writes
 """
 import json
 import sys
@@ -31,6 +33,8 @@ def tick(now):
         report(role="leader" if me == "n1" else "follower", leader="n1")
     elif now == 500 and me == "n1" and script == "storm":
         send("n2", **APPEND)
+    elif me == "n1" and script == "installs":
+        send("n2", type="install", term=1)
 
 
 for line in sys.stdin:
@@ -46,10 +50,14 @@ for line in sys.stdin:
         tick(now)
     elif kind == "pre_vote" and script == "refuses":
         send(sender, type="pre_vote_reply", term=1, granted=False)
-    elif kind == "append":
+    elif kind in ("append", "install"):
         send(sender, type="append_reply", term=1, success=False)
-    elif kind == "append_reply":
+    elif kind == "append_reply" and script == "storm":
         send(sender, **APPEND)
+    elif kind == "read" and script == "full":
+        send(sender, type="error", code=20, in_reply_to=body["msg_id"])
+    elif kind == "write" and script == "full":
+        send(sender, type="error", code=14, text="no space", in_reply_to=body["msg_id"])
     elif kind == "change":
         reason = "is-member" if body["nodes"][0] in voters else "busy"
         send(sender, type="error", reason=reason, in_reply_to=body["msg_id"])

@@ -1,0 +1,540 @@
+/* check/stall/chain.c - an election and a write are a chain of steps. If no fault is in the way,
+ * the cause of a stall is the first step that does not happen. The table is at the end.
+ *
+ * Each step is judged by the peers' reports, or else by their RPCs. If neither shows it, the step
+ * is skipped. So a finding says only what was seen, and never that the earlier steps were right. */
+#include "check/stall/causes.h"
+
+enum { APPENDS_MIN = 8 };                           /* fewer repetitions are normal */
+static const uint64_t REACTION_NS = 20 * NS_PER_MS; /* to a message that has arrived */
+static const uint64_t CALL_NS = 4 * NS_PER_S; /* how long an RPC may wait for an absent peer */
+
+/* A candidate or a leader, and one of the peers that no fault keeps from answering it. */
+struct pair {
+    const struct diagnosis *diagnosis;
+    const struct cluster_facts *facts;
+    const struct evidence *past;
+    uint32_t actor, id; /* they can be equal */
+    const struct rpc_exchange *exchange;
+    const struct reign *reign; /* the actor's, if it has lost its office */
+
+    /* A step is overdue if the previous one had happened by `due_ns`, `patience_ns` ago. */
+    uint64_t patience_ns, due_ns;
+};
+typedef struct finding step_check(const struct pair *pair);
+
+static const struct finding nothing = { .kind = FINDING_NONE };
+
+static bool knows(const struct pair *pair, state_set members)
+{
+    return coverage_has(pair->facts->coverage, members);
+}
+
+static bool is_recent(const struct pair *pair, uint64_t time_ns)
+{
+    return time_ns != 0 && facts_is_recent(pair->facts, time_ns);
+}
+
+static bool repeats(const struct pair *pair, const struct streak *streak, uint32_t count_min)
+{
+    return streak->count >= count_min && streak->first_ns < pair->due_ns &&
+           is_recent(pair, streak->last.time_ns);
+}
+
+static struct pair with_peer(struct pair pair, enum exchange_kind kind, uint32_t id)
+{
+    pair.id = id;
+    pair.exchange = exchanges_get(pair.past->exchanges, kind, pair.actor, id);
+
+    bool may_be_unrecognized =
+        kind == EXCHANGE_VOTES && !is_recent(&pair, pair.exchange->sent_ns[0]);
+    if (may_be_unrecognized) pair.exchange = exchanges_latest(pair.past->exchanges, pair.actor, id);
+    return pair;
+}
+
+/* ---- any request ---- */
+
+static struct finding sends_in_parallel(const struct pair *pair)
+{
+    const struct broadcast *rounds =
+        exchanges_rounds(pair->past->exchanges, pair->actor, pair->facts->now_ns);
+
+    /* a leader that keeps being deposed alternates between rounds of votes and of appends */
+    for (const struct broadcast *round = rounds; round < rounds + 2; round++) {
+        bool is_current = round->first.time_ns > pair->past->fault_ns &&
+                          round->first.time_ns + CALL_NS >= pair->facts->now_ns;
+        if (!is_current || round->first.kind == MESSAGE_NODE) continue;
+
+        uint32_t absent = round->last_receiver;
+        bool waits = finding_blocks(timing_obstacle(pair->diagnosis, pair->actor, absent).kind);
+        if (!waits || peer_in(round->receivers, pair->id)) continue;
+
+        if (round->first.kind == MESSAGE_VOTE_REQUEST)
+            return FINDING(SEQUENTIAL_VOTES, pair->actor, .other = absent);
+        return FINDING(SEQUENTIAL_APPENDS, pair->actor, .other = absent);
+    }
+    return nothing;
+}
+
+static struct finding peer_replies(const struct pair *pair)
+{
+    const struct exchanges *exchanges = pair->past->exchanges;
+    const struct rpc_exchange *exchange = pair->exchange;
+    const struct message_event *request = &exchange->requests.last;
+    bool keeps_asking = is_recent(pair, request->time_ns) && exchange->asked_ns < pair->due_ns &&
+                        exchange->sent_ns[REPETITIONS_MIN - 1] > pair->past->fault_ns;
+    if (!keeps_asking || is_recent(pair, exchange->replies.last.time_ns)) return nothing;
+
+    /* an unrecognized request may get any kind of reply, and a leader's may need none */
+    bool is_known = request->kind != MESSAGE_NODE;
+    const struct message_event *candidates[] = {
+        &exchanges_get(exchanges, EXCHANGE_VOTES, pair->actor, pair->id)->replies.last,
+        &exchanges_get(exchanges, EXCHANGE_OTHER, pair->actor, pair->id)->replies.last,
+        &exchanges_get(exchanges, EXCHANGE_OTHER, pair->id, pair->actor)->requests.last,
+    };
+    for (size_t i = 0; i < COUNT(candidates); i++) {
+        bool may_be_reply = !is_known || candidates[i]->kind == MESSAGE_NODE;
+        if (may_be_reply && is_recent(pair, candidates[i]->time_ns)) return nothing;
+    }
+    if (!is_known && !role_is_campaigning(pair->facts->peer[pair->actor].role)) return nothing;
+
+    return FINDING(NO_REPLY, pair->id, .other = pair->actor, .request = *request);
+}
+
+/* ---- an election ---- */
+
+static struct finding term_rises(const struct pair *pair)
+{
+    const struct peer_facts *candidate = &pair->facts->peer[pair->actor];
+    if (candidate->role != CANDIDATE || is_recent(pair, pair->past->peer[pair->actor].term_ns))
+        return nothing;
+    return FINDING(SAME_TERM, pair->actor, .count = candidate->term);
+}
+
+static struct finding vote_is_requested(const struct pair *pair)
+{
+    bool is_overdue = pair->past->peer[pair->actor].candidacies.count > 1;
+    if (!is_overdue || is_recent(pair, pair->exchange->sent_ns[0])) return nothing;
+    return FINDING(NOT_ASKED, pair->id, .other = pair->actor);
+}
+
+/* Return what the peer has told the candidate lately. FINDING_NONE stands for its vote. */
+static struct refusal last_votes(const struct pair *pair)
+{
+    const struct streak *replies = &pair->exchange->replies;
+    struct refusal votes = evidence_refusal(pair->past, pair->id, pair->actor);
+
+    /* users' nodes report only the votes that they grant, and give no reasons */
+    if (replies->last.kind == MESSAGE_VOTE_REPLY && replies->last.is_from_node)
+        votes = (struct refusal){ replies->last.granted ? FINDING_NONE : FINDING_REFUSES,
+                                  { replies->count, replies->last.time_ns },
+                                  replies->last.term };
+    if (!is_recent(pair, votes.times.last_ns)) votes.times.count = 0;
+    return votes;
+}
+
+static struct finding vote_is_granted(const struct pair *pair)
+{
+    struct refusal votes = last_votes(pair);
+    bool keeps_trying = pair->past->peer[pair->actor].candidacies.count >= REPETITIONS_MIN;
+    if (votes.times.count == 0 && keeps_trying && knows(pair, STATE_BIT(VOTED_FOR)))
+        return FINDING(NO_VOTE, pair->id, .other = pair->actor);
+    if (votes.times.count < REPETITIONS_MIN) return nothing;
+
+    bool is_newer = facts_has_newer_log(pair->facts, pair->id, pair->actor);
+    if (votes.reason == FINDING_REFUSES_LOG && !is_newer) votes.reason = FINDING_REFUSES_GOOD_LOG;
+    return (struct finding){ votes.reason, peer_bit(pair->id), pair->actor,
+                             .count = votes.times.count };
+}
+
+static struct finding pre_votes_suffice(const struct pair *pair)
+{
+    bool stays = pair->facts->peer[pair->actor].role == PRE_CANDIDATE &&
+                 !is_recent(pair, pair->past->peer[pair->actor].candidacy_ns);
+    if (!stays) return nothing;
+    return FINDING(FEW_PRE_VOTES, pair->actor, .duration_ns = facts_quiet_ns(pair->facts));
+}
+
+static struct finding votes_are_counted(const struct pair *pair)
+{
+    peer_set voters = peer_bit(pair->actor);
+    uint64_t term = pair->past->peer[pair->actor].campaign_term;
+    for (uint32_t id = 1; id <= pair->facts->slots; id++) {
+        struct pair voter = with_peer(*pair, EXCHANGE_VOTES, id);
+        struct refusal votes = last_votes(&voter);
+        bool has_voted =
+            votes.reason == FINDING_NONE && votes.times.count > 0 && votes.term == term;
+        bool has_arrived =
+            votes.times.last_ns + facts_reply_ns(pair->facts, pair->actor, id) + REACTION_NS <
+                pair->facts->now_ns &&
+            support_is_unhindered(pair->diagnosis, pair->actor, id);
+        if (has_voted && has_arrived) voters |= peer_bit(id);
+    }
+
+    if (!knows(pair, STATE_BIT(ROLE)) || !support_suffices(pair->diagnosis, pair->actor, voters))
+        return nothing;
+    return FINDING(UNUSED_VOTES, pair->actor, .count = term);
+}
+
+/* ---- heartbeats ---- */
+
+static struct finding heartbeat_is_sent(const struct pair *pair)
+{
+    uint64_t since_ns = MAX_OF(pair->exchange->sent_ns[0], pair->past->leadership_ns);
+    if (is_recent(pair, MAX_OF(since_ns, pair->past->fault_ns))) return nothing;
+    return FINDING(SILENT_LEADER, pair->id, .other = pair->actor,
+                   .duration_ns = facts_quiet_ns(pair->facts));
+}
+
+static struct finding heartbeat_is_in_time(const struct pair *pair)
+{
+    const struct reign *reign = pair->reign;
+    if (reign->first_rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
+
+    /* a follower that has waited through several such pauses has a longer timeout */
+    bool is_usual = reign->begun_ns + 2 * reign->silence_ns < reign->ended_ns;
+    uint64_t limit_ns = facts_election_ns(pair->facts) / 3;
+    if (limit_ns == 0) limit_ns = is_usual ? 2 * SHORTEST_TIMEOUT_NS : SHORTEST_TIMEOUT_NS;
+    if (reign->silence_ns < limit_ns) return nothing;
+
+    return FINDING(RARE_HEARTBEATS, pair->actor, .other = reign->first_rival,
+                   .duration_ns = reign->silence_ns - reign->silence_ns % NS_PER_MS);
+}
+
+static struct finding timer_is_reset(const struct pair *pair)
+{
+    const struct reign *reign = pair->reign;
+    if (reign->first_rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
+    return FINDING(IMPATIENT, reign->first_rival, .other = pair->actor,
+                   .duration_ns = (reign->silence_ns / NS_PER_MS + 1) * NS_PER_MS);
+}
+
+static struct finding leader_stays(const struct pair *pair)
+{
+    return pair->reign->first_rival == pair->actor ? FINDING(RESIGNS, pair->actor) : nothing;
+}
+
+static struct finding leader_is_followed(const struct pair *pair)
+{
+    const struct peer_facts *peer = &pair->facts->peer[pair->id];
+    bool follows = peer->term == pair->facts->peer[pair->actor].term &&
+                   (peer->leader == pair->actor || !knows(pair, STATE_BIT(LEADER)));
+    bool has_just_left = pair->past->peer[pair->id].campaign_ns > pair->due_ns ||
+                         pair->past->peer[pair->id].term_ns > pair->due_ns;
+    if (follows || has_just_left || pair->exchange->sent_ns[1] < pair->due_ns) return nothing;
+    return FINDING(NOT_FOLLOWING, pair->id, .other = pair->actor);
+}
+
+/* ---- a write ---- */
+
+static uint64_t due_entry(const struct pair *pair)
+{
+    return gauge_at(&pair->past->peer[pair->actor].last, pair->due_ns);
+}
+
+static uint64_t due_commit(const struct pair *pair)
+{
+    return gauge_at(&pair->past->peer[pair->actor].commit, pair->due_ns);
+}
+
+static struct finding about_entry(const struct pair *pair, enum finding_kind kind, uint64_t index)
+{
+    return (struct finding){ kind, peer_bit(pair->id), pair->actor, index,
+                             .duration_ns = pair->patience_ns };
+}
+
+/* Return when the caller's command began, or a little earlier. */
+static uint64_t call_ns(const struct pair *pair)
+{
+    uint64_t wait_ns = pair->diagnosis->question.wait.ns + WAIT_PRECISION_NS;
+    return pair->facts->now_ns - MIN_OF(wait_ns, pair->facts->now_ns);
+}
+
+/* Return true if a client waits in vain, although its request must have reached the leader. */
+static bool client_waits(const struct pair *pair)
+{
+    const struct question *question = &pair->diagnosis->question;
+    bool has_waited = question->has_failed && question->wait.kind == LIMIT_CLIENT &&
+                      !question->knows_outcome && call_ns(pair) < pair->due_ns;
+    if (!has_waited || (question->peers & ~peer_bit(pair->actor)) != 0) return false;
+    if (knows(pair, STATE_BIT(RETRIES)) && question->peers == 0)
+        return support_is_unhindered(pair->diagnosis, LINK_CLIENTS, pair->actor);
+
+    /* any fault or any earlier leader may have swallowed the only request */
+    for (uint32_t id = 1; id <= pair->facts->slots; id++)
+        if (facts_fault(pair->facts, LINK_CLIENTS, id).kind != FINDING_NONE ||
+            facts_fault(pair->facts, pair->actor, id).kind != FINDING_NONE)
+            return false;
+    return pair->past->fault_ns <= call_ns(pair) + WAIT_PRECISION_NS &&
+           evidence_count_ended_reigns(pair->past, call_ns(pair)) == 0;
+}
+
+static struct finding entry_is_appended(const struct pair *pair)
+{
+    const struct peer_evidence *leader = &pair->past->peer[pair->actor];
+    if (!client_waits(pair) || !pair->diagnosis->question.writes) return nothing;
+
+    uint64_t old_index = MAX_OF(gauge_at(&leader->last, call_ns(pair)), leader->inherited_index);
+    bool has_grown = gauge_at(&leader->last, TIME_NEVER) > old_index;
+    if (has_grown || due_commit(pair) < due_entry(pair)) return nothing;
+    if (knows(pair, STATE_BIT(LOG))) return FINDING(NOT_APPENDED, pair->actor);
+    return is_recent(pair, leader->append_ns) ? FINDING(NOT_SENT, pair->actor) : nothing;
+}
+
+static struct finding append_is_accepted(const struct pair *pair)
+{
+    const struct streak *requests = &pair->exchange->requests, *replies = &pair->exchange->replies;
+    bool is_rejected = replies->last.kind == MESSAGE_APPEND_REPLY && !replies->last.granted;
+    if (!is_rejected || !repeats(pair, replies, APPENDS_MIN)) return nothing;
+
+    struct finding finding = FINDING(REJECTS, pair->id, .other = pair->actor,
+                                     .count = replies->count, .request = requests->last);
+    if (requests->last.kind == MESSAGE_APPEND_REQUEST && requests->count >= APPENDS_MIN) {
+        finding.kind = FINDING_REJECTS_SAME;
+        finding.count = MIN_OF(requests->count, replies->count);
+    }
+    return finding;
+}
+
+static struct finding entry_is_stored(const struct pair *pair)
+{
+    uint64_t stored = pair->facts->peer[pair->id].durable_index;
+    if (!knows(pair, STATE_BIT(LOG)) || stored >= due_entry(pair)) return nothing;
+    return about_entry(pair, FINDING_NOT_STORED, stored + 1);
+}
+
+static bool has_accepted(const struct pair *pair)
+{
+    const struct message_event *reply = &pair->exchange->replies.last;
+    return pair->exchange->requests.last.kind == MESSAGE_APPEND_REQUEST &&
+           reply->kind == MESSAGE_APPEND_REPLY && reply->granted && is_recent(pair, reply->time_ns);
+}
+
+static struct finding reply_is_used(const struct pair *pair)
+{
+    const struct streak *requests = &pair->exchange->requests;
+    bool is_futile = requests->last.count > 0 && repeats(pair, requests, APPENDS_MIN) &&
+                     has_accepted(pair) && repeats(pair, &pair->exchange->replies, APPENDS_MIN);
+
+    /* to send entries again does no harm if they are committed anyway */
+    if (!is_futile || due_commit(pair) > requests->last.prev_index) return nothing;
+    return FINDING(IGNORES_REPLY, pair->actor, .other = pair->id, .request = requests->last);
+}
+
+/* Return true if the peer has the leader's log up to `index`, and an entry of its term. */
+static bool has_entry(const struct pair *pair, uint64_t index)
+{
+    const struct peer_facts *peer = &pair->facts->peer[pair->id];
+    const struct message_event *request = &pair->exchange->requests.last;
+    if (knows(pair, STATE_BIT(LOG)))
+        return peer->durable_index >= index &&
+               peer->last_term == pair->facts->peer[pair->actor].term;
+
+    if (pair->id == pair->actor) return true;
+    return has_accepted(pair) && request->prev_index >= index &&
+           request->prev_term == request->term;
+}
+
+static struct finding entry_is_committed(const struct pair *pair)
+{
+    const struct peer_evidence *leader = &pair->past->peer[pair->actor];
+    uint64_t index = due_entry(pair), commit = MAX_OF(gauge_at(&leader->commit, TIME_NEVER),
+                                                      pair->facts->peer[pair->actor].commit_index);
+    bool is_known = knows(pair, STATE_BIT(COMMIT)) || is_recent(pair, leader->append_ns);
+    if (!is_known || index <= MAX_OF(commit, leader->inherited_index)) return nothing;
+
+    peer_set holders = 0;
+    for (uint32_t id = 1; id <= pair->facts->slots; id++) {
+        struct pair follower = with_peer(*pair, EXCHANGE_OTHER, id);
+        if (has_entry(&follower, index) && support_is_unhindered(pair->diagnosis, pair->actor, id))
+            holders |= peer_bit(id);
+    }
+    if (!support_suffices(pair->diagnosis, pair->actor, holders)) return nothing;
+    return about_entry(pair, FINDING_NOT_COMMITTED, index);
+}
+
+static struct finding commit_is_learned(const struct pair *pair)
+{
+    uint64_t commit = pair->facts->peer[pair->id].commit_index;
+    if (!knows(pair, STATE_BIT(COMMIT)) || commit >= due_commit(pair)) return nothing;
+    return about_entry(pair, FINDING_NOT_LEARNED, commit + 1);
+}
+
+static struct finding entry_is_applied(const struct pair *pair)
+{
+    uint64_t applied = pair->facts->peer[pair->id].last_applied;
+    if (!knows(pair, STATE_BIT(APPLIED)) || applied >= due_commit(pair)) return nothing;
+    return about_entry(pair, FINDING_NOT_APPLIED, applied + 1);
+}
+
+static struct finding client_is_answered(const struct pair *pair)
+{
+    const struct peer_facts *leader = &pair->facts->peer[pair->actor];
+    bool is_done = due_entry(pair) > 0 && leader->commit_index >= due_entry(pair);
+    if (!client_waits(pair) || !is_done) return nothing;
+
+    if (!knows(pair, STATE_BIT(APPLIED)))
+        return FINDING(ONLY_COMMITTED, pair->actor, .count = leader->commit_index);
+    return FINDING(NOT_ANSWERED, pair->actor, .count = leader->last_applied);
+}
+
+/* ---- the chain ---- */
+
+enum step_trait {
+    /* which actor takes it */
+    CAMPAIGNS = 1 << 0,
+    WAS_DEPOSED = 1 << 1,
+    LEADS = 1 << 2,
+    REPLICATES = 1 << 3, /* it leads, and the caller needs more than a leader */
+    HAS_WON = WAS_DEPOSED | LEADS,
+
+    /* for which peers it is checked */
+    SELF = 1 << 4,
+    QUORUM = 1 << 5, /* the others; enough of them suffice, unless the caller needs more (DG1) */
+    NEEDED = 1 << 6, /* only the others that the caller needs */
+
+    IS_ROBUST = 1 << 7,    /* neither a delay nor the labs' unreliable network excuses it */
+    BLAMES_ACTOR = 1 << 8, /* the finding's subject is only the victim */
+    IS_TIMED = 1 << 9,     /* the actor's slow clock matters, and so does its rival's fast one */
+};
+
+/* The very first step is a timer that expires. Without it, there is no actor: see
+ * cause_idle_candidates(). */
+static const struct chain_step {
+    step_check *check;
+    unsigned traits;
+} chain[] = {
+    { term_rises, CAMPAIGNS | SELF | IS_TIMED },
+    { sends_in_parallel, CAMPAIGNS | HAS_WON | QUORUM | IS_ROBUST },
+    { vote_is_requested, CAMPAIGNS | QUORUM | IS_ROBUST | BLAMES_ACTOR },
+    { peer_replies, CAMPAIGNS | QUORUM | IS_ROBUST },
+    { vote_is_granted, CAMPAIGNS | QUORUM | IS_ROBUST },
+    { pre_votes_suffice, CAMPAIGNS | SELF },
+    { votes_are_counted, CAMPAIGNS | SELF },
+
+    { heartbeat_is_sent, LEADS | QUORUM | IS_ROBUST | BLAMES_ACTOR | IS_TIMED },
+    { heartbeat_is_in_time, WAS_DEPOSED | SELF | IS_TIMED },
+    { timer_is_reset, WAS_DEPOSED | SELF | IS_TIMED },
+    { leader_is_followed, LEADS | QUORUM },
+
+    { entry_is_appended, REPLICATES | SELF },
+    { append_is_accepted, HAS_WON | QUORUM | IS_ROBUST },
+    { entry_is_stored, REPLICATES | QUORUM | IS_TIMED },
+    { peer_replies, HAS_WON | QUORUM | IS_ROBUST },
+    { reply_is_used, HAS_WON | QUORUM },
+    { leader_stays, WAS_DEPOSED | SELF }, /* without replies, it may step down [T §6.2] */
+    { entry_is_committed, REPLICATES | SELF },
+    { commit_is_learned, REPLICATES | NEEDED | IS_TIMED },
+    { entry_is_applied, REPLICATES | SELF | NEEDED },
+    { client_is_answered, REPLICATES | SELF },
+};
+
+/* Return true if the step is checked for this peer, and no fault would excuse it (DG2). */
+static bool concerns(const struct chain_step *step, const struct pair *pair, peer_set needed)
+{
+    const struct cluster_facts *facts = pair->facts;
+    if (pair->id == pair->actor) return (step->traits & SELF) != 0;
+
+    peer_set peers = (step->traits & (QUORUM | NEEDED)) != 0 ? needed : 0;
+    if ((step->traits & QUORUM) != 0) peers |= support_voters(pair->diagnosis, pair->actor);
+    if (!peer_in(peers, pair->id)) return false;
+
+    struct finding fault = timing_obstacle(pair->diagnosis, pair->actor, pair->id);
+    bool is_delayed = fault.kind == FINDING_DELAYED && fault.duration_ns < pair->patience_ns;
+    bool is_usual = subject_has(facts->coverage.subject, RUNS_PROGRAM) &&
+                    fault.kind == FINDING_LOSSY &&
+                    facts->rule(facts->links, pair->actor, pair->id)->unreliable != UNRELIABLE_OFF;
+    if ((is_delayed || is_usual) && (step->traits & IS_ROBUST) != 0) return true;
+    return support_is_unhindered(pair->diagnosis, pair->actor, pair->id);
+}
+
+/* Add the first missing step that costs the actor its quorum, or a peer that the caller needs. */
+static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t actor,
+                         unsigned stage)
+{
+    if (diagnosis->stuck != PEER_NONE || !peer_in(diagnosis->connected, actor)) return;
+    if (!support_is_unhindered(diagnosis, actor, actor)) return;
+
+    peer_set left = support_of(diagnosis, link_obstacle, actor);
+    peer_set needed = peer_bit(actor) | (stage == CAMPAIGNS ? 0 : support_needed(diagnosis) & left);
+    pair.actor = actor;
+
+    for (const struct chain_step *step = chain; step < chain + COUNT(chain); step++) {
+        struct finding first = nothing;
+        for (uint32_t id = 1; id <= pair.facts->slots && (step->traits & stage) != 0; id++) {
+            pair = with_peer(pair, stage == CAMPAIGNS ? EXCHANGE_VOTES : EXCHANGE_OTHER, id);
+            struct finding finding = concerns(step, &pair, needed) ? step->check(&pair) : nothing;
+            if (finding.kind == FINDING_NONE) continue;
+
+            bool is_first_needed = peer_in(needed, id) && (needed & ~left) == 0;
+            if (finding_equals(&first, &finding)) first.peers |= finding.peers;
+            else if (first.kind == FINDING_NONE || is_first_needed) first = finding;
+            left &= ~peer_bit(id);
+        }
+        if ((needed & ~left) == 0 && support_suffices(diagnosis, actor, left)) continue;
+
+        bool blames_actor = (step->traits & BLAMES_ACTOR) != 0;
+        diagnosis->stuck = blames_actor ? actor : (uint32_t)__builtin_ctzll(first.peers);
+        if ((step->traits & IS_TIMED) != 0)
+            causes_add_skew(diagnosis, stage == WAS_DEPOSED ? pair.reign->first_rival : PEER_NONE,
+                            actor);
+        diagnosis_add(diagnosis, first);
+        return;
+    }
+}
+
+/* Return the last reign if the caller suffers from its end, and no fault explains that end. */
+static const struct reign *needless_end(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct evidence *past = facts->evidence;
+    const struct question *question = &diagnosis->question;
+    bool matters = question->keeps_leader
+                       ? evidence_count_reigns_lost_since(past, question->since_ns) > 0
+                       : facts_count_recent_reigns(facts, 0) >= REIGNS_MIN;
+    if (!matters) return NULL;
+
+    const struct reign *reign = evidence_ended_reign(past, 0);
+    uint64_t changed_ns = MAX_OF(past->fault_ns, past->configured_ns);
+    bool was_calm =
+        changed_ns < reign->begun_ns || changed_ns + facts_quiet_ns(facts) < reign->ended_ns;
+    bool is_member = peer_in(support_voters(diagnosis, reign->leader), reign->first_rival);
+    if (!was_calm || !is_member || reign->end.kind != FINDING_NONE) return NULL;
+
+    /* a few lost or late messages can end any reign */
+    peer_set close = 0;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        bool is_lossy = facts_fault(facts, reign->leader, id).kind == FINDING_LOSSY;
+        if (!is_lossy && support_is_unhindered(diagnosis, reign->leader, id)) close |= peer_bit(id);
+    }
+    bool had_contact =
+        peer_in(close, reign->first_rival) && support_suffices(diagnosis, reign->leader, close);
+    return had_contact ? reign : NULL;
+}
+
+void cause_missing_step(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct evidence *past = facts->evidence;
+    if (!facts_has_timers(facts) || facts->holds_messages) return;
+
+    struct pair pair = { diagnosis, facts, past, .reign = needless_end(diagnosis),
+                         .patience_ns = facts_quiet_ns(facts) / 2 };
+    pair.due_ns = facts->now_ns - MIN_OF(pair.patience_ns, facts->now_ns);
+    if (pair.reign != NULL) follow_chain(diagnosis, pair, pair.reign->leader, WAS_DEPOSED);
+    if (MAX_OF(past->fault_ns, past->configured_ns) >= pair.due_ns) return;
+
+    /* if roles are unknown, the peer that sends appends leads */
+    uint32_t leader = diagnosis->leader;
+    for (uint32_t id = 1; id <= facts->slots && !knows(&pair, STATE_BIT(ROLE)); id++)
+        if (peer_in(diagnosis->connected, id) && past->peer[id].append_ns > pair.due_ns)
+            leader = id;
+
+    unsigned stage = diagnosis->question.needs_no_commit ? LEADS : LEADS | REPLICATES;
+    if (past->leadership_ns < pair.due_ns) follow_chain(diagnosis, pair, leader, stage);
+    if (peer_in(diagnosis->connected, leader) || !facts_is_settled(facts)) return;
+
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        if (peer_in(diagnosis->electable, id) && facts_has_campaigned(facts, id))
+            follow_chain(diagnosis, pair, id, CAMPAIGNS);
+}

@@ -1,0 +1,52 @@
+/* check/stall/exchanges.h - a summary of the RPCs on each link.
+ * Owns   the latest messages, and how often they have repeated.
+ * Leaves conclusions to check/stall/chain.c. */
+#ifndef CHECK_STALL_EXCHANGES_H
+#define CHECK_STALL_EXCHANGES_H
+
+#include "base/events/message_event.h"
+
+enum { REPETITIONS_MIN = 3 }; /* fewer requests, refusals or restarts are normal */
+
+struct streak { /* similar messages in a row */
+    struct message_event last;
+    uint32_t count;
+    uint64_t first_ns;
+};
+struct rpc_exchange { /* the requests of one peer to another, and their replies */
+    struct streak requests, replies;
+    uint64_t sent_ns[REPETITIONS_MIN]; /* of the last requests; the newest comes first */
+    uint64_t asked_ns;                 /* of the first request after a reply */
+};
+struct
+    broadcast { /* the requests with which a peer begins a term, as a candidate or as its leader */
+    struct message_event first;
+    peer_set receivers;
+    uint32_t last_receiver;
+};
+/* A message that Ringside does not recognize counts as EXCHANGE_OTHER, and as a request unless it
+ * has `in_reply_to`. So it may also be a vote. */
+enum exchange_kind { EXCHANGE_VOTES, EXCHANGE_OTHER, EXCHANGE_KIND_COUNT };
+
+struct exchanges;
+/* Return an empty summary for peers 1..slots. Release it with free(). */
+struct exchanges *exchanges_new(uint32_t slots);
+/* Add a message that one of these peers has sent to another. Each sender's must be in order. */
+void exchanges_add(struct exchanges *exchanges, const struct message_event *message);
+
+const struct rpc_exchange *exchanges_get(const struct exchanges *exchanges, enum exchange_kind kind,
+                                         uint32_t asker, uint32_t id);
+/* Return the exchange of either kind in which `asker` has sent its latest request to `id`. */
+const struct rpc_exchange *exchanges_latest(const struct exchanges *exchanges, uint32_t asker,
+                                            uint32_t id);
+/* Return the last two rounds that a peer has had time to complete. The newer one comes first. */
+const struct broadcast *exchanges_rounds(const struct exchanges *exchanges, uint32_t id,
+                                         uint64_t now_ns);
+/* Return the longer of the last two pauses between a leader's requests to `id`, within a period.
+ * Return TIME_NEVER if they are no longer known. */
+uint64_t exchanges_silence_ns(const struct exchanges *exchanges, uint32_t leader, uint32_t id,
+                              uint64_t from_ns, uint64_t to_ns);
+/* Append the latest request between two peers, and the message that answers it. */
+void exchanges_describe(const struct exchanges *exchanges, uint32_t a, uint32_t b, struct out *out);
+
+#endif
