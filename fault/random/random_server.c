@@ -129,8 +129,7 @@ static void confirm_changes(struct plan_generator *plan, peer_set changed, peer_
 
     emit_peers(plan, "every 5s resume", leaving, "\nwait 1s");
     emit_peers(plan, "every 5s pause", leaving, "");
-    emit_peers(plan, "wait voters", *voters, " within 30s\nend");
-    emit_peers(plan, "resume", leaving, "");
+    emit_peers(plan, "wait voters", *voters, " within 30s\nend\nresume all");
 }
 
 static void print_change(struct plan_generator *plan, uint32_t id, peer_set *voters)
@@ -232,8 +231,8 @@ static void print_dense_faults(struct plan_generator *plan, const struct node_tr
     if (has(plan, SNAPSHOTS)) emit(plan, "every {100..400}ms snapshot random");
     emit_for_each(plan, "wait {50..200}ms\nevery {300..900}ms remove", changing, "");
 
-    /* about a minute of real time, but between 20 and 100 election timeouts */
-    uint32_t minute_ms = 60000 * USUAL_ELECTION_MS / MAX_OF(server->election_ms, 600u);
+    /* about a minute of real time, but between 20 and 60 election timeouts */
+    uint32_t minute_ms = 60000 * USUAL_ELECTION_MS / MAX_OF(server->election_ms, 1000u);
     while (plan->at_ms < MAX_OF(minute_ms, 20u * USUAL_ELECTION_MS)) print_dense_round(plan);
     emit(plan, "end\nwait %ums", STABLE_MS);
 }
