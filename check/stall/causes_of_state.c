@@ -527,7 +527,10 @@ bool causes_are_needless(const struct diagnosis *diagnosis)
     const struct cluster_facts *facts = &diagnosis->facts;
     const struct question *question = &diagnosis->question;
     if (!question->has_failed || question->keeps_leader) return false;
-    if (question->wait.ns == 0) return true;
+
+    bool has_reason = facts->error.count > 0 && facts->error.text[0] != '\0' &&
+                      !facts->error.is_redirection && question->wait.kind == LIMIT_CLIENT;
+    if (question->wait.ns == 0 || has_reason) return true;
     if (!diagnosis->can_commit || question->wait.kind == LIMIT_CLIENT || question->needs_all)
         return false;
 

@@ -496,8 +496,9 @@ static const struct reign *needless_end(const struct diagnosis *diagnosis)
 
     const struct reign *reign = evidence_ended_reign(past, 0);
     uint64_t changed_ns = MAX_OF(past->fault_ns, past->configured_ns);
-    bool was_calm =
-        changed_ns < reign->begun_ns || changed_ns + facts_quiet_ns(facts) < reign->ended_ns;
+    bool is_from_start = changed_ns < reign->begun_ns + REACTION_NS;
+    uint64_t calm_ns = is_from_start ? SHORTEST_TIMEOUT_NS : facts_quiet_ns(facts) / 3;
+    bool was_calm = changed_ns + calm_ns < reign->ended_ns;
     bool is_member = peer_in(support_voters(diagnosis, reign->leader), reign->first_rival);
     if (!was_calm || !is_member || reign->end.kind != FINDING_NONE) return NULL;
 

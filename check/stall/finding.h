@@ -162,7 +162,8 @@
       "")                                                                                          \
     X(HAD_SLOW_DISK, "had-slow-disk", 0, "had [a slow disk while it|slow disks while they] led",   \
       " ({duration} per write)")                                                                   \
-    X(NO_MEMBER, "no-member", 0, "[is not a member|are not members] of the cluster", "")           \
+    X(NO_MEMBER, "no-member", 0, "[is not a member|are not members] of the cluster",               \
+      " (removed, or never added)")                                                                \
     X(SLOW_COMMITS, "slow-commits", 0, "is slow to commit", "")                                    \
     X(NO_LASTING_LEADER, "no-lasting-leader", NO_SUBJECT, "no leader lasts", "")                   \
     X(FALLS_BEHIND, "falls-behind", NO_SUBJECT, "replication lags", "")                            \

@@ -269,7 +269,9 @@ static err_t run_test(struct test_run *run)
         &(struct course_feed_config){ run->log, run->suspect != NULL ? run->trial : NULL,
                                       run->ignored, open_recorder, attach_debugger, run });
     err_t err = run_process(run, result_fd, feed);
-    if (run->may_have_stalled) course_feed_diagnose(feed, &run->violation);
+
+    /* only a run with a timeline shows its messages and its links */
+    if (run->may_have_stalled && run->log != NULL) course_feed_diagnose(feed, &run->violation);
     course_feed_close(feed, &run->violation);
     close(result_fd);
     return err;
@@ -335,11 +337,6 @@ static struct run_result result_of(const struct test_run *run)
     result.counts[COUNT_VIRTUAL_MS] = run->virtual_ms;
     if (run->violation.reason != VIOLATION_NONE) run_result_set_unsafe(&result, &run->violation);
 
-    /* the tester's complaint follows the cause of a stall */
-    const char *details = violation_stall_details(&result.violation);
-    struct out failure = { result.failure, sizeof(result.failure), strlen(result.failure) };
-    if (details[0] != '\0') out_add(&failure, "; %.*s", (int)strcspn(details, "\n"), details);
-
     /* the tester does not say whether a failure concerns safety */
     if (result.violation.reason == VIOLATION_TEST_FAILED) result.end = PLAN_UNMET;
     return result;
@@ -373,6 +370,18 @@ static err_t save_recording(const struct test_run *run, const struct failure_cas
     return recorder_close(run->recorder, chosen);
 }
 
+/* If the repeated run has a stuck peer, the tester's complaint is only evidence. */
+static void print_cause(struct failed_seed failed, const struct test_run *run, struct tap *tap)
+{
+    struct run_result result = result_of(run);
+    bool is_stuck =
+        run->violation.peer != PEER_NONE && failure_id_equals(result.id, failed.id.text);
+    if (is_stuck) snprintf(failed.failure, sizeof(failed.failure), "%s", result.failure);
+
+    failed_seed_print(&failed, tap);
+    if (is_stuck) result_print_evidence(&result, tap);
+}
+
 /* Run a failed test again, to keep its timeline and its recording. run->recorder is zeroed. */
 static err_t repeat(const struct suite *suite, const struct failure_case *failure,
                     struct test_run *run, struct artifacts *files, struct tap *tap)
@@ -384,6 +393,7 @@ static err_t repeat(const struct suite *suite, const struct failure_case *failur
 
     err_t err = run_test(run);
     if (run->log != NULL) artifact_close(run->log, files->logs);
+    print_cause(*failure->failed, run, tap);
     if (err != ERR_OK) {
         recording_free(recorder_take_recording(run->recorder));
         tap_comment(tap, "the output is incomplete: %s", err_context());
@@ -455,9 +465,9 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     run.recorder = &recorder;
 
     err_t err = ERR_OK;
-    failed_seed_print(failed, tap);
     if (failed->kind != FAILURE_SIMULATOR_HUNG && !interrupt_has_arrived())
         err = repeat(suite, failure, &run, &files, tap);
+    else failed_seed_print(failed, tap);
     if (err != ERR_OK) return err;
 
     if (has_broken_rule(&run)) {

@@ -79,7 +79,9 @@ func TestBehind(t *testing.T) {
 END
     cause='eer [1-3] has rejected the same append'
     exits 2 tests Behind --seeds 1 --no-blame --record stall.rec
-    says "^  failure: .*TestBehind: p$cause.*_test.go"
+    says "^# seed 1: .*TestBehind: p$cause"
+    says '^#   .*_test.go:'
+    ! grep -q 'nothing from leader' out || fail 'a run without messages was diagnosed'
 
     attach=$(sed -n 's/^# to debug: .*--debug \([0-9]*\).*/\1/p' out)
     end=$(sed -n "s/^ *\([0-9]*\).*-- FAIL: .*$cause.*/\1/p" "$(sed -n 's/^# output: //p' out)")
