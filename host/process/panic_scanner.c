@@ -17,6 +17,7 @@ enum { TRAILER_LINES = 8, USAGE_LINES = 100 };
 #define RUST_MARK " panicked at "
 #define ASSERT_MARK ": Assertion "
 #define CPP_MARK "what():  "
+#define FIELD_MARK "] [\""      /* some logs put each field in brackets, also the message */
 #define SCRIPT_MARK "[script] " /* see host/server/ringside.py */
 #define EXIT_MARK SCRIPT_MARK "excuses the exit code "
 
@@ -99,7 +100,8 @@ static void scan_go_frame(struct panic_scanner *scanner, const char *line)
 {
     const char *arguments = strrchr(line, '(');
     bool is_call = arguments != NULL && ends_with(line, ')') && !isspace((unsigned char)line[0]);
-    bool is_helper = strcasestr(line, "panic") != NULL || starts_with(line, "runtime.");
+    bool is_helper = strcasestr(line, "panic") != NULL || strcasestr(line, "assert") != NULL ||
+                     starts_with(line, "runtime.");
     if (is_call && !is_helper && scanner->origin[0] == '\0')
         set_origin(scanner, line, (size_t)(arguments - line));
 }
@@ -150,13 +152,27 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
 static void scan_excused_exit(struct panic_scanner *scanner, long code)
 {
     static const int faults[] = { SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGSYS };
-    const char *cause = code != 0 && scanner->is_reason_fatal ? "panic" : NULL;
+    bool has_panic = scanner->is_reason_fatal || server_output_shows_bug(&scanner->server);
+    const char *cause = code != 0 && has_panic ? "panic" : NULL;
     for (size_t i = 0; i < COUNT(faults); i++)
         if (code == 128 + faults[i]) cause = strsignal(faults[i]);
     if (cause == NULL) return;
 
+    const char *words = scanner->server.alarm[0] != '\0' ? scanner->server.alarm : scanner->reason;
     struct out out = { scanner->excused_crash, sizeof(scanner->excused_crash), 0 };
-    out_add(&out, "(%s)%s%s", cause, scanner->reason[0] != '\0' ? ": " : "", scanner->reason);
+    out_add(&out, "(%s)%s%s", cause, words[0] != '\0' ? ": " : "", words);
+}
+
+static void scan_server_line(struct panic_scanner *scanner, const char *text)
+{
+    bool is_reason = scanner->is_reason_fatal && strcmp(scanner->reason, text) == 0;
+    server_output_add(&scanner->server, text, is_reason && !is_python_heading(text));
+
+    /* the origin's place is the last one in Python, and otherwise the first one from there on */
+    bool takes_place = scanner->origin_line == 0 || is_python_heading(scanner->reason);
+    if (scanner->origin[0] == '\0') scanner->origin_line = 0;
+    else if (takes_place && server_output_source_line(text) != 0)
+        scanner->origin_line = server_output_source_line(text);
 }
 
 static void scan_line(struct panic_scanner *scanner, const char *line)
@@ -182,9 +198,7 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
     else if (text != line) scan_indented_frame(scanner, line);
     else scan_message(scanner, line);
 
-    bool is_reason = scanner->is_reason_fatal && strcmp(scanner->reason, text) == 0;
-    if (scanner->has_server && text[0] != '\0')
-        server_output_add(&scanner->server, text, is_reason && !is_python_heading(text));
+    if (scanner->has_server && text[0] != '\0') scan_server_line(scanner, text);
 }
 
 void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t length)
@@ -247,6 +261,7 @@ static uint64_t hash_words(const char *text, uint64_t hash)
 
         if (opens_data(text)) depth++;
         if ((*text == ']' || *text == '}') && depth > 0) depth--;
+        if (starts_with(text, FIELD_MARK)) length = strlen(FIELD_MARK);
         text += MAX_OF(length + color_length(text), 1);
     }
     return hash;
@@ -268,5 +283,6 @@ uint64_t panic_signature(const char *reason, const char *origin)
 
 uint64_t panic_scanner_signature(const struct panic_scanner *scanner, const char *cause)
 {
-    return panic_signature(cause, scanner->origin) + server_output_source_line(&scanner->server);
+    uint64_t lines = server_output_source_line(scanner->server.alarm) + scanner->origin_line;
+    return panic_signature(cause, scanner->origin) + lines;
 }

@@ -23,6 +23,7 @@ struct panic_scanner {
     /* private */
     char line[PANIC_LINE_SIZE];
     size_t length;
+    uint64_t origin_line;        /* in a server's source, or 0 */
     unsigned trailer_lines_left; /* number of ordinary lines that cannot replace `reason` */
 };
 

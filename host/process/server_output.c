@@ -8,26 +8,30 @@
 /* A report begins within a moment, but may go on with a slow dump or a test of the memory. */
 static const uint64_t SURVIVED_NS = 2 * NS_PER_S, FORGOTTEN_NS = 15 * NS_PER_S;
 
-#define ALARM_WORD "(assert(ion)?(error)?|panic(ked)?|fatal|check failed|guru meditation)"
-enum pattern { ALARM, HEADING, SOURCE_LINE, LETTER, PATTERN_COUNT };
+#define BUG_WORD "assert(ion)?(error)?|panic(ked)?|check failed|guru meditation"
+#define ALARM_WORD "(fatal|" BUG_WORD ")"
+#define SOURCE_SUFFIX "(c|cc|cpp|cxx|h|hh|hpp|go|rs|py|java|kt|scala|js|ts|zig|erl|ex|rb|cs)"
+enum pattern { ALARM, BUG, HEADING, SOURCE_LINE, LETTER, PATTERN_COUNT };
 
-/* Return where the pattern's first group begins in `line`, or NULL. */
-static const char *find(enum pattern pattern, const char *line)
+/* Return the offset in `line` at which the first match ends, or 0. */
+static size_t find(enum pattern pattern, const char *line)
 {
     static const char *const texts[PATTERN_COUNT] = {
         /* a color may precede the word, but "non-fatal" and "panic_on_error" are no alarms */
         [ALARM] = "(^|[^a-z_/-]|[0-9]m)" ALARM_WORD "($|[^a-z_=-])",
+        [BUG] = BUG_WORD,
         [HEADING] = ALARM_WORD "( failed| failure| error)?[^a-z]*$",
-        [SOURCE_LINE] = "[a-z0-9]\\.[a-z]{1,4}:([0-9]+)",
-        [LETTER] = "([a-z])",
+        [SOURCE_LINE] = "\\." SOURCE_SUFFIX "(:|\", line )[0-9]",
+        [LETTER] = "[a-z]",
     };
     static regex_t compiled[PATTERN_COUNT];
-    if (compiled[pattern].re_nsub == 0)
+    static bool is_compiled[PATTERN_COUNT];
+    if (!is_compiled[pattern])
         CHECK(regcomp(&compiled[pattern], texts[pattern], REG_EXTENDED | REG_ICASE) == 0);
+    is_compiled[pattern] = true;
 
-    regmatch_t groups[2];
-    if (regexec(&compiled[pattern], line, COUNT(groups), groups, 0) != 0) return NULL;
-    return line + groups[1].rm_so;
+    regmatch_t match;
+    return regexec(&compiled[pattern], line, 1, &match, 0) == 0 ? (size_t)match.rm_eo : 0;
 }
 
 void server_output_set_time(struct server_output *output, uint64_t now_ns)
@@ -37,13 +41,13 @@ void server_output_set_time(struct server_output *output, uint64_t now_ns)
     if (now_ns > output->alarm_ns + FORGOTTEN_NS) output->alarm[0] = '\0';
 }
 
-static void set_alarm(struct server_output *output, const char *line)
+static void set_alarm(struct server_output *output, const char *line, bool is_panic)
 {
     out_add(&(struct out){ output->alarm, sizeof(output->alarm), 0 }, "%s", line);
     output->alarm_ns = output->now_ns;
     output->has_survived = false;
 
-    bool says_no_more = find(HEADING, line) != NULL && find(SOURCE_LINE, line) == NULL;
+    bool says_no_more = !is_panic && find(HEADING, line) > 0 && find(SOURCE_LINE, line) == 0;
     output->is_heading = says_no_more || line[strlen(line) - 1] == ':';
 }
 
@@ -55,8 +59,8 @@ void server_output_add(struct server_output *output, const char *line, bool is_p
 
     struct out alarm = { output->alarm, sizeof(output->alarm), strlen(output->alarm) };
     if (alarm.length == 0 || output->has_survived) {
-        if (is_panic || find(ALARM, line) != NULL) set_alarm(output, line);
-    } else if (output->is_heading && find(LETTER, line) != NULL) {
+        if (is_panic || find(ALARM, line) > 0) set_alarm(output, line, is_panic);
+    } else if (output->is_heading && find(LETTER, line) > 0) {
         out_add(&alarm, " %s", line);
         output->is_heading = false;
     }
@@ -69,8 +73,13 @@ void server_output_print(struct out *out, const struct server_output *output)
         out_add(out, "%s\n", output->lines[i % LAST_LINES]);
 }
 
-uint64_t server_output_source_line(const struct server_output *output)
+bool server_output_shows_bug(const struct server_output *output)
 {
-    const char *number = find(SOURCE_LINE, output->alarm);
-    return number != NULL ? strtoull(number, NULL, 10) : 0;
+    return !output->has_survived && find(BUG, output->alarm) > 0;
+}
+
+uint64_t server_output_source_line(const char *text)
+{
+    size_t end = find(SOURCE_LINE, text);
+    return end > 0 ? strtoull(text + end - 1, NULL, 10) : 0;
 }

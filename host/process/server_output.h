@@ -27,7 +27,9 @@ void server_output_set_time(struct server_output *output, uint64_t now_ns);
 void server_output_add(struct server_output *output, const char *line, bool is_panic);
 /* Append the last lines, each with a newline. */
 void server_output_print(struct out *out, const struct server_output *output);
-/* Return the number in the alarm's first place such as "store.c:12", or 0. */
-uint64_t server_output_source_line(const struct server_output *output);
+/* Return true if the alarm is an assertion or a panic. A fatal error may be an orderly exit. */
+bool server_output_shows_bug(const struct server_output *output);
+/* Return the number in the first place such as "store.c:12", or 0. */
+uint64_t server_output_source_line(const char *text);
 
 #endif

@@ -52,6 +52,16 @@ static void alarm_that_the_server_survives_gives_way(void **state)
     assert_string_equal(scanner.server.alarm, "");
 }
 
+static void leaving_server_may_end_with_an_error_but_not_a_panic(void **state)
+{
+    UNUSED(state);
+    struct panic_scanner scanner = scan("FATAL removed\n[script] excuses the exit code 1\n");
+    assert_string_equal(scanner.excused_crash, "");
+
+    scanner = scan("PANIC gap\nbye\n[script] excuses the exit code 1\n");
+    assert_string_equal(scanner.excused_crash, "(panic): PANIC gap");
+}
+
 static void last_ten_lines_are_kept(void **state)
 {
     UNUSED(state);
@@ -64,6 +74,13 @@ static void last_ten_lines_are_kept(void **state)
 #define REPORT(prefix, place, end)                                                                 \
     prefix " === ASSERTION FAILED ===\n" prefix " ==> " place "\n" end
 
+#define PYTHON(line)                                                                               \
+    "Traceback (most recent call last):\n  File \"a.py\", line " line                              \
+    "\n    assert x\nAssertionError\n"
+#define GO(line, caller)                                                                           \
+    "panic: bad\nmain.assert(...)\n\t/a.go:1\nmain.f()\n\t/a.go:" line                             \
+    "\nmain.g()\n\t/a.go:" caller "\n"
+
 static const struct id_row {
     const char *name, *first, *second;
     bool is_same;
@@ -71,6 +88,11 @@ static const struct id_row {
     { "dates, roles and later lines do not matter", REPORT("7:M 31 Jan", "a.c:1 'x'", "ok\n"),
       REPORT("12:C 01 Feb", "a.c:1 'x'", "FATAL memory\n"), true },
     { "conditions below one heading differ", REPORT("", "'x'", ""), REPORT("", "'y'", ""), false },
+    { "Python's places differ", PYTHON("7"), PYTHON("9"), false },
+    { "Go's places differ behind a helper", GO("7", "20"), GO("9", "20"), false },
+    { "their callers do not matter", GO("7", "20"), GO("7", "30"), true },
+    { "messages in brackets differ", "[FATAL] [\"gap\"]\n", "[FATAL] [\"loop\"]\n", false },
+    { "a port is no place", "fatal: gap at n.lan:401\n", "fatal: gap at n.lan:502\n", true },
     { "one condition in two places differs", "a.c:7: f: Assertion `e == 0' failed.\n",
       "a.c:9: f: Assertion `e == 0' failed.\n", false },
 };
@@ -89,6 +111,7 @@ int main(void)
     GROUP_ROWS(alarm_rows, name, alarm_is_found);
     GROUP_ROWS(id_rows, name, each_bug_has_one_id);
     GROUP_TEST(alarm_that_the_server_survives_gives_way);
+    GROUP_TEST(leaving_server_may_end_with_an_error_but_not_a_panic);
     GROUP_TEST(last_ten_lines_are_kept);
     return group_run("server_output");
 }
