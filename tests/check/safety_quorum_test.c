@@ -114,7 +114,8 @@ static void events_get_the_expected_verdict(void **state)
     const struct row *row = *state;
     struct violation violation = { 0 };
     struct safety *safety = safety_new();
-    safety_set_rules(safety, (struct safety_rules){ { .pre_vote = true }, true });
+    safety_set_rules(safety,
+                     (struct safety_rules){ { .pre_vote = true }, .has_thesis_membership = true });
     for (size_t i = 0; i < COUNT(start); i++) safety_check_event(safety, &start[i], &violation);
 
     for (const struct trace_event *event = row->events; event->self != 0; event++) {
