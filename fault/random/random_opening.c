@@ -44,7 +44,25 @@ static void print_lone_write(struct plan_generator *plan, const struct node_trai
     if (has(plan, RESTARTS) && !plan->is_graded) emit(plan, "expect caught up within 20s");
 }
 
-/* The third leader must back up to the start of the log, where no snapshot can help it. */
+/* The next leader gets its first rejection only after enough entries for a snapshot. */
+static void print_late_rejection(struct plan_generator *plan)
+{
+    emit(plan, "await election within 3s");
+    emit(plan, "delay 1s on all > actor\nwait 20ms\ndelay 0ms on all > actor");
+    emit_writes(plan, "actor", 20, 240);
+    emit(plan, "wait 1s");
+}
+
+/* A follower is about to take the same snapshot as its leader when it gets a later one. */
+static void print_overtaken_snapshots(struct plan_generator *plan)
+{
+    emit(plan, "load put 200/s keys 1 clients 4\nrepeat 12");
+    emit(plan, "await snapshot within 60ms\npause follower\nwait 70ms\nresume all\nwait 10ms");
+    emit(plan, "end\nload off");
+}
+
+/* The third leader must back up to the start of the log, where no snapshot can help it. Races with
+ * snapshots follow, unless the safety phase can provoke them with `snapshot`. */
 static void print_first_entry_conflict(struct plan_generator *plan)
 {
     emit(plan, "expect leader within 15s\nisolate leader");
@@ -52,8 +70,11 @@ static void print_first_entry_conflict(struct plan_generator *plan)
     generator_expect_progress(plan);
 
     emit(plan, "pause leader\nheal");
+    if (has(plan, DISORDER) && !has(plan, SNAPSHOTS)) print_late_rejection(plan);
     generator_expect_progress(plan);
+
     emit(plan, "resume all");
+    if (!has(plan, SNAPSHOTS) && !plan->is_graded) print_overtaken_snapshots(plan);
 }
 
 /* A cas fails, the value that it expects is written, and then a late copy of the cas arrives. The
