@@ -218,8 +218,8 @@ static void plan_wakes_at_the_exact_time(void **state)
     assert_string_equal(fake.calls, "1.500 kill 1;2.000 pause 1;");
     assert_int_equal(fake.now_ns, 3602 * NS_PER_S);
     assert_true(polls < 8); /* the plan does not poll while it waits */
-    /* the plan reads the status at the start, three times for each fault, and at the end */
-    assert_int_equal(fake.observed, 8);
+    /* the plan reads the status at the start, twice for each fault, and at the end */
+    assert_int_equal(fake.observed, 6);
     assert_false(played.checked);
 }
 
