@@ -22,6 +22,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -78,14 +79,21 @@ static void remove_abandoned(const char *parent_directory)
 
 static const int termination_signals[] = { SIGINT, SIGTERM, SIGHUP };
 
+/* Prefer memory, because a busy disk may delay writes for seconds, even without fsync. But tests
+ * run programs from their directory, which containers forbid in /dev/shm. */
+static const char *choose_parent_directory(void)
+{
+    struct statvfs mount;
+    bool allows_programs = statvfs("/dev/shm", &mount) == 0 && (mount.f_flag & ST_NOEXEC) == 0;
+    return allows_programs && access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
+}
+
 void sandbox_open(void)
 {
     if (root[0] != '\0')
         /* remove the old sandbox, because cmocka runs no teardown after a failed setup */
         sandbox_close_within(0);
-    /* Use a directory in memory if possible, because a busy disk may delay writes for seconds, even
-     * without fsync. */
-    const char *parent_directory = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
+    const char *parent_directory = choose_parent_directory();
     remove_abandoned(parent_directory);
     snprintf(root, sizeof(root), "%s/ringside-test-%d-XXXXXX", parent_directory, (int)getpid());
     CHECK(mkdtemp(root) != NULL);
