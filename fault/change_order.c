@@ -93,7 +93,6 @@ struct question command_question(const struct command *command, uint64_t waited_
                                  .promotes =
                                      adds_voters || verb == VERB_PROMOTE || verb == VERB_VOTERS };
     question.has_failed = true;
-    question.writes = verb == VERB_PUT; /* other operations may be answered from the state */
     question.knows_outcome = verb_is_change(verb);
     if (waited_ns >= WAIT_PRECISION_NS)
         question.wait =

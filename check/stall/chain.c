@@ -246,8 +246,12 @@ static struct finding about_entry(const struct pair *pair, enum finding_kind kin
 /* Return when the caller's command began, or a little earlier. */
 static uint64_t call_ns(const struct pair *pair)
 {
-    uint64_t wait_ns = pair->diagnosis->question.wait.ns + WAIT_PRECISION_NS;
-    return pair->facts->now_ns - MIN_OF(wait_ns, pair->facts->now_ns);
+    const struct question *question = &pair->diagnosis->question;
+    uint64_t now_ns = pair->facts->now_ns, latest_ns = now_ns - MIN_OF(question->wait.ns, now_ns);
+    uint64_t earliest_ns = latest_ns - MIN_OF(WAIT_PRECISION_NS, latest_ns);
+
+    bool is_exact = earliest_ns <= question->since_ns && question->since_ns <= latest_ns;
+    return is_exact ? question->since_ns : earliest_ns;
 }
 
 /* Return true if a client waits in vain, although its request must have reached the leader. */
@@ -272,7 +276,7 @@ static bool client_waits(const struct pair *pair)
 static struct finding entry_is_appended(const struct pair *pair)
 {
     const struct peer_evidence *leader = &pair->past->peer[pair->actor];
-    if (!client_waits(pair) || !pair->diagnosis->question.writes) return nothing;
+    if (!client_waits(pair)) return nothing;
 
     uint64_t old_index = MAX_OF(gauge_at(&leader->last, call_ns(pair)), leader->inherited_index);
     bool has_grown = gauge_at(&leader->last, TIME_NEVER) > old_index;

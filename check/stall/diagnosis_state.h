@@ -16,9 +16,8 @@ struct question {
     bool skips_unreachable; /* `needs_all` excludes those that the leader cannot reach */
     bool keeps_leader;      /* it has expected that the leader stays the same */
     bool needs_no_commit;   /* it has asked only about roles and terms */
-    bool writes;            /* its command needs a new entry */
     bool needs_load;        /* it has waited for entries that a load should bring */
-    uint64_t since_ns;      /* with `keeps_leader`, the cluster time at which that period began */
+    uint64_t since_ns;      /* the cluster time at which that period or the command began */
     uint32_t leader;        /* the peer that should lead, or 0 */
     bool has_failed; /* it has really waited in vain, and does not only ask what would happen */
     struct time_limit wait; /* how long it has waited */

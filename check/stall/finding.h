@@ -136,8 +136,10 @@
       "stopped leading, although it reached a majority and no other peer had a newer term", "")    \
     X(NOT_FOLLOWING, "stuck", 0,                                                                   \
       "[does|do] not follow leader {other}, which keeps sending [it|them] requests", "")           \
-    X(NOT_APPENDED, "stuck", 0, "leads, but appends no entry for the client's write", "")          \
-    X(NOT_SENT, "stuck", 0, "leads, but sends no entry for the client's write", "")                \
+    X(NOT_APPENDED, "stuck", 0,                                                                    \
+      "leads, but appends no entry for the client's command, and gives it no result", "")          \
+    X(NOT_SENT, "stuck", 0,                                                                        \
+      "leads, but sends no entry for the client's command, and gives it no result", "")            \
     X(REJECTS, "stuck", 0, "[has|have] rejected {count} requests in a row from peer {other}",      \
       " (the latest request: {request})")                                                          \
     X(REJECTS_SAME, "stuck", 0,                                                                    \

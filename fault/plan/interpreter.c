@@ -218,7 +218,9 @@ static void fail_command(struct interpreter *run, const struct step *step, bool 
                          const char *symptom)
 {
     uint64_t waited_ns = has_timed_out ? run->now_ns - run->step_start_ns : 0;
-    interpreter_fail_stalled(run, step, command_question(step->command, waited_ns), symptom);
+    struct question question = command_question(step->command, waited_ns);
+    question.since_ns = run->cluster_start_ns + run->step_start_ns;
+    interpreter_fail_stalled(run, step, question, symptom);
 }
 
 static void fail_operation(struct interpreter *run, const struct step *step,
@@ -720,7 +722,8 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
                            step->expect == EXPECT_TERM;
     bool needs_entries = step->expect == EXPECT_COMMIT || step->expect == EXPECT_SNAPSHOTS;
-    uint64_t since_ns = step->for_ns > 0 ? run->step_start_ns : run->rounds[run->depth].start_ns;
+    bool has_own_period = step->for_ns > 0 || step->expect == EXPECT_VALUE;
+    uint64_t since_ns = has_own_period ? run->step_start_ns : run->rounds[run->depth].start_ns;
     enum limit_kind limit = step->expect == EXPECT_VALUE ? LIMIT_CLIENT : LIMIT_PLAN;
     struct question question = {
         .peers = step->on | (step->expect == EXPECT_VOTERS ? step->peers : 0),

@@ -331,6 +331,10 @@ static const struct node_row {
       "python3 -S -B -c 'from examples import raft; raft.HEARTBEAT_MS = 1000; raft.main()'",
       "cluster 3\nwait leader\ndelay 5ms\nexpect elections < 1 for 9s\n",
       "led, but sent no heartbeat" },
+    { "an earlier entry is not taken for a dropped command", "sim",
+      "python3 -S -B -c 'from examples.raft import *; take = Raft.on_request; "
+      "Raft.on_request = lambda *a, **k: \"to\" in k or take(*a, **k); main()'",
+      "cluster 3\nput a 1\ncas a 1 2\n", "leads, but appends no entry" },
     { "a refused snapshot is no append", "sim", PUPPET " installs",
       "cluster 2\nexpect commit 1 within 5s\n",
       "requests in a row from peer 1 (the latest request: install" },

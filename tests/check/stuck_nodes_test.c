@@ -173,7 +173,7 @@ static struct diagnosis play(enum step broken, enum sight sight, int rounds, str
 
     struct diagnosis diagnosis = { scene.facts,
                                    .question = { .needs_all = true,
-                                                 .writes = true,
+
                                                  .has_failed = true,
                                                  .wait = { LIMIT_CLIENT, scene.facts.now_ns } } };
     diagnose(&diagnosis);

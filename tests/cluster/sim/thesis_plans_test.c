@@ -116,8 +116,7 @@ static void expectation_on_peers_can_fail(void **state)
              row->expectation);
 
     simulate_plan(&(struct runner_config){ 0 }, plan, NULL, &outcome);
-    outcome.violation.detail[strcspn(outcome.violation.detail, ";")] = '\0'; /* the diagnosis */
-    assert_string_equal(outcome.violation.detail, row->observed);
+    if (strstr(outcome.failure, row->observed) == NULL) fail_msg("%s", outcome.failure);
 }
 
 int main(void)

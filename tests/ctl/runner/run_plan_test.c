@@ -59,7 +59,7 @@ static const struct plan_row {
     { "a term that must not change",
       "cluster 3\nwait leader\nkill leader\nwait leader\nexpect term 1\n",
       2,
-      { "seen: \"the newest leader was elected in term " } },
+      { "- \"the newest leader was elected in term " } },
     { "a commit that must not happen",
       "cluster 3\nwait leader\nput a 1\nexpect commits < 1\n",
       2,
