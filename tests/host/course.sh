@@ -140,6 +140,12 @@ END
     is_fully_checked
 }
 
+endless_applies() {
+    variant 's/^\t\t\trf.lastApplied = rf.First$//'
+    fails sim --seeds 1..20 --jobs 1 --no-shrink --no-blame
+    says 'a loop keeps sending on applyCh'
+}
+
 dialects() {
     # Part A shows less behavior, and the vote is still found.
     variant 's/\bTerm\b/Epoch/g; s/VotedFor/Choice/g; s/VoteGranted/Yes/g; s/RequestVote/Ask/g; s/AppendEntries/Push/g'
@@ -261,5 +267,5 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits dialects errors bugs stale_term second_vote styles saves late_saves races
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies dialects errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

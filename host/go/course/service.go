@@ -37,6 +37,9 @@ type service struct {
 
 	watched      int // the index of an entry that Snapshot should discard, or 0
 	watchedSince time.Time
+
+	repeats    int // of the last ApplyMsg, without a pause
+	repeatedAt time.Time
 }
 
 func newService() service {
@@ -79,6 +82,7 @@ func convertApplyMsg(message any) (result applyMsg) {
 }
 
 func (p *peer) apply(message applyMsg) {
+	before := p.latest
 	switch {
 	case message.SnapshotValid && len(message.Snapshot) == 0 && message.SnapshotIndex <= 0:
 		sched.Warn("Raft applies an empty snapshot")
@@ -91,6 +95,23 @@ func (p *peer) apply(message applyMsg) {
 
 	if sched.Failure != nil {
 		p.witness.blame(p.witness.sent[message.CommandIndex])
+	}
+	p.slowDownRepeats(p.latest == before)
+}
+
+// slowDownRepeats lets time pass if a loop keeps sending the same ApplyMsg. The plan then shows whether Raft is stuck.
+func (s *service) slowDownRepeats(isRepeat bool) {
+	const repeatsMax, pause = 1000, 10 * time.Millisecond
+	switch {
+	case !isRepeat:
+		s.repeats = 0
+	case s.repeats == repeatsMax:
+		sched.Warn("a loop keeps sending on applyCh, but the index does not advance")
+		sched.Sleep(pause)
+	case sched.Since(s.repeatedAt) < pause:
+		s.repeats++
+	default:
+		s.repeats, s.repeatedAt = 0, sched.Now()
 	}
 }
 
