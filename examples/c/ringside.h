@@ -1,4 +1,4 @@
-/* ringside.h - connects a Raft library in C or C++ to Ringside (docs/c-kit.md).
+/* ringside.h - connects a Raft library in C or C++ to Ringside (examples/c/README.md).
  * Copy this file and ringside.c into your project, and link with -ljansson (2.13 or later).
  *
  * You fill in a struct rs_adapter and call rs_main. The kit then runs one event at a time: a

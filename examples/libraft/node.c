@@ -1,5 +1,5 @@
 /* An adapter for libraft, the Raft of dqlite and cowsql: versions 0.15 (Debian 12) and 0.22 (13).
- * It replaces the library's I/O layer, struct raft_io. docs/c-kit.md explains it. */
+ * It replaces the library's I/O layer, struct raft_io. examples/c/README.md explains it. */
 #include "ringside.h"
 
 #include <endian.h>
