@@ -349,10 +349,11 @@ void cause_refusal(struct diagnosis *diagnosis)
     bool fails_operation =
         question->wait.kind == LIMIT_CLIENT && error->has_code && error->text[0] != '\0';
     bool is_news = !question->knows_outcome && (refuses_change || fails_operation);
-    bool stays_open = (question->promotes || question->knows_outcome) &&
-                      error->outcome == CHANGE_UNCONFIRMED && error->text[0] != '\0';
+    bool is_own_reason = error->outcome == CHANGE_UNCONFIRMED || error->outcome == CHANGE_DECLINED;
+    bool explains_change =
+        (question->promotes || question->knows_outcome) && is_own_reason && error->text[0] != '\0';
 
-    if (diagnosis->can_commit && is_from_leader && (is_news || stays_open))
+    if (diagnosis->can_commit && is_from_leader && (is_news || explains_change))
         diagnosis->source = SOURCE_ERROR;
 }
 

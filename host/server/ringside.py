@@ -25,7 +25,7 @@ class Refused(Exception):
     """The request had no effect and will never have one. The client asks another server."""
 
 
-_POLL_S = 0.2
+_POLL_S, _SLOW_S = 0.2, 2
 _REQUESTS_MAX = 256
 _PROBE_KEY, _ABSENT_KEY = "ringside-probe", "ringside-absent"
 _UNSUPPORTED, _REFUSED, _UNKNOWN, _DIFFERS = 10, 11, 13, 22
@@ -347,7 +347,7 @@ class _Terms:
         self.node, self.last, self.led = node, 0, 0
 
     def check(self, role, term):
-        if not isinstance(term, int) or term <= 0:  # the server does not know it
+        if not isinstance(term, int):
             return
 
         if term < self.last:
@@ -355,7 +355,7 @@ class _Terms:
                             f"reported {self.last}, and then {term}", is_note=False)
         self.last = term
 
-        if role == "leader" and term != self.led:
+        if role == "leader" and term > self.led:
             self.led = term
             self.claim(term)
 
@@ -375,7 +375,7 @@ class _Admin:
     def __init__(self, node, timeout_s, **functions):
         self.node, self.timeout_s, self.functions = node, timeout_s, functions
         self.peers = self.members = self.reported = None
-        self.terms = _Terms(node)
+        self.terms, self.failing = _Terms(node), set()
         self.log = os.dup(2)  # the server's lines bypass _mark_own_output()
         self.report_lock, self.snapshot_lock = threading.Lock(), threading.Lock()
 
@@ -449,13 +449,22 @@ class _Admin:
 
     def call(self, name, *arguments):
         """Call one of the script's functions, and turn its exceptions into a Failure."""
+        slow = threading.Timer(_SLOW_S, self.node.count_call, [name, f"{name} has not returned"])
+        if name not in self.failing:  # an earlier error says more
+            slow.start()
+
         try:
             if self.functions[name](*arguments) is False:
                 raise TypeError("it must raise an exception if it fails, not return False")
         except BaseException as error:
+            self.failing.add(name)
             self.node.count_exception(name, error)
             reason = "declined" if isinstance(error, Refused) else "unconfirmed"
             raise Failure(reason, f"{name} raises {_describe(error)}") from None
+        finally:
+            slow.cancel()
+
+        self.failing.discard(name)
         self.node.count_call(name, error="")
 
     def take_snapshot(self):

@@ -90,6 +90,10 @@ static const struct row {
       EXIT_UNMET, "the server has not confirmed it" },
     { "a transfer may end after its call", "transfers-late",
       LED("2") "transfer 2\nwait leader 2\n", EXIT_OK, "" },
+    { "a hanging call is named", "hangs", LED("3") "remove 3 nowait\nwait voters 1 2 within 9s\n",
+      EXIT_UNMET, "remove_member has not returned" },
+    { "a refusal is the cause", "declines", LED("3") "remove 3\n", EXIT_UNMET,
+      "seen: \"peer 1 refused `remove 3`" },
     { "sys.exit in a change is quoted", "never-returns", LED("2") "remove 2\n",
       EXIT_UNMET, "remove_member raises SystemExit: no" },
 };

@@ -91,6 +91,8 @@ def remove_member(peer):
         raise ringside.Refused
     if FLAW == "never-returns":
         sys.exit("no")
+    if FLAW == "hangs":
+        time.sleep(1000)
     path(f"asked-{peer.id}").touch()
     if FLAW == "needs-two" and len(list(SHARED.glob("asked-*"))) < 2:
         raise TimeoutError("no quorum")
