@@ -346,8 +346,8 @@ void cause_refusal(struct diagnosis *diagnosis)
     const struct peer_error *error = &diagnosis->facts.error;
     bool is_from_leader = error->count > 0 && peer_in(error->peers, diagnosis->leader);
     bool refuses_change = question->promotes && change_is_refused(error->outcome);
-    bool fails_operation =
-        question->wait.kind == LIMIT_CLIENT && error->has_code && error->text[0] != '\0';
+    bool fails_operation = question->wait.kind == LIMIT_CLIENT && error->has_code &&
+                           error->text[0] != '\0' && !error->is_redirection;
     bool is_news = !question->knows_outcome && (refuses_change || fails_operation);
     bool is_own_reason = error->outcome == CHANGE_UNCONFIRMED || error->outcome == CHANGE_DECLINED;
     bool explains_change =
