@@ -243,9 +243,9 @@ static void print_totals(struct grade_report *report, const struct summary *summ
     if (!report->tap.is_brief) {
         print_distinct_failures(summary);
         print_unchecked(report->submission.coverage);
-    } else if (!has_failed) {
+    } else if (!has_failed && summary->stop == STOP_NONE) {
         report_unchecked(report->submission.coverage, report->subject, &report->tap);
-    } else if (report->jail != NULL && !is_course && total[GRADE_PASSED] == 0) {
+    } else if (has_failed && report->jail != NULL && !is_course && total[GRADE_PASSED] == 0) {
         printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
     }
 

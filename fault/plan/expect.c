@@ -557,7 +557,7 @@ void expect_add_unreported(struct out *out, enum subject_kind subject, state_set
     out_add(out,
             is_course ? "Ringside has not found your Raft's " : "the nodes have not reported ");
     coverage_name_members(out, missing);
-    out_add(out, is_course ? " (docs/course.md)" : " (docs/node-protocol.md, level 2)");
+    out_add(out, is_course ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
 }
 
 bool expect_holds(const struct expect_view *view, const struct step *step,
