@@ -5,17 +5,22 @@
 #include "base/process/interrupt.h"
 
 enum { HARM_SEEDS_MAX = 200, BLAME_SECONDS_MAX = 120 };
+/* The user learns the cause only after the shrinking, which can take long under a heavy load.
+ * This counts CPU time, so that a busy machine gets the same plan. */
+enum { SHRINK_SECONDS_MAX = 30 };
 
-static uint64_t limit_ns; /* real time at which the search stops */
+static uint64_t limit_ns;     /* real time before which the search does not stop */
+static uint64_t limit_cpu_ns; /* the same for the CPU time of this process */
 
 static bool should_stop(void)
 {
-    return interrupt_has_arrived() || real_now_ns() >= limit_ns;
+    return interrupt_has_arrived() || (real_now_ns() >= limit_ns && cpu_now_ns() >= limit_cpu_ns);
 }
 
 static search_stopped_fn *begin_search(uint64_t until_ns, const char *progress, struct tap *tap)
 {
     limit_ns = until_ns;
+    limit_cpu_ns = 0;
     tap_progress(tap, progress);
     return should_stop;
 }
@@ -25,6 +30,11 @@ const char *search_smallest(struct runner_config config, const struct plan_run *
 {
     config.stopped = begin_search(
         until_ns, "shrinking the plan that has failed; Ctrl-C prints the smallest so far", tap);
+    if (until_ns == TIME_NEVER) {
+        limit_ns = real_now_ns() + SHRINK_SECONDS_MAX * NS_PER_S;
+        limit_cpu_ns = cpu_now_ns() + SHRINK_SECONDS_MAX * NS_PER_S;
+    }
+
     investigate_smallest(&config, failed, smallest);
     tap_progress(tap, NULL);
 

@@ -10,8 +10,8 @@
 
 typedef bool search_stopped_fn(void);
 
-/* `until_ns` is the real time at which a search stops, or TIME_NEVER. Return NULL, or the words
- * that say why it has stopped early. */
+/* `until_ns` is the real time at which a search stops, or TIME_NEVER for its default. Return NULL,
+ * or the words that say why it has stopped early. */
 const char *search_smallest(struct runner_config config, const struct plan_run *failed,
                             uint64_t until_ns, struct plan_run *smallest, struct tap *tap);
 /* Search the test's seeds from *seed on for a run that does harm. Set *seed to the first one, and
