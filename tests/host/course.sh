@@ -197,10 +197,10 @@ bugs() {
 stale_term() {
     variant -e '/^func (rf \*Raft) InstallSnapshot/,/^}/{s/rf.enterTerm(args.Term)/args.Term >= rf.Term/;/rf.role = follower/d}' \
         -e 's/rf.role == leader && !rf.reachesMajority()/false/' \
-        -e 's/rf.commit(args.LastIncludedIndex)/&; if rf.role == leader { rf.Log = append(rf.Log, Entry{rf.Term, "late"}) }/'
+        -e 's/rf.commit(args.LastIncludedIndex)/&; if rf.role == leader { rf.Log = append(rf.Log, Entry{rf.Term, "late"}); rf.enterTerm(args.Term) }/'
     printf '%s\n' 'cluster 3' 'put a 0' 'isolate leader' 'repeat 12' 'put a 1' end heal 'wait 1s' >plan
     fails sim --seeds 1..20 --no-shrink --no-blame plan
-    says "InstallSnapshot must adopt the sender's term"
+    says "InstallSnapshot adopts the sender's term"
     ! grep -q 'must discard' out || fail 'the check for conflicts is blamed'
 }
 

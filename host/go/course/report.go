@@ -76,9 +76,11 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 		return
 	}
 	if following := p.base.index + 1; log.has(following) && log.at(following).term < p.base.term {
-		if next.term < p.base.term { // it may have discarded its log, and then appended in its old term
-			sched.Fail("Raft is still in term %d, but has a snapshot that ends in term %d; InstallSnapshot must "+
-				"adopt the sender's term (Figure 2)", next.term, p.base.term)
+		// It may have discarded its log, and then appended in its old term. A later RPC may have raised the term since.
+		isOwnNewEntry := r.role == "leader" && log.at(following) != r.log.at(following)
+		if isOwnNewEntry || next.term < p.base.term {
+			sched.Fail("Raft has entry %d of its old term %d after a snapshot that ends in term %d; check that "+
+				"InstallSnapshot adopts the sender's term (Figure 2)", following, log.at(following).term, p.base.term)
 			return
 		}
 		sched.Fail("Raft keeps entry %d of term %d after a snapshot that ends in term %d; InstallSnapshot must "+
