@@ -146,6 +146,16 @@ endless_applies() {
     says 'a loop keeps sending on applyCh'
 }
 
+idle_followers() {
+    for change in 's/for rf.lastApplied == rf.commitIndex/& || rf.role != leader/' \
+        '/rf.commit(args.LeaderCommit)/d; /rf.commit(reply.Index)/d'; do
+        variant "$change"
+        fails sim --seeds 1 --no-shrink --no-blame
+        says 'expect logs equal\|expect caught up'
+        never_says 'RingsideState\|has not found'
+    done
+}
+
 dialects() {
     # Part A shows less behavior, and the vote is still found.
     variant 's/\bTerm\b/Epoch/g; s/VotedFor/Choice/g; s/VoteGranted/Yes/g; s/RequestVote/Ask/g; s/AppendEntries/Push/g'
@@ -267,5 +277,5 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies dialects errors bugs stale_term second_vote styles saves late_saves races
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers dialects errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

@@ -211,7 +211,7 @@ func (r *rehearsal) propose(count int) (last command) {
 	return last
 }
 
-// agree returns true if all connected peers apply new commands, and there is still a leader.
+// agree waits until all connected peers apply new commands. It returns true if at least the leader has done so.
 func (r *rehearsal) agree(count int) bool {
 	leader, last := nobody, command("")
 	for attempt := 0; attempt < 3 && r.runUntil(r.hasLeader); attempt++ {
@@ -234,7 +234,10 @@ func (r *rehearsal) agree(count int) bool {
 			return r.hasLeader()
 		}
 	}
-	return false
+
+	// The same goes for followers that never apply.
+	index := r.started[last].index
+	return sched.Failure == nil && r.hasLeader() && index != 0 && r.peers[r.leader].commands[index] == last
 }
 
 func (r *rehearsal) reconnect() bool {
