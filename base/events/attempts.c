@@ -43,7 +43,13 @@ bool attempts_are_in_vain(const struct attempts *attempts)
 
 void attempts_describe(struct out *out, const struct attempts *attempts)
 {
-    out_add(out, "%s never worked (tried %llu time%s)", attempts->name, U(attempts->tried),
-            attempts->tried == 1 ? "" : "s");
+    if (strcmp(attempts->name, ATTEMPT_EMPTY_PLAN) == 0)
+        out_add(out, "the plan has no commands and no expectations");
+    else if (strcmp(attempts->name, ATTEMPT_FIRST_ELECTION) == 0)
+        out_add(out, "no leader was ever elected");
+    else
+        out_add(out, "%s never worked (tried %llu time%s)", attempts->name, U(attempts->tried),
+                attempts->tried == 1 ? "" : "s");
+
     if (attempts->error[0] != '\0') out_add(out, "; the last error was %s", attempts->error);
 }

@@ -10,6 +10,10 @@
 
 enum { ATTEMPT_KINDS_MAX = 48, ATTEMPT_NAME_SIZE = 20, ATTEMPT_ERROR_SIZE = 200 };
 
+/* A run tries each of these at most once. */
+#define ATTEMPT_EMPTY_PLAN "empty-plan"
+#define ATTEMPT_FIRST_ELECTION "first-election"
+
 struct attempts {
     char name[ATTEMPT_NAME_SIZE];
     bool is_required; /* without a success, nothing was tested; otherwise, that is a warning */

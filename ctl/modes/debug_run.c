@@ -45,6 +45,11 @@ int debug_end(struct debugger *debugger, const struct run_result *result)
         return EXIT_FAILURE;
     }
 
+    if (result->end == PLAN_DONE && attempt_list_find_lack(&result->attempts) != NULL) {
+        puts("\nringside: the run has tested nothing");
+        return EXIT_UNMET;
+    }
+
     bool has_passed = result->end == PLAN_DONE;
     printf("\nringside: the run has %s%s\n",
            has_passed ? "passed" : "failed: ", has_passed ? "" : result->failure);

@@ -1049,7 +1049,7 @@ static void run_last_check(struct interpreter *run)
     wake_at(run, run->now_ns);
 }
 
-/* Decide the result of a plan in which no step has failed (IN4). */
+/* End a plan in which no step has failed, and count what it has shown (IN4). */
 static void decide_result(struct interpreter *run)
 {
     if (run->result.end != PLAN_RUNNING) return;
@@ -1064,13 +1064,13 @@ static void decide_result(struct interpreter *run)
         is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     /* a leader may have term 0; without roles, `elections` only counts terms */
     bool has_elected = view.counts.term > 0 || (shows_elections && view.counts.elections > 0);
-    bool has_result = run->may_lack_election || (is_judged && has_elected);
+    run->result.needs_answer = !run->may_lack_election && !(is_judged && has_elected);
 
-    if (plan_is_empty(run->plan))
-        interpreter_fail(run, "nothing was tested", "the plan has no commands and no expectations");
-    else if (!has_result && shows_elections)
-        interpreter_fail(run, "nothing was tested", "no leader was ever elected");
-    else run->result.needs_answer = !has_result;
+    struct attempts plan = { ATTEMPT_EMPTY_PLAN, true, .tried = plan_is_empty(run->plan) };
+    struct attempts election = { ATTEMPT_FIRST_ELECTION, true, .tried = shows_elections,
+                                 .worked = has_elected, .excused = run->may_lack_election };
+    attempt_list_add(&run->result.attempts, &plan);
+    attempt_list_add(&run->result.attempts, &election);
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)

@@ -8,7 +8,7 @@
  *        (IN2) the plan ends immediately if a safety rule is violated; the peers keep their state
  *        (IN3) the same plan on the same backend causes the same calls, because the interpreter
  *              uses only the backend's clock
- *        (IN4) a run without any election fails, unless it has a result that needs none
+ *        (IN4) a run without any election was in vain, unless it has a result that needs none
  *        (IN5) the run ends one poll after the last step, so that the events of that step are
  *              checked.
  *

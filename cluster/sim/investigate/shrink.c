@@ -117,7 +117,7 @@ static char *print_non_faults(const struct plan *plan, uint32_t end)
 }
 
 /* Return true if `step` waits for a leader, a commit or an answer. Removing faults can only make
- * such a step easier to pass. `step` is NULL if no leader was ever elected. */
+ * such a step easier to pass. `step` is NULL if the run has failed outside of any step. */
 static bool needs_progress(const struct step *step)
 {
     if (step == NULL) return true;

@@ -16,6 +16,7 @@
 #define NO_MAJORITY "cluster 3\nwait leader\nkill followers\n"
 #define FEW_CLIENTS "get a\nload put+get 50/s clients 2\n"
 #define NO_WRITES "nothing was tested: writes never worked (tried "
+#define NO_LEADER "nothing was tested: no leader was ever elected"
 #define NO_TABLE " times); the last error was code 13: no table"
 
 static const struct row {
@@ -157,6 +158,31 @@ static const struct row {
       { "--seeds=1..3" },
       EXIT_UNMET,
       NO_WRITES },
+    { "a range needs an election in only some runs",
+      "cluster 3\ndrop 60%\nwait 500ms\n",
+      { "--seeds=1..50", "--strict" },
+      EXIT_OK,
+      "" },
+    { "a range without any election tests nothing",
+      "cluster 3\ndrop 100%\nwait 500ms\n",
+      { "--seeds=1..3", "--ignore=unmet-expectation" },
+      EXIT_UNMET,
+      NO_LEADER },
+    { "few elections prove nothing while the clock is stopped",
+      "cluster 3\nrate 0\nexpect elections < 1 for 5s\n",
+      { NULL },
+      EXIT_UNMET,
+      NO_LEADER },
+    { "few elections prove nothing if no time has passed",
+      "cluster 3 preset hand\nexpect elections < 1\n",
+      { NULL },
+      EXIT_UNMET,
+      NO_LEADER },
+    { "a plan that only waits tests nothing",
+      "cluster 3\nwait 3s\n",
+      { "--ignore=unmet-expectation" },
+      EXIT_UNMET,
+      "nothing was tested: the plan has no commands and no expectations" },
     { "an answered question is a result",
       "cluster 3 preset hand\nlog 1 terms 1\nelectable\n",
       { "--strict" },
