@@ -68,12 +68,21 @@ static struct finding contact_fault(const struct diagnosis *diagnosis, uint32_t 
     return FINDING(NONE, id);
 }
 
+/* Return true if a peer could reach no other at that time. Events do not show this. */
+static bool was_unheard(const struct cluster_facts *facts, uint32_t id, uint64_t time_ns)
+{
+    for (uint32_t other = 1; other <= facts->slots; other++)
+        if (other != id && !link_rule_blocks(facts->rule(facts->links, id, other))) return false;
+    return facts->evidence->links_ns < time_ns;
+}
+
 /* Return why a leader has lost its office, or FINDING_NONE if that is unknown. */
 static struct finding explain_end(const struct diagnosis *diagnosis, const struct reign *reign)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     if (reign->end.kind != FINDING_NONE) return reign->end;
-    if (reign->challenger == PEER_NONE) return FINDING(NONE, reign->leader);
+    if (reign->challenger == PEER_NONE || was_unheard(facts, reign->challenger, reign->ended_ns))
+        return FINDING(NONE, reign->leader);
 
     struct finding own = link_obstacle(diagnosis, reign->leader, reign->leader);
     if (own.kind == FINDING_FAILED_DISK) return own;
@@ -160,7 +169,8 @@ void cause_disruptions(struct diagnosis *diagnosis)
     for (uint32_t id = 1; id <= facts->slots; id++) {
         struct repetition times = facts->evidence->peer[id].depositions;
         bool goes_on = peer_in(diagnosis->working, id) && facts_is_recent(facts, times.last_ns);
-        if (!goes_on || times.count < DEPOSITIONS_MIN) continue;
+        if (!goes_on || times.count < DEPOSITIONS_MIN || was_unheard(facts, id, times.last_ns))
+            continue;
 
         if (!peer_in(configuration_members(&diagnosis->configuration), id)) {
             diagnosis_add(diagnosis, FINDING(REMOVED_DISRUPTS, id, .count = times.count));

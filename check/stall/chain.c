@@ -189,7 +189,7 @@ static struct finding heartbeat_is_sent(const struct pair *pair)
 static struct finding heartbeat_is_in_time(const struct pair *pair)
 {
     const struct reign *reign = pair->reign;
-    if (reign->first_rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
+    if (reign->rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
 
     /* a follower that has waited through several such pauses has a longer timeout */
     bool is_usual = reign->begun_ns + 2 * reign->silence_ns < reign->ended_ns;
@@ -197,21 +197,21 @@ static struct finding heartbeat_is_in_time(const struct pair *pair)
     if (limit_ns == 0) limit_ns = is_usual ? 2 * SHORTEST_TIMEOUT_NS : SHORTEST_TIMEOUT_NS;
     if (reign->silence_ns < limit_ns) return nothing;
 
-    return FINDING(RARE_HEARTBEATS, pair->actor, .other = reign->first_rival,
+    return FINDING(RARE_HEARTBEATS, pair->actor, .other = reign->rival,
                    .duration_ns = reign->silence_ns - reign->silence_ns % NS_PER_MS);
 }
 
 static struct finding timer_is_reset(const struct pair *pair)
 {
     const struct reign *reign = pair->reign;
-    if (reign->first_rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
-    return FINDING(IMPATIENT, reign->first_rival, .other = pair->actor,
+    if (reign->rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
+    return FINDING(IMPATIENT, reign->rival, .other = pair->actor,
                    .duration_ns = (reign->silence_ns / NS_PER_MS + 1) * NS_PER_MS);
 }
 
 static struct finding leader_stays(const struct pair *pair)
 {
-    return pair->reign->first_rival == pair->actor ? FINDING(RESIGNS, pair->actor) : nothing;
+    return pair->reign->rival == pair->actor ? FINDING(RESIGNS, pair->actor) : nothing;
 }
 
 static struct finding leader_is_followed(const struct pair *pair)
@@ -483,8 +483,7 @@ static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t
         bool blames_actor = (step->traits & BLAMES_ACTOR) != 0;
         diagnosis->stuck = blames_actor ? actor : (uint32_t)__builtin_ctzll(first.peers);
         if ((step->traits & IS_TIMED) != 0)
-            causes_add_skew(diagnosis, stage == WAS_DEPOSED ? pair.reign->first_rival : PEER_NONE,
-                            actor);
+            causes_add_skew(diagnosis, stage == WAS_DEPOSED ? pair.reign->rival : PEER_NONE, actor);
         diagnosis_add(diagnosis, first);
         return;
     }
@@ -506,7 +505,7 @@ static const struct reign *needless_end(const struct diagnosis *diagnosis)
     bool is_from_start = changed_ns < reign->begun_ns + REACTION_NS;
     uint64_t calm_ns = is_from_start ? SHORTEST_TIMEOUT_NS : facts_quiet_ns(facts) / 3;
     bool was_calm = changed_ns + calm_ns < reign->ended_ns;
-    bool is_member = peer_in(support_voters(diagnosis, reign->leader), reign->first_rival);
+    bool is_member = peer_in(support_voters(diagnosis, reign->leader), reign->rival);
     if (!was_calm || !is_member || reign->end.kind != FINDING_NONE) return NULL;
 
     /* a few lost or late messages can end any reign */
@@ -516,7 +515,7 @@ static const struct reign *needless_end(const struct diagnosis *diagnosis)
         if (!is_lossy && support_is_unhindered(diagnosis, reign->leader, id)) close |= peer_bit(id);
     }
     bool had_contact =
-        peer_in(close, reign->first_rival) && support_suffices(diagnosis, reign->leader, close);
+        peer_in(close, reign->rival) && support_suffices(diagnosis, reign->leader, close);
     return had_contact ? reign : NULL;
 }
 

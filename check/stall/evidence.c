@@ -159,9 +159,9 @@ static void end_reign(struct evidence *evidence, uint32_t id, struct finding end
 static void add_rival(struct evidence *evidence, uint32_t id, uint64_t now_ns)
 {
     struct reign *reign = &evidence->reigns[newest_reign(evidence)];
-    if (reign->leader == PEER_NONE || id == PEER_NONE || reign->first_rival != PEER_NONE) return;
+    if (reign->leader == PEER_NONE || id == PEER_NONE || reign->rival != PEER_NONE) return;
 
-    reign->first_rival = id;
+    reign->rival = id;
     reign->silence_ns =
         exchanges_silence_ns(evidence->exchanges, reign->leader, id, reign->begun_ns, now_ns);
 }
@@ -169,17 +169,19 @@ static void add_rival(struct evidence *evidence, uint32_t id, uint64_t now_ns)
 static void add_candidacy(struct evidence *evidence, const struct trace_event *event)
 {
     struct peer_evidence *peer = &evidence->peer[event->self];
-    bool is_first = true;
-    for (uint32_t id = 1; id <= evidence->slots; id++)
-        is_first &= evidence->peer[id].candidate_term != event->term;
+    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
 
-    if (is_first && !peer->is_prompted) peer->candidate_term = event->term;
+    /* Earlier candidates have not reached this peer, so they may be cut off. */
+    for (uint32_t id = 1; id <= evidence->slots; id++)
+        if (evidence->peer[id].candidate_term == event->term) evidence->peer[id].candidate_term = 0;
+    if (reign->ended_ns == 0 && event->term == reign->term + 1) reign->rival = PEER_NONE;
+
+    if (!peer->is_prompted) peer->candidate_term = event->term;
     peer->campaign_ns = peer->candidacy_ns = event->time_ns;
     peer->campaign_term = event->term;
     peer->is_prompted = false;
     repeat(evidence, &peer->candidacies, event->time_ns);
-    if (event->term > evidence->reigns[newest_reign(evidence)].term)
-        add_rival(evidence, event->self, event->time_ns);
+    if (event->term > reign->term) add_rival(evidence, event->self, event->time_ns);
 }
 
 /* The first peer that is in a term has begun it. */

@@ -27,7 +27,7 @@ struct reign { /* the time from one election to the next */
     uint64_t links_ns;    /* when links last changed during it, or 0 */
     peer_set ahead;       /* the peers that had begun newer terms by then */
     uint64_t disk_ns;     /* the delay of its leader's writes when it ended */
-    uint32_t first_rival; /* the first peer to begin a newer term, or the leader if it gave up */
+    uint32_t rival;       /* the last peer to leave its term unasked, or the leader if it gave up */
     uint64_t silence_ns;  /* see exchanges_silence_ns(); toward that peer, at that time */
 };
 struct gauge { /* an index, at its last change in each of the last seconds in which it changed */

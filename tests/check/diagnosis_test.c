@@ -357,6 +357,27 @@ static void node_is_diagnosed(void **state)
     if (strcmp(row->command, "run") == 0) sandbox_delete_node_logs();
 }
 
+/* Such a peer often begins the same term as another, a little earlier or later. */
+static void isolated_candidate_deposes_no_leader(void **state)
+{
+    UNUSED(state);
+    const char *node = "python3 -S -B -c 'from examples.raft import *; "
+                       "Raft.send_batch = lambda *a: None; main()'";
+
+    for (int seed = 1; seed <= 12; seed++) {
+        char plan[128];
+        int delay_ms = seed <= 4 ? 0 : 30;
+        snprintf(plan, sizeof(plan),
+                 "cluster 3 seed %d\ndelay %dms\nisolate 2\nexpect commit 1 within 9s\n", seed,
+                 delay_ms);
+
+        const char *out =
+            RUN("sim", "--no-shrink", "--node", node, sandbox_file("a.plan", plan)).out;
+        assert_contains(out, delay_ms == 0 ? "led, but sent no heartbeat" : "running leaders");
+        assert_null(strstr(out, "9s: peer 2 "));
+    }
+}
+
 static void storm_names_its_exchange(void **state)
 {
     UNUSED(state);
@@ -444,5 +465,7 @@ int main(void)
         broken_lease_names_the_clock_or_the_transfer, sandbox_setup, sandbox_teardown_failed));
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         storm_names_its_exchange, sandbox_setup, sandbox_teardown_failed));
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
+        isolated_candidate_deposes_no_leader, sandbox_setup, sandbox_teardown_failed));
     return group_run("diagnosis");
 }
