@@ -174,6 +174,10 @@ errors() {
     variant 's/rf.Term++/rf.Trem++/'
     fails sim --seeds 1
     says 'compiler error: raft/raft.go:[0-9]*:.*Trem'
+    never_says tester
+    variant '$a var _ = network'
+    fails sim --seeds 1
+    says "network (it is in the tester's config.go, which only --tests builds)"
     variant 's/"sort"/&; "C"/'
     fails sim --seeds 1
     says 'imports "C"'

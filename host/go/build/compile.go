@@ -57,7 +57,7 @@ func compile(isForDebugger bool) error {
 	arguments := []string{"build", overlayFlag, "-ldflags=" + linkerFlags, "-o", "node.out"}
 	for _, copied := range p.Packages {
 		if err := p.rewritePackage(copied); err != nil {
-			return copied.explain(err)
+			return copied.explain(p.explainTesterName(err))
 		}
 		arguments = append(arguments, fmt.Sprintf("-gcflags=%s=%s-lang=go1.%d", copied.Path, compilerFlags, copied.language()))
 	}

@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -76,14 +77,33 @@ func readLab(directory string) (*copier, error) {
 	})
 	raft := l.own(l.raft)
 	c.HasStrictTester = raft.mentions("config.go", "ingestSnap") || raft.mentions("server.go", "ingestSnap")
+	if !isSolution(raft, "config.go") {
+		for _, match := range declaration.FindAllStringSubmatch(raft.text("config.go"), -1) {
+			c.TesterNames = append(c.TesterNames, match[1])
+		}
+	}
 	return c, c.readPackage(raft)
 }
 
-func (o origin) mentions(name, word string) bool {
+var declaration = regexp.MustCompile(`(?m)^(?:func|type|var|const) (\w+)`)
+
+// explainTesterName extends an error about an undeclared name that `go test` would know.
+func (j *job) explainTesterName(err error) error {
+	for _, name := range j.TesterNames {
+		if strings.HasSuffix(err.Error(), ": "+name) {
+			return fmt.Errorf("%w (it is in the tester's config.go, which only --tests builds)", err)
+		}
+	}
+	return err
+}
+
+func (o origin) text(name string) string {
 	resolved, _ := filepath.EvalSymlinks(filepath.Join(o.folder, name))
 	text, _ := readFile(resolved)
-	return strings.Contains(text, word)
+	return text
 }
+
+func (o origin) mentions(name, word string) bool { return strings.Contains(o.text(name), word) }
 
 // isSolution excludes the files of the course's tester, which are in the same package as raft.go.
 func isSolution(from origin, name string) bool {

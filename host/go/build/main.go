@@ -55,6 +55,7 @@ type job struct {
 	Hash     string           // of all copied files
 
 	HasStrictTester bool     // see package adapter
+	TesterNames     []string // what config.go declares, if it is left out
 	MissingHooks    []string // a warning for each
 	Raft            string   // with --tests, the path of the Raft package
 	Unwatched       string   // why its peers cannot be followed, or ""
