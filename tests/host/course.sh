@@ -156,6 +156,17 @@ idle_followers() {
     done
 }
 
+results_of_start() {
+    for change in 's/return rf.last(), rf.Term, true/return rf.last() + 1, rf.Term, true/' \
+        's/return rf.last(), rf.Term, true/return len(rf.Log) - 1, rf.Term, true/' \
+        's/return rf.last(), rf.Term, true/return rf.last(), -1, true/' \
+        's/return -1, rf.Term, false/return rf.last() + 1, rf.Term, true/'; do
+        variant "$change"
+        fails sim --no-shrink --no-blame "$root/examples/4-load.plan"
+        says 'Start has returned'
+    done
+}
+
 dialects() {
     # Part A shows less behavior, and the vote is still found.
     variant 's/\bTerm\b/Epoch/g; s/VotedFor/Choice/g; s/VoteGranted/Yes/g; s/RequestVote/Ask/g; s/AppendEntries/Push/g'
@@ -281,5 +292,6 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers dialects errors bugs stale_term second_vote styles saves late_saves races
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
+    results_of_start dialects errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

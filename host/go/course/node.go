@@ -66,6 +66,7 @@ type node struct {
 	saves    []record            // since the outbox was last sent
 	acks     []ack               // in the outbox
 	waiting  map[command]attempt // commands whose clients wait for this node's reply
+	promises []promise
 
 	savedTerm  int  // at the last call of Save, or 0 if it is unknown
 	isWriting  bool // the disk is between two calls of Save, so reports and messages wait
@@ -193,12 +194,14 @@ func (n *node) propose(c command) {
 		return
 	}
 
-	isLeader := false
+	made, isLeader := promise{command: c, term: n.reporter.term}, false
 	n.waiting[c] = attempt{n.reporter.term, sched.Now()}
 	if n.peer.part.hasLog() {
-		_, isLeader = n.peer.propose(c)
+		made.returned, isLeader = n.peer.propose(c)
 	}
-	if !isLeader {
+	if isLeader {
+		n.promises = append(n.promises, made)
+	} else {
 		n.answer(c, body{"type": "error", "code": ringside.NotLeader})
 	}
 }
@@ -271,6 +274,9 @@ func (n *node) settle() {
 	}
 	for _, a := range n.acks {
 		n.checkAck(a)
+	}
+	if isKnown && !n.peer.isQuerying {
+		n.checkPromises(next.term)
 	}
 	if sched.Failure != nil {
 		return
