@@ -3,6 +3,9 @@
 
 #include <string.h>
 
+/* With faults, so few failures of one kind in all runs together deserve no warning. */
+enum { UNLUCKY_ATTEMPTS = 8 };
+
 void attempt_list_add(struct attempt_list *list, const struct attempts *added)
 {
     size_t at = 0;
@@ -17,6 +20,7 @@ void attempt_list_add(struct attempt_list *list, const struct attempts *added)
         sum->tried += added->tried;
         sum->worked += added->worked;
         sum->excused += added->excused;
+        sum->is_disturbed |= added->is_disturbed;
     }
 
     bool is_preferred = strcmp(added->error, sum->error) > 0; /* any order will do (AT1) */
@@ -38,7 +42,8 @@ const struct attempts *attempt_list_find_lack(const struct attempt_list *list)
 
 bool attempts_are_in_vain(const struct attempts *attempts)
 {
-    return attempts->worked == 0 && attempts->tried > attempts->excused;
+    uint64_t unlucky = attempts->is_disturbed && !attempts->is_required ? UNLUCKY_ATTEMPTS : 0;
+    return attempts->worked == 0 && attempts->tried > attempts->excused + unlucky;
 }
 
 void attempts_describe(struct out *out, const struct attempts *attempts)

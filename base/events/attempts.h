@@ -16,9 +16,10 @@ enum { ATTEMPT_KINDS_MAX = 48, ATTEMPT_NAME_SIZE = 20, ATTEMPT_ERROR_SIZE = 200 
 
 struct attempts {
     char name[ATTEMPT_NAME_SIZE];
-    bool is_required; /* without a success, nothing was tested; otherwise, that is a warning */
+    bool is_required;  /* without a success, nothing was tested; otherwise, that is a warning */
+    bool is_disturbed; /* by faults, in at least one run */
     uint64_t tried, worked;
-    uint64_t excused;               /* failures that the plan expects, or that its faults explain */
+    uint64_t excused;               /* failures that the plan expects, or that its end has caused */
     char error[ATTEMPT_ERROR_SIZE]; /* the last one of a run; "" if unknown, or after a success */
 };
 /* A zeroed struct is an empty list. Each name occurs once. */

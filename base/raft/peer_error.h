@@ -3,6 +3,7 @@
 #define BASE_RAFT_PEER_ERROR_H
 
 #include "base/raft/change.h"
+#include "base/raft/operation.h"
 
 enum { PEER_ERROR_TEXT = 120 };
 
@@ -18,17 +19,19 @@ struct peer_error {
     char text[PEER_ERROR_TEXT]; /* printable ASCII; can be empty */
 };
 
-/* The last error that a get has received, and the last one of the other operations. */
+/* The last error that each kind of operation has received. */
 struct operation_errors {
-    struct peer_error read, write;
+    struct peer_error of[OPERATION_COUNT];
 };
 
-/* Replace the errors in `last` with those that exist in `newer`. */
+/* Replace the errors in `last` with those that exist in `newer`. A redirection replaces none. */
 static inline void operation_errors_update(struct operation_errors *last,
                                            const struct operation_errors *newer)
 {
-    if (newer->read.count > 0) last->read = newer->read;
-    if (newer->write.count > 0) last->write = newer->write;
+    for (size_t op = 0; op < OPERATION_COUNT; op++) {
+        bool says_less = newer->of[op].is_redirection && last->of[op].count > 0;
+        if (newer->of[op].count > 0 && !says_less) last->of[op] = newer->of[op];
+    }
 }
 
 #endif

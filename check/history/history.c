@@ -152,7 +152,7 @@ void history_set_error(struct history *history, enum operation_kind op, const ch
 {
     if (text == NULL) return;
 
-    struct peer_error *error = op == OPERATION_GET ? &history->errors.read : &history->errors.write;
+    struct peer_error *error = &history->errors.of[op];
     *error = (struct peer_error){ .count = 1 };
     snprintf(error->text, sizeof(error->text), "%s", text);
     text_sanitize(error->text, sizeof(error->text));

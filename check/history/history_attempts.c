@@ -20,41 +20,42 @@ static void add_kind(struct attempts *sum, const struct attempts *kind)
     sum->tried += kind->tried;
     sum->worked += kind->worked;
     sum->excused += kind->excused;
+    if (sum->error[0] == '\0') memcpy(sum->error, kind->error, sizeof(sum->error));
 }
 
 struct history_attempts history_count_attempts(const struct history *history,
                                                struct expected_failures expected)
 {
     struct history_attempts all = { .reads = { "reads", .is_required = true },
-                                    .writes = { "writes", .is_required = true } };
-    uint64_t reads[HISTORY_STATUS_COUNT] = { 0 }, writes[HISTORY_STATUS_COUNT] = { 0 };
-    uint64_t replaced = 0;
+                                    .writes = { "writes", .is_required = true },
+                                    .read_back = { "read-back" } };
+    uint64_t outcomes[OPERATION_COUNT][HISTORY_STATUS_COUNT] = { 0 };
+    uint64_t replaced = 0, absent = 0;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         all.kinds[operation->op].tried++;
-        reads[operation->status] += operation->op == OPERATION_GET;
-        writes[operation->status] += operation->op != OPERATION_GET;
+        outcomes[operation->op][operation->status]++;
         if (operation->status != HISTORY_OK) continue;
 
-        all.kinds[operation->op].worked++;
         replaced += operation->op == OPERATION_CAS && operation->done;
-        all.shows_value |= operation->op == OPERATION_GET && operation->output != NULL;
+        absent += operation->op == OPERATION_GET && operation->output == NULL;
     }
 
-    quote_error(&all.reads, &history->errors.read, reads);
-    quote_error(&all.writes, &history->errors.write, writes);
-
     for (enum operation_kind op = 0; op < (enum operation_kind)OPERATION_COUNT; op++) {
-        struct attempts *kind = &all.kinds[op],
-                        *sum = op == OPERATION_GET ? &all.reads : &all.writes;
+        struct attempts *kind = &all.kinds[op];
         snprintf(kind->name, sizeof(kind->name), "%s", operation_name(op));
-        memcpy(kind->error, sum->error, sizeof(kind->error));
+        quote_error(kind, &history->errors.of[op], outcomes[op]);
+        kind->worked = outcomes[op][HISTORY_OK];
         kind->excused = expected.of[op];
-        if (op != OPERATION_CAS) add_kind(sum, kind);
+        if (op != OPERATION_CAS) add_kind(op == OPERATION_GET ? &all.reads : &all.writes, kind);
     }
 
     /* A cas that finds another value writes nothing, so it cannot stand in for other writes. */
     if (all.writes.tried > 0) all.writes.worked += replaced;
     else add_kind(&all.writes, &all.kinds[OPERATION_CAS]);
+
+    add_kind(&all.read_back, &all.reads);
+    all.read_back.tried -= absent;
+    all.read_back.worked -= absent;
     return all;
 }

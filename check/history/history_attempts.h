@@ -10,7 +10,7 @@
 struct history_attempts {
     struct attempts reads, writes;          /* these are required */
     struct attempts kinds[OPERATION_COUNT]; /* these are not */
-    bool shows_value;                       /* an answer proves that some write has taken effect */
+    struct attempts read_back;              /* the reads, without those that found no value */
 };
 
 /* `expected` has the failures that are excused. */

@@ -331,7 +331,7 @@ static bool is_one_sided(const struct history *history)
 {
     struct history_attempts attempts = history_count_attempts(history, history->expected);
     if (attempts_are_in_vain(&attempts.reads)) return true;
-    return attempts_are_in_vain(&attempts.writes) && !attempts.shows_value;
+    return attempts_are_in_vain(&attempts.writes) && attempts.read_back.worked == 0;
 }
 
 const char *linearizable_verdict_name(enum linearizable_verdict verdict)

@@ -41,7 +41,8 @@ static json_t *pack_attempts(const struct attempt_list *list)
     json_t *object = json_object();
     for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
         json_t *error = item->error[0] != '\0' ? json_any_text(item->error) : NULL;
-        json_t *packed = json_pack("{sb,so*}", "required", item->is_required, "error", error);
+        json_t *packed = json_pack("{sb,sb,so*}", "required", item->is_required, "disturbed",
+                                   item->is_disturbed, "error", error);
         set_number(packed, "tried", item->tried);
         set_number(packed, "worked", item->worked);
         set_number(packed, "excused", item->excused);
@@ -187,6 +188,7 @@ static void unpack_attempts(struct attempt_list *list, json_t *object)
     json_object_foreach (object, name, packed) {
         const char *error = json_string_value(json_object_get(packed, "error"));
         struct attempts item = { .is_required = json_is_true(json_object_get(packed, "required")),
+                                 .is_disturbed = json_is_true(json_object_get(packed, "disturbed")),
                                  .tried = get_number(packed, "tried", 0),
                                  .worked = get_number(packed, "worked", 0),
                                  .excused = get_number(packed, "excused", 0) };

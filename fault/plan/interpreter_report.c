@@ -240,7 +240,11 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step)
 {
     char name[640];
     run->result.excuses.expects_absence |= expects_absence(step);
-    if (expects_absence(step) && could_elect(run)) run->may_lack_election = true;
+
+    /* Without faults, a limit such as `elections < 2` is meant for a cluster that works. */
+    bool is_mere_limit = step->kind == STEP_EXPECT && step->number > 1 && !run->conditions.is_harsh;
+    if (expects_absence(step) && !is_mere_limit && could_elect(run)) run->may_lack_election = true;
+
     interpreter_trace_step(run, step, "ok");
     if (run->tap == NULL) return;
     interpreter_name_step(run, step, name, sizeof(name));

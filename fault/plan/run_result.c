@@ -59,9 +59,6 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
     free(successes_ns);
 }
 
-/* With faults, so few failures of one kind deserve no warning. */
-enum { UNLUCKY_ATTEMPTS = 8 };
-
 /* A history may be empty if the plan has blocked its operations on purpose. */
 static bool is_empty_on_purpose(const struct run_result *result, const struct history *history,
                                 struct expected_failures blocked)
@@ -98,10 +95,11 @@ void run_result_count_operations(struct run_result *result, const struct history
     struct history_attempts operations = history_count_attempts(history, excused);
     attempt_list_add(list, &operations.reads);
     attempt_list_add(list, &operations.writes);
+    if (operations.writes.worked > 0) attempt_list_add(list, &operations.read_back);
     for (size_t op = 0; op < OPERATION_COUNT; op++) attempt_list_add(list, &operations.kinds[op]);
 
     for (struct attempts *item = list->items; item < list->items + list->count; item++) {
-        if (result->excuses.is_disturbed && !item->is_required) item->excused += UNLUCKY_ATTEMPTS;
+        item->is_disturbed = result->excuses.is_disturbed;
         item->excused = MIN_OF(item->excused, item->tried - item->worked);
     }
 }

@@ -32,6 +32,7 @@ struct slot {
     uint32_t next_free;
     /* number of sends that may have added the command to a leader's log (CL2) */
     uint32_t uncertain_sends;
+    enum operation_kind op;
     bool is_write;
     uint32_t sends;
     uint64_t duplicates_before; /* the result of count_duplicates before the first send */
@@ -328,6 +329,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
     struct slot *slot = allocate_slot(client, (uint32_t)kv_encoded_bytes(&numbered));
     kv_encode(&numbered, slot->bytes, slot->capacity);
     slot->is_command = true;
+    slot->op = numbered.op;
     slot->is_write = numbered.op != OPERATION_GET;
     slot->send_once = !subject_has(client->config.subject, SERVES_SESSIONS) &&
                       !client->config.can_repeat && slot->is_write;
@@ -607,8 +609,7 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     bool is_routine =
         frame->client.status == REPLY_NOT_LEADER && frame->client.leader != frame->from;
     bool is_operation = !is_change && slot->generation == frame->client.request >> 32;
-    struct operation_errors *errors = &client->operation_errors;
-    struct peer_error *kept = slot->is_write ? &errors->write : &errors->read;
+    struct peer_error *kept = &client->operation_errors.of[slot->op];
     if (is_operation && (!is_routine || kept->count == 0)) {
         *kept = decode_error(client, slot);
         /* a server has only one kind of refusal, whatever its reason is */

@@ -212,8 +212,8 @@ err_t load_read_history(struct load *load, struct history *history)
         if (err != ERR_OK) return err;
 
         struct operation_errors *errors = &load->counts[index].errors;
-        text_sanitize(errors->read.text, sizeof(errors->read.text));
-        text_sanitize(errors->write.text, sizeof(errors->write.text));
+        for (size_t op = 0; op < OPERATION_COUNT; op++)
+            text_sanitize(errors->of[op].text, sizeof(errors->of[op].text));
         operation_errors_update(&history->errors, errors);
     }
     return ERR_OK;

@@ -15,6 +15,7 @@
 #define LOAD "cluster 1\nload put+get+cas 200/s keys 2\nwait 300ms\n"
 #define NO_MAJORITY "cluster 3\nwait leader\nkill followers\n"
 #define FEW_CLIENTS "get a\nload put+get 50/s clients 2\n"
+#define FEW_CAS "cluster 1\npause 1\nresume 1\nput a 1\nget a\nevery 1s cas a 1 2\nwait 5s\n"
 #define NO_WRITES "nothing was tested: writes never worked (tried "
 #define NO_LEADER "nothing was tested: no leader was ever elected"
 #define NO_TABLE " times); the last error was code 13: no table"
@@ -63,6 +64,32 @@ static const struct row {
       { NODE "cannot-cas", "--strict" },
       EXIT_UNMET,
       NO_TABLE },
+    { "a warning quotes no error of another operation",
+      LOAD "load off\nwait 1s\nput a 9 expect any result\n",
+      { NODE "cannot-cas busy" },
+      EXIT_OK,
+      NO_TABLE },
+    { "a few failures can be bad luck", FEW_CAS, { NODE "cannot-cas", "--strict" }, EXIT_OK, "" },
+    { "a few failures in every run are no bad luck",
+      FEW_CAS,
+      { NODE "cannot-cas", "--seeds=1..4" },
+      EXIT_OK,
+      "# warning: cas never worked" },
+    { "only absent keys can be read",
+      "cluster 1\nget a\nput a 1\nevery 1s get a\nwait 3s\n",
+      { NODE "hides-values" },
+      EXIT_OK,
+      "# warning: read-back never worked" },
+    { "a limit on elections needs one",
+      "cluster 3 preset hand\nexpect elections < 2 for 5s\n",
+      { NULL },
+      EXIT_UNMET,
+      NO_LEADER },
+    { "a limit on messages needs no election if faults prevent it",
+      "cluster 3\nkill 1 2\nexpect rpcs < 1000 for 5s\n",
+      { "--strict" },
+      EXIT_OK,
+      "" },
     { "a fault never hits",
       "cluster 3\nput a 1\nevery 10ms kill candidate\nwait 1s\n",
       { NULL },

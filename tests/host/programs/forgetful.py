@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -BS
 """Each node has its own keys, and only in memory. Arguments such as min_nodes=4 are declared in init_ok.
 With `starves`, the node competes with its children for one CPU. With `cannot-read`, `cannot-write` or `cannot-cas`,
-each such request fails. With `drops-write`, writes get no answer.
+each such request fails. With `drops-write`, writes get no answer. With `hides-values`, only absent keys can be read.
+With `busy`, writes of the value 9 fail.
 With `reports`, a single node claims that it has committed one entry."""
 import json
 import os
@@ -29,7 +30,12 @@ for line in sys.stdin:
             register.send("ringside", type="state", term=1, commit=1, last=1, entries=[[1, 1, "put a 1"]])
     elif "cannot-" + body["type"] in sys.argv:
         register.send(src, type="error", in_reply_to=body["msg_id"], code=13, text="no table")
+    elif "busy" in sys.argv and body.get("value") == 9:
+        register.send(src, type="error", in_reply_to=body["msg_id"], code=14, text="busy")
     elif "key" in body and "drops-" + body["type"] not in sys.argv:
-        register.send(src, **register.execute(body))
+        reply = register.execute(body)
+        if "hides-values" in sys.argv and reply["type"] == "read_ok":
+            reply = dict(type="error", in_reply_to=body["msg_id"], code=13, text="no table")
+        register.send(src, **reply)
     if is_virtual:
         register.send("ringside", type="idle")
