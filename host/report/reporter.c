@@ -138,6 +138,9 @@ static void check_log_parts(struct reporter *reporter, const struct state_report
     if (snapshot.index > 0 && snapshot.index < log->base && node_log_term(log, log->base) == 0)
         EMIT_VIOLATION(reporter, GAP_AFTER_SNAPSHOT, .index = snapshot.index,
                        .other_index = log->base + 1);
+    if (reporter_has_log(reporter) && report->last > log->last && report->entry_count == 0)
+        EMIT_VIOLATION(reporter, ENTRIES_UNREPORTED, .index = report->last,
+                       .other_index = log->last);
 
     uint64_t from = effect->is_new_log ? 1 : effect->log.added_from;
     if (from == 0) return;
@@ -161,11 +164,6 @@ static void check_log_end(struct reporter *reporter, const struct state_report *
         EMIT_VIOLATION(reporter, TERM_BEHIND_LOG, .index = last, .term = now->term,
                        .other_term = now->end.term);
     if (!reporter_has_log(reporter)) return;
-
-    if (report->last > last && report->entry_count == 0) {
-        EMIT_VIOLATION(reporter, ENTRIES_UNREPORTED, .index = report->last, .other_index = last);
-        return;
-    }
 
     uint64_t last_run = report->run_count > 0 ? report->runs[report->run_count - 1].first_index : 0;
     if (now->commit > last)

@@ -84,6 +84,7 @@ static const struct script {
     { SCRIPTED "restarts-with-tail", "<<ENTRY_TERMS_DECREASE index=2>>" },
     { SCRIPTED "overwrites-one-entry", "<<ENTRY_TERMS_DECREASE index=2>>" },
     { SCRIPTED "restarts-with-gap", "<<GAP_AFTER_SNAPSHOT index=1 other_index=3>>" },
+    { SCRIPTED "omits-restored-log", "<<ENTRIES_UNREPORTED index=1 other_index=0>>" },
     { SCRIPTED "keeps-durable", "<<DURABLE_PAST_END index=2>>" },
     { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG term=1 other_term=2>>" },
     { SCRIPTED "leads-and-follows", "<<LEADER_FOLLOWS other=2>>" },

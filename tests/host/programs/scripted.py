@@ -119,6 +119,7 @@ SCRIPTS |= {
     "restarts-with-tail": DIVERGED + [(9, 1, FOLLOW | INSTALL | log(Y))],
     "overwrites-one-entry": DIVERGED + [(5, 1, log(Z, Y))],
     "restarts-with-gap": COMMITTED + [(9, 1, RESTORED | log(SECOND) | dict(first=3))],
+    "omits-restored-log": COMMITTED + [(9, 1, VOTE | dict(last=1, entries=[]))],
     "keeps-durable": DIVERGED + [(5, 1, log(Z) | dict(durable=2))],
     "keeps-old-term": ELECTED + [(3, 2, log(Z))],
     "leads-and-follows": ELECTED + [(3, 1, dict(leader="n2"))],
