@@ -28,7 +28,7 @@ struct history_attempts history_count_attempts(const struct history *history,
 {
     struct history_attempts all = { .reads = { "reads", .is_required = true },
                                     .writes = { "writes", .is_required = true },
-                                    .read_back = { "read-back" } };
+                                    .read_back = { .name = "read-back" } };
     uint64_t outcomes[OPERATION_COUNT][HISTORY_STATUS_COUNT] = { 0 };
     uint64_t replaced = 0, absent = 0;
     for (size_t i = 0; i < history->count; i++) {
