@@ -1,5 +1,5 @@
 # Build, test and install Ringside. Each build variant has its own folder: make VARIANT=asan.
-#   make run   installs missing packages, builds Ringside and opens the dashboard with five peers
+#   make run   installs missing packages, builds Ringside and opens the dashboard with five peers, or runs them headless
 #   make test  installs missing packages, builds Ringside and runs the tests
 #   make test-long  runs the searches and long runs that `make test` leaves out
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
@@ -14,9 +14,10 @@ PREFIX  ?= /usr/local
 DESTDIR ?=
 PKG_CONFIG ?= pkg-config
 
+CPUS := $(shell scripts/cpu_count.sh)
 # Use all CPUs, unless the user chooses -j. `make clean all` and `make format lint` must run serially.
 ifeq ($(MAKELEVEL)$(filter clean format,$(MAKECMDGOALS)),0)
-MAKEFLAGS += -j$(shell nproc)
+MAKEFLAGS += -j$(CPUS)
 endif
 
 WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Wstrict-prototypes \
@@ -68,16 +69,14 @@ FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fu
         bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb clean
 all: deps $(PROGRAM)
 
-# If Ringside is killed, the shell can take over the terminal before the dashboard has restored it. A shell repairs the
-# terminal only if its own child was killed, and that child is make. So restore the settings here.
 run: all
-	@settings=$$(stty -g 2>/dev/null); $(PROGRAM) up; code=$$?; [ -z "$$settings" ] || stty "$$settings"; exit $$code
+	@scripts/run.sh $(PROGRAM)
 
 # Run the tests of VARIANT, JOBS programs at a time. TESTS="kv check/" runs only kv_test.c and the folder
 # tests/check, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
 # ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the time, so several run on each
 # CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
-JOBS    ?= $(shell expr 3 '*' $$(nproc))
+JOBS    ?= $(shell expr 3 '*' $(CPUS))
 TESTS   ?= /
 LONGEST := endings lab2c lab2d lab2b node web_page fault_live learn virtual_nodes reports web_slides web_picture plans bug_run
 TEST_SOURCES := $(sort $(shell find tests -name '*_test.c'))
@@ -250,7 +249,7 @@ lint: tidy
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE) viz/export/web/*.js
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
-	@printf '%s\n' $(SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $$(nproc) -n 1 \
+	@printf '%s\n' $(SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 

@@ -87,7 +87,7 @@ def run_program(path, prefix, options):
     command = ["setpriv", "--pdeathsig", "KILL", *prefix(), *options.emulator, path]
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                stderr=subprocess.STDOUT, start_new_session=True,
-                               env={**os.environ, "CMOCKA_MESSAGE_OUTPUT": "TAP"})
+                               env={**os.environ, "CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs)})
     running.add(process)
 
     if not read_output(process, run, timeout):

@@ -20,7 +20,7 @@ enum { OPEN_FILES = 1024 };
  * with that prefix. */
 static const char *const kept_variables[] = {
     "PATH",          "HOME",         "RINGSIDE", "REWRITE", "ROUNDS",   "CMOCKA_", "ASAN_OPTIONS",
-    "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",      "PHOTOS",  "PATIENCE", "LONG",
+    "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",      "PHOTOS",  "PATIENCE", "LONG",    "TEST_JOBS",
 };
 
 static const struct variable {

@@ -80,12 +80,19 @@ static void remove_abandoned(const char *parent_directory)
 static const int termination_signals[] = { SIGINT, SIGTERM, SIGHUP };
 
 /* Prefer memory, because a busy disk may delay writes for seconds, even without fsync. But tests
- * run programs from their directory, which containers forbid in /dev/shm. */
+ * run programs from their directory, which containers forbid in /dev/shm, and all test programs
+ * that run at the same time need room. */
 static const char *choose_parent_directory(void)
 {
+    const uint64_t bytes_per_job = 512 << 20;
     struct statvfs mount;
-    bool allows_programs = statvfs("/dev/shm", &mount) == 0 && (mount.f_flag & ST_NOEXEC) == 0;
-    return allows_programs && access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
+    if (access("/dev/shm", W_OK) != 0 || statvfs("/dev/shm", &mount) != 0) return "/tmp";
+
+    const char *jobs = getenv("TEST_JOBS"); /* set by scripts/run_tests.py */
+    uint64_t needed_bytes = bytes_per_job * (jobs != NULL ? strtoul(jobs, NULL, 10) : 1);
+    bool has_room = (uint64_t)mount.f_bavail * mount.f_frsize >= needed_bytes;
+    bool allows_programs = (mount.f_flag & ST_NOEXEC) == 0;
+    return has_room && allows_programs ? "/dev/shm" : "/tmp";
 }
 
 void sandbox_open(void)

@@ -2,6 +2,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/viz/stories.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -62,6 +63,56 @@ static void kubernetes_job_keeps_a_failure_on_its_volume(void **state)
     assert_int_equal(system("test -s $D/3.json && $R play --dump $D/3.rec >$D/output"), 0);
 }
 
+static void run_without_a_terminal_fills_one_screen(void **state)
+{
+    UNUSED(state);
+    setenv("R", program_path(), 1);
+    setenv("D", sandbox_path(""), 1);
+    assert_int_equal(system("scripts/run.sh $R </dev/null >$D/output"), 0);
+    assert_int_not_equal(system("grep -E '.{81}|[^ -~]' $D/output"), 0);
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_phrases(output, (const char *[]){ "leader of", "kills", "leader of", "partition",
+                                             "leader of", "heal", "voted for", "\n  5 ", "\nok 1 ",
+                                             "safe: \"yes\"", "dashboard", NULL });
+    size_t extra_elections = count_matches(output, "becomes leader") - 3; /* on a busy machine */
+    assert_in_range(count_matches(output, "\n"), 1, 23 + 2 * extra_elections);
+    free(output);
+}
+
+static void run_without_a_terminal_exits_with_the_verdict(void **state)
+{
+    UNUSED(state);
+    setenv("R", program_path(), 1);
+    setenv("D", sandbox_path(""), 1);
+    sandbox_file("a.plan", "cluster 5\nexpect dead 1\n");
+    int status = system("scripts/run.sh $R $D/a.plan </dev/null >$D/output");
+    assert_int_equal(WEXITSTATUS(status), 2);
+    assert_int_equal(system("grep -q '^not ok' $D/output"), 0);
+}
+
+static const struct quota {
+    const char *name, *setup, *cpus;
+} quotas[] = {
+    { "without control groups, all CPUs count", "true", "64" },
+    { "without a quota, all CPUs count", "echo max 100000 >cpu.max", "64" },
+    { "a quota limits the CPUs", "echo 200000 100000 >cpu.max", "2" },
+    { "a quota of version 1 is rounded up",
+      "mkdir cpu; echo 50000 >cpu/cpu.cfs_quota_us; echo 100000 >cpu/cpu.cfs_period_us", "1" },
+};
+
+/* nproc obeys OMP_NUM_THREADS. */
+static void cpus_are_counted(void **state)
+{
+    const struct quota *quota = *state;
+    char line[512];
+    setenv("D", sandbox_path(""), 1);
+    snprintf(line, sizeof(line),
+             "(cd $D; %s) && test $(OMP_NUM_THREADS=64 scripts/cpu_count.sh $D) = %s", quota->setup,
+             quota->cpus);
+    assert_int_equal(system(line), 0);
+}
+
 /* A shell script that acts like a test program, and the end of the runner's output. */
 static const struct report {
     const char *name, *script;
@@ -104,6 +155,10 @@ int main(void)
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(kubernetes_job_keeps_a_failure_on_its_volume));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(run_without_a_terminal_fills_one_screen));
+    group_add_test(
+        &(struct CMUnitTest)IN_SANDBOX_FAILED(run_without_a_terminal_exits_with_the_verdict));
+    GROUP_ROWS_WITH(quotas, name, cpus_are_counted, sandbox_setup, sandbox_teardown);
     for (size_t i = 0; i < COUNT(commands); i++)
         group_add_test(&(struct CMUnitTest){ commands[i], script_fails_if_nothing_was_tested,
                                              sandbox_setup, sandbox_teardown,
