@@ -148,23 +148,14 @@ static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
                            region_preview_page(loop->region, loop->config->self), real_ns);
 }
 
-static uint64_t event_time(const struct main_loop *loop)
-{
-    return MAX_OF(loop->turn_ns, ring_net_time(loop->net));
-}
-
 /* Publish the current turn's events that have not been published yet (see U4 in node/peer.h). */
 static void publish_events(struct main_loop *loop)
 {
-    struct trace *trace = region_trace(loop->region, loop->config->self);
     const struct update *update = &loop->peer.update;
-    struct trace_event writing = peer_writing_event(&loop->peer);
-    writing.time_ns = event_time(loop);
     if (loop->events_published < update->trace_count && peer_has_unsaved_state(&loop->peer))
-        trace_write(trace, &writing);
+        ring_net_trace(loop->net, peer_writing_event(&loop->peer));
     for (; loop->events_published < update->trace_count; loop->events_published++) {
         struct trace_event traced = update->trace[loop->events_published];
-        traced.time_ns = event_time(loop);
         if (traced.kind == TRACE_STARTED) traced.incarnation = (uint32_t)loop->config->incarnation;
         if (traced.kind == TRACE_TIMER_RESET) {
             traced.deadline_ns = clock_when(&loop->skew, traced.deadline_ns);
@@ -172,7 +163,7 @@ static void publish_events(struct main_loop *loop)
         }
         if (traced.kind == TRACE_LEASE)
             traced.deadline_ns = lease_cluster_time(loop, traced.deadline_ns);
-        trace_write(trace, &traced);
+        ring_net_trace(loop->net, traced);
     }
 }
 
@@ -199,12 +190,10 @@ static void report_disk(struct main_loop *loop, uint64_t term, uint32_t vote)
     loop->page.has_disk_state = 1;
     loop->page.disk_term = term;
     loop->page.disk_vote = vote;
-    trace_write(region_trace(loop->region, loop->config->self),
-                &(struct trace_event){ .time_ns = event_time(loop),
-                                       .kind = TRACE_ON_DISK,
-                                       .self = (uint8_t)loop->config->self,
-                                       .other = (uint8_t)vote,
-                                       .term = term });
+    ring_net_trace(loop->net, (struct trace_event){ .kind = TRACE_ON_DISK,
+                                                    .self = (uint8_t)loop->config->self,
+                                                    .other = (uint8_t)vote,
+                                                    .term = term });
 }
 
 /* Write to the journal. Inject a delay or an error if the control page asks for one. */
@@ -303,6 +292,7 @@ static err_t main_loop_open(struct main_loop *loop)
     if (config->wrap != NULL) config->wrap(config->wrap_context, &loop->peer, &disk, &net, &peer);
     uint64_t now_ns = loop->turn_ns = clock_now(&loop->clock, real_now_ns());
     read_control_page(loop, now_ns);
+    ring_net_begin_turn(loop->net, now_ns);
     err = peer_open(&loop->peer, &peer, &disk, &net, peer_time(loop, now_ns), config->random);
     if (err != ERR_OK) return err;
     if (store.mark != NULL) outdate_copies(&loop->journal);

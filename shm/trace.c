@@ -6,8 +6,8 @@
 
 #include <string.h>
 
-enum { SLOT_WORDS = 7 };
-_Static_assert(sizeof(struct trace_event) == SLOT_WORDS * sizeof(uint64_t),
+enum { EVENT_WORDS = 7, SLOT_WORDS = EVENT_WORDS + 1 };
+_Static_assert(sizeof(struct trace_event) == EVENT_WORDS * sizeof(uint64_t),
                "one slot must have room for one event");
 #define LAST_MAX (UINT64_MAX / 2) /* a higher event number means that the memory is corrupted */
 
@@ -25,11 +25,18 @@ static uint64_t oldest_number(uint64_t last)
 
 void trace_write(struct trace *trace, const struct trace_event *event)
 {
+    trace_write_at(trace, event, real_now_ns());
+}
+
+void trace_write_at(struct trace *trace, const struct trace_event *event, uint64_t real_ns)
+{
     /* there is only one writer (T1), and the numbering continues after a restart (T3) */
     uint64_t next = newest_number(trace) + 1;
     struct trace_slot *slot = &trace->events[next % TRACE_EVENTS];
     uint64_t words[SLOT_WORDS];
-    memcpy(words, event, sizeof(words));
+    memcpy(words, event, sizeof(*event));
+    words[EVENT_WORDS] = real_ns;
+
     atomic_store_explicit(&slot->sequence, 0, memory_order_relaxed);
     for (size_t i = 0; i < SLOT_WORDS; i++)
         atomic_store_explicit(&slot->words[i], words[i], memory_order_release);
@@ -47,15 +54,18 @@ void trace_reader_open(struct trace_reader *reader, const struct trace *trace, b
     reader->missed = 0;
 }
 
-static bool copy_event(const struct trace *trace, uint64_t wanted, struct trace_event *event)
+static bool copy_event(struct trace_reader *reader, struct trace_event *event)
 {
-    const struct trace_slot *slot = &trace->events[wanted % TRACE_EVENTS];
+    uint64_t wanted = reader->next;
+    const struct trace_slot *slot = &reader->trace->events[wanted % TRACE_EVENTS];
     uint64_t words[SLOT_WORDS];
     if (atomic_load_explicit(&slot->sequence, memory_order_acquire) != wanted) return false;
     for (size_t i = 0; i < SLOT_WORDS; i++)
         words[i] = atomic_load_explicit(&slot->words[i], memory_order_acquire);
     if (atomic_load_explicit(&slot->sequence, memory_order_relaxed) != wanted) return false;
-    memcpy(event, words, sizeof(words));
+
+    memcpy(event, words, sizeof(*event));
+    reader->real_ns = words[EVENT_WORDS];
     return true;
 }
 
@@ -65,7 +75,7 @@ bool trace_read(struct trace_reader *reader, struct trace_event *event)
         /* Read `last` only if necessary: the writer dirties that cache line with every event. */
         if (reader->next > reader->last) reader->last = newest_number(reader->trace);
         if (reader->next > reader->last) break;
-        if (copy_event(reader->trace, reader->next, event)) {
+        if (copy_event(reader, event)) {
             reader->next++;
             return true;
         }

@@ -11,14 +11,13 @@
 #include "base/events/trace_event.h"
 #include <stdatomic.h>
 
-/* number of events, a power of two; the memory (2 MiB) is allocated on first use */
+/* number of events, a power of two; the memory (2.25 MiB) is allocated on first use */
 #define TRACE_EVENTS 32768u
 
 struct trace_slot {
     _Atomic uint64_t sequence; /* number of the event; 0 while the event is being written */
-    _Atomic uint64_t words[7]; /* a struct trace_event */
+    _Atomic uint64_t words[8]; /* a struct trace_event, and its real time */
 };
-_Static_assert(sizeof(struct trace_slot) == 64, "an event must fill exactly one cache line");
 struct trace {
     _Atomic uint64_t last; /* number of the newest complete event */
     uint64_t unused[15];
@@ -27,13 +26,17 @@ struct trace {
 /* A reader's position in a trace. It is not in shared memory. */
 struct trace_reader {
     const struct trace *trace;
-    uint64_t next;   /* number of the next event */
-    uint64_t last;   /* number of the newest event that the reader knows about */
-    uint64_t missed; /* number of events overwritten before they were read */
+    uint64_t next;    /* number of the next event */
+    uint64_t last;    /* number of the newest event that the reader knows about */
+    uint64_t missed;  /* number of events overwritten before they were read */
+    uint64_t real_ns; /* when the event that was read last has happened (CLOCK_MONOTONIC) */
 };
 
-/* Append an event. Only the writer may call this. Wait-free. */
+/* Append an event that happens now. Only the writer may call this. Wait-free. */
 void trace_write(struct trace *trace, const struct trace_event *event);
+/* Do the same for an event that has happened at `real_ns` (CLOCK_MONOTONIC). That time orders
+ * events while the cluster clock stands (TE2). */
+void trace_write_at(struct trace *trace, const struct trace_event *event, uint64_t real_ns);
 /* Start reading at the oldest available event (from_start) or at the next new one. */
 void trace_reader_open(struct trace_reader *reader, const struct trace *trace, bool from_start);
 /* Return roughly how many events are available. The number may already have changed. */

@@ -16,22 +16,12 @@ void trace_merge_open(struct trace_merge *trace_merge, const struct region *regi
         trace_reader_open(&trace_merge->reader[peers + i], region_message_trace(region, i), true);
 }
 
-/* Return an event's rank among events with the same timestamp (TE2). Every event in a turn is
- * stamped with the turn's start time. */
-static int order_at_same_time(const struct trace_event *event)
+/* Return true if the next event of trace `a` precedes that of trace `b` (TE2). */
+static bool precedes(const struct trace_merge *trace_merge, uint32_t a, uint32_t b)
 {
-    if (event->kind == TRACE_SENT) return 2;
-    if (event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED)
-        return 4; /* a violation comes after the events that caused it */
-    if (!trace_is_message(event->kind) || event->kind == TRACE_LOST_FULL) return 1;
-    /* if the message was sent at the same time, its SENT event must come first */
-    return event->d < event->time_ns ? 0 : 3;
-}
-
-bool trace_event_before(const struct trace_event *a, const struct trace_event *b)
-{
-    if (a->time_ns != b->time_ns) return a->time_ns < b->time_ns;
-    return order_at_same_time(a) < order_at_same_time(b);
+    uint64_t a_ns = trace_merge->next[a].time_ns, b_ns = trace_merge->next[b].time_ns;
+    if (a_ns != b_ns) return a_ns < b_ns;
+    return trace_merge->reader[a].real_ns < trace_merge->reader[b].real_ns;
 }
 
 /* Read the next valid event of a trace (TE3). */
@@ -61,13 +51,12 @@ static bool read_next_events(struct trace_merge *trace_merge)
 bool trace_merge_next(struct trace_merge *trace_merge, struct trace_event *event)
 {
     uint32_t first = trace_merge->traces;
-    /* A cause is always written before its effect, so after reading new events, a second pass picks
+    /* A cause is always written before its effect, so after reading new events, another pass picks
      * up all their causes. */
-    if (read_next_events(trace_merge)) read_next_events(trace_merge);
+    while (read_next_events(trace_merge)) continue;
     for (uint32_t i = 0; i < trace_merge->traces; i++)
         if (trace_merge->has_next[i] &&
-            (first == trace_merge->traces ||
-             trace_event_before(&trace_merge->next[i], &trace_merge->next[first])))
+            (first == trace_merge->traces || precedes(trace_merge, i, first)))
             first = i;
     if (first == trace_merge->traces) return false;
     *event = trace_merge->next[first];

@@ -2,8 +2,9 @@
  * Owns   a reader for each trace, and each trace's next event.
  * Leaves the meaning of events to the reader of the stream.
  * Always (TE1) events of one trace keep their order
- *        (TE2) the oldest event that is available comes first. If events have the same time, causes
- *              precede effects: a message is sent, then received, and then has its effects
+ *        (TE2) the oldest event that is available comes first. If events have the same cluster
+ *              time, the real time decides. So a message is sent, then received, and then has its
+ *              effects, also while the cluster clock stands
  *        (TE3) events with impossible values are skipped: a faulty peer may write anything. */
 #ifndef SHM_TRACE_MERGE_H
 #define SHM_TRACE_MERGE_H
@@ -19,8 +20,6 @@ struct trace_merge {
     bool has_next[2 * PEER_MAX + 1];
 };
 
-/* Return true if `a` precedes `b`; the two come from different traces (TE2). */
-bool trace_event_before(const struct trace_event *a, const struct trace_event *b);
 /* Start with the oldest events that are available. Messages are in separate traces, which are read
  * only if `with_messages` is true. */
 void trace_merge_open(struct trace_merge *trace_merge, const struct region *region,

@@ -363,10 +363,16 @@ err_t cluster_restart_peer(struct cluster *cluster, uint32_t peer)
     if (cluster->children[peer].killed) return still_exiting_error(peer);
     if (cluster_peer_is_alive(cluster, peer))
         return err_set(ERR_DOWN, "peer %u is running; kill it first", peer);
+
+    /* the command must precede the new process's first event (TE2) */
+    struct trace_event event = { cluster_now_ns(cluster), TRACE_RESTARTED, .other = (uint8_t)peer };
+    uint64_t real_ns = real_now_ns();
     err_t err = cluster_fork_peer(cluster, peer);
-    if (err == ERR_OK)
-        cluster_add_event(cluster, TRACE_RESTARTED, peer, (uint64_t)cluster->children[peer].pid, 0);
-    return err;
+    if (err != ERR_OK) return err;
+
+    event.a = (uint64_t)cluster->children[peer].pid;
+    trace_write_at(region_trace(cluster->region, SUPERVISOR), &event, real_ns);
+    return ERR_OK;
 }
 
 /* ---- clients ---- */

@@ -47,15 +47,40 @@ void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index
     entries_add(recording_texts(recorder->recording), peer, &preview);
 }
 
+/* A simulated peer reports the events of a turn after its messages. This is their true order. */
+enum turn_stage { TURN_ARRIVAL, TURN_DECISION, TURN_SENDING, TURN_LINK, TURN_VERDICT };
+
+static enum turn_stage stage_of(const struct trace_event *event)
+{
+    struct message_event message;
+    if (event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED) return TURN_VERDICT;
+    if (!message_event_decode(event, &message) || event->kind == TRACE_LOST_FULL)
+        return TURN_DECISION;
+    if (event->kind == TRACE_SENT) return TURN_SENDING;
+
+    bool was_sent_earlier = message.detail < message.time_ns;
+    return was_sent_earlier || event->kind == TRACE_RECEIVED ? TURN_ARRIVAL : TURN_LINK;
+}
+
+/* A message that arrives in no time begins another turn at the same time. */
+static bool arrives_at_once(const struct trace_event *event)
+{
+    struct message_event message;
+    return event->kind == TRACE_RECEIVED && message_event_decode(event, &message) &&
+           message.detail == message.time_ns;
+}
+
 void recorder_add_event(struct recorder *recorder, const struct trace_event *event)
 {
-    if (recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns) flush_batch(recorder);
+    bool is_later = recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns;
+    if (is_later || arrives_at_once(event)) flush_batch(recorder);
+
     if (recorder->count == recorder->capacity) {
         recorder->capacity = recorder->capacity == 0 ? 64 : 2 * recorder->capacity;
         recorder->batch = xrealloc(recorder->batch, recorder->capacity * sizeof(*event));
     }
     size_t at = recorder->count++;
-    for (; at > 0 && trace_event_before(event, &recorder->batch[at - 1]); at--)
+    for (; at > 0 && stage_of(event) < stage_of(&recorder->batch[at - 1]); at--)
         recorder->batch[at] = recorder->batch[at - 1];
     recorder->batch[at] = *event;
 }

@@ -44,7 +44,7 @@ void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const
 /* Record the new events of a live cluster without waiting for the next poll. `now_ns` is the real
  * time. */
 void recorder_read(struct recorder *recorder, uint64_t now_ns);
-/* Add an event or a message of a simulated cluster. Events with the same time may be added in any
+/* Add an event or a message of a simulated cluster. The events of one turn may be added in any
  * order. */
 void recorder_add_event(struct recorder *recorder, const struct trace_event *event);
 /* Add a log entry that a simulated peer has stored. */

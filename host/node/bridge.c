@@ -90,9 +90,7 @@ static void write_event(void *context, const struct trace_event *event)
     if (event->kind == TRACE_BECAME_LEADER && bridge->config->is_server)
         bridge->page.claimed_ns = bridge->now_ns;
 
-    struct trace_event stamped = *event;
-    stamped.time_ns = bridge->now_ns;
-    trace_write(region_trace(bridge->region, bridge->config->self), &stamped);
+    ring_net_trace(bridge->ring_net, *event);
 }
 
 /* Publish the state. Return the real time by which the next call is due, even if the peer stays

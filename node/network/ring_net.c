@@ -32,6 +32,8 @@ struct ring_net {
     struct link links[ENDPOINT_MAX];
     /* writes events and counters; also contains the time of the current turn */
     struct traffic traffic;
+    /* real time at which the turn began to send; 0 if it has not, or has received more since */
+    uint64_t decided_ns;
     struct held_messages held;
     /* the last message delivered from `held`; freed on the next delivery */
     struct queued_message *delivered;
@@ -119,6 +121,8 @@ static void net_send(void *state, struct packet *packet)
     if (is_peer(net, to)) open_peer_links(net, to);
     struct link *link = &net->links[to];
     CHECK(link->has_rings);
+    if (net->decided_ns == 0) net->decided_ns = real_now_ns();
+
     void *record;
     packet->frame.sequence = ring_next_number(&link->writer);
     packet->frame.sent_ns = net->traffic.now_ns;
@@ -164,10 +168,10 @@ static bool decode_message(struct ring_net *net, uint32_t from, const void *byte
                            struct packet *packet)
 {
     if (wire_decode(bytes, length, from, net->self, &net->scratch, packet) == ERR_OK) {
-        if (!traffic_is_between_peers(&net->traffic, from)) return true;
-
+        net->decided_ns = 0;
         advance_past(net, packet->frame.sent_ns);
-        traffic_received(&net->traffic, from, &packet->frame);
+        if (traffic_is_between_peers(&net->traffic, from))
+            traffic_received(&net->traffic, from, &packet->frame);
         return true;
     }
     /* the frame identifies the lost message, unless the frame itself is damaged */
@@ -193,13 +197,14 @@ static bool receive_held(struct ring_net *net, struct packet *packet)
 static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
 {
     struct link *link = &net->links[from];
-    uint64_t now_ns = net->traffic.now_ns;
     struct link_outcome outcome;
     struct frame frame = { 0 }; /* a message that is too short is rejected when it is decoded */
     if (length >= sizeof(frame)) memcpy(&frame, net->record, sizeof(frame));
     bool is_between_peers = traffic_is_between_peers(&net->traffic, from);
     if (!is_between_peers && !link_affects_client_message(frame.kind)) return true; /* (RE1) */
 
+    advance_past(net, frame.sent_ns);
+    uint64_t now_ns = net->traffic.now_ns;
     bool is_request =
         is_between_peers ? message_is_request(frame.kind, frame.flag) : is_peer(net, net->self);
     link_decide(&link->state, &link->rule, is_request, length, now_ns, &outcome);
@@ -279,6 +284,7 @@ static void read_rule(struct ring_net *net, uint32_t from)
 void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns)
 {
     net->traffic.now_ns = MAX_OF(now_ns, net->traffic.now_ns);
+    net->decided_ns = 0;
     net->next_sender = (net->next_sender + 1) % net->endpoints;
     if (net->linked_peers < net->peers) open_peer_links(net, region_used_slots(net->region));
 
@@ -291,9 +297,11 @@ uint64_t ring_net_rule_version(const struct ring_net *net, uint32_t from)
     return net->links[from].rule_version;
 }
 
-uint64_t ring_net_time(const struct ring_net *net)
+void ring_net_trace(const struct ring_net *net, struct trace_event event)
 {
-    return net->traffic.now_ns;
+    uint64_t real_ns = net->decided_ns != 0 ? net->decided_ns : real_now_ns();
+    event.time_ns = net->traffic.now_ns;
+    trace_write_at(region_trace(net->region, net->self), &event, real_ns);
 }
 
 void ring_net_execute_commands(struct ring_net *net, const struct control_page *page, bool is_first)

@@ -33,8 +33,9 @@ void ring_net_listen(struct ring_net *net);
 void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns);
 /* Return a number that changes whenever a turn begins with a new rule for the link from `from`. */
 uint64_t ring_net_rule_version(const struct ring_net *net, uint32_t from);
-/* Return the cluster time for the turn's events. It advances if a newer message is received. */
-uint64_t ring_net_time(const struct ring_net *net);
+/* Write an event of this turn to the peer's trace, and set its time. It follows the messages that
+ * the turn has received, and precedes those that it has sent since then (TE2). */
+void ring_net_trace(const struct ring_net *net, struct trace_event event);
 /* Execute the message commands on the control page. `is_first` is true in the first turn of an
  * incarnation (see held_messages_execute). */
 void ring_net_execute_commands(struct ring_net *net, const struct control_page *page,

@@ -284,7 +284,7 @@ static void trace_fill(uint64_t events)
     atomic_store(&world->trace.last, 0);
     for (uint64_t i = 1; i <= events; i++) {
         struct trace_event event = trace_of(i);
-        trace_write(&world->trace, &event);
+        trace_write_at(&world->trace, &event, i);
     }
 }
 
@@ -298,7 +298,7 @@ static void trace_append(void *context)
 {
     struct trace_event event = trace_of(TRACE_EVENTS + 2);
     UNUSED(context);
-    trace_write(&world->trace, &event);
+    trace_write_at(&world->trace, &event, 0);
 }
 
 static void trace_counted_early(void *context)
@@ -309,7 +309,7 @@ static void trace_counted_early(void *context)
     atomic_store(&slot->sequence, TRACE_EVENTS + 2);
     atomic_store(&world->trace.last, TRACE_EVENTS + 2);
     linger();
-    for (size_t i = 0; i < COUNT(slot->words); i++) {
+    for (size_t i = 0; i < sizeof(event) / sizeof(uint64_t); i++) {
         uint64_t word;
         memcpy(&word, (const uint8_t *)&event + i * sizeof(word), sizeof(word));
         atomic_store(&slot->words[i], word);

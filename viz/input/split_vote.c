@@ -45,7 +45,7 @@ static bool keep_waiting(const struct split_vote *split, uint64_t since_ns)
 }
 
 /* Wait until the voters have acted on all earlier commands (SV1). A peer that has seen a later time
- * has also seen those commands. The step also keeps causes and effects in order in the trace. */
+ * has also seen those commands. */
 static bool settle(const struct split_vote *split, peer_set voters)
 {
     const struct cluster_state *cluster = &split->live->cluster;
