@@ -184,7 +184,10 @@ static void execute_manual_command(struct held_messages *held, const struct manu
                           message->delayed.deliver_at_ns, true);
         break;
     case MANUAL_CORRUPT: corrupt_message(held, message); break;
-    case MANUAL_HOLD: reschedule(held, message, TIME_NEVER); break;
+    case MANUAL_HOLD:
+        message->is_kept = true;
+        reschedule(held, message, TIME_NEVER);
+        break;
     default: break; /* ignore invalid commands, because shared memory can contain any bytes */
     }
     delay_queue_sort(&held->queue);
@@ -194,7 +197,7 @@ static void release_all(struct held_messages *held)
 {
     for (size_t at = 0; at < held->queue.count; at++) {
         struct queued_message *message = message_at(held, at);
-        if (message->delayed.deliver_at_ns == TIME_NEVER)
+        if (message->delayed.deliver_at_ns == TIME_NEVER && !message->is_kept)
             reschedule(held, message, held->traffic->now_ns);
     }
     delay_queue_sort(&held->queue);

@@ -19,6 +19,7 @@ struct queued_message {
     struct delayed delayed;
     uint32_t from, length;
     uint8_t flags; /* enum held_flag */
+    bool is_kept;  /* `keep` has named it, so `hold off` does not release it */
     int slot;      /* number of the page that shows the message, or NO_SLOT */
     uint64_t bytes[];
 };

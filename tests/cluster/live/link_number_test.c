@@ -72,11 +72,23 @@ static void dead_receiver_has_no_queued_messages(void **state)
     ask_for_votes(2, 1);
 }
 
+static void kept_message_outlasts_step_mode(void **state)
+{
+    UNUSED(state);
+    ask_for_votes(2, 2); /* messages 5 and 6 */
+    control_do(&cluster.control, "keep 1 > 2 message 5");
+    control_do(&cluster.control, "hold off");
+    WAIT_UNTIL(ringside_link_number(&cluster, 1, 2, "delivered") > 0);
+    control_do(&cluster.control, "deliver 1 > 2 message 5");
+    WAIT_UNTIL(queued(1, 2) == 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(numbers_continue_after_the_sender_restarts),
         cmocka_unit_test(dead_receiver_has_no_queued_messages),
+        cmocka_unit_test(kept_message_outlasts_step_mode),
     };
     return cmocka_run_group_tests_name("link numbers", tests, start_cluster, stop_cluster);
 }
