@@ -243,7 +243,10 @@ enum trait {
     X(STOPPED_WAITING, RESET, FILLER, OWN, IS_HIDDEN,                                              \
       "client [b?gives up on|stops waiting for] operation {extra} after {a.ms} ms")                \
     X(FOLLOWER_INDEXES, RESET, FILLER, OWN, IS_HIDDEN,                                             \
-      "has match index {b} and next index {a} for {other}")
+      "has match index {b} and next index {a} for {other}")                                        \
+    X(SNAPSHOT_IGNORED, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
+      "ignore{s} [long?a snapshot up to entry|snapshot] {a}[more? from {other}]"                   \
+      "[why?: [b?stale term {b}|[long?already ]committed up to {c}]]")
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
@@ -350,7 +353,7 @@ struct trace_event {
         uint64_t first_index;    /* for LOADED, APPENDED, PROPOSED, TRUNCATED and STORED events */
         uint64_t index;          /* for COMMITTED, COMMIT_LEARNED, PROMISED and COMPACTED events */
         uint64_t applied_index;  /* for APPLIED events */
-        uint64_t snapshot_index; /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
+        uint64_t snapshot_index; /* for SNAPSHOT_TAKEN, _INSTALLED and _IGNORED events */
         uint64_t prev_index;     /* for APPEND_REJECTED_SHORT and APPEND_REJECTED_PREV events */
         uint64_t old_index;      /* for BACKED_OFF and MATCH_BACK events */
         uint64_t next_index;     /* for SNAPSHOT_SENDING and FOLLOWER_INDEXES events */
@@ -378,6 +381,7 @@ struct trace_event {
         uint64_t log_first_index;      /* for SNAPSHOT_SENDING events */
         uint64_t candidate_last_index; /* for BECAME_CANDIDATE and VOTE_REJECTED_LOG events */
         uint64_t new_index;            /* for BACKED_OFF and MATCH_BACK events */
+        uint64_t stale_request_term;   /* for SNAPSHOT_IGNORED events; 0 if it is current */
         uint64_t prev_term;            /* for APPEND_REJECTED_PREV events */
         uint64_t snapshot_term;        /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
         uint64_t state_hash;           /* for APPLIED events */
@@ -398,6 +402,7 @@ struct trace_event {
         uint64_t entry_term;        /* for LOADED, APPENDED and TRUNCATED events */
         uint64_t index_term;        /* for COMMITTED events */
         uint64_t leader_last_index; /* for BECAME_LEADER events */
+        uint64_t commit_index;      /* for SNAPSHOT_IGNORED events */
         uint64_t vote_term;         /* for VOTE_COUNTED events; 0 if unknown */
         uint64_t waited_ns;         /* for BECAME_CANDIDATE events */
         uint64_t voter_last_term;   /* for VOTE_REJECTED_LOG events */
@@ -415,8 +420,7 @@ struct trace_event {
         uint64_t rates;            /* for RULE events */
     };
 };
-_Static_assert(sizeof(struct trace_event) == 56,
-               "an event plus its sequence number must be 64 bytes");
+_Static_assert(sizeof(struct trace_event) == 56, "recordings store events of this size");
 
 /* A row of TRACE_LIST. */
 struct trace_row {

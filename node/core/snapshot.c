@@ -128,12 +128,24 @@ static bool accept_chunk(struct raft *raft, const struct message *request, struc
     return true;
 }
 
+/* Say why a snapshot has no effect. Requests without a chunk are only heartbeats. */
+static void trace_ignored(struct raft *raft, const struct message *request, struct update *update)
+{
+    if (!request->has_chunk) return;
+
+    struct trace_event *event = raft_trace(raft, update, TRACE_SNAPSHOT_IGNORED, request->from);
+    event->snapshot_index = request->last.index;
+    event->stale_request_term = request->term < raft->current_term ? request->term : 0;
+    event->commit_index = raft->commit_index;
+}
+
 /* Handle a snapshot request [R Fig.13 InstallSnapshot RPC, receiver]. */
 void on_snapshot_request(struct raft *raft, const struct message *request, struct update *update)
 {
     struct incoming_snapshot *incoming = &raft->incoming_snapshot;
     update->store_chunk = false;
     if (request->term < raft->current_term) { /* step 1: reply with the newer term */
+        trace_ignored(raft, request, update);
         send_after_write(raft, update, MESSAGE_SNAPSHOT_REPLY, request->from)->last = request->last;
         return;
     }
@@ -142,6 +154,7 @@ void on_snapshot_request(struct raft *raft, const struct message *request, struc
     if (raft->config.rules->resets_election_timer(raft, request, false)) reset_election_timer(raft);
     follow_leader(raft, update, request);
     if (!raft->config.rules->is_newer_snapshot(raft, request->last)) {
+        trace_ignored(raft, request, update);
         struct message *reply = reply_to_snapshot(raft, request->last, update);
         reply->success = true;
         reply->match_index = request->last.index;

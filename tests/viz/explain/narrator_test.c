@@ -2,6 +2,7 @@
 #include "base/events/trace_text.h"
 #include "base/events/violation.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"
 
 #include <string.h>
@@ -88,8 +89,19 @@ static void pattern_matches_only_its_row_and_its_values(void **state)
     assert_null(find_worded(sentence.text, "<<TWO_WINNERS>>"));
 }
 
+static void ignored_snapshot_has_a_reason(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 3\ntimeout 1\nwait leader 1\ndup 100% on 1 > 3\n"
+                               "delay 1ms..90ms on 1 > 3\nrepeat 10\nkill 3\nput a 1\nsnapshot 1\n"
+                               "wait 1s\nrestart 3\nwait 1s\nend\n";
+    const char *log = RUN("sim", "--log", "-", sandbox_file("a.plan", plan)).out;
+    assert_non_null(find_worded(log, "<<SNAPSHOT_IGNORED b=0 why>>"));
+}
+
 int main(void)
 {
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(ignored_snapshot_has_a_reason));
     GROUP_TEST(first_form_that_fits_is_shown);
     GROUP_TEST(pattern_matches_only_its_row_and_its_values);
     GROUP_ROWS(fit_rows, name, details_are_kept_by_rank);
