@@ -116,7 +116,9 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
     bool is_load = command.verb == VERB_LOAD;
     /* a short time without a load would lower the rate of the load that follows */
     bool starts_load = is_load && phase->load != PHASE_LOAD_ON && phases->is_measuring;
-    if (starts_load || phase->end_ns - phase->start_ns >= PHASE_MIN_NS) {
+    /* and the end of the load must not take a fault's measurements with it */
+    bool ends_load = is_load && command.is_off && phase->load == PHASE_LOAD_ON;
+    if (starts_load || ends_load || phase->end_ns - phase->start_ns >= PHASE_MIN_NS) {
         phases->newest++;
         *current(phases) = phase_after(phase);
         phase = current(phases);
@@ -250,6 +252,13 @@ const char *phase_name(const struct phase *phase, char name[PHASE_NAME_SIZE])
         out_peers(&out, command->peers);
     }
     return name;
+}
+
+bool phase_has_fault(const struct phase *phase)
+{
+    for (uint32_t i = 0; i < MIN_OF(phase->commands, PHASE_COMMANDS); i++)
+        if (phase->command[i].verb != VERB_LOAD) return true;
+    return false;
 }
 
 bool phase_is_measured(const struct phase *phase)

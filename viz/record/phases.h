@@ -80,6 +80,8 @@ uint64_t phases_oldest(const struct phases *phases);
 const struct phase *phases_get(const struct phases *phases, uint64_t number);
 /* Write the commands that began a phase, such as "kill 1 3, heal", and return `name`. */
 const char *phase_name(const struct phase *phase, char name[PHASE_NAME_SIZE]);
+/* Return true if a command of the phase does more than change the load. */
+bool phase_has_fault(const struct phase *phase);
 /* Return true if a phase has a load, and is long enough to have a meaningful rate. */
 bool phase_is_measured(const struct phase *phase);
 uint64_t phase_commits_per_s(const struct phase *phase);

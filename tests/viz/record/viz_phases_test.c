@@ -26,17 +26,26 @@ static int measure_recording(struct recording *recording)
     return phase_table_rows(&phases, rows);
 }
 
+/* Leave out the row of the commands with which record_faults elects peer 1. */
 static int measure(const char *faults)
 {
-    return measure_recording(record_faults(faults));
+    int count = measure_recording(record_faults(faults));
+    if (count == 0) return 0;
+
+    assert_int_equal(rows[0]->command[0].verb, VERB_DELAY);
+    memmove(rows, rows + 1, --count * sizeof(rows[0]));
+    return count;
 }
 
 static const struct name_row {
     const char *name, *faults, *phases;
 } name_rows[] = {
     { "a run without a load has no rows", "at 1s kill 2\nwait 1s\n", "" },
-    { "the end of the load ends the rows", LOAD "load off\nwait 1s\nkill 2\nwait 1s\n",
-      "[load put 100/s]" },
+    { "a fault after the load has a row", LOAD "load off\nwait 1s\nkill 2\nwait 1s\n",
+      "[load put 100/s][kill 2]" },
+    { "a fault at the very end has a row", LOAD "kill 2\n", "[load put 100/s][kill 2]" },
+    { "a fault just before the load ends has a row", LOAD "kill 2\nwait 100ms\nload off\nwait 1s\n",
+      "[load put 100/s][kill 2]" },
     { "each fault has a row", LOAD "kill 2 3\nwait 1s\nslow-disk 5ms on 4\nwait 1s\n",
       "[load put 100/s][kill 2 3][slow-disk 5ms on 4]" },
     { "simultaneous faults share a row",

@@ -69,6 +69,18 @@ static void out_rough_time(struct out *out, uint64_t ns)
     else out_add(out, "%.*f s", us < 1e7, us / 1e6);
 }
 
+static bool is_known(const struct phases *phases, const struct phase *phase,
+                     enum phase_column column)
+{
+    switch (column) {
+    case PHASE_RATE: return phase_is_measured(phase);
+    case PHASE_GAP: return phase->load == PHASE_LOAD_ON;
+    case PHASE_LAG: return !phases->counts_answers;
+    case PHASE_LEADERS: return !phases->lacks_roles;
+    default: return true;
+    }
+}
+
 struct phase_cell phase_table_cell(const struct phases *phases, const struct phase *phase,
                                    enum phase_column column)
 {
@@ -77,9 +89,7 @@ struct phase_cell phase_table_cell(const struct phases *phases, const struct pha
     struct phase_cell cell = { "-", false };
     bool is_time = column >= PHASE_GAP && column <= PHASE_CALL;
     bool shows_zero = !is_time && column != PHASE_GAVE_UP; /* a live load does not report these */
-    bool is_unknown = (column == PHASE_LAG && phases->counts_answers) ||
-                      (column == PHASE_LEADERS && phases->lacks_roles);
-    if (is_unknown || (value == 0 && !shows_zero)) return cell;
+    if (!is_known(phases, phase, column) || (value == 0 && !shows_zero)) return cell;
 
     if (!is_time) text_count(value, cell.text);
     else out_rough_time(&(struct out){ cell.text, sizeof(cell.text), 0 }, value);
@@ -95,11 +105,15 @@ int phase_table_width(enum phase_column column)
 int phase_table_rows(const struct phases *phases, const struct phase *rows[PHASES_MAX])
 {
     int count = 0;
+    bool has_load = false;
     for (uint64_t number = phases_oldest(phases); number <= phases->newest; number++) {
         const struct phase *phase = phases_get(phases, number);
-        if (phase_is_measured(phase)) rows[count++] = phase;
+        if (!phase_is_measured(phase) && !phase_has_fault(phase)) continue;
+
+        has_load |= phase->load == PHASE_LOAD_ON;
+        rows[count++] = phase;
     }
-    return count;
+    return has_load ? count : 0;
 }
 
 /* ---- drawing ---- */

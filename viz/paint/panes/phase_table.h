@@ -33,7 +33,8 @@ struct phase_cell phase_table_cell(const struct phases *phases, const struct pha
                                    enum phase_column column);
 /* Return the width of a column in characters, including the gap before it. */
 int phase_table_width(enum phase_column column);
-/* Store the measured phases in `rows`, oldest first, and return their number. */
+/* Store the phases that are measured or have a fault in `rows`, oldest first, and return their
+ * number. A run without any load has none. */
 int phase_table_rows(const struct phases *phases, const struct phase *rows[PHASES_MAX]);
 /* Draw the headings and the newest phases that fit. The last one's baseline is always visible.
  * Return the number of rows drawn. */
