@@ -80,7 +80,7 @@ JOBS    ?= $(shell expr 3 '*' $(CPUS))
 TESTS   ?= /
 LONGEST := endings lab2c lab2d lab2b node web_page fault_live learn virtual_nodes reports web_slides web_picture plans bug_run
 TEST_SOURCES := $(sort $(shell find tests -name '*_test.c'))
-TEST_SCRIPTS := $(wildcard tests/host/*.sh)
+TEST_SCRIPTS := $(wildcard tests/host/*.sh tests/shm/*.sh)
 # The files of $(2) that are in the folders named in $(1). The folder / is all of tests/.
 in_folders = $(filter $(subst //,/,$(patsubst %,tests/%%,$(filter %/,$(1)))),$(2))
 names_of = $(patsubst %_test.c,%,$(notdir $(1)))
@@ -95,8 +95,8 @@ RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME
 test: $(call programs,$(filter-out $(filter-out $(TESTS),$(ONLY_LONG)),$(CHOSEN))) | all
 	@$(if $(filter %san,$(VARIANT)),PATIENCE=400 $(RUN_TESTS) --timeout 600,$(RUN_TESTS)) $^
 
-# The shell scripts test the course, libraries and servers. Each can also be run directly.
-scripts_in = $(call in_folders,$(1),$(TEST_SCRIPTS)) $(filter $(1:%=tests/host/%.sh),$(TEST_SCRIPTS))
+# The shell scripts test the course, libraries, servers and memory orders. Each can also be run directly.
+scripts_in = $(call in_folders,$(1),$(TEST_SCRIPTS)) $(filter $(addprefix %/,$(1:=.sh)),$(TEST_SCRIPTS))
 test-long: $(filter-out $(call scripts_in,$(SKIP)),$(call scripts_in,$(TESTS))) \
            $(call programs,$(filter $(HAVE_LONG_RUNS),$(CHOSEN))) | all
 	@LONG=1 PATIENCE=600 $(RUN_TESTS) --timeout 900 $^

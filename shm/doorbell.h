@@ -9,8 +9,10 @@
  *             unchanged. So it never sleeps if something was published after doorbell_listen
  *        (B3) every sleep has a deadline
  *        (B4) an owner yields its CPU instead of sleeping only while it is busy, and only reads the
- *             doorbell meanwhile. Over time, yields that last too long cost it at most 0.2% of its
- *             time, plus a few microseconds for each yield that has saved a wake-up. */
+ *             doorbell meanwhile. After a yield that lasts too long, it stops yielding for 500
+ *             times as long, but for at most two seconds. So such yields cost 0.2% of its time if a
+ *             rival keeps the CPU for up to 4 ms, and 1.2% at 24 ms. Yields that end with a call
+ *             are not limited: a call every 280 us keeps the owner yielding nearly all the time. */
 #ifndef SHM_DOORBELL_H
 #define SHM_DOORBELL_H
 
