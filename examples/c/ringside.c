@@ -1,24 +1,28 @@
 /* ringside.c - speaks Ringside's node protocol for ringside.h. It compiles as C11 and as C++. */
-#ifndef _POSIX_C_SOURCE
-#define _POSIX_C_SOURCE 200809L
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
 #endif
 #include "ringside.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <link.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <threads.h>
 #include <time.h>
 #include <unistd.h>
+#include <unwind.h>
 
-#define INIT_VARIABLE "RINGSIDE_KIT_INIT" /* carries `init` across a reset */
-#define SLEEP_MAX_MS 30000                /* Ringside refuses to wait for more than a minute */
-#define REPORT_MAX_BYTES 250000           /* of entries in one line */
-#define SESSION_SHIFT 20                  /* the higher bits of msg_id identify a session */
+#define SLEEP_MAX_MS 30000      /* Ringside refuses to wait for more than a minute */
+#define REPORT_MAX_BYTES 250000 /* of entries in one line */
+#define SESSION_SHIFT 20        /* the higher bits of msg_id identify a session */
+#define COMMAND_BIT 1           /* in the hash of an entry */
+#define FRAMES_MAX 12           /* in the stack of a crash */
 #define NEVER INT64_MAX
 
 struct task { /* a timer, or deferred work, which is due when Ringside says so */
@@ -32,7 +36,6 @@ static thread_local bool is_kit_thread;
 static struct {
     struct rs_adapter adapter;
     struct rs_config config;
-    char **argv;
     json_t *features;
     bool is_virtual;
     int64_t now_ms, last_task;
@@ -45,7 +48,9 @@ static struct {
     struct rs_buffer skipped;       /* an int64_t for each index that rs_apply has just missed */
     json_t *values, *sessions;      /* the store */
     json_int_t applied;
-    bool is_in_snapshot;        /* the store has not changed since rs_snapshot or rs_restore */
+    json_int_t
+        next_command;    /* the first entry after the last snapshot's contents that may be one */
+    bool is_in_snapshot; /* the store has not changed since rs_snapshot or rs_restore */
     json_t *records, *unsynced; /* the journal: bytes by key, and hexadecimal text or null by key */
     int journal_fd, output_fd;
 } kit;
@@ -425,12 +430,22 @@ json_t *rs_read(const char *command)
     return reply;
 }
 
+/* Return true if the last report had an entry of the library's own at this index. */
+static bool is_own_entry(int64_t index)
+{
+    const uint64_t *hashes = (const uint64_t *)(void *)kit.hashes.data;
+    bool is_reported = index > kit.state.snapshot_index && index <= kit.state.last;
+    return is_reported && !(hashes[index - kit.state.snapshot_index - 1] & COMMAND_BIT);
+}
+
 char *rs_snapshot(void)
 {
     REQUIRE_KIT_THREAD();
     kit.is_in_snapshot = true;
+    if (kit.next_command <= kit.applied) kit.next_command = kit.applied + 1;
+    while (is_own_entry(kit.next_command)) kit.next_command++;
 
-    json_t *contents = json_pack("[IOO]", kit.applied, kit.values, kit.sessions);
+    json_t *contents = json_pack("[IIOO]", kit.applied, kit.next_command, kit.values, kit.sessions);
     char *text = json_dumps(contents, JSON_COMPACT);
     json_decref(contents);
     return text;
@@ -444,7 +459,8 @@ void rs_restore(const void *data, size_t size)
     json_decref(kit.sessions);
 
     json_t *contents = json_loadb((const char *)data, size, JSON_DISABLE_EOF_CHECK, NULL);
-    require(json_unpack(contents, "[IOO]", &kit.applied, &kit.values, &kit.sessions) == 0,
+    require(json_unpack(contents, "[IIOO]", &kit.applied, &kit.next_command, &kit.values,
+                        &kit.sessions) == 0,
             "rs_restore got %zu bytes that are not from rs_snapshot", size);
     json_decref(contents);
 }
@@ -556,7 +572,8 @@ static uint64_t hash_at(int64_t index)
 {
     struct rs_entry entry = entry_at(index);
     const char *text = entry.command ? entry.command : entry.text;
-    return hash_of((uint64_t)entry.term << 32, text, strlen(text));
+    uint64_t hash = hash_of((uint64_t)entry.term << 32, text, strlen(text));
+    return hash << 1 | (entry.command ? COMMAND_BIT : 0);
 }
 
 /* Return [index, term, text], with a text such as "put x 3". */
@@ -693,6 +710,15 @@ static void report_changes(const struct rs_state *state)
     kit.state = *state;
 }
 
+static void warn_of_hidden_entry(void)
+{
+    static const char text[] =
+        "a snapshot may have lost a command: it replaces an entry that its "
+        "store has skipped. For an entry without a command, pass NULL to rs_apply";
+    post(&kit.output, json_string("ringside"),
+         json_pack("{ss ss}", "type", "warning", "text", text));
+}
+
 /* Only the log can tell whether a skipped entry was a command or one of the library's own. */
 static void check_skipped_entries(void)
 {
@@ -701,6 +727,9 @@ static void check_skipped_entries(void)
         bool is_in_log = skipped[i] > kit.state.snapshot_index && skipped[i] <= kit.state.last;
         if (kit.adapter.entry == NULL || (is_in_log && entry_at(skipped[i]).command != NULL))
             rs_fail("state-machine-safety: the library has skipped entry %" PRId64, skipped[i]);
+
+        bool is_hidden = skipped[i] <= kit.state.snapshot_index && skipped[i] >= kit.next_command;
+        if (is_hidden) warn_of_hidden_entry();
     }
     kit.skipped.size = 0;
 }
@@ -725,6 +754,117 @@ void rs_report(void)
 
     rs_append(&kit.output, kit.outbox.data, kit.outbox.size);
     kit.outbox.size = 0;
+    write_all(kit.output_fd, &kit.output, "stdout");
+}
+
+/* ---- Crashes. The heap may be damaged, so none of this allocates memory. ---- */
+
+struct place {
+    uintptr_t address; /* in memory, and then in the file */
+    const char *file;  /* "" for the program itself */
+};
+
+static int find_file(struct dl_phdr_info *file, size_t size, void *argument)
+{
+    struct place *place = (struct place *)argument;
+    uintptr_t address = place->address - file->dlpi_addr;
+    (void)size;
+    for (int i = 0; i < file->dlpi_phnum; i++) {
+        if (address - file->dlpi_phdr[i].p_vaddr >= file->dlpi_phdr[i].p_memsz) continue;
+        place->address = address;
+        place->file = file->dlpi_name;
+        return 1;
+    }
+    return 0;
+}
+
+/* Ask addr2line for a line such as "start at node.c:12". Return false if it knows no source. */
+static bool find_source(const char *file, const char *address, char *line, size_t size)
+{
+    int ends[2];
+    if (pipe(ends) != 0) return false;
+    if (vfork() == 0) {
+        dup2(ends[1], STDOUT_FILENO);
+        close(STDERR_FILENO);
+        execlp("addr2line", "addr2line", "-Cfpse", file, address, (char *)NULL);
+        _exit(1);
+    }
+
+    close(ends[1]);
+    ssize_t length = read(ends[0], line, size);
+    close(ends[0]);
+    if (length <= 0) return false;
+
+    line[length - 1] = '\0';
+    char *remark = strstr(line, " (discriminator");
+    if (remark != NULL) *remark = '\0';
+    return strchr(line, '?') == NULL;
+}
+
+/* The first line identifies the crash. Omit the C library, which is rarely to blame. */
+static void print_place(uintptr_t instruction)
+{
+    char program[4096] = "", address[32], line[512];
+    struct place place = { instruction, "" };
+    if (!dl_iterate_phdr(find_file, &place) || strstr(place.file, "/libc.so") != NULL) return;
+    if (place.file[0] == '\0' && readlink("/proc/self/exe", program, sizeof(program) - 1) > 0)
+        place.file = program;
+
+    snprintf(address, sizeof(address), "%#" PRIxPTR, place.address);
+    if (find_source(place.file, address, line, sizeof(line))) fprintf(stderr, "  at %s\n", line);
+    else fprintf(stderr, "  at %s+%s\n", basename(place.file), address);
+}
+
+/* Skip the handler's frames. In all but the interrupted one, the address follows a call. */
+static _Unwind_Reason_Code print_frame(struct _Unwind_Context *frame, void *argument)
+{
+    int *count = (int *)argument, is_interrupted;
+    uintptr_t address = _Unwind_GetIPInfo(frame, &is_interrupted);
+    if (*count == 0 && !is_interrupted) return _URC_NO_REASON;
+
+    print_place(is_interrupted ? address : address - 1);
+    return ++*count < FRAMES_MAX ? _URC_NO_REASON : _URC_END_OF_STACK;
+}
+
+/* A call through a bad pointer leaves no frame to start from, so go back to the call. */
+static void undo_bad_call(mcontext_t *machine, uintptr_t bad_address)
+{
+#if defined(__x86_64__)
+    if ((uintptr_t)machine->gregs[REG_RIP] != bad_address) return;
+    machine->gregs[REG_RIP] = *(greg_t *)machine->gregs[REG_RSP] - 1;
+    machine->gregs[REG_RSP] += sizeof(greg_t);
+#elif defined(__aarch64__)
+    if (machine->pc == bad_address) machine->pc = machine->regs[30] - 1;
+#endif
+}
+
+static void on_crash(int number, siginfo_t *info, void *context)
+{
+    int count = 0;
+    bool is_null =
+        number == SIGSEGV && info->si_code == SEGV_MAPERR && (uintptr_t)info->si_addr < 4096;
+    fprintf(stderr, "\nfatal signal: %s\n", is_null ? "null pointer" : strsignal(number));
+    if (number == SIGSEGV)
+        undo_bad_call(&((ucontext_t *)context)->uc_mcontext, (uintptr_t)info->si_addr);
+    _Unwind_Backtrace(print_frame, &count);
+    raise(number);
+}
+
+/* Keep the handlers of a sanitizer. A separate stack also works after endless recursion. */
+static void catch_crashes(void)
+{
+    static const int numbers[] = { SIGSEGV, SIGBUS, SIGFPE, SIGILL };
+    static char memory[1 << 17];
+    stack_t stack = { memory, 0, sizeof(memory) };
+    sigaltstack(&stack, NULL);
+
+    for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+        struct sigaction action;
+        if (sigaction(numbers[i], NULL, &action) != 0 || action.sa_handler != SIG_DFL) continue;
+        action.sa_sigaction = on_crash;
+        action.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_RESETHAND | SA_NODEFER;
+        sigaction(numbers[i], &action, NULL);
+    }
 }
 
 /* ---- The event loop ---- */
@@ -800,20 +940,6 @@ static void handle(const json_t *message)
     end_event();
 }
 
-/* A reset stands for a kill. Executing the program again forgets the library's globals and threads,
- * and gives it no chance to flush its files. */
-static void reset_on_init(const json_t *message)
-{
-    const json_t *body = json_object_get(message, "body");
-    if (json_object_get(body, "node_id") == NULL) return;
-
-    setenv(INIT_VARIABLE, json_dumps(message, JSON_COMPACT), 1);
-    dup2(kit.output_fd, STDOUT_FILENO);
-    for (int fd = STDERR_FILENO + 1; fd < 256; fd++) close(fd);
-    execvp(kit.argv[0], kit.argv);
-    require(false, "cannot execute %s: %s", kit.argv[0], strerror(errno));
-}
-
 void rs_fail(const char *format, ...)
 {
     char text[512];
@@ -827,7 +953,7 @@ void rs_fail(const char *format, ...)
         post(&kit.output, json_string("ringside"),
              json_pack("{ss ss}", "type", "idle", "failure", text));
         write_all(kit.output_fd, &kit.output, "stdout");
-        reset_on_init(read_message(-1));
+        json_decref(read_message(-1));
     }
 }
 
@@ -859,8 +985,8 @@ static void start(json_t *init)
     kit.sessions = json_object();
     memset(&kit.state, RS_UNKNOWN, sizeof(kit.state));
 
-    json_object_update_new(kit.features, json_pack("{ss sb sb}", "clock", "virtual", "reset", true,
-                                                   "snapshots", kit.adapter.snapshot != NULL));
+    json_object_update_new(kit.features, json_pack("{ss sb}", "clock", "virtual", "snapshots",
+                                                   kit.adapter.snapshot != NULL));
     post(&kit.output, json_incref(json_object_get(init, "src")),
          json_pack("{ss sO sO}", "type", "init_ok", "in_reply_to", json_object_get(body, "msg_id"),
                    "ringside", kit.features));
@@ -884,7 +1010,7 @@ static json_t *end_turn(void)
 void rs_main(char **argv, const struct rs_adapter *adapter)
 {
     is_kit_thread = true;
-    kit.argv = argv;
+    (void)argv;
     kit.adapter = *adapter;
     kit.features = json_loads(adapter->features ? adapter->features : "{}", 0, NULL);
     require(json_is_object(kit.features), "the adapter's features are not a JSON object");
@@ -898,11 +1024,10 @@ void rs_main(char **argv, const struct rs_adapter *adapter)
     dup2(STDERR_FILENO, STDOUT_FILENO);
     setvbuf(stdout, NULL, _IONBF, 0);
 
-    const char *init = getenv(INIT_VARIABLE);
-    start(init != NULL ? json_loads(init, 0, NULL) : read_message(-1));
+    catch_crashes();
+    start(read_message(-1));
     for (;;) {
         json_t *message = end_turn();
-        reset_on_init(message);
         read_clock(message);
 
         run_timers();

@@ -9,7 +9,8 @@
  * Ownership  Functions copy what they keep. Arguments of callbacks are valid until they return.
  * Errors     No function returns an error. Misuse, a failed disk or a lack of memory ends the
  *            process with one line on stderr. Ringside counts an exit after a disk fault as a kill.
- * Restarts   Each start of a node executes the program anew, so an adapter needs no cleanup.
+ * Restarts   Each start of a node is a new process, so an adapter needs no cleanup.
+ * Crashes    A segmentation fault prints a stack. It has lines if you compile with -g.
  * Output     stdout belongs to the kit. After rs_main, printf writes to stderr, the node's log. */
 #ifndef RINGSIDE_H
 #define RINGSIDE_H
@@ -69,7 +70,8 @@ struct rs_entry {
     const char *text;    /* describes such an entry, equally on all nodes; NULL means "no-op" */
 };
 
-/* RS_ADD ends with a voter. RS_VOTERS replaces all voters, and RS_TRANSFER names the next leader. */
+/* RS_ADD ends with a voter. RS_VOTERS replaces all voters, and RS_TRANSFER names the next
+ * leader. */
 enum rs_op { RS_ADD, RS_ADD_LEARNERS, RS_PROMOTE, RS_DEMOTE, RS_REMOVE, RS_VOTERS, RS_TRANSFER };
 
 /* A request to change members. Copy it to answer it later. */
@@ -83,7 +85,7 @@ struct rs_change {
 /* The members from `end_event` on may be NULL. */
 struct rs_adapter {
     /* A JSON object with members of init_ok.ringside (docs/node-protocol.md), such as
-     * "{\"syncs\": true}". The kit adds "clock", "reset" and "snapshots". */
+     * "{\"syncs\": true}". The kit adds "clock" and "snapshots". */
     const char *features;
 
     /* Load what is stored, and start the library. This runs once, before all other callbacks. */
@@ -114,14 +116,15 @@ struct rs_adapter {
     void (*change)(const struct rs_change *change);
 };
 
-/* Run the node until its input ends. `argv` is that of main, and is used for restarts. */
+/* Run the node until its input ends. `argv` is not used. */
 __attribute__((noreturn)) void rs_main(char **argv, const struct rs_adapter *adapter);
 
 /* Fail the run, because the library has a bug. Unlike an exit, a disk fault cannot excuse this. */
 __attribute__((noreturn, format(printf, 1, 2))) void rs_fail(const char *format, ...);
 
 /* Report now, and send the messages so far. Use this for a state that ends before its event does,
- * such as a configuration that a leader replaces at once. It calls `state` and `entry`. */
+ * such as a configuration that a leader replaces at once, or after a message that must not precede
+ * its sync. It calls `state` and `entry`. */
 void rs_report(void);
 
 /* ---- Time, random numbers and deferred work ---- */
@@ -180,7 +183,8 @@ void rs_reply_change(const struct rs_change *change, const char *reason);
 /* Execute a committed entry, on every node. Return a new reply, or NULL if none is due. Pass it to
  * rs_reply on the node that got the request, and to json_decref on the others. The run fails if an
  * entry is applied twice or a command is skipped. For the library's own entries, pass NULL as the
- * command; if the adapter has `entry`, you may leave these calls out. */
+ * command; if the adapter has `entry`, you may leave these calls out, at the risk of a warning if a
+ * snapshot ends with such an entry. */
 json_t *rs_apply(int64_t index, const char *command);
 
 /* Execute a read that bypasses the log, and return a new reply, or NULL if none is due. */

@@ -14,6 +14,7 @@
 /* A program that writes more lines than this after a panic message has probably recovered. */
 enum { TRAILER_LINES = 8, USAGE_LINES = 100 };
 
+#define SIGNAL_MARK "fatal signal: " /* see examples/c/ringside.c */
 #define RUST_MARK " panicked at "
 #define ASSERT_MARK ": Assertion "
 #define CPP_MARK "what():  "
@@ -61,8 +62,8 @@ static bool is_rust_heading(const char *line)
 
 static bool is_panic(const char *line)
 {
-    static const char *const marks[] = { RUST_MARK, ASSERT_MARK, "Exception in thread ",
-                                         "Caused by: ", "Sanitizer: " };
+    static const char *const marks[] = { RUST_MARK,     ASSERT_MARK,   "Exception in thread ",
+                                         "Caused by: ", "Sanitizer: ", SIGNAL_MARK };
     for (size_t i = 0; i < COUNT(marks); i++)
         if (strstr(line, marks[i]) != NULL) return true;
     return is_go_panic(line) || is_python_heading(line) || starts_with(line, CPP_MARK);
@@ -283,6 +284,10 @@ uint64_t panic_signature(const char *reason, const char *origin)
 
 uint64_t panic_scanner_signature(const struct panic_scanner *scanner, const char *cause)
 {
+    /* all segmentation faults have the same words, so the line or the address must count */
+    if (starts_with(scanner->reason, SIGNAL_MARK))
+        return XXH3_64bits(scanner->origin, strlen(scanner->origin));
+
     uint64_t lines = server_output_source_line(scanner->server.alarm) + scanner->origin_line;
     return panic_signature(cause, scanner->origin) + lines;
 }

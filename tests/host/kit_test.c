@@ -36,7 +36,7 @@ static void shell(const char *commands)
 
 static void build_as_c(void)
 {
-    shell("cc -std=c11" FLAGS KIT ADAPTER "-ljansson -o $D/node");
+    shell("cc -g -std=c11" FLAGS KIT ADAPTER "-ljansson -o $D/node");
 }
 
 static struct output run_node(const char *subcommand, const char *mode, const char *text)
@@ -63,6 +63,7 @@ static void c_node_passes_in_virtual_and_real_time(void **state)
     build_as_c();
 
     assert_passes(run_node("sim", "prints", plan));
+    assert_passes(run_node("sim", "leaves-folder", plan));
     assert_passes(run_node("run", "", plan));
     assert_passes(run_node("sim", "",
                            "cluster 1\n"
@@ -118,6 +119,44 @@ static void mistakes_are_named(void **state)
         assert_contains(output.code == 1 ? output.err : output.out, rows[i].text);
     }
     shell("rm -f $TMPDIR/ringside-*");
+}
+
+static void reply_before_its_sync_is_caught(void **state)
+{
+    UNUSED(state);
+    static const char text[] =
+        "cluster 1\nrepeat 20\nput a 1\nwait 1s\nkill 1 before-write\n"
+        "put a 2 expect any result\npower-cut 1\nrestart 1\nwait 1s\nget a\nend\n";
+    build_as_c();
+
+    assert_int_equal(run_node("sim", "", text).code, EXIT_OK);
+    assert_int_equal(run_node("sim", "replies-early", text).code, EXIT_UNSAFE);
+}
+
+static void snapshot_may_lack_only_entries_without_a_command(void **state)
+{
+    UNUSED(state);
+    static const char text[] = "cluster 1\nput a 1\nkill 1\nrestart 1\nwait 1s\n"
+                               "snapshot 1\nwait 1s\nkill 1\nrestart 1\nput a 2\nget a\n";
+    build_as_c();
+
+    assert_passes(run_node("sim", "", text));
+    assert_contains(run_node("sim", "early-snapshot", text).out, "may have lost a command");
+}
+
+static void each_place_of_a_crash_has_its_own_id(void **state)
+{
+    UNUSED(state);
+    static const char *const modes[] = { "null-write", "null-string", "null-call" };
+    unsigned long ids[COUNT(modes)];
+    build_as_c();
+
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        const char *out = run_node("sim", modes[i], plan).out;
+        assert_contains(out, "request at single.c:");
+        ids[i] = strtoul(value_after(out, "# crash/"), NULL, 16);
+        for (size_t earlier = 0; earlier < i; earlier++) assert_int_not_equal(ids[earlier], ids[i]);
+    }
 }
 
 /* `talk BODY...` starts node 1 of 3, and sends it these messages of a client. */
@@ -176,6 +215,9 @@ int main(void)
         IN_SANDBOX(c_node_passes_in_virtual_and_real_time),
         IN_SANDBOX(cpp_node_passes_with_the_kit_in_either_language),
         IN_SANDBOX(mistakes_are_named),
+        IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),
+        IN_SANDBOX(snapshot_may_lack_only_entries_without_a_command),
+        IN_SANDBOX_FAILED(each_place_of_a_crash_has_its_own_id),
         IN_SANDBOX(journal_drops_a_torn_line_and_refuses_a_damaged_one),
         IN_SANDBOX(reports_have_every_member_and_fit_in_lines),
         IN_SANDBOX(only_sensible_changes_reach_the_adapter),

@@ -5,12 +5,15 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 static const char *mode = "";
 static struct {
     int64_t term, last, snapshot_index, snapshot_term;
 } disk;
 static int64_t durable, applied;
+static char *volatile null_text;
+static void (*volatile null_function)(void);
 
 static bool is(const char *name)
 {
@@ -51,6 +54,8 @@ static void save(void)
     durable = disk.last;
 }
 
+static void snapshot(void);
+
 static void apply(void *unused)
 {
     (void)unused;
@@ -59,6 +64,7 @@ static void apply(void *unused)
         bool is_skipped = command == NULL || (is("skips") && applied == 2);
         if (is_skipped) continue;
 
+        if (is("early-snapshot")) snapshot();
         json_t *reply = rs_apply(applied, command);
         if (is("applies-twice")) rs_apply(applied, command);
         rs_reply(command, reply);
@@ -80,10 +86,24 @@ static void receive(int from, const void *data, size_t size)
     rs_defer(RS_WRITE, end_write, NULL);
 }
 
+static void reply_early(const char *command)
+{
+    receive(1, command, strlen(command) + 1);
+    applied = durable = disk.last;
+    rs_reply(command, rs_apply(applied, command));
+    rs_report();
+    save();
+}
+
 static void request(const char *command, bool is_read)
 {
+    if (is("null-write")) *null_text = 0;
+    if (is("null-string")) applied = (int64_t)strlen(null_text);
+    if (is("null-call")) null_function();
+
     bool is_current = durable > 0 && applied == disk.last;
-    if (is_read && is_current) rs_reply(command, rs_read(command));
+    if (is("replies-early") && !is_read) reply_early(command);
+    else if (is_read && is_current) rs_reply(command, rs_read(command));
     else rs_send(1, "propose", disk.term, command, strlen(command) + 1);
 }
 
@@ -137,6 +157,8 @@ static void start(const struct rs_config *config)
     if (is("bad-node")) rs_send(config->node_count + 1, "hello", RS_UNKNOWN, "", 0);
     if (is("undeclared")) rs_defer(RS_SNAPSHOT, apply, NULL);
     if (is("bad-snapshot")) rs_restore("[1]", 3);
+    if (is("leaves-folder") && (access("README.md", F_OK) != 0 || chdir("/") != 0))
+        rs_fail("a restart has kept the working directory");
     if (is("prints")) puts("this is not JSON");
 
     int64_t timer = rs_after(100, fail, text);
