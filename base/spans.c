@@ -1,6 +1,8 @@
 /* base/spans.c - stores the texts of all spans one after another. */
 #include "base/spans.h"
 
+#include "base/character.h"
+
 static uint16_t used_bytes(const struct spans *spans)
 {
     return (uint16_t)MIN_OF(spans->out.length, sizeof(spans->text) - 1);
@@ -39,7 +41,9 @@ int spans_length(const struct spans *spans, uint32_t i, detail_set kept)
 int spans_width(const struct spans *spans, detail_set kept)
 {
     int width = 0;
-    for (uint32_t i = 0; i < spans->count; i++) width += spans_length(spans, i, kept);
+    for (uint32_t i = 0; i < spans->count; i++)
+        width +=
+            text_prefix_width(spans->text + spans->span[i].start, spans_length(spans, i, kept));
     return width;
 }
 

@@ -26,7 +26,7 @@ struct span {
     uint16_t start;     /* its offset in `text`; set by spans_next */
 };
 
-/* A zeroed struct is an empty line, and may be copied. Each byte takes one column. Text beyond
+/* A zeroed struct is an empty line, and may be copied. Text beyond
  * SPANS_BYTES is cut off, and spans beyond SPANS_MAX join the last one. */
 enum { SPANS_MAX = 128, SPANS_BYTES = 1536 };
 struct spans {
@@ -50,7 +50,7 @@ struct out *spans_next_form(struct spans *spans);
 /* Return the details to keep in `width` columns: each one that still fits, in the order of their
  * importance. The line can be too wide even without details. */
 detail_set spans_fit(const struct spans *spans, int width);
-/* Return the length of span `i`, or 0 if it is not shown with the details `kept`. */
+/* Return the bytes of span `i`, or 0 if it is not shown with the details `kept`. */
 int spans_length(const struct spans *spans, uint32_t i, detail_set kept);
 int spans_width(const struct spans *spans, detail_set kept);
 /* Write the line to a buffer of `size` > 0 bytes, and return `text`. */

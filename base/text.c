@@ -1,6 +1,8 @@
 /* base/text.c - parses and prints numbers, times and words. */
 #include "base/text.h"
 
+#include "base/character.h"
+
 #include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -97,6 +99,9 @@ void out_add(struct out *out, const char *format, ...)
     va_end(arguments);
     CHECK(length >= 0);
     out->length += (size_t)length;
+
+    bool is_truncated = room > 0 && (size_t)length >= room;
+    if (is_truncated) out->text[utf8_whole_length(out->text, out->size - 1)] = '\0';
 }
 
 void out_decimal(struct out *out, uint64_t value, uint64_t scale)
@@ -142,12 +147,23 @@ void out_time_range(struct out *out, uint64_t min_ns, uint64_t max_ns)
     out_time(out, max_ns);
 }
 
+static size_t printable_length(const char *text)
+{
+    return text[0] != '\0' ? utf8_printable_length(text, strnlen(text, MB_LEN_MAX)) : 0;
+}
+
+/* Return the length of the printable start of a text. */
+static size_t printable_span(const char *text)
+{
+    size_t span = 0;
+    for (size_t length; (length = printable_length(text + span)) > 0;) span += length;
+    return span;
+}
+
 static bool is_bare_word(const char *word)
 {
     if (word[0] == '\0' || word[0] == '#' || word[0] == '"') return false;
-    for (const char *p = word; *p != '\0'; p++)
-        if (*p <= ' ' || *p > '~' || strchr("\"\\|<>", *p) != NULL) return false;
-    return true;
+    return word[printable_span(word)] == '\0' && strpbrk(word, " \"\\|<>") == NULL;
 }
 
 void out_entries(struct out *out, uint64_t first, uint64_t last)
@@ -173,12 +189,14 @@ void out_word(struct out *out, const char *word)
         return;
     }
     out_add(out, "\"");
-    for (const char *p = word; *p != '\0'; p++) {
+    for (const char *p = word; *p != '\0';) {
+        size_t length = printable_length(p);
         if (*p == '"' || *p == '\\') out_add(out, "\\%c", *p);
         else if (*p == '\n') out_add(out, "\\n");
         else if (*p == '\t') out_add(out, "\\t");
-        else if (*p >= ' ' && *p <= '~') out_add(out, "%c", *p);
+        else if (length > 0) out_add(out, "%.*s", (int)length, p);
         else out_add(out, "\\x%02x", (unsigned char)*p);
+        p += MAX_OF(length, 1u);
     }
     out_add(out, "\"");
 }
@@ -199,8 +217,13 @@ void out_shell_word(struct out *out, const char *word)
 void out_characters(struct out *out, const uint64_t *words, size_t count)
 {
     const char *bytes = (const char *)words;
-    for (size_t i = 0; i < count * sizeof(*words) && bytes[i] != '\0'; i++)
-        out_add(out, "%c", bytes[i] >= ' ' && bytes[i] <= '~' ? bytes[i] : '?');
+    size_t end = strnlen(bytes, count * sizeof(*words));
+    for (size_t at = 0; at < end;) {
+        size_t length = utf8_printable_length(bytes + at, end - at);
+        if (length > 0) out_add(out, "%.*s", (int)length, bytes + at);
+        else out_add(out, "?");
+        at += MAX_OF(length, 1u);
+    }
 }
 
 size_t time_print(uint64_t ns, char *text, size_t size)
@@ -232,5 +255,5 @@ void text_make_printable(char *text)
 void text_sanitize(char *text, size_t size)
 {
     text[size - 1] = '\0';
-    text_make_printable(text);
+    for (text += printable_span(text); *text != '\0'; text += printable_span(text)) *text = '?';
 }

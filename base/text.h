@@ -43,8 +43,8 @@ void out_entries(struct out *out, uint64_t first, uint64_t last);
 void out_word(struct out *out, const char *word);
 /* Print a string as a single word for the shell, on one line. Add quotes only if necessary. */
 void out_shell_word(struct out *out, const char *word);
-/* Print the string packed into `count` 64-bit words, up to its first null byte. Characters other
- * than printable ASCII become '?'. */
+/* Print the string packed into `count` 64-bit words, up to its first null byte. Bytes other
+ * than printable UTF-8 become '?'. */
 void out_characters(struct out *out, const uint64_t *words, size_t count);
 /* Format a single value into a buffer. Like snprintf, these return the length before truncation. */
 size_t time_print(uint64_t ns, char *text, size_t size);
@@ -54,7 +54,8 @@ bool text_begins_with_word(const char *line, const char *word);
 /* Replace every byte that is not printable ASCII with '?', so that a terminal cannot interpret
  * it. */
 void text_make_printable(char *text);
-/* Null-terminate an untrusted string of `size` bytes, and make it printable. */
+/* Null-terminate an untrusted string of `size` bytes, and replace all but printable UTF-8 with
+ * '?'. */
 void text_sanitize(char *text, size_t size);
 
 #endif

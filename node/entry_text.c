@@ -2,22 +2,29 @@
  * long. */
 #include "node/entry_text.h"
 
+#include "base/character.h"
 #include "base/text.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
-/* Print bytes, escaping everything but printable ASCII. Unless `is_text` is set, also escape quotes
+/* Return the length of the first character, or 0 if it needs an escape. */
+static size_t plain_length(const uint8_t *bytes, size_t count, bool is_text)
+{
+    if (!is_text && (bytes[0] == '"' || bytes[0] == '\\')) return 0;
+    return utf8_printable_length((const char *)bytes, count);
+}
+
+/* Print bytes, escaping everything but printable UTF-8. Unless `is_text` is set, also escape quotes
  * and backslashes. Read only as many bytes as can be shown (ET3). */
 static void out_bytes(struct out *out, const uint8_t *bytes, size_t count, bool is_text)
 {
     size_t end = MIN_OF(count, out->size), at = 0;
     while (at < end) {
         size_t from = at;
-        while (at < end && bytes[at] >= ' ' && bytes[at] <= '~' &&
-               (is_text || (bytes[at] != '"' && bytes[at] != '\\')))
-            at++;
+        for (size_t length; at < end && (length = plain_length(bytes + at, end - at, is_text)) > 0;)
+            at += length;
         out_add(out, "%.*s", (int)(at - from), (const char *)bytes + from);
         if (at < end) out_add(out, "\\x%02x", bytes[at++]);
     }
@@ -106,6 +113,7 @@ static size_t mark_truncation(struct out *out)
         at -= back;
         break;
     }
+    at = utf8_whole_length(out->text, at);
     snprintf(out->text + at, out->size - at, "%s", mark);
     return strlen(out->text);
 }

@@ -14,6 +14,7 @@
 #include "viz/paint/panes.h"
 #include "viz/stderr_buffer.h"
 #include "viz/terminal_input.h"
+#include "viz/terminal_modes.h"
 #include "viz/terminal_restore.h"
 #include "viz/view/auto_stop.h"
 #include "viz/view/key_table.h"
@@ -344,6 +345,12 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
     int kind;
     bool first = true;
     while (!view->quit && !end_requested && (kind = terminal_read_key(&input, &key)) != ERR) {
+        if (kind == OK && terminal_take_suspend_key(key)) return;
+        if (kind == TERMINAL_PASTE) {
+            prompt_keys_paste(view, input.paste.line, input.paste.has_more);
+            continue;
+        }
+
         /* read the cluster again, because it may have changed since the last frame */
         if (first) read_cluster(scene, view);
         first = false;
@@ -380,6 +387,9 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
     uint64_t period_ns = NS_PER_S / MIN_OF(MAX_OF(options->frames_per_second, 1), 60);
     while (!view->quit && !end_requested &&
            (options->has_ended == NULL || !options->has_ended(options->context))) {
+        terminal_enter();
+        if (end_requested) break;
+
         uint64_t now_ns = real_now_ns();
         getmaxyx(stdscr, view->rows, view->columns);
         read_cluster(scene, view);
@@ -400,6 +410,7 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         handle_keys(view, scene, options);
         if (input.is_light != was_light) theme_define_colors(&view->theme, input.is_light);
         commands_show_replies(view, scene->live, options);
+        terminal_suspend_if_requested();
     }
 }
 
@@ -410,7 +421,7 @@ static struct theme open_theme(const struct viz_options *options)
     input = (struct terminal_input){ 0 };
     if (theme.scheme != VIZ_256 || options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT)
         return theme;
-    refresh(); /* return to curses mode, in which the reply is not echoed */
+    terminal_enter(); /* in curses mode, the reply is not echoed */
     terminal_ask_background(&input);
     theme_define_colors(&theme, input.is_light);
     return theme;
@@ -496,21 +507,30 @@ static void run_scene(const struct viz_options *options)
     close_view(view, &scene, options);
 }
 
-/* Accept the escape sequences of all common terminals. TERM is often inaccurate: tmux
- * sends ESC [ 4 ~ for End even if TERM is xterm-256color. */
+/* Accept the escape sequences of all common terminals. TERM is often inaccurate: tmux sends ESC [ 4
+ * ~ for End even if TERM is xterm-256color, and PuTTY calls itself xterm, but has its own F1 to
+ * F4. */
 static void define_keys(void)
 {
     static const struct {
         const char *sequence;
         int key;
     } rows[] = {
-        { "\033[1~", KEY_HOME },  { "\033[7~", KEY_HOME },  { "\033[H", KEY_HOME },
-        { "\033OH", KEY_HOME },   { "\033[4~", KEY_END },   { "\033[8~", KEY_END },
-        { "\033[F", KEY_END },    { "\033OF", KEY_END },    { "\033[3~", KEY_DC },
-        { "\033[5~", KEY_PPAGE }, { "\033[6~", KEY_NPAGE }, { "\033[A", KEY_UP },
-        { "\033OA", KEY_UP },     { "\033[B", KEY_DOWN },   { "\033OB", KEY_DOWN },
-        { "\033[C", KEY_RIGHT },  { "\033OC", KEY_RIGHT },  { "\033[D", KEY_LEFT },
-        { "\033OD", KEY_LEFT },
+        { "\033[1~", KEY_HOME },  { "\033[7~", KEY_HOME },   { "\033[H", KEY_HOME },
+        { "\033OH", KEY_HOME },   { "\033[4~", KEY_END },    { "\033[8~", KEY_END },
+        { "\033[F", KEY_END },    { "\033OF", KEY_END },     { "\033[3~", KEY_DC },
+        { "\033[5~", KEY_PPAGE }, { "\033[6~", KEY_NPAGE },  { "\033[A", KEY_UP },
+        { "\033OA", KEY_UP },     { "\033[B", KEY_DOWN },    { "\033OB", KEY_DOWN },
+        { "\033[C", KEY_RIGHT },  { "\033OC", KEY_RIGHT },   { "\033[D", KEY_LEFT },
+        { "\033OD", KEY_LEFT },   { "\033[11~", KEY_F(1) },  { "\033[12~", KEY_F(2) },
+        { "\033[13~", KEY_F(3) }, { "\033[14~", KEY_F(4) },  { "\033[15~", KEY_F(5) },
+        { "\033[17~", KEY_F(6) }, { "\033[18~", KEY_F(7) },  { "\033[19~", KEY_F(8) },
+        { "\033[20~", KEY_F(9) }, { "\033[21~", KEY_F(10) }, { "\033OP", KEY_F(1) },
+        { "\033OQ", KEY_F(2) },   { "\033OR", KEY_F(3) },    { "\033OS", KEY_F(4) },
+        { "\033OT", KEY_F(5) },   { "\033OU", KEY_F(6) },    { "\033OV", KEY_F(7) },
+        { "\033OW", KEY_F(8) },   { "\033OX", KEY_F(9) },    { "\033OY", KEY_F(10) },
+        { "\033[[A", KEY_F(1) },  { "\033[[B", KEY_F(2) },   { "\033[[C", KEY_F(3) },
+        { "\033[[D", KEY_F(4) },  { "\033[[E", KEY_F(5) },
     };
     for (size_t i = 0; i < COUNT(rows); i++) define_key(rows[i].sequence, rows[i].key);
 }
@@ -523,8 +543,10 @@ err_t viz_run(const struct viz_options *options)
     use_locale();
     terminal_save(&saved);
     stderr_buffer_open();
+    terminal_catch_suspend();
     SCREEN *screen = newterm(NULL, stdout, stdin);
     if (screen == NULL) {
+        terminal_release_suspend();
         stderr_buffer_close();
         return err_set(ERR_INPUT, "terminal type '%s' is not supported (try TERM=xterm)",
                        getenv("TERM"));
@@ -546,16 +568,13 @@ err_t viz_run(const struct viz_options *options)
      * movement, about 30 times per frame instead of once, and each write wakes up the terminal. The
      * first frame returns to curses mode. */
     endwin();
-    if (err == ERR_OK) {
-        run_scene(options);
-        /* if the window has grown, tmux would show a part of the last frame after the exit */
-        clear();
-        refresh();
-    }
-    /* endwin restores the terminal. Don't also call terminal_restore, because leaving the alternate
-     * screen twice would move the cursor. */
-    endwin();
+    if (err == ERR_OK) run_scene(options);
+
+    /* Don't also call terminal_restore: leaving the alternate screen twice would move the
+     * cursor. */
+    terminal_leave();
     delscreen(screen);
+    terminal_release_suspend();
     restore_signals();
     stderr_buffer_close();
     return err;

@@ -3,11 +3,16 @@
  * Its reply therefore shows that no other reply will follow. */
 #include "viz/terminal_input.h"
 
+#include "base/character.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #define REPLY_DUE_NS (NS_PER_S / 5)   /* a later reply changes the colors after the first frame */
 #define REPLY_LATE_NS (10 * NS_PER_S) /* after this time, assume that the terminal never replies */
+
+#define PASTE_OPENING "[200" /* between Esc and ~ */
+#define PASTE_CLOSING L"\033[201~"
 
 enum { ESC = '\033' };
 
@@ -63,6 +68,8 @@ static bool add_character(struct terminal_input *input, wint_t c)
     /* skip Alt+key, and the end of a reply */
     if (is_first) return input->may_be_key || (input->ends_color && c == '\\');
     if (is_color) parse_background(input);
+    else if (c == '~' && strcmp(input->sequence, PASTE_OPENING) == 0)
+        input->paste = (struct paste){ .is_open = true };
     else if (input->sequence[1] == '?' && c == 'c') input->query_ns = 0;
     return is_color ? c == '\a' : c >= '@' && c <= '~';
 }
@@ -79,22 +86,69 @@ static bool begin_sequence(struct terminal_input *input)
     return follows_key;
 }
 
-/* Handle the end of the available input. Only a reply may continue later (TI1). Return true if the
- * last character was the Esc key. */
+/* Handle the end of the available input. Only a reply or a paste may continue later (TI1). Return
+ * true if the last character was the Esc key. */
 static bool pause_sequence(struct terminal_input *input)
 {
     bool is_key = input->in_sequence && input->length == 0 && input->may_be_key;
     bool is_reply = input->length > 1 && (input->sequence[0] == ']' || input->sequence[1] == '?');
     bool may_be_reply = input->length <= 1 && is_query_newer(input, REPLY_LATE_NS);
-    if (!is_reply && !may_be_reply && !input->ends_color) input->in_sequence = false;
+    bool may_be_paste =
+        input->length > 1 && strncmp(input->sequence, PASTE_OPENING, input->length) == 0;
+    if (!is_reply && !may_be_reply && !may_be_paste && !input->ends_color)
+        input->in_sequence = false;
     input->may_be_key = false;
     return is_key;
 }
 
+/* Add a pasted character. Return true if it completes the closing bracket (TI3). */
+static bool add_to_paste(struct paste *paste, wchar_t c)
+{
+    paste->closing = c == PASTE_CLOSING[paste->closing] ? paste->closing + 1 : c == ESC;
+    paste->is_open = PASTE_CLOSING[paste->closing] != L'\0';
+    if (paste->closing > 0) return !paste->is_open;
+
+    bool is_blank = c <= L' ';
+    if (is_blank && paste->length == 0) return false;
+
+    paste->has_line_ended |= c == L'\n' || c == L'\r' || paste->length + 1 == COUNT(paste->line);
+    if (paste->has_line_ended) paste->has_more |= !is_blank;
+    else paste->line[paste->length++] = is_blank ? L' ' : c;
+    return false;
+}
+
+/* Like get_wch, which would discard the bytes that it cannot decode (UC2). */
+static int read_character(wint_t *key)
+{
+    int code = getch();
+    *key = (wint_t)code;
+    if (code == ERR) return ERR;
+    if (code > UCHAR_MAX) return KEY_CODE_YES;
+
+    char bytes[MB_LEN_MAX] = { (char)code };
+    size_t count = 1;
+    timeout(ESCDELAY);
+    while (mbrlen(bytes, count, &(mbstate_t){ 0 }) == (size_t)-2) {
+        code = getch();
+        if (code > UCHAR_MAX) ungetch(code);
+        if (code == ERR || code > UCHAR_MAX) break;
+        bytes[count++] = (char)code;
+    }
+    timeout(0);
+
+    wchar_t character;
+    size_t used = character_decode(bytes, count, &character);
+    while (count > used) ungetch((unsigned char)bytes[--count]);
+    *key = (wint_t)character;
+    return OK;
+}
+
 int terminal_read_key(struct terminal_input *input, wint_t *key)
 {
-    for (int kind; (kind = get_wch(key)) != ERR;) {
-        if (kind == OK && *key == ESC) {
+    for (int kind; (kind = read_character(key)) != ERR;) {
+        if (input->paste.is_open) {
+            if (kind == OK && add_to_paste(&input->paste, (wchar_t)*key)) return TERMINAL_PASTE;
+        } else if (kind == OK && *key == ESC) {
             if (begin_sequence(input)) return OK;
         } else if (kind != OK) {
             /* Alt and a function key; a resize must not swallow the Esc key before it */

@@ -79,6 +79,7 @@ void terminal_save(struct saved_terminal *saved)
         saved->length =
             add(saved->text, sizeof(saved->text), saved->length, capability(capabilities[i]));
     saved->length = add(saved->text, sizeof(saved->text), saved->length, mouse_off());
+    saved->length = add(saved->text, sizeof(saved->text), saved->length, PASTE_BRACKETS_OFF);
     saved->cursor_length = add(saved->cursor_text, sizeof(saved->cursor_text), 0, capability("sc"));
     del_curterm(cur_term);
 }

@@ -10,6 +10,10 @@
 #include "base/err.h"
 #include <termios.h>
 
+/* In this mode, a terminal marks the start and the end of pasted text. Others ignore it. */
+#define PASTE_BRACKETS_ON "\033[?2004h"
+#define PASTE_BRACKETS_OFF "\033[?2004l"
+
 struct saved_terminal {
     int fd; /* the terminal's descriptor; -1: there is no terminal to restore */
     struct termios settings;

@@ -1,6 +1,7 @@
 /* base/events/trace_event.c - the names of trace events and topics. */
 #include "base/events/trace_event.h"
 
+#include "base/character.h"
 #include "base/text.h"
 
 #include <string.h>
@@ -84,7 +85,7 @@ void trace_event_set_command(struct trace_event *event, const char *command)
     char text[TRACE_COMMAND_MAX + 1] = "";
     size_t size = sizeof(text) - 1, length = strlen(command);
     memcpy(text, command, MIN_OF(length, size));
-    if (length > size) memcpy(text + size - 3, "...", sizeof("..."));
+    if (length > size) memcpy(text + utf8_whole_length(text, size - 3), "...", sizeof("..."));
     memcpy(&event->term, text, sizeof(event->term));
     trace_event_set_characters(event, text + sizeof(event->term));
 }

@@ -15,7 +15,7 @@ enum preview_kind {
 };
 struct preview_entry {
     uint64_t index, term; /* the index is 0 if there is no entry */
-    char text[48];        /* printable ASCII, such as "put color red" */
+    char text[48];        /* printable UTF-8, such as "put color red" */
     uint8_t kind;         /* enum preview_kind */
     /* for PREVIEW_OPERATION */
     uint8_t op;

@@ -2,6 +2,7 @@
  * event. */
 #include "check/history/history_event.h"
 
+#include "base/character.h"
 #include "base/events/operation_event.h"
 
 #include <string.h>
@@ -12,6 +13,7 @@ static void copy_end(char *to, size_t size, const char *value)
     if (value == NULL) return;
 
     size_t bytes = strlen(value), skipped = bytes < size ? 0 : bytes - size + sizeof("...");
+    while (skipped < bytes && utf8_whole_length(value, skipped) < skipped) skipped++;
     out_add(&(struct out){ to, size, 0 }, "%s%s", skipped > 0 ? "..." : "", value + skipped);
 }
 

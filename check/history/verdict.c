@@ -2,6 +2,7 @@
  * operations, with times starting from 0. */
 #include "check/history/verdict.h"
 
+#include "base/character.h"
 #include "base/raft/raft_types.h"
 #include "base/text.h"
 #include "check/history/history_attempts.h"
@@ -29,7 +30,8 @@ static void write_text(const struct report *report, const char *text)
     char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];
     size_t length = strlen(text);
     bool fits = length <= VALUE_SHOWN;
-    snprintf(begin, sizeof(begin), "%.*s", fits ? VALUE_SHOWN : VALUE_SHOWN - 16, text);
+    snprintf(begin, sizeof(begin), "%.*s",
+             fits ? VALUE_SHOWN : (int)utf8_whole_length(text, VALUE_SHOWN - 16), text);
 
     if (report->history->has_literals && text[0] == '"') {
         snprintf(word, sizeof(word), "%s", begin);

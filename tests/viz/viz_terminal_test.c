@@ -1,5 +1,6 @@
 /* tests/viz/viz_terminal_test.c - the dashboard on a pseudoterminal: it shows the cluster, handles
  * resizes and keys, rejects unsuitable terminals, and always restores the terminal at the end. */
+#include <locale.h>
 #include <poll.h>
 #include <pty.h>
 #include <signal.h>
@@ -173,6 +174,8 @@ static void assert_given_back(struct terminal *terminal)
     assert_int_equal(now.c_iflag, terminal->before.c_iflag);
     assert_int_equal(now.c_oflag, terminal->before.c_oflag);
     assert_int_equal(now.c_lflag, terminal->before.c_lflag);
+    assert_int_equal(now.c_cc[VSUSP], terminal->before.c_cc[VSUSP]);
+    expect(terminal, expect(terminal, 0, PASTE_BRACKETS_ON), PASTE_BRACKETS_OFF);
     size_t left = expect_left(terminal);
     assert_null(strstr(terminal->output + left, "\033[?1049h"));
     /* the output does not hide the cursor again */
@@ -362,6 +365,8 @@ static void explicit_scheme_needs_no_query(void **state)
 
 /* ---- keys ---- */
 
+#define PASTE(text) "\033[200~" text "\033[201~"
+
 /* TERM is xterm-256color, but tmux and other terminals send different escape sequences. */
 static const struct sequence_row {
     const char *name, *keys, *sent;
@@ -375,6 +380,14 @@ static const struct sequence_row {
     { "Esc before a reply is a key", ":x\033" WHITE ATTRIBUTES "2K", "did <kill 2>" },
     { "Alt and a key have no effect", "2\0333K", "did <kill 2>" },
     { "an unknown key has no effect", "2\033[31~K", "did <kill 2>" },
+    { "F4 in PuTTY", "\033[14~", "from" },
+    { "F5 on the Linux console is not the key E", "\033[[E2K", "did <kill 2>" },
+    { "a paste opens the prompt, and waits for Enter", PASTE("\n kill 1\rqK\r") " 2\r",
+      "did <kill 1 2>" },
+    { "a paste has no editing keys", ":kill" PASTE("\033[H") " " PASTE("1\t2\025") "3\r",
+      "did <kill 1 2 3>" },
+    { "the rest of a paste does not vanish in silence", PASTE("heal\nheal"), "takes one line" },
+    { "an invalid byte is kept", ":get caf\xe9s\r", "caf\\xe9s>" },
 };
 
 static void escape_sequence_is_recognized(void **state)
@@ -385,6 +398,64 @@ static void escape_sequence_is_recognized(void **state)
     size_t at = expect(terminal, 0, "help");
     type(terminal, row->keys);
     expect(terminal, at, row->sent);
+    type(terminal, "\003");
+    assert_int_equal(terminal_wait(terminal), 0);
+    terminal_close(terminal);
+}
+
+static void bytes_are_kept_without_utf8(void **state)
+{
+    UNUSED(state);
+    struct terminal *terminal = terminal_open(80, 24);
+    setlocale(LC_CTYPE, "C");
+    setenv("LC_ALL", "C", 1);
+    terminal_start(terminal, "xterm", never);
+    setenv("LC_ALL", "C.UTF-8", 1);
+    size_t at = expect(terminal, 0, "help");
+    type(terminal, ":get café\r");
+    expect(terminal, at, "caf\\xc3\\xa9>");
+    type(terminal, "q");
+    assert_int_equal(terminal_wait(terminal), 0);
+    terminal_close(terminal);
+}
+
+/* Act as a shell: run the dashboard as a job, and say when it stops. */
+static _Noreturn void control_job(struct terminal *terminal)
+{
+    int status;
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    login_tty(terminal->slave);
+    pid_t job = fork();
+    if (job == 0) {
+        signal(SIGTTOU, SIG_IGN);
+        setpgid(0, 0);
+        tcsetpgrp(STDIN_FILENO, getpid());
+        dashboard(terminal, "xterm", never);
+    }
+    while (waitpid(job, &status, WUNTRACED) == job && WIFSTOPPED(status))
+        dprintf(STDOUT_FILENO, "Stopped");
+    _exit(status == 0 ? 0 : 1);
+}
+
+static void ctrl_z_works_during_a_frame(void **state)
+{
+    UNUSED(state);
+    struct terminal *terminal = terminal_open(80, 24);
+    fflush(NULL);
+    terminal->pid = fork();
+    if (terminal->pid == 0) control_job(terminal);
+    size_t at = expect(terminal, 0, "help");
+
+    type(terminal, "\023\f"); /* after Ctrl-S, the next frame blocks */
+    usleep(200000);
+    type(terminal, "\032\021");
+    at = expect(terminal, expect(terminal, at, "\033[?1049l"), "Stopped");
+    assert_given_back(terminal);
+
+    kill(tcgetpgrp(terminal->master), SIGCONT);
+    at = expect(terminal, expect(terminal, at, PASTE_BRACKETS_ON), "help");
+    type(terminal, "2K");
+    expect(terminal, at, "did <kill 2>");
     type(terminal, "q");
     assert_int_equal(terminal_wait(terminal), 0);
     terminal_close(terminal);
@@ -468,6 +539,8 @@ int main(void)
         cmocka_unit_test(keys_and_resizes_are_handled),
         cmocka_unit_test(late_reply_in_pieces_is_not_taken_for_keys),
         cmocka_unit_test(explicit_scheme_needs_no_query),
+        cmocka_unit_test(bytes_are_kept_without_utf8),
+        cmocka_unit_test(ctrl_z_works_during_a_frame),
         cmocka_unit_test(mouse_selects_items),
         cmocka_unit_test(missing_terminal_is_refused),
         cmocka_unit_test(resize_does_not_swallow_esc),

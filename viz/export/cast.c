@@ -15,10 +15,7 @@ struct cast {
     bool has_begun;
     uint64_t begin_ms, end_ms; /* playback times of the first frame and of the newest frame */
     struct style style;        /* the terminal's current style */
-    struct cell {
-        wchar_t character;
-        struct style style;
-    } cell[FILM_ROWS][FILM_COLUMNS]; /* the previous frame */
+    struct screen_cell cell[FILM_ROWS][FILM_COLUMNS]; /* the previous frame */
 };
 
 static void put_style(FILE *file, const struct style *style)
@@ -33,16 +30,19 @@ static void put_style(FILE *file, const struct style *style)
 /* Write the cells of a row that have changed. */
 static void put_row(struct cast *cast, WINDOW *window, int y, FILE *file)
 {
-    for (int x = 0, cursor = -1; x < FILM_COLUMNS; x++) {
-        struct cell *old = &cast->cell[y][x], new;
-        new.character = cell_read(window, y, x, &new.style);
-        if (new.character == old->character && style_equal(&new.style, &old->style)) continue;
+    struct screen_cell new;
+    for (int x = 0, cursor = -1; x < FILM_COLUMNS; x += new.width) {
+        struct screen_cell *old = &cast->cell[y][x];
+        new = cell_read(window, y, x);
+        if (wcscmp(new.text, old->text) == 0 && style_equal(&new.style, &old->style)) continue;
+
         if (cursor != x) fprintf(file, "\033[%d;%dH", y + 1, x + 1);
         if (!style_equal(&new.style, &cast->style)) put_style(file, &new.style);
-        put_utf8(file, new.character);
+        fprintf(file, "%ls", new.text);
         cast->style = new.style;
         *old = new;
-        cursor = x + 1;
+        if (new.width == 2 && x + 1 < FILM_COLUMNS) old[1] = (struct screen_cell){ 0 };
+        cursor = x + new.width;
     }
 }
 

@@ -1,25 +1,29 @@
 /* viz/export/cells.c - reads cells from curses, and encodes text. */
 #include "viz/export/cells.h"
 
-wchar_t cell_read(WINDOW *window, int y, int x, struct style *style)
+struct screen_cell cell_read(WINDOW *window, int y, int x)
 {
+    struct screen_cell result = { .text = L" ", .width = 1 };
+    struct style *style = &result.style;
     cchar_t cell;
-    wchar_t text[CCHARW_MAX + 1] = { 0 };
     attr_t attributes = 0;
     short pair = 0;
     *style = (struct style){
         .foreground = -1, .background = -1, .light_foreground = -1, .light_background = -1
     };
     if (mvwin_wch(window, y, x, &cell) == ERR ||
-        getcchar(&cell, text, &attributes, &pair, NULL) == ERR)
-        return L' ';
+        getcchar(&cell, result.text, &attributes, &pair, NULL) == ERR)
+        return result;
+
+    if (result.text[0] == L'\0') wcscpy(result.text, L" ");
+    result.width = MAX_OF(wcwidth(result.text[0]), 1);
     enum ink ink = pair > 0 ? (enum ink)(pair - 1) : INK_PLAIN;
     ink_colors(ink, false, &style->foreground, &style->background);
     ink_colors(ink, true, &style->light_foreground, &style->light_background);
     style->bold = (attributes & A_BOLD) != 0;
     style->underlined = (attributes & A_UNDERLINE) != 0;
     style->reversed = (attributes & A_REVERSE) != 0;
-    return text[0] == L'\0' ? L' ' : text[0];
+    return result;
 }
 
 bool style_equal(const struct style *a, const struct style *b)

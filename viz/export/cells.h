@@ -12,12 +12,17 @@ struct style {
     bool bold, underlined, reversed;
 };
 
-/* Return the character in a cell, and store its style in *style. An empty cell yields a space. */
-wchar_t cell_read(WINDOW *window, int y, int x, struct style *style);
+struct screen_cell {
+    wchar_t text[CCHARW_MAX + 1]; /* a character and its combining marks, or a space */
+    int width; /* 2 if it also covers the next cell, which readers must skip; else 1 */
+    struct style style;
+};
+
+struct screen_cell cell_read(WINDOW *window, int y, int x);
 bool style_equal(const struct style *a, const struct style *b);
 /* Return the RGB value of one of xterm's 256 colors, or `fallback` for -1. */
 unsigned color_rgb(int color, unsigned fallback);
-/* Write a character in UTF-8, independent of the locale. */
+/* Write a character below U+10000 in UTF-8, independent of the locale. */
 void put_utf8(FILE *file, wchar_t character);
 /* Write a string for HTML or XML. Escape special characters and omit control characters. */
 void put_escaped(FILE *file, const char *text);

@@ -15,8 +15,9 @@ struct colors {
 /* Read a cell. Return false if it looks empty. */
 static bool read_cell(WINDOW *window, int y, int x, wchar_t *character, struct colors *colors)
 {
-    struct style style;
-    *character = cell_read(window, y, x, &style);
+    struct screen_cell cell = cell_read(window, y, x);
+    struct style style = cell.style;
+    *character = cell.text[0];
     unsigned foreground = color_rgb(style.foreground, FOREGROUND);
     unsigned background = color_rgb(style.background, BACKGROUND);
     *colors = (struct colors){ .text = style.reversed ? background : foreground,
@@ -66,8 +67,7 @@ static void put_shapes(FILE *file, WINDOW *window, int y, int x, int end, unsign
 {
     bool is_open = false;
     for (; x < end; x++) {
-        struct style ignored;
-        wchar_t character = cell_read(window, y, x, &ignored);
+        wchar_t character = cell_read(window, y, x).text[0];
         if (!is_block(character)) continue;
         if (!is_open) fprintf(file, "<path fill=\"#%06x\" d=\"", color);
         is_open = true;
@@ -79,8 +79,7 @@ static void put_shapes(FILE *file, WINDOW *window, int y, int x, int end, unsign
 /* Return the character of a cell, or a space if the cell is drawn as a shape. */
 static wchar_t text_at(WINDOW *window, int y, int x)
 {
-    struct style ignored;
-    wchar_t character = cell_read(window, y, x, &ignored);
+    wchar_t character = cell_read(window, y, x).text[0];
     return is_block(character) ? L' ' : character;
 }
 
@@ -100,7 +99,12 @@ static void put_run(FILE *file, WINDOW *window, int y, int x, int end, const str
     fprintf(file, "<text x=\"%d\" y=\"%d\" textLength=\"%d\" fill=\"#%06x\"%s%s>", left,
             top + BASELINE, width, colors->text, colors->bold ? " font-weight=\"bold\"" : "",
             colors->underlined ? " text-decoration=\"underline\"" : "");
-    for (; x < end; x++) put_character(file, text_at(window, y, x));
+    while (x < end) {
+        struct screen_cell cell = cell_read(window, y, x);
+        for (const wchar_t *c = cell.text; *c != L'\0'; c++)
+            put_character(file, is_block(*c) ? L' ' : *c);
+        x += cell.width;
+    }
     fputs("</text>\n", file);
 }
 

@@ -1,6 +1,7 @@
 /* viz/input/keys.c - handles key presses, which change the view or prepare a command. */
 #include "viz/input/keys.h"
 
+#include "base/character.h"
 #include "viz/input/commands.h"
 #include "viz/input/menu_keys.h"
 #include "viz/input/prompt_keys.h"
@@ -310,9 +311,10 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
     } else if (!is_function_key && key >= '0' && key <= '9')
         view_select_peer(view, model,
                          view_type_digit(view, model, (uint32_t)(key - '0'), model->cluster.slots));
-    else if (!is_function_key && key > ' ' && key <= '~') {
-        char text[64];
-        snprintf(text, sizeof(text), "%c has no effect; ? lists all keys", (char)key);
+    else if (!is_function_key && key > ' ' && key != 0x7f) {
+        char name[MB_LEN_MAX], text[64];
+        text_encode((wchar_t[]){ (wchar_t)key, L'\0' }, name, sizeof(name));
+        snprintf(text, sizeof(text), "%s has no effect; ? lists all keys", name);
         view_show_message(view, false, text);
     }
 }

@@ -1,6 +1,7 @@
 /* viz/input/prompt_keys.c - prepares the command that the user types. */
 #include "viz/input/prompt_keys.h"
 
+#include "base/character.h"
 #include "base/text.h"
 #include "viz/input/split_vote.h"
 #include "viz/model/summary/summary.h"
@@ -205,11 +206,10 @@ void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, co
     size_t end = MIN_OF(column - 1, strlen(line));
     snprintf(before, sizeof(before), "%.*s", (int)(end + strcspn(line + end, " ")), line);
     struct prompt *prompt = &view->prompt;
-    prompt_open(prompt, L':', ""); /* it accepts only ASCII */
-    size_t length = mbstowcs(prompt->text, line, PROMPT_MAX - 1);
-    prompt->length = length == (size_t)-1 ? 0 : length;
-    prompt->text[prompt->length] = L'\0';
-    prompt->cursor = MIN_OF(mbstowcs(NULL, before, 0), prompt->length);
+    prompt_open(prompt, L':', before);
+    size_t cursor = prompt->length;
+    prompt_open(prompt, L':', line);
+    prompt->cursor = cursor;
     view_show_message(view, false, error);
 }
 
@@ -238,6 +238,19 @@ void prompt_keys_check(struct view *view, const struct model *model)
                                : "peers come last, after 'on'; Enter runs the corrected line");
     else prompt_keys_reopen(view, line, error.column, error.text);
     line[0] = '\0';
+}
+
+void prompt_keys_paste(struct view *view, const wchar_t *line, bool has_more)
+{
+    struct prompt *prompt = &view->prompt;
+    if (line[0] == L'\0' || view->menu.selected != 0) return;
+
+    view->help = view->asks_to_quit = view->shows_welcome = false;
+    view->message[0] = L'\0';
+    if (!prompt->open) prompt_open(prompt, L':', "");
+    if (!prompt_insert(prompt, line) || has_more)
+        view_show_message(view, false,
+                          "the prompt takes one line; the rest of the paste is left out");
 }
 
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,

@@ -13,6 +13,9 @@ void prompt_keys_open(struct view *view, const struct model *model, enum verb ve
 /* Handle a key while the prompt is open. */
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,
                         wint_t key);
+/* Insert a pasted line into the prompt, and open that if necessary. Only Enter runs it. `has_more`
+ * is true if the paste had further text. */
+void prompt_keys_paste(struct view *view, const wchar_t *line, bool has_more);
 /* If the line that the user has entered has a syntax error, reopen the prompt instead of sending
  * the line. If it is a write for a side that is electing a leader, let it wait. */
 void prompt_keys_check(struct view *view, const struct model *model);

@@ -1,6 +1,7 @@
 /* viz/model/entries.c - finds out which peers have an entry. */
 #include "viz/model/entries.h"
 
+#include "base/character.h"
 #include "base/text.h"
 
 #include <stdio.h>
@@ -224,5 +225,5 @@ int entries_spell(const struct preview_entry *entry, bool has_key, char *text, s
     }
 
     out_add(&out, "%.*s", end - from, entry->text + from);
-    return (int)strlen(text);
+    return text_width(text);
 }

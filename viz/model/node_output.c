@@ -33,7 +33,7 @@ void node_output_read(const struct region *region, uint32_t peer, struct node_ou
         while (start > 0 && text[start - 1] != '\n') start--;
         char *line = output->lines[NODE_LINES - 1 - output->count++];
         snprintf(line, sizeof(output->lines[0]), "%.*s", (int)(end - start), text + start);
-        text_make_printable(line);
+        text_sanitize(line, sizeof(output->lines[0]));
         end = start;
     }
     memmove(output->lines[0], output->lines[NODE_LINES - output->count],

@@ -39,7 +39,24 @@ static int make_cell(const struct area *area, enum ink ink, wchar_t character, c
     return width;
 }
 
-int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character)
+/* Add a combining character, such as an accent, to the character that ends before column x. */
+static void put_mark(const struct area *area, int y, int x, wchar_t mark)
+{
+    cchar_t cell;
+    wchar_t text[CCHARW_MAX + 1] = { 0 };
+    attr_t attributes;
+    short pair;
+    if (y < 0 || y >= area->rows || x <= 0 || x > area->columns) return;
+    if (mvwin_wch(area->window, area->y + y, area->x + x - 1, &cell) == ERR) return;
+    if (getcchar(&cell, text, &attributes, &pair, NULL) == ERR || wcslen(text) == CCHARW_MAX)
+        return;
+
+    text[wcslen(text)] = mark;
+    setcchar(&cell, text, attributes, pair, NULL);
+    mvwadd_wchnstr(area->window, area->y + y, area->x + x - character_width(text[0]), &cell, 1);
+}
+
+static int put_cell(const struct area *area, int y, int x, enum ink ink, wchar_t character)
 {
     cchar_t cell;
     int width = make_cell(area, ink, character, &cell);
@@ -47,6 +64,21 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
     if (y >= 0 && y < area->rows && x >= 0 && x + width <= area->columns)
         mvwadd_wchnstr(area->window, area->y + y, area->x + x, &cell, 1);
     return x + width;
+}
+
+int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character)
+{
+    if (character_is_raw_byte(character)) { /* (UC2) */
+        wchar_t escape[8];
+        swprintf(escape, COUNT(escape), L"\\x%02x", (unsigned char)character);
+        for (const wchar_t *c = escape; *c != L'\0'; c++) x = put_cell(area, y, x, ink, *c);
+        return x;
+    }
+    if (character_width(character) > 0 || area->theme->ascii)
+        return put_cell(area, y, x, ink, character);
+
+    put_mark(area, y, x, character);
+    return x;
 }
 
 int put_glyph(const struct area *area, int y, int x, enum ink ink, enum glyph glyph)
@@ -69,9 +101,10 @@ int put_text(const struct area *area, int y, int x, enum ink ink, const char *fo
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    for (const char *c = text; *c != '\0'; c++)
-        x = put_char(area, y, x, ink, (wchar_t)(unsigned char)*c);
-    return x;
+
+    wchar_t wide[sizeof(text)];
+    text_decode(text, wide, COUNT(wide));
+    return put_wide(area, y, x, ink, wide);
 }
 
 /* Draw the details that fit. Return the column after them. */
@@ -339,11 +372,9 @@ void frame_write(WINDOW *window, FILE *file)
             }
 
             for (; blanks > 0; blanks--) fputc(' ', file);
-            char bytes[MB_LEN_MAX];
-            mbstate_t state = { 0 };
-            size_t length = wcrtomb(bytes, text[0], &state);
-            if (length == (size_t)-1) fputc('?', file);
-            else fwrite(bytes, 1, length, file);
+            char bytes[CCHARW_MAX * MB_LEN_MAX + 1];
+            text_encode(text, bytes, sizeof(bytes));
+            fputs(bytes, file);
             x += MAX_OF(wcwidth(text[0]), 1) - 1;
         }
         fputc('\n', file);

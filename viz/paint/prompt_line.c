@@ -114,9 +114,9 @@ static void paint_input(const struct layout *layout, const struct model *model,
     const struct area *area = &layout->part[AREA_KEYS];
     int room = area->columns - 3, before = 0;
     size_t from = prompt->cursor; /* index of the first character that fits in the line */
-    while (from > 0 && before + MAX_OF(wcwidth(prompt->text[from - 1]), 1) < room) {
+    while (from > 0 && before + character_width(prompt->text[from - 1]) < room) {
         from--;
-        before += MAX_OF(wcwidth(prompt->text[from]), 1);
+        before += character_width(prompt->text[from]);
     }
     int x = put_char(area, 0, 0, INK_KEY, prompt->sign);
     if (prompt->cursor < prompt->length ||
@@ -146,9 +146,8 @@ static enum ink message_ink(const struct view *view, size_t at)
 static void paint_message(const struct area *area, const struct view *view)
 {
     enum { ROWS = 6 };
-    char narrow[MESSAGE_MAX] = ""; /* one byte for each character, so that the offsets are equal */
-    for (size_t i = 0; view->message[i] != L'\0'; i++)
-        narrow[i] = (char)(view->message[i] <= L'~' ? view->message[i] : L'?');
+    char narrow[4 * MESSAGE_MAX];
+    text_encode(view->message, narrow, sizeof(narrow));
 
     size_t begin[ROWS], width = (size_t)area->columns - 2;
     int length[ROWS], rows = 0;
@@ -160,9 +159,13 @@ static void paint_message(const struct area *area, const struct view *view)
     above.rows = rows;
     for (int row = 0; row < rows; row++) {
         put_fill(&above, row, 0, area->columns, INK_PLAIN, L' ');
-        for (size_t i = 0, x = 1; i < (size_t)length[row]; i++)
-            x = (size_t)put_char(&above, row, (int)x, message_ink(view, begin[row] + i),
-                                 view->message[begin[row] + i]);
+        int x = 1;
+        for (size_t at = begin[row], end = at + length[row]; at < end;) {
+            enum ink ink = message_ink(view, at);
+            wchar_t character;
+            at += character_decode(narrow + at, end - at, &character);
+            x = put_char(&above, row, x, ink, character);
+        }
     }
 }
 

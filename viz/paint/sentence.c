@@ -386,6 +386,8 @@ int put_sentence(const struct area *area, int y, int x, const struct sentence *s
     int begin = MAX_OF(sentence->key_begin - offset, 0),
         end = MIN_OF(sentence->key_end - offset, length);
     int after = put_text(area, y, x, INK_PLAIN, "%.*s", length, part);
-    if (begin < end) put_text(area, y, x + begin, ink, "%.*s", end - begin, part + begin);
+    if (begin < end)
+        put_text(area, y, x + text_prefix_width(part, begin), ink, "%.*s", end - begin,
+                 part + begin);
     return after;
 }

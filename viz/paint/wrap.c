@@ -29,13 +29,16 @@ static size_t keep_together(const char *row, size_t end, const char *opening, ch
     return end;
 }
 
-const char *text_wrap_next(const char **text, size_t width, int *length)
+const char *text_wrap_next(const char **text, size_t columns, int *length)
 {
     const char *row = *text;
+    size_t fit = (size_t)text_fit(row, (int)MIN_OF(columns, (size_t)INT_MAX));
+    if (fit == 0) fit = 1; /* a row must make progress */
+
     size_t end = strcspn(row, "\n");
-    if (end > width) {
-        for (end = width; end > width / 2 && row[end] != ' ';) end--;
-        if (row[end] != ' ') end = width; /* split a word that is longer than a row */
+    if (end > fit) {
+        for (end = fit; end > fit / 2 && row[end] != ' ';) end--;
+        if (row[end] != ' ') end = fit; /* split a word that is longer than a row */
         end = keep_name(row, end);
         end = keep_together(row, end, " [Raft ", ']');
         end = keep_together(row, end, " [Thesis ", ']');

@@ -61,14 +61,14 @@ static int choose_writes(struct shown_write shown[SHOWN], const struct view *vie
 
 static int width_of(const struct shown_write *shown)
 {
-    return (int)(strlen(shown->line) + 2 + strlen(shown->status));
+    return text_width(shown->line) + 2 + text_width(shown->status);
 }
 
 /* Omit details of the status until the write fits in `width` columns, if possible. */
 static void fit_status(struct shown_write *shown, int width)
 {
     const struct spans *status = &shown->write->status;
-    detail_set kept = spans_fit(status, width - (int)strlen(shown->line) - 2);
+    detail_set kept = spans_fit(status, width - text_width(shown->line) - 2);
     spans_text(status, kept, shown->status, sizeof(shown->status));
 }
 
@@ -80,9 +80,11 @@ static void paint_write(const struct area *area, const struct shown_write *shown
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_DEAD };
     int room = MAX_OF(area->columns - (int)strlen(shown->status) - 2, area->columns / 3);
-    int x = put_text(area, 0, 0, INK_PLAIN, "%.*s", room, shown->line);
+    bool is_cut = text_width(shown->line) > room;
+    int x =
+        put_text(area, 0, 0, INK_PLAIN, "%.*s", text_fit(shown->line, room - is_cut), shown->line);
 
-    if ((int)strlen(shown->line) > room) put_glyph(area, 0, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    if (is_cut) x = put_glyph(area, 0, x, INK_QUIET, GLYPH_MORE_RIGHT);
     x = put_text(area, 0, x, INK_PLAIN, ": ");
     put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
 }

@@ -1,6 +1,7 @@
 /* viz/view/filter.c - parses a filter and compares it with a row. */
 #include "viz/view/filter.h"
 
+#include "base/character.h"
 #include "base/events/trace_event.h"
 
 #include <stdio.h>
@@ -33,7 +34,7 @@ bool filter_matches(const wchar_t *filter, const struct filtered_row *row)
     char wanted[256], first[8], second[8];
     int rest = 0;
     bool is_selected = true;
-    if (snprintf(wanted, sizeof(wanted), "%ls", filter) < 0) return false;
+    text_encode(filter, wanted, sizeof(wanted));
     if (sscanf(wanted, "%*1[Pp]eer %7[0-9] %n", first, &rest) == 1)
         is_selected = has_peer(row->reporters | row->others, first);
     else if (sscanf(wanted, "%7[0-9] > %7[0-9] %n", first, second, &rest) == 2)

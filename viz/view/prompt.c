@@ -1,10 +1,10 @@
 /* viz/view/prompt.c - handles the usual line-editing keys: arrows, Home, End, ^A ^E ^K ^U ^W. */
 #include "viz/view/prompt.h"
 
+#include "base/character.h"
 #include "base/text.h"
 
 #include <curses.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <wctype.h>
@@ -23,10 +23,7 @@ void prompt_open(struct prompt *prompt, wchar_t sign, const char *text)
 {
     prompt->side = 0;
     wchar_t wide[PROMPT_MAX];
-    size_t length = strlen(text);
-    CHECK(length < PROMPT_MAX);
-    for (size_t i = 0; i <= length; i++) /* the text is ASCII, so each byte is a character */
-        wide[i] = (wchar_t)(unsigned char)text[i];
+    text_decode(text, wide, COUNT(wide));
     set_text(prompt, wide);
     prompt->open = true;
     prompt->sign = sign;
@@ -41,6 +38,13 @@ static void insert(struct prompt *prompt, wchar_t c)
     *at = c;
     prompt->length++;
     prompt->cursor++;
+}
+
+bool prompt_insert(struct prompt *prompt, const wchar_t *text)
+{
+    bool fits = prompt->length + wcslen(text) < PROMPT_MAX;
+    for (; *text != L'\0'; text++) insert(prompt, *text);
+    return fits;
 }
 
 static void delete_range(struct prompt *prompt, size_t from, size_t to)
@@ -296,7 +300,7 @@ enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_
             if ((key == CTRL('H') || key == DEL) && prompt->length == 0)
                 return close_prompt(prompt, PROMPT_CANCELED);
             edit_key(prompt, function_key_for(key));
-        } else if (iswprint(key)) {
+        } else if (iswprint(key) || key > DEL) {
             insert(prompt, (wchar_t)key);
         }
     }
@@ -305,17 +309,5 @@ enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_
 
 void prompt_line(const struct prompt *prompt, char *line, size_t size)
 {
-    CHECK(size > MB_LEN_MAX);
-    size_t used = 0;
-    mbstate_t state = { 0 };
-    for (size_t i = 0; i < prompt->length && used + MB_LEN_MAX < size; i++) {
-        size_t length = wcrtomb(line + used, prompt->text[i], &state);
-        if (length == (size_t)-1) {
-            line[used] = '?';
-            length = 1;
-            state = (mbstate_t){ 0 };
-        }
-        used += length;
-    }
-    line[used] = '\0';
+    text_encode(prompt->text, line, size);
 }

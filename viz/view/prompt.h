@@ -29,6 +29,8 @@ struct prompt {
 
 /* Open the prompt, prefilled with a line. */
 void prompt_open(struct prompt *prompt, wchar_t sign, const char *text);
+/* Insert text at the cursor. Return false if its end does not fit. */
+bool prompt_insert(struct prompt *prompt, const wchar_t *text);
 /* Return the command that the line starts with, or NULL. */
 const struct verb_row *prompt_verb(const struct prompt *prompt);
 /* Write the required arguments that are missing at the cursor, such as "KEY VALUE". */

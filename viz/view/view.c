@@ -1,6 +1,7 @@
 /* viz/view/view.c - changes to the view that several modules need. */
 #include "viz/view/view.h"
 
+#include "base/character.h"
 #include "viz/model/model.h"
 
 #include <string.h>
@@ -73,21 +74,8 @@ void view_show_message(struct view *view, bool ok, const char *message)
 {
     view->message_status = 0;
     view->message_topic = ABOUT_OTHER;
-    wchar_t *to = view->message;
-    mbstate_t state = { 0 };
-    for (const char *from = message; *from != '\0' && to < view->message + MESSAGE_MAX - 1;) {
-        size_t length = mbrtowc(to, from, strlen(from), &state);
-        if (length == 0 || length > MESSAGE_MAX) {
-            /* replace a byte that is not part of a valid character in this locale */
-            *to = L'?';
-            length = 1;
-            state = (mbstate_t){ 0 };
-        }
-        if (*to == L'\n') *to = L' ';
-        from += length;
-        to++;
-    }
-    *to = L'\0';
+    text_decode(message, view->message, MESSAGE_MAX);
+    for (wchar_t *at = view->message; (at = wcschr(at, L'\n')) != NULL;) *at = L' ';
     if (view->message[0] == L'\0') wcscpy(view->message, ok ? L"done" : L"failed");
     view->message_is_error = !ok;
     /* the command may have taken a long time, so read the clock again */

@@ -269,10 +269,10 @@ static void short_reply_takes_one_line(void **state)
     type_keys(view, model, "3K");
     commands_send(view, model, &options);
     assert_true(view->message_is_error);
-    assert_int_equal(wcscmp(view->message, L"refused: kill 3 ?"), 0);
+    assert_int_equal(wcscmp(view->message, L"refused: kill 3 \xdcff"), 0);
     assert_string_equal(view->outgoing, "");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "refused: kill 3 ?"));
+    assert_non_null(strstr(text, "refused: kill 3 \\xff"));
     type_keys(view, model, "j"); /* pressing any key dismisses the message */
     assert_int_equal(view->message[0], 0);
     free(text);

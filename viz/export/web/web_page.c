@@ -32,7 +32,7 @@ EMBED(page_css, "viz/export/web/web_page.css")
 EMBED(picture_js, "viz/export/web/web_picture.js")
 EMBED(page_js, "viz/export/web/web_page.js")
 
-enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000 };
+enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000, SECOND_HALF = FIRST_STYLE + STYLES_MAX };
 enum { PAUSE_MS = 1000 }; /* between two recordings */
 
 /* These are also classes in web_page.css. */
@@ -121,7 +121,7 @@ static uint32_t style_number(struct page *page, const struct style *style)
 }
 
 /* Return a row as text, in which the character FIRST_STYLE + n switches to the CSS class with the
- * number n. The caller frees it. */
+ * number n, and SECOND_HALF follows a wide character. The caller frees it. */
 static char *row_text(struct page *page, WINDOW *window, int y)
 {
     char *text = NULL;
@@ -130,13 +130,16 @@ static char *row_text(struct page *page, WINDOW *window, int y)
     struct style last = { 0 };
     CHECK_ALLOCATED(row);
 
-    for (int x = 0; x < FILM_COLUMNS; x++) {
-        struct style style;
-        wchar_t character = cell_read(window, y, x, &style);
-        if (x == 0 || !style_equal(&style, &last))
-            put_utf8(row, (wchar_t)(FIRST_STYLE + style_number(page, &style)));
-        put_utf8(row, character >= FIRST_STYLE ? L'?' : character);
-        last = style;
+    struct screen_cell cell;
+    for (int x = 0; x < FILM_COLUMNS; x += cell.width) {
+        cell = cell_read(window, y, x);
+        if (x == 0 || !style_equal(&cell.style, &last))
+            fprintf(row, "%lc", (wint_t)(FIRST_STYLE + style_number(page, &cell.style)));
+
+        bool is_reserved = cell.text[0] >= FIRST_STYLE && cell.text[0] <= SECOND_HALF;
+        fprintf(row, "%ls", is_reserved ? L"?" : cell.text);
+        if (cell.width == 2) fprintf(row, "%lc", (wint_t)SECOND_HALF);
+        last = cell.style;
     }
 
     fclose(row);

@@ -3,6 +3,7 @@ const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"),
       caption = byId("caption");
 const COLUMNS = 120, ROWS = 36 /* visible rows */, FIRST_STYLE = 0xe000;
+const SECOND_HALF = "\ue100";               /* follows a wide character */
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram =
     byId("diagram").attachShadow({mode: "open"}); /* isolates the drawing's styles from the page */
@@ -60,7 +61,8 @@ function fillBlock(box, block) {
 
 function cell(character) {
   const box = document.createElement("i");
-  box.textContent = character;
+  box.textContent = character.replace(SECOND_HALF, "");
+  if (character.endsWith(SECOND_HALF)) box.style.width = "2ch";
   if ("│┃├┤┬┴┼╭╮╰╯║╔╗╚╝╠╣╦╩╬".includes(character)) box.className = "line";
   if (character >= "▀" && character <= "▐")
     fillBlock(box, character.charCodeAt(0) - "▀".charCodeAt(0));
@@ -72,7 +74,7 @@ function drawRow(row) {
     const span = document.createElement("span");
     span.className = "s" + (part.charCodeAt(0) - FIRST_STYLE);
     span.append(...part.slice(1)
-                    .split(/([^ -~])/)
+                    .split(/([^ -~]\p{Mn}*\ue100?|.\p{Mn}+)/u)
                     .filter(Boolean)
                     .map(text => /[^ -~]/.test(text) ? cell(text) : text));
     return span;

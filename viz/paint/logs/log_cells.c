@@ -36,8 +36,8 @@ static int spell_term(const struct log_cell *cell, const char *prefix, char text
 /* Draw a text from column x. If it does not fit, end it with an ellipsis. */
 static void put_cut(const struct area *place, int y, int x, enum ink ink, const char *text)
 {
-    int room = place->columns - x, length = MAX_OF(room - 1, 0);
-    if ((int)strlen(text) <= room) {
+    int room = place->columns - x, length = text_fit(text, room - 1);
+    if (text_width(text) <= room) {
         put_text(place, y, x, ink, "%s", text);
         return;
     }
@@ -49,7 +49,7 @@ static void put_cut(const struct area *place, int y, int x, enum ink ink, const 
 /* Return the column at which the text begins. */
 static int put_centered(const struct area *place, int y, enum ink ink, const char *text)
 {
-    int x = MAX_OF(place->columns + 1 - (int)strlen(text), 0) / 2;
+    int x = MAX_OF(place->columns + 1 - text_width(text), 0) / 2;
     put_cut(place, y, x, ink, text);
     return x;
 }
@@ -238,7 +238,8 @@ bool cell_paint_deleted(const struct area *row, const struct grid *grid, uint32_
         length = snprintf(name, sizeof(name), "term %llu", U(term));
 
     const char *warning = length + (int)strlen(" (committed)") <= room ? " (committed)" : "!";
-    length = snprintf(text, sizeof(text), "%swas %s%s", prefix, name, was_committed ? warning : "");
+    snprintf(text, sizeof(text), "%swas %s%s", prefix, name, was_committed ? warning : "");
+    length = text_width(text);
     if (!grid->is_wide && length > place.columns)
         place =
             area_part(row, 0, MIN_OF(place.x - row->x, row->columns - length), row->rows, length);

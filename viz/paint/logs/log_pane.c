@@ -153,8 +153,7 @@ static void paint_values(const struct area *area, const struct model *model)
     for (int i = 0, room = area->columns - NAME; i < (int)PREVIEW_ITEMS; i++) {
         const char *item = model->texts->state[best].items[i].text;
         bool is_users = item[0] != '\0' && !model->texts->state[best].items[i].is_load;
-        int width = (int)strlen(item) + 2,
-            rest = count + 1 < keys ? (int)strlen("and 999 more") : 0;
+        int width = text_width(item) + 2, rest = count + 1 < keys ? (int)strlen("and 999 more") : 0;
         if (!is_users || width + rest > room) continue;
         shown[count++] = item;
         room -= width;

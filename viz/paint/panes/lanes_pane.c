@@ -200,7 +200,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     }
 
     if (!lane_is_shown_in_full(area, row, view))
-        paint_flight_time(area, y, x + (int)strlen(text), area->columns - 1, &row->event);
+        paint_flight_time(area, y, x + text_width(text), area->columns - 1, &row->event);
     put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
     return rows;
 }

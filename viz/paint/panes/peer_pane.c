@@ -184,7 +184,7 @@ static void paint_state_machine(struct rows *rows, const struct model *model, ui
     char count[32];
     row_begin(rows, "keys");
     row_add(rows, INK_PLAIN, "%s", text_count(model->texts->state[id].keys, count));
-    for (; i < known && rows->x + 4 + (int)strlen(items[i].text) <= rows->area->columns; i++)
+    for (; i < known && rows->x + 4 + text_width(items[i].text) <= rows->area->columns; i++)
         row_add(rows, INK_PLAIN, "  %s", items[i].text);
     if (i < model->texts->state[id].keys)
         put_glyph(rows->area, rows->y, rows->x + 1, INK_QUIET, GLYPH_MORE_RIGHT);
