@@ -5,6 +5,7 @@
 #include "viz/model/summary/summary.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 struct model *model_new(const struct recording_header *header)
 {
@@ -128,10 +129,13 @@ struct stall_report model_stall(const struct model *model)
     const struct cluster_state *state = &model->cluster;
     struct stall_report verdict = stall_report_of_verdict(&state->page.first_violation);
     bool is_at_failure = model->past && model->behavior.failed_ns == state->time_ns;
-    if (is_at_failure && verdict.progress != PROGRESS_NORMAL) return verdict;
 
     struct cluster_facts facts = model_facts(model);
-    return stall_report_of_facts(&facts, state);
+    struct stall_report own = stall_report_of_facts(&facts, state);
+    if (!is_at_failure || verdict.progress == PROGRESS_NORMAL) return own;
+
+    memcpy(verdict.point, own.point, sizeof(own.point)); /* a verdict has only its sentence */
+    return verdict;
 }
 
 /* ---- verdicts ---- */

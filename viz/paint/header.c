@@ -28,7 +28,8 @@ enum rank {
     RANK_ALWAYS
 };
 
-enum { SENTENCE_COLUMNS_MIN = 16 }; /* fewer say nothing */
+enum { POINT_COLUMNS = 28 }; /* the point of a stall may take these from the clock */
+enum { WRAP_SLACK = 12 };    /* the columns that a wrapped row can leave unused */
 
 struct header {
     struct bar bar;
@@ -81,6 +82,15 @@ static void add_summary(struct header *header, const struct area *area, const st
 {
     struct summary summary;
     struct stall_report stall = model_stall(model);
+    int room = area->columns - spans_width(fields, SPAN_ALWAYS);
+
+    /* the cause of a stall can be long, but must not displace the clock */
+    detail_set clock =
+        SPAN_DETAIL(RANK_STEP_TIME) | SPAN_DETAIL(RANK_MODE) | SPAN_DETAIL(RANK_TIME);
+    int last_row = MAX_OF(area->columns - spans_width(fields, clock), MIN_OF(room, POINT_COLUMNS));
+    int upper_rows = (area->rows - 1) * (area->columns - WRAP_SLACK);
+    stall_report_fit(&stall, upper_rows + last_row - (int)strlen("."));
+
     summary_write(&model->cluster, area->options.omits_remarks ? NULL : &stall, &summary);
     enum ink first_ink = summary.is_stalled ? INK_BAR_WARN : summary_ink(&model->cluster);
     const char *rest = summary.sentence[0];
@@ -92,13 +102,6 @@ static void add_summary(struct header *header, const struct area *area, const st
         if (*rest == '\0' && ++next < summary.count) rest = summary.sentence[next];
     }
     if (next == summary.count) return;
-
-    /* the cause of a stall can be long, but must not displace the clock */
-    detail_set clock =
-        SPAN_DETAIL(RANK_STEP_TIME) | SPAN_DETAIL(RANK_MODE) | SPAN_DETAIL(RANK_TIME);
-    bool has_room_for_both = area->columns - spans_width(fields, clock) >= SENTENCE_COLUMNS_MIN;
-    bool keeps_clock = summary.is_stalled && area->rows == 1 && has_room_for_both;
-    int room = area->columns - spans_width(fields, keeps_clock ? clock : SPAN_ALWAYS);
 
     /* a later sentence may be omitted, but only as a whole */
     bool must_show = next == 0 || rest != summary.sentence[next];

@@ -105,10 +105,23 @@ static void recording_quotes_the_verdict(void **state)
     assert_headline(RUN("play", path, "--dump", "--size", WIDE).out, &sentence);
     assert_first_step(RUN("play", path, "--dump", "--size", WIDE, "--keys", "v").out, &sentence);
     assert_page(path, at, &sentence);
+
+    const char *narrow = RUN("play", path, "--dump").out;
+    assert_null(memmem(narrow, strcspn(narrow, "\n"), "...", 3));
     if (row->is_known == LATER) return;
 
     /* just before the failure, the dashboard has to find the same cause by itself */
     assert_headline(RUN("play", path, "--dump", "--size", WIDE, "--at", at).out, &sentence);
+}
+
+static void narrow_headline_keeps_its_point(void **state)
+{
+    UNUSED(state);
+    const char *plan = LED("9") "partition 1 2 3 | 4 5 6 | 7 8 9\nput a 2\n";
+    RUN("sim", "--no-shrink", "--record", sandbox_path("a.rec"), sandbox_file("a.plan", plan));
+    struct sentence point = { .text = "No side has a majority." };
+    assert_headline(RUN("play", sandbox_path("a.rec"), "--dump").out, &point);
+    assert_headline(RUN("play", sandbox_path("a.rec"), "--dump", "--at=5s").out, &point);
 }
 
 /* A cluster that starts, works or holds an election is not stalled. */
@@ -219,5 +232,6 @@ int main(void)
     for (size_t i = 0; i < SHORT_OR_LONG(1, COUNT(live_rows)); i++)
         add_test(live_rows[i].name, live_places_agree_with_the_client, &live_rows[i]);
     add_test("live: a removed peer", dashboard_sees_what_the_peers_have_done, NULL);
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(narrow_headline_keeps_its_point));
     return group_run("same sentence");
 }

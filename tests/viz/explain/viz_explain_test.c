@@ -259,8 +259,7 @@ static void long_headline_keeps_the_label_and_the_time(void **state)
     free(text);
     assert_true(playback_explain(replay.view, replay.recording, NULL));
     text = frame_text(replay.model, replay.view, 80, 24);
-    assert_true(strstr(text, "... ") < strchr(text, '\n')); /* the cause is cut off */
-    assert_non_null(strstr(text, "... "));
+    assert_ptr_equal(strstr(text, " No side has a majority."), text);
     assert_non_null(strstr(text, "EXPLAIN"));
     free(text);
     replay_close(&replay);

@@ -1,6 +1,8 @@
 /* viz/model/summary/stall_report.c - keeps quiet about states that end by themselves. */
 #include "viz/model/summary/stall_report.h"
 
+#include "base/character.h"
+
 #include <stdio.h>
 
 struct stall_report stall_report_of_verdict(const struct violation *violation)
@@ -38,6 +40,28 @@ static bool is_transient(const struct diagnosis *diagnosis, const struct cluster
            state->leaderless_ns < patience_ns;
 }
 
+/* Return true if the running peers would be a majority, but none of them reaches one. */
+static bool is_split_into_minorities(const struct cluster_state *state)
+{
+    peer_set running = state_running(state);
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (peer_in(running, id) && state_has_quorum(state, id, state_linked(state, id) & running))
+            return false;
+    return state_has_quorum(state, PEER_NONE, running);
+}
+
+/* The first finding is the effect if there is one, and otherwise the main cause. */
+static void add_point(struct out *out, const struct diagnosis *diagnosis,
+                      const struct cluster_state *state)
+{
+    if (diagnosis->source != SOURCE_FINDINGS) return;
+
+    const struct finding *first = &diagnosis->findings[0];
+    if (first->kind == FINDING_NO_QUORUM && is_split_into_minorities(state))
+        out_add(out, "no side has a majority");
+    else finding_add_clause(out, first, false);
+}
+
 struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
                                           const struct cluster_state *state)
 {
@@ -49,8 +73,19 @@ struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
     struct diagnosis_text text;
     diagnosis_put_in_words(&diagnosis, &text);
     snprintf(report.cause, sizeof(report.cause), "%s", text.cause);
+    add_point(&(struct out){ report.point, sizeof(report.point), 0 }, &diagnosis, state);
 
     struct out details = { report.details, sizeof(report.details), 0 };
     for (uint32_t i = 0; i < text.detail_count; i++) out_add(&details, "%s\n", text.details[i]);
     return report;
+}
+
+void stall_report_fit(struct stall_report *report, int columns)
+{
+    if (report->progress != PROGRESS_STALLED || text_width(report->cause) <= columns) return;
+
+    bool has_point = report->point[0] != '\0' && text_width(report->point) <= columns;
+    snprintf(report->cause, sizeof(report->cause), "%s",
+             has_point ? report->point : "progress has stalled");
+    report->is_abridged = true;
 }

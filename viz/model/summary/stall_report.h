@@ -12,6 +12,9 @@
 struct stall_report {
     enum cluster_progress progress;
     char cause[DIAGNOSIS_LINE_SIZE];
+    char point
+        [DIAGNOSIS_LINE_SIZE];    /* the cause in a few words, for a narrow screen; may be empty */
+    bool is_abridged;             /* stall_report_fit has replaced the cause */
     char details[VIOLATION_TEXT]; /* each line ends with a newline, unless it is cut off */
 };
 
@@ -20,5 +23,8 @@ struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
                                           const struct cluster_state *state);
 /* Quote a verdict. The progress is normal unless a step has stalled. */
 struct stall_report stall_report_of_verdict(const struct violation *violation);
+/* If the cause is wider than `columns`, replace it with a shorter sentence. Cutting it off would
+ * lose its point, which comes last. */
+void stall_report_fit(struct stall_report *report, int columns);
 
 #endif

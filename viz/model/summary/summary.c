@@ -515,7 +515,8 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
     summary->is_stalled = progress == PROGRESS_STALLED;
     if (summary->is_stalled) {
         describe_stall(summary, stall);
-        dead = paused = failing = slow = 0; /* the cause has named those that matter */
+        /* the whole cause names those that matter */
+        if (!stall->is_abridged) dead = paused = failing = slow = 0;
     }
     describe_election(summary, state, working, waiting);
     describe_change(summary, state);
