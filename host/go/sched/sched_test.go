@@ -154,6 +154,29 @@ func TestNestedReadLockCanDeadlock(t *testing.T) {
 	}).expect(t, `,deadlock: the goroutine that locked at sched_test.go:\d+.*`)
 }
 
+func TestLockPassesToStarvingWaiters(t *testing.T) {
+	var hog program = func(output *string) {
+		var m Mutex
+		m.Lock()
+		for i := 0; i < 2; i++ {
+			spawn(func() {
+				m.Lock()
+				*output += "w"
+				m.Unlock()
+			})
+		}
+
+		for i := 0; i < 3; i++ {
+			Sleep(10 * time.Millisecond)
+			m.Unlock()
+			m.Lock()
+			*output += "h"
+		}
+	}
+	hog.after(KeepOrder).expect(t, "hwwhh")
+	hog.expect(t, "([hw]{3}hh,?)+")
+}
+
 func TestSpinLockWaitsForPreemptedHolder(t *testing.T) {
 	isTaken := false
 	twice(func() {

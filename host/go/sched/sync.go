@@ -3,7 +3,10 @@ package sched
 // This file replaces the types of package sync that can block. As in Go, they are comparable, and one that is not in
 // use equals a new one.
 
-import "sync"
+import (
+	"sync"
+	"time"
+)
 
 // A roster is a queue that is comparable. It is zero while it is empty.
 type roster struct{ list *queue }
@@ -41,8 +44,12 @@ type RWMutex struct {
 	site     site       // where it was last locked
 
 	waitingWriters, waitingReaders roster
-	writers                        int // they are waiting, or have been woken
+	writers                        int    // they are waiting, or have been woken
+	starving                       roster // those of them that get the lock next, in this order
 }
+
+// As in Go, a writer starves if it loses the race for a lock after it has waited for so long.
+const starvationTime = time.Millisecond
 
 type Mutex struct{ lock RWMutex }
 
@@ -50,7 +57,11 @@ func (m *Mutex) Lock()         { m.lock.Lock() }
 func (m *Mutex) TryLock() bool { return m.lock.TryLock() }
 func (m *Mutex) Unlock()       { m.lock.Unlock() }
 
-func (m *RWMutex) admitsWriter() bool { return !m.isLocked && m.readers.list == nil }
+func (m *RWMutex) admitsWriter() bool {
+	isNext := m.starving.list == nil || m.starving.all()[0] == current
+	return !m.isLocked && m.readers.list == nil && isNext
+}
+
 func (m *RWMutex) admitsReader() bool { return !m.isLocked && m.writers == 0 }
 
 func (m *RWMutex) TryLock() bool  { return m.try(m.admitsWriter, m.addWriter) }
@@ -74,10 +85,29 @@ func (m *RWMutex) Lock() {
 		}
 	}()
 
-	for !m.admitsWriter() {
+	for since := now; !m.admitsWriter(); {
+		if now-since > starvationTime {
+			m.starve()
+			break
+		}
 		m.wait(&m.waitingWriters)
 	}
 	m.addWriter(current, here())
+}
+
+// starve waits in a line that no other writer can pass.
+func (m *RWMutex) starve() {
+	g := current
+	m.starving.add(g)
+	defer func() {
+		if m.starving.set(without(m.starving.all(), g)); g.group.isKilled {
+			m.waitingWriters.wakeAll()
+		}
+	}()
+
+	for !m.admitsWriter() {
+		m.wait(&m.waitingWriters)
+	}
 }
 
 func (m *RWMutex) RLock() {
