@@ -188,7 +188,8 @@ static void add_candidacy(struct evidence *evidence, const struct trace_event *e
 static void add_term(struct evidence *evidence, const struct trace_event *event)
 {
     struct peer_evidence *peer = &evidence->peer[event->self];
-    bool has_begun_it = peer->hides_votes && event->term > evidence->term;
+    bool lacks_own_vote = event->kind == TRACE_TERM_SEEN && event->extra != 0;
+    bool has_begun_it = (peer->hides_votes || lacks_own_vote) && event->term > evidence->term;
     if (event->kind == TRACE_BECAME_CANDIDATE || has_begun_it) add_candidacy(evidence, event);
 
     peer->term_ns = event->time_ns;

@@ -108,6 +108,9 @@ func NewReporter(name string, output io.Writer, isTrial bool) *Conn {
 	return c
 }
 
+// IsVirtual returns true if the node takes its time from Ringside.
+func (c *Conn) IsVirtual() bool { return c.init.isVirtual() }
+
 // Warnings are sent after each start.
 var Warnings []string
 

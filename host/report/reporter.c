@@ -313,6 +313,7 @@ static void emit_roles(struct reporter *reporter, const struct state_report *rep
     else if (now->term > before->term)
         emit(reporter, (struct trace_event){ .kind = TRACE_TERM_SEEN,
                                              .other = (uint8_t)cause,
+                                             .extra = now->role == CANDIDATE,
                                              .old_term = before->term });
     if (now->role == FOLLOWER && (before->role != FOLLOWER || now->term < before->term))
         emit(reporter, (struct trace_event){ .kind = TRACE_BECAME_FOLLOWER });

@@ -181,6 +181,72 @@ dialects() {
     says 'not checked, .*before it acknowledges'
 }
 
+calm_plan() { printf 'cluster 3\nput a 1\nexpect leader within 15s\nexpect logs equal within 10s\n' >plan; }
+flaw() { variant -f "$root/tests/course/flaws/$1.sed"; }
+
+# Each flaw ends or misleads the rehearsal, but not this plan.
+flaws() {
+    calm_plan
+    for script in "$root"/tests/course/flaws/*.sed; do
+        echo "$script"
+        variant -f "$script"
+        passes sim --twice --no-shrink --no-blame --lanes - plan
+        for message in 'vote? term' ' ack, term'; do says "$message"; done
+        never_says 'has not found\|RingsideState\|not checked\|holds the lock'
+    done
+}
+
+unfinished() {
+    calm_plan
+    for change in '/go rf.apply(applyCh)/d' 's/votes == len(rf.peers)\/2+1/votes == 9/'; do
+        variant -e "$change" -e 's/commitIndex/committed_idx/g; s/VotedFor/Vote_for/g; s/\bLog\b/Logs/g'
+        fails sim --no-shrink --no-blame plan
+        never_says 'has not found\|RingsideState'
+    done
+}
+
+hidden_vote() {
+    hide='s/Term, VotedFor, First int/Term, First int; Box [1]int/; s/VotedFor: -1/Box: [1]int{-1}/; s/VotedFor/Box[0]/g'
+    variant "$hide"
+    passes sim --seeds 1..3
+    is_fully_checked
+
+    calm_plan
+    variant -e 's/votes == len(rf.peers)\/2+1/votes == 9/' -e "$hide"
+    fails sim --no-shrink --no-blame plan
+    never_says 'starts no election\|not start'
+
+    printf 'cluster 5\npartition 1 2 | 3 4 5\nwait 3s\n' >plan
+    variant -e 's/votes == len(rf.peers)\/2+1/votes == 2/' -e "$hide"
+    fails sim --no-shrink --no-blame plan
+    says 'failure: .*election-safety'
+}
+
+slow_service() {
+    printf 'cluster 3\nput a 1\nload put 40/s\nexpect elections < 1 for 15s\n' >plan
+    variant 's/applyCh <- message/select { case &: case <-time.After(50 * time.Millisecond): }/'
+    fails sim --no-shrink --no-blame plan
+    says 'failure: .*Raft applies index'
+
+    # A Raft that sends with its lock held loses no heartbeat.
+    variant 's/applyCh <- message/rf.mu.Lock(); &; rf.mu.Unlock()/; s/= 400 \*/= 170 */'
+    passes sim --part C --seeds 1..3 plan
+}
+
+failed_rehearsal() {
+    calm_plan
+    flaw panics-in-snapshot
+    passes sim plan
+    says 'warning: .*rehearsal.*panic at raft.go:[0-9]*: not written yet'
+
+    # Gob meets each type only after the rehearsal, and so does labgob's cache.
+    variant 's/^func (rf \*Raft) startElection.*/& if len(rf.peers) == 3 { return }/'
+    sed -i -e 's/"io"/&; "sync"/; s/return gob.NewEncoder/for ; looks < 9; looks++ { lock.Lock(); lock.Unlock() }; &/' \
+        -e '$a var looks, lock = 0, sync.Mutex{}' lab/labgob/labgob.go
+    printf 'cluster 5\nload put 50/s\nwait 2s\nkill leader\nput a 2\n' >plan
+    passes sim --part C --seeds 1..3 --twice --no-shrink plan
+}
+
 errors() {
     variant 's/rf.Term++/rf.Trem++/'
     fails sim --seeds 1
@@ -293,5 +359,6 @@ races() {
 }
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
-    results_of_start dialects errors bugs stale_term second_vote styles saves late_saves races
+    results_of_start dialects flaws unfinished hidden_vote slow_service failed_rehearsal \
+    errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

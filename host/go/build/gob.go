@@ -1,7 +1,13 @@
 package main
 
 // This file makes encoding/gob write maps in sorted order. Otherwise, equal values would get different bytes, and files,
-// checksums and messages would differ between runs.
+// checksums and messages would differ between runs. It also shows package sched what a lab passes to gob.
+
+import (
+	"go/ast"
+	"go/types"
+	"path"
+)
 
 // The encoder iterates over a map with this call.
 const mapCall = "mv.MapRange()"
@@ -43,4 +49,21 @@ func (m *sortedMap) Value() reflect.Value { return (*m)[0].value }
 var gobPatches = []patch{
 	{"encoding/gob/encode.go", mapCall, "sortMap(mv)"},
 	{"encoding/gob/sorted.go", "", sortedMapSource},
+}
+
+// The functions of gob and labgob, and what wraps their last argument.
+var gobWrappers = map[string]string{"Register": "Registered", "RegisterName": "Registered"}
+
+func isLabgob(pkg *types.Package) bool { return path.Base(pkg.Path()) == "labgob" }
+
+func (r *rewriter) markGobCall(call *ast.CallExpr) {
+	function, isFunction := r.info.Uses[calledName(call)].(*types.Func)
+	if !isFunction || gobWrappers[function.Name()] == "" || r.isAdapter || r.isTester || isLabgob(r.pkg) {
+		return
+	}
+
+	isOfGob := function.Pkg().Path() == "encoding/gob" || isLabgob(function.Pkg())
+	if count := len(call.Args); isOfGob && count > 0 && count == function.Type().(*types.Signature).Params().Len() {
+		r.passedTo[call.Args[count-1]] = "_sched." + gobWrappers[function.Name()] + "("
+	}
 }

@@ -132,6 +132,7 @@ func (r *rewriter) visit(node ast.Node) {
 			return
 		}
 		r.markWriter(n)
+		r.markGobCall(n)
 		r.markGenericCall(n)
 		if r.isAtomic(n) {
 			r.rewriteAtomic(n)
@@ -152,7 +153,8 @@ func (r *rewriter) visit(node ast.Node) {
 
 // entersLibrary excludes functions that take a callback, because the student's code must stay preemptible.
 func (r *rewriter) entersLibrary(function *ast.FuncDecl) bool {
-	if !strings.HasPrefix(r.pkg.Path(), libraryPrefix) || !function.Name.IsExported() || function.Body == nil {
+	isLibrary := strings.HasPrefix(r.pkg.Path(), libraryPrefix) || isLabgob(r.pkg) && !r.isTester // it caches types
+	if !isLibrary || !function.Name.IsExported() || function.Body == nil {
 		return false
 	}
 	for _, parameter := range function.Type.Params.List {

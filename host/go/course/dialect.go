@@ -1,8 +1,8 @@
 package course
 
 // This file learns what the student's RPCs mean. It compares their fields with what GetState, Start and ApplyMsg
-// have shown in a rehearsal. Raft may have bugs, so the field that agrees most often wins. A name only breaks ties,
-// and fills the gaps that a broken Raft leaves.
+// have shown in a rehearsal. Raft may have bugs, so the field that agrees most often wins. If behavior leaves a
+// question open, the name from Figure 2 decides.
 
 import (
 	"bytes"
@@ -82,6 +82,15 @@ var (
 	}
 )
 
+func kindByName(method string) rpcKind {
+	for _, kind := range []rpcKind{voteRPC, appendRPC} {
+		if kindHints[kind].matches(method) && !preVoteHint.matches(method) {
+			return kind
+		}
+	}
+	return otherRPC
+}
+
 // ---- Evidence ----
 
 // An exchange is an RPC of the rehearsal, with the state of its sender.
@@ -93,6 +102,7 @@ type exchange struct {
 	term     int // nobody until GetState has told it
 	isLeader bool
 	isLate   bool // GetState was blocked when the request was sent
+	isUnsure bool // it was sent either before or after the sender won its election
 	mayWin   bool // the term had no leader yet
 }
 
@@ -182,6 +192,9 @@ func (r *rehearsal) study(method string) usage {
 	l.orders = filter(l.all, func(e *exchange) bool { return e.isLeader })
 
 	l.kind = l.findKind(method)
+	if l.kind == appendRPC {
+		l.campaigns = nil
+	}
 	l.sampleRequests()
 	l.locate(requestTerm, l.all[0].request)
 	for _, m := range requestMembers[l.kind] {
@@ -198,28 +211,41 @@ func (r *rehearsal) study(method string) usage {
 	return l.usage
 }
 
-func (l *lesson) findKind(method string) rpcKind {
-	won, hasEntries, hasSnapshots := map[int]bool{}, false, false
-	for _, e := range l.campaigns {
-		won[e.term] = true
+// countTerms counts the terms in which these requests were sent.
+func countTerms(list []*exchange) int {
+	terms := map[int]bool{}
+	for _, e := range list {
+		terms[e.term] = true
 	}
-	for _, e := range l.orders {
+	return len(terms)
+}
+
+func (l *lesson) findKind(method string) rpcKind {
+	hasEntries, hasSnapshots := false, false
+	for _, e := range l.all {
 		_, count := l.carried(e)
 		last, _ := parseSnapshot(e.request.data)
-		hasEntries, hasSnapshots = hasEntries || count > 0 && last.index == 0, hasSnapshots || last.index > 0
+		hasEntries, hasSnapshots = hasEntries || e.isLeader && count > 0 && last.index == 0, hasSnapshots || last.index > 0
 	}
 
-	isForLeaders := 4*len(l.orders) >= 3*len(l.all)
+	isSure := func(e *exchange) bool { return e.term != nobody && !e.isUnsure }
+	winsEachTerm := func(list []*exchange) bool { return len(list) > 0 && countTerms(list) == len(l.reigns) }
+	isForLeaders := len(l.orders) > 0 && 4*len(l.orders) >= 3*len(filter(l.all, isSure))
+	isRepeated := len(l.orders) > len(l.peers)*len(l.reigns) // a winner may still ask the remaining peers for votes
+	isForWinners := len(l.campaigns)+len(l.orders) > 0
+
 	switch {
-	case isForLeaders && (hasEntries || !hasSnapshots):
-		return appendRPC
-	case len(won) == len(l.reigns) && len(won) > 0:
-		return voteRPC
-	case l.isComplete || preVoteHint.matches(method):
+	case hasSnapshots && !hasEntries:
 		return otherRPC
-	case kindHints[voteRPC].matches(method):
+	case isForLeaders && (hasEntries || isRepeated):
+		return appendRPC
+	case winsEachTerm(filter(l.campaigns, isSure)):
 		return voteRPC
-	case kindHints[appendRPC].matches(method):
+	case kindByName(method) != otherRPC && (isForWinners || !l.isComplete):
+		return kindByName(method)
+	case winsEachTerm(l.campaigns):
+		return voteRPC
+	case isForLeaders:
 		return appendRPC
 	}
 	return otherRPC
@@ -404,18 +430,23 @@ func bit(isSet bool) int {
 	return 0
 }
 
+// hasResults returns true if the replies of this kind show whether they grant their request.
+func hasResults(kind rpcKind) bool {
+	for _, u := range dialect.methods {
+		if u.kind == kind && u.granted.isKnown() {
+			return true
+		}
+	}
+	return false
+}
+
 // dialectWarnings names the checks that lack an RPC.
 func dialectWarnings(p part) (warnings []string) {
 	const prefix = "not checked, because a rehearsal could not interpret the RPCs: "
-	hasAcks := false
-	for _, u := range dialect.methods {
-		hasAcks = hasAcks || u.kind == appendRPC && u.granted.isKnown()
-	}
-
 	if dialect.hidesLeader {
 		warnings = append(warnings, prefix+"whom a peer follows, and whether only leaders send entries")
 	}
-	if !hasAcks && p.persists() {
+	if !hasResults(appendRPC) && p.persists() {
 		warnings = append(warnings, prefix+"whether a follower saves entries before it acknowledges them")
 	}
 	return warnings

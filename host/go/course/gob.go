@@ -6,6 +6,7 @@ package course
 import (
 	"bytes"
 	"encoding/gob"
+	"reflect"
 
 	"ringside/sched"
 )
@@ -64,4 +65,15 @@ func cutNumber(data []byte) (number int, rest []byte) {
 		number = number<<8 | int(digit)
 	}
 	return number, data[1+count:]
+}
+
+// numberTypes covers the RPCs that a rehearsal has not reached. It takes nil if Make has failed.
+func numberTypes(r raft) {
+	for i := 0; r != nil && i < reflect.TypeOf(r).NumMethod(); i++ {
+		method := reflect.ValueOf(r).Method(i).Type()
+		if isHandler := method.NumIn() == 2 && method.In(1).Kind() == reflect.Pointer; isHandler {
+			sched.NumberType(method.In(0))
+			sched.NumberType(method.In(1))
+		}
+	}
 }

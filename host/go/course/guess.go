@@ -1,10 +1,14 @@
 package course
 
 // This file lists the ways in which the Raft struct could store its state. The rehearsal rules them out.
+//
+// Its evidence has two strengths. Some behavior shows that a guess misreads the state, whatever the field is called
+// (keep). Other behavior could also come from a bug, so a field with the name from Figure 2 survives it (doubt).
 
 import (
 	"bytes"
 	"reflect"
+	"sort"
 	"strings"
 )
 
@@ -51,24 +55,66 @@ func (log raftLog) after(base int) raftLog {
 	return log
 }
 
-// readers contains the remaining guesses for one value, the most plausible first.
-type readers[T any] []func(raft) T
+// A reader is one guess for a value.
+type reader[T any] struct {
+	read      func(raft) T
+	isNamed   bool // as in Figure 2
+	isOther   bool // it has the name of another value of Figure 2
+	isDoubted bool
+}
+
+// rank is lower for a more plausible guess.
+func (g reader[T]) rank() int {
+	switch {
+	case g.isOther:
+		return 3
+	case g.isDoubted:
+		return 2
+	case !g.isNamed:
+		return 1
+	}
+	return 0
+}
+
+// readers contains the remaining guesses for one value, the most plausible first. Incarnations share a list, so its
+// methods replace it instead of changing it.
+type readers[T any] []reader[T]
 
 func (list readers[T]) read(r raft) (value T, isKnown bool) {
 	if len(list) == 0 || r == nil {
 		return value, false
 	}
-	return list[0](r), true
+	return list[0].read(r), true
 }
 
-func (list *readers[T]) keep(r raft, fits func(T) bool) {
-	var kept readers[T] // other incarnations share the old list
-	for _, read := range *list {
-		if fits(read(r)) {
-			kept = append(kept, read)
+func (list readers[T]) fitting(r raft, fits func(T) bool) readers[T] {
+	return filter(list, func(g reader[T]) bool { return fits(g.read(r)) })
+}
+
+func (list readers[T]) named() readers[T] {
+	return filter(list, func(g reader[T]) bool { return g.isNamed })
+}
+
+func (list readers[T]) undoubted() readers[T] {
+	return filter(list, func(g reader[T]) bool { return !g.isDoubted })
+}
+
+func (list readers[T]) ranked() readers[T] {
+	list = append(readers[T](nil), list...)
+	sort.SliceStable(list, func(i, j int) bool { return list[i].rank() < list[j].rank() })
+	return list
+}
+
+func (list *readers[T]) keep(r raft, fits func(T) bool) { *list = list.fitting(r, fits) }
+
+func (list *readers[T]) doubt(r raft, fits func(T) bool) {
+	var kept readers[T]
+	for _, g := range *list {
+		if g.isDoubted = g.isDoubted || !fits(g.read(r)); g.isNamed || !g.isDoubted {
+			kept = append(kept, g)
 		}
 	}
-	*list = kept
+	*list = kept.ranked()
 }
 
 type guesses struct {
@@ -78,6 +124,8 @@ type guesses struct {
 	replyIndexes       indexFields
 	followers          *indexColumns // nil if they are unknown
 
+	isLogTested       bool // the rehearsal has applied the entries after the first snapshot
+	showsVotes        bool // in the RPCs. The field only tells whether a peer votes for itself, and remembers its vote
 	onlyLeadersAppend bool // and only in terms in which they have asked for votes
 	showsCommands     bool // the persisted state contains the text of each command
 }
@@ -186,39 +234,61 @@ func fieldsOf(outer reflect.Value, isWanted func(reflect.Kind) bool) (found []fi
 
 // ---- Guesses ----
 
+// The names of Figure 2, and the usual ones for the index at which a log begins.
+var (
+	voteHint      = newHint(`vot(e|ed|ing)(for|to)(id|peer|index|idx)?$|\.(my|last|current)?voted?(id)?$`)
+	commitHint    = newHint(`\.(last|cur|current|max|log)?(comm?itt?(ed)?|cmt)(log|entry)?(index|idx|ind|id|len|length)?$`)
+	appliedHint   = newHint(`appl`)
+	logHint       = newHint(`\.(raft)?(logs?|(log)?entr(y|ys|ies))(list|array)?(\.|$)`)
+	entryTermHint = newHint(`term`)
+	originHint    = newHint(`(includ|snap|base|first|start).*(index|idx)|\.(log|entry|command)?(index0?|idx|first|base|offset|start)$`)
+	foreignHint   = newHint(`leader|snapshot|args?\.`) // copies of another peer's values
+)
+
+// allGuesses takes a Raft that has just started for the first time.
 func allGuesses(r raft) guesses {
 	sample := reflect.ValueOf(r)
-	g := guesses{term: guessNumber(sample, "term"), vote: guessNumber(sample, "vote"), commit: guessNumber(sample, "commit"),
-		log: guessLog(sample), roles: guessRoles(sample), replyIndexes: indexFields{}}
+	g := guesses{term: guessNumber(sample, termHint), vote: guessNumber(sample, voteHint), commit: guessCommit(r),
+		log: guessLog(sample), roles: guessRoles(sample), replyIndexes: indexFields{}, showsVotes: true, onlyLeadersAppend: true}
 	if _, isDescribed := r.(describer); isDescribed {
-		g.vote = readers[int]{func(r raft) int { vote, _, _ := describe(r); return vote }}
-		g.commit = readers[int]{func(r raft) int { _, commit, _ := describe(r); return commit }}
-		g.log = readers[raftLog]{func(r raft) raftLog { _, _, log := describe(r); return log }}
+		g.vote = only(func(r raft) int { vote, _, _ := describe(r); return vote })
+		g.commit = only(func(r raft) int { _, commit, _ := describe(r); return commit })
+		g.log = only(func(r raft) raftLog { _, _, log := describe(r); return log })
 	}
 	return g
 }
+
+func only[T any](read func(raft) T) readers[T] { return readers[T]{{read: read, isNamed: true}} }
 
 func describe(r raft) (vote, commit int, log raftLog) {
 	vote, commit, first, terms, commands := r.(describer).RingsideState()
 	return vote, commit, raftLog{first: first, entries: readEntries(reflect.ValueOf(terms), field{}, reflect.ValueOf(commands), field{})}
 }
 
-var foreignHint = newHint(`leader|snapshot|args?\.`) // copies of another peer's values
-
-// guessNumber lists all integers. Those whose names contain the word come first.
-func guessNumber(sample reflect.Value, word string) readers[int] {
-	var named, others readers[int]
-	usual := newHint(word)
+// guessNumber lists all integers.
+func guessNumber(sample reflect.Value, usual hint) (list readers[int]) {
 	for _, f := range fieldsOf(sample, isInteger) {
-		f := f
-		read := func(r raft) int { return integer(f.of(r), -1) }
-		if usual.matches(f.name) && !foreignHint.matches(f.name) {
-			named = append(named, read)
-		} else {
-			others = append(others, read)
+		f, name := f, strings.TrimSuffix(f.name, ".v") // the inside of an atomic integer
+		isNamed := usual.matches(name) && !foreignHint.matches(name)
+		list = append(list, reader[int]{read: func(r raft) int { return integer(f.of(r), -1) },
+			isNamed: isNamed, isOther: !isNamed && appliedHint.matches(name)})
+	}
+	return list.ranked()
+}
+
+// guessCommit lists the integers that start at 0, or at -1, which may mean that they count entries from 0.
+func guessCommit(r raft) (list readers[int]) {
+	for _, g := range guessNumber(reflect.ValueOf(r), commitHint) {
+		read := g.read
+		if read(r) <= 0 {
+			list = append(list, g)
+		}
+		if read(r) == -1 {
+			g.read = func(r raft) int { return read(r) + 1 }
+			list = append(list, g)
 		}
 	}
-	return append(named, others...)
+	return list
 }
 
 // A roleGuess is a field that has one value in all leaders, and only in them.
@@ -280,24 +350,46 @@ func guessLog(sample reflect.Value) (list readers[raftLog]) {
 			if terms.slice.name != commands.slice.name && !areParallel {
 				continue
 			}
+
+			isNamed := logHint.matches(commands.slice.name) && entryTermHint.matches(terms.member.name)
 			for _, first := range guessFirstIndex(sample, commands.slice) {
-				first, terms, commands := first, terms, commands
-				list = append(list, func(r raft) raftLog {
-					slice := commands.slice.of(r)
-					return raftLog{first(r), readEntries(terms.slice.of(r), terms.member, slice, commands.member), !slice.IsValid()}
-				})
+				read := logReader(first.read, terms, commands)
+				list = append(list, reader[raftLog]{read: read, isNamed: isNamed && first.isNamed})
 			}
 		}
 	}
-	return list
+	return list.ranked()
+}
+
+func logReader(first func(raft) int, terms, commands column) func(raft) raftLog {
+	return func(r raft) raftLog {
+		slice := commands.slice.of(r)
+		return raftLog{first(r), readEntries(terms.slice.of(r), terms.member, slice, commands.member), !slice.IsValid()}
+	}
+}
+
+// Each shift turns a stored number into the index of a slice's first element.
+var shifts = []func(origin int) int{
+	func(origin int) int { return origin },
+	func(origin int) int { return origin - 1 },
+	func(origin int) int { return origin + 1 },
+	func(origin int) int { return origin + 2 },                  // the snapshot's index, counted from 0
+	func(origin int) int { return origin + smaller(origin, 1) }, // the first snapshot drops the placeholder
 }
 
 // guessFirstIndex lists the ways to find the index of a slice's first element.
 func guessFirstIndex(sample reflect.Value, slice field) (list readers[int]) {
-	origins := readers[int]{func(raft) int { return 0 }}
+	add := func(isNamed bool, origin func(raft) int) {
+		for _, shift := range shifts {
+			shift := shift
+			list = append(list, reader[int]{read: func(r raft) int { return shift(origin(r)) }, isNamed: isNamed})
+		}
+	}
+
+	add(true, func(raft) int { return 0 })
 	for _, f := range fieldsOf(slice.element(), isInteger) {
 		f := f
-		origins = append(origins, func(r raft) int {
+		add(originHint.matches(f.name), func(r raft) int {
 			if length(slice.of(r)) == 0 {
 				return 0
 			}
@@ -306,16 +398,7 @@ func guessFirstIndex(sample reflect.Value, slice field) (list readers[int]) {
 	}
 	for _, f := range fieldsOf(sample, isInteger) {
 		f := f
-		origins = append(origins, func(r raft) int { return integer(f.of(r), 0) })
-	}
-
-	for _, origin := range origins {
-		origin := origin
-		list = append(list, origin,
-			func(r raft) int { return origin(r) - 1 },
-			func(r raft) int { return origin(r) + 1 },
-			func(r raft) int { return origin(r) + 2 },                     // the snapshot's index, counted from 0
-			func(r raft) int { return origin(r) + smaller(origin(r), 1) }) // the first snapshot drops the placeholder
+		add(originHint.matches(f.name), func(r raft) int { return integer(f.of(r), 0) })
 	}
 	return list
 }

@@ -10,6 +10,10 @@ import (
 	"ringside/sched"
 )
 
+// All causes share this text, so that it is printed once.
+const methodAdvice = "Ringside cannot read Raft's log or its commit index. To have all rules checked, add this method " +
+	"(docs/course-reference.md): RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{})"
+
 // checkGuesses withdraws the log if no guess fits any longer.
 func (n *node) checkGuesses() {
 	p := n.peer
@@ -39,11 +43,18 @@ func (n *node) withdrawLog() {
 	}
 	n.peer.guesses.log, n.peer.guesses.commit = nil, nil
 	n.Write("ringside", body{"type": "withdraw_log"})
-	sched.Warn("the log is not checked, because the field that seemed to hold it has stopped fitting. Either Raft " +
-		"miscounts its entries, or it needs the method RingsideState (docs/course-reference.md)")
+	sched.Warn("the log is not checked, because the field that seemed to hold it has stopped fitting")
+	if _, isDescribed := n.peer.raft.(describer); !isDescribed && n.peer.guesses.isLogTested {
+		sched.Warn(methodAdvice)
+	}
 }
 
 func (r *reporter) misreads(p *peer, log raftLog) bool {
+	mayBeTrimmed := p.base.index > 0 || p.part.hasSnapshots() && p.applied+1 >= snapshotInterval && log.last() < p.applied
+	if mayBeTrimmed && !p.guesses.isLogTested { // no name tells how Raft counts after a snapshot
+		return true
+	}
+
 	index := log.disorder()
 	hasEmptySlot := index != 0 && log.at(index) == entry{}
 	return log.isUnreadable && len(r.log.entries) > 0 || hasEmptySlot || r.hasMoved(p, log) || r.lacksApplied(p, log)

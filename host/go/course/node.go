@@ -30,27 +30,38 @@ type program struct {
 func Main(lab Lab) {
 	lab.part = part(os.Args[1])
 
-	guesses, unknowns := rehearseQuietly(lab)
-	ringside.Warnings = append(ringside.Warnings, unknowns...)
-	ringside.Drive(program{lab, guesses}.start)
+	f := rehearseQuietly(lab)
+	ringside.Warnings = append(ringside.Warnings, f.describeFailure()...)
+	ringside.Warnings = append(ringside.Warnings, f.describeUnknowns(lab.part)...)
+	ringside.Drive(program{lab, f.guesses}.start)
 }
 
-// rehearseQuietly also returns warnings about what it could not learn.
-func rehearseQuietly(lab Lab) (g guesses, warnings []string) {
+func rehearseQuietly(lab Lab) findings {
 	stdout, logOutput := os.Stdout, log.Writer()
 	os.Stdout = nil // the rehearsal's debug output would confuse the student
 	log.SetOutput(io.Discard)
-	g = rehearse(lab)
+	f := rehearse(lab)
 	log.SetOutput(logOutput)
 	os.Stdout = stdout
+	return f
+}
 
-	if sched.Failure != nil {
-		return g, nil
+// describeFailure returns at most one text. The failure ends no run, whose plan may lack the rehearsal's faults.
+func (f findings) describeFailure() []string {
+	if f.failure == nil {
+		return nil
 	}
-	if advice := g.advice(lab.part); advice != "" {
-		return g, append(warnings, advice) // an unfinished Raft needs no list of all that follows from this
+	return []string{"Raft has failed in Ringside's rehearsal with three peers: " + f.failure.Error()}
+}
+
+func (f findings) describeUnknowns(p part) (warnings []string) {
+	if f.needsMethod {
+		warnings = append(warnings, methodAdvice)
 	}
-	return g, append(warnings, dialectWarnings(lab.part)...)
+	if f.isComplete { // an unfinished Raft needs no list of all that it lacks
+		warnings = append(warnings, dialectWarnings(p)...)
+	}
+	return warnings
 }
 
 // ---- One incarnation ----
@@ -101,6 +112,9 @@ func (p program) start(conn *ringside.Conn) ringside.Driver {
 	n.peer.guesses, n.peer.onApply, n.peer.vote = p.guesses, n.answer, saved.vote
 	n.peer.witness, n.peer.campaign = witness{Conn: conn, peer: n.peer}, saved.vote.Term
 	n.peer.checksOrder = p.lab.part.hasSnapshots()
+	if n.IsVirtual() {
+		n.peer.choosePause = drawPause
+	}
 	n.recallWithdrawal()
 	sched.Run()
 
@@ -130,7 +144,7 @@ func (n *node) Stop() {
 // isVoteInField tries all guesses, because some may be copies that need not be saved.
 func (n *node) isVoteInField() bool {
 	p := n.peer
-	return p.raft != nil && filter(p.guesses.vote, func(read func(raft) int) bool { return read(p.raft) == p.vote.Peer }) != nil
+	return p.raft != nil && p.guesses.vote.fitting(p.raft, func(guess int) bool { return guess == p.vote.Peer }) != nil
 }
 
 type output struct {

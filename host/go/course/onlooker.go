@@ -67,7 +67,9 @@ func (o *Onlooker) Rehearse(lab Lab, last string) {
 	o.beginLook()
 	lab.part, o.rehearsed = part(last), map[any]*labrpc.ClientEnd{}
 	o.lab, o.network = lab, newNetwork()
-	o.guesses, o.warnings = rehearseQuietly(lab)
+	f := rehearseQuietly(lab)
+	o.guesses, o.warnings = f.guesses, f.describeUnknowns(lab.part)
+	o.Notes = append(o.Notes, f.describeFailure()...) // only the tester decides
 	o.guesses.showsCommands, readCommand = false, describeCommand
 	o.rehearsed, o.isActive = nil, true
 }

@@ -43,6 +43,7 @@ func NewLab[R raft, P persister, M any](makeRaft func([]*labrpc.ClientEnd, int, 
 				for message, isOpen := <-sched.Receive(applied); isOpen; message, isOpen = <-sched.Receive(applied) {
 					p.appliesSnapshots = indirect(reflect.ValueOf(message)).FieldByName("SnapshotValid").IsValid()
 					p.apply(convertApplyMsg(message))
+					p.rest()
 				}
 			})
 			return makeRaft(ends, p.me, p.persister.(P), applied)
@@ -72,7 +73,16 @@ type peer struct {
 	vote, leader fact
 	campaign     int  // the latest term in which it may have asked for votes
 	hasUsurped   bool // it has sent an append in a later term
-	isQuerying   bool // GetState has not returned yet
+
+	isQuerying   bool        // GetState has not returned yet
+	answer       answer      // its latest result
+	resigned     int         // the latest term in which it has shown a leader, and then none
+	onLateAnswer func(*peer) // or nil
+}
+
+type answer struct {
+	term     int
+	isLeader bool
 }
 
 // A fact names a peer's vote or leader in one term.
@@ -193,11 +203,14 @@ func (p *peer) learnFrom(sender int, request rpc) {
 		p.vote = news
 	case request.kind == voteRPC && news.Term > p.vote.Term:
 		// a goroutine from an old election may send the current term
-		if vote, isKnown := p.guesses.vote.read(p.raft); !isKnown || vote == p.me {
+		if vote, isKnown := p.guesses.vote.read(p.raft); isKnown && vote == p.me || !p.guesses.showsVotes {
 			p.vote = news
 		}
 	}
 }
+
+// hidesOwnVote returns true if only a victory proves that the peer has voted for itself.
+func (p *peer) hidesOwnVote() bool { return p.guesses.showsVotes && len(p.guesses.vote) == 0 }
 
 // campaignsIn takes the current term. A request alone proves no candidacy; see learnFrom.
 func (p *peer) campaignsIn(term int) bool {
@@ -208,22 +221,41 @@ func (p *peer) campaignsIn(term int) bool {
 	return isKnown && vote == p.me
 }
 
-// getState calls GetState. If a blocked goroutine holds the lock, it returns what the RPCs have shown.
+// getState calls GetState. If a blocked goroutine holds the lock, it returns what earlier calls and the RPCs have shown.
 func (p *peer) getState() (term int, isLeader, isKnown bool) {
 	if p.raft != nil && !p.isQuerying {
-		p.isQuerying = true
-		p.Go(func() {
-			sched.Atomically(func() { term, isLeader = p.raft.GetState() })
-			p.isQuerying = false
-		})
-		sched.Run()
+		p.query()
 	}
-	if p.isQuerying { // the held-up goroutine may be an event loop that owns the state
+	if p.isQuerying { // the goroutine that sends on applyCh may own the state
 		sched.EndSenderHoldup()
+		p.endPause()
 		sched.Run()
 	}
-	if p.raft == nil || p.isQuerying {
-		return p.leader.Term, p.leader.Term > 0 && p.leader.Peer == p.me, false
+
+	switch {
+	case p.raft != nil && !p.isQuerying:
+		return p.answer.term, p.answer.isLeader, true
+	case p.answer.term > p.leader.Term:
+		return p.answer.term, p.answer.isLeader, false
 	}
-	return term, isLeader, true
+	return p.leader.Term, p.leader.Term > 0 && p.leader.Peer == p.me, false
+}
+
+func (p *peer) query() {
+	isLate := false
+	p.isQuerying = true
+	p.Go(func() {
+		old := p.answer
+		sched.Atomically(func() { p.answer.term, p.answer.isLeader = p.raft.GetState() })
+		p.isQuerying = false
+
+		if old.isLeader && !p.answer.isLeader {
+			p.resigned = old.term
+		}
+		if isLate && p.onLateAnswer != nil {
+			p.onLateAnswer(p)
+		}
+	})
+	sched.Run()
+	isLate = true
 }

@@ -72,51 +72,30 @@ func (l *lesson) provokeRefusals() (refusals []rpc) {
 	return refusals
 }
 
-// dropLateCommits keeps the guesses that reach each committed entry while the leader's service does not take any.
-// The applied index would make a new leader seem to commit old entries.
-func (r *rehearsal) dropLateCommits() {
-	leader, isHeld := r.peers[r.leader], true
-	defer func() { isHeld = false }()
-	leader.onApply = func(command, body) {
-		for isHeld {
-			sched.Sleep(10 * time.Millisecond)
-		}
-	}
+// doubtLateCommits slows the leader's service down, as runs do, and doubts the guesses that are not the first to reach
+// a new entry. The applied index would make a new leader seem to commit old entries.
+func (r *rehearsal) doubtLateCommits() {
+	const steps = 4 // the service holds one entry, and Raft offers it the next
 
-	const steps = 3 // the service holds one entry, and Raft offers it the second
-	for step := 0; step < steps && len(r.guesses.commit) > 0; step++ {
-		c, follower := r.propose(1), r.bystander(leader.me)
-		isCommitted := func() bool { return r.started[c].index > 0 && follower.applied >= r.started[c].index }
-		isStuck := func() bool { // Raft may hold its lock while it applies
-			_, isLeader, isKnown := leader.getState()
-			return !isKnown || !isLeader
+	leader, follower := r.peers[r.leader], r.bystander(r.leader)
+	leader.choosePause = func() time.Duration { return servicePauseMax }
+
+	for step := 0; step < steps && r.leader == leader.me; step++ {
+		c := r.propose(1)
+		hasReached := func(index int) bool { return r.started[c].index > 0 && index >= r.started[c].index }
+		isCommitted := func() bool {
+			return hasReached(follower.applied) || r.guesses.commit.undoubted().fitting(leader.raft, hasReached) != nil
 		}
-		if r.runFor(time.Second, func() bool { return isStuck() || isCommitted() }); isStuck() || !isCommitted() {
-			return
+
+		if r.runFor(time.Second, isCommitted) && r.leader == leader.me {
+			r.guesses.commit.doubt(leader.raft, hasReached)
 		}
-		r.guesses.commit.keep(leader.raft, func(guess int) bool { return guess >= r.started[c].index })
 	}
 }
 
-// keepFirstCommits decides among the last guesses. It finds the applied index of a Raft that polls under its lock.
-func (r *rehearsal) keepFirstCommits() {
-	if len(r.guesses.commit) < 2 || !r.hasLeader() {
-		return
-	}
-
-	leader, c := r.peers[r.leader], r.propose(1)
-	r.runFor(time.Second, func() bool {
-		first := r.guesses.commit
-		if first.keep(leader.raft, func(guess int) bool { return guess > 0 && guess == r.started[c].index }); first != nil {
-			r.guesses.commit = first
-		}
-		return first != nil
-	})
-}
-
-// dropCopiedCommits sends an append that a follower must refuse. Its commit index then reaches only those fields
+// doubtCopiedCommits sends an append that a follower must refuse. Its commit index then reaches only those fields
 // that copy the leader's.
-func (r *rehearsal) dropCopiedCommits() {
+func (r *rehearsal) doubtCopiedCommits() {
 	appends := filter(r.exchanges, func(e *exchange) bool { return e.request.kind == appendRPC && e.from == r.leader })
 	if len(appends) == 0 {
 		return
@@ -148,7 +127,7 @@ func (known indexFields) suspect(reply rpc, last int) {
 }
 
 // confirmSavedIndexes holds back each suspected field. If the leader commits anyway, the field promises nothing.
-func (r *rehearsal) confirmSavedIndexes() bool {
+func (r *rehearsal) confirmSavedIndexes() {
 	const patience = 600 * time.Millisecond // several heartbeats
 
 	suspects := r.guesses.replyIndexes
@@ -161,16 +140,15 @@ func (r *rehearsal) confirmSavedIndexes() bool {
 	sort.Strings(names)
 
 	for _, name := range names {
+		if r.tamper = nil; !r.reconnect() {
+			return
+		}
+
 		at, leader, last := location{name, suspects[name]}, r.peers[r.leader], r.lastStarted
 		r.tamper = func(reply rpc) rpc { return reply.with(at, smaller(reply.read(at), last)) }
 		r.propose(1)
 		if r.runFor(patience, func() bool { return leader.applied > last }) {
 			delete(suspects, name)
 		}
-
-		if r.tamper = nil; !r.agree(1) {
-			return false
-		}
 	}
-	return true
 }

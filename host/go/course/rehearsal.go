@@ -2,13 +2,12 @@ package course
 
 // A node cannot take back a state report. So before it reports anything, it runs a private cluster through
 // elections, snapshots, a conflict and restarts. The first run shows what the RPCs mean (dialect.go). The second
-// keeps only the guesses that always agree with GetState, Start, ApplyMsg and the RPCs. The seed is fixed, so all
-// nodes reach the same result.
+// keeps the guesses that agree with GetState, Start, ApplyMsg and the RPCs (evidence.go). A short third one tells
+// the commit index from its lookalikes. A bug may end each run at any point, and the names of Figure 2 then decide
+// what is still open. The seed is fixed, so all nodes reach the same result.
 
 import (
-	"bytes"
 	"encoding/json"
-	"strings"
 	"time"
 
 	"ringside"
@@ -28,6 +27,10 @@ type rehearsal struct {
 	started     map[command]position // the results of Start
 	lastStarted int                  // the latest of these indexes
 	votes       map[fact]int         // by term and voter
+	lacksVotes  bool                 // a peer has led without the votes of a majority
+	hasGrants   bool                 // a peer has voted for another one
+	checked     map[*peer]int        // the applied index at the last check
+	answered    map[*peer]bool       // GetState has returned since the last check
 	isActive    bool                 // something has happened since the last check
 	isComplete  bool                 // Raft has done all that the rehearsal asked for
 
@@ -40,30 +43,102 @@ type rehearsal struct {
 	tamper      func(reply rpc) rpc // changes successful append replies, or is nil
 }
 
-// rehearse sets the dialect, and returns the guesses that remain.
-func rehearse(lab Lab) guesses {
-	r := newRehearsal(lab)
-	r.isComplete = r.play() && r.reelect()
-	r.learnDialect()
-	r.stop()
-
-	r = newRehearsal(lab)
-	defer r.stop()
-	if r.peers[0].raft != nil {
-		r.guesses = allGuesses(r.peers[0].raft)
-		r.guesses.onlyLeadersAppend = true
-	}
-	if r.play() {
-		r.dropCopiedCommits()
-		r.keepFirstCommits()
-		r.findFollowerIndexes()
-	}
-	return r.guesses
+// findings are the result of all runs.
+type findings struct {
+	guesses
+	failure     error // the first one, unless a forged message has preceded it
+	isComplete  bool  // see rehearsal
+	needsMethod bool  // RingsideState would show more
 }
 
+// rehearse also sets the dialect.
+func rehearse(lab Lab) (f findings) {
+	r := newRehearsal(lab)
+	r.isComplete = r.play() && r.reelect()
+	f.noteFailure()
+	r.learnDialect()
+	r.stop()
+	numberTypes(r.peers[0].raft)
+
+	if r = newRehearsal(lab); r.peers[0].raft != nil {
+		r.guesses = allGuesses(r.peers[0].raft)
+	}
+	all := r.guesses
+	r.isComplete = r.play()
+	if r.isComplete {
+		r.findFollowerIndexes()
+	}
+	if f.noteFailure(); r.isComplete && lab.part.persists() {
+		r.confirmSavedIndexes()
+	}
+	r.stop()
+	r.conclude()
+
+	if f.guesses = r.guesses; len(f.commit) > 0 {
+		f.narrowCommits(lab)
+	}
+	f.isComplete, f.needsMethod = r.isComplete, r.wouldMethodHelp(all, f.guesses)
+	return f
+}
+
+func (f *findings) noteFailure() {
+	if f.failure == nil {
+		f.failure = sched.Failure
+	}
+}
+
+func (f *findings) narrowCommits(lab Lab) {
+	r := newRehearsal(lab)
+	r.guesses, r.hasSuspects = guesses{commit: f.commit, log: f.log}, true
+	defer r.stop()
+
+	if r.agree(1) {
+		r.doubtLateCommits()
+		f.noteFailure()
+		r.doubtCopiedCommits()
+	}
+	f.commit = r.guesses.commit
+}
+
+// conclude lets the names decide what the run has not tested.
+func (r *rehearsal) conclude() {
+	g := &r.guesses
+	if len(r.reigns) == 0 {
+		g.term, g.vote, g.roles = g.term.named(), g.vote.named(), nil
+	}
+
+	// If the RPCs show some votes but too few, Raft has miscounted them.
+	if g.showsVotes = g.showsVotes && hasResults(voteRPC) && (r.hasGrants || !r.lacksVotes); !g.showsVotes {
+		g.vote = nil
+	}
+
+	if !g.isLogTested {
+		g.log, g.commit, g.onlyLeadersAppend = g.log.named(), g.commit.named(), false
+	}
+	if r.lastStarted == 0 {
+		g.log.keep(r.peers[0].raft, func(guess raftLog) bool { return guess.last() == 0 })
+	}
+	if len(g.log) == 0 || !r.lab.part.hasLog() { // Raft may count its entries differently
+		g.log, g.commit = nil, nil
+	}
+}
+
+// wouldMethodHelp returns false if RingsideState could only return a field that was found, and has not fitted. The
+// first index of a working log is an exception, because Raft may compute it in any way.
+func (r *rehearsal) wouldMethodHelp(all, left guesses) bool {
+	if _, isDescribed := r.peers[0].raft.(describer); isDescribed || r.lastStarted == 0 {
+		return false
+	}
+	if len(left.log) == 0 {
+		return r.isComplete || len(all.log.named()) == 0
+	}
+	return len(left.commit) == 0 && len(all.commit.named()) == 0
+}
+
+// newRehearsal starts a cluster.
 func newRehearsal(lab Lab) *rehearsal {
 	r := &rehearsal{lab: lab, isolated: nobody, leader: nobody, started: map[command]position{}, votes: map[fact]int{},
-		reigns: map[int]*reign{}}
+		reigns: map[int]*reign{}, checked: map[*peer]int{}, answered: map[*peer]bool{}}
 	sched.Reset(0, 1)
 	sched.KeepOrder() // so that a concurrency bug does not end the rehearsal
 	for i := range r.peers {
@@ -79,27 +154,17 @@ func (r *rehearsal) stop() {
 	}
 }
 
-// play returns false if it ends early, because Raft has bugs. Guesses that it could not test at all are dropped.
+// play returns false if it ends early, because Raft has bugs.
 func (r *rehearsal) play() bool {
 	if r.peers[0].raft == nil || !r.runUntil(r.hasLeader) {
-		r.guesses = guesses{}
 		return false
 	}
-	if !r.lab.part.hasLog() || !r.agree(1) || !r.passSnapshot() {
-		r.guesses.log, r.guesses.commit, r.guesses.onlyLeadersAppend = nil, nil, false
-		return !r.lab.part.hasLog() && r.reelect() && r.keepsLeader()
+	if !r.lab.part.hasLog() {
+		return r.reelect() && r.keepsLeader()
 	}
 
-	r.isolated = r.leader
-	lost := r.propose(6) // fewer entries will replace these
-	r.leader = nobody
-	if !r.agree(2) {
-		return false
-	}
-
-	// a queue of messages for applyCh also has terms and commands, but never these entries
-	r.guesses.log.keep(r.peers[r.isolated].raft, func(guess raftLog) bool { return guess.last() >= r.started[lost].index })
-	if !r.reconnect() {
+	r.guesses.isLogTested = r.agree(1) && r.passSnapshot()
+	if !r.guesses.isLogTested || !r.loseEntries() || !r.reconnect() {
 		return false
 	}
 
@@ -107,12 +172,28 @@ func (r *rehearsal) play() bool {
 	if !r.agree(2*snapshotInterval) || !r.reconnect() {
 		return false
 	}
-	return !r.lab.part.persists() || r.confirmSavedIndexes() && r.restart()
+	hasSaved := len(r.peers[0].persister.ReadRaftState()) > 0 // otherwise, the terms would repeat
+	return !r.lab.part.persists() || !hasSaved || r.restart()
 }
 
+// passSnapshot lets no entry closely follow the one that causes the snapshot, because many Rafts would deadlock.
 func (r *rehearsal) passSnapshot() bool {
-	r.dropLateCommits()
-	return r.agree(larger(1, snapshotInterval+2-r.lastStarted))
+	return r.agree(larger(1, snapshotInterval-1-r.lastStarted)) && r.agree(3)
+}
+
+// loseEntries gives commands to an isolated leader, and fewer to its successor.
+func (r *rehearsal) loseEntries() bool {
+	old, shared := r.peers[r.leader], r.lastStarted
+	r.isolated = old.me
+	lost := r.propose(6)
+	if r.leader = nobody; !r.agree(2) {
+		return false
+	}
+
+	// a queue of messages for applyCh also has terms and commands, but never these entries
+	r.guesses.log.keep(old.raft, func(guess raftLog) bool { return guess.last() > shared || r.started[lost].index == 0 })
+	r.guesses.commit.keep(old.raft, func(guess int) bool { return guess >= old.applied && guess <= larger(shared, old.applied) })
+	return true
 }
 
 func (r *rehearsal) restart() bool {
@@ -158,7 +239,7 @@ func (r *rehearsal) start(me int, state, snapshot []byte) {
 		})
 		return <-sched.Receive(reply)
 	})
-	r.isActive = true
+	r.peers[me].onLateAnswer, r.isActive = r.checkLateAnswer, true
 }
 
 // inspect returns the reply that the sender gets.
@@ -188,6 +269,8 @@ func (r *rehearsal) runFor(limit time.Duration, isDone func() bool) bool {
 		}
 		r.now = sched.NextTimer(end)
 	}
+	sched.Run()
+	sched.CheckDeadlock()
 	return false
 }
 
@@ -243,155 +326,4 @@ func (r *rehearsal) agree(count int) bool {
 func (r *rehearsal) reconnect() bool {
 	r.isolated = nobody
 	return r.agree(1)
-}
-
-// ---- Checks ----
-
-func (r *rehearsal) check() {
-	leader := fact{Peer: nobody}
-	for _, p := range r.peers {
-		term, isLeader, isKnown := p.getState()
-		r.label(p, term, isLeader, isKnown)
-		if isKnown {
-			r.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
-			r.guesses.roles = filter(r.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
-		}
-		if isLeader && p.me != r.isolated && term > leader.Term {
-			leader = fact{term, p.me}
-		}
-		if p.hasUsurped {
-			r.guesses.onlyLeadersAppend = false
-		}
-		if p.raft != nil {
-			r.checkVote(p)
-			r.checkLog(p)
-			r.guesses.showsCommands = r.guesses.showsCommands || r.showsCommands(p.persister.ReadRaftState())
-		}
-	}
-
-	if r.leader = leader.Peer; r.hasLeader() {
-		votes := 0
-		for voter := range r.peers {
-			if vote, found := r.votes[fact{leader.Term, voter}]; found && vote == leader.Peer {
-				votes++
-			}
-		}
-		if votes <= len(r.peers)/2 { // the RPCs do not show each vote
-			r.guesses.vote = nil
-		}
-	}
-}
-
-// label adds the result of GetState to the requests that a peer has sent, and to its reign.
-func (r *rehearsal) label(p *peer, term int, isLeader, isKnown bool) {
-	mayWin := r.reigns[term] == nil
-	for _, e := range r.unlabeled {
-		if e.from == p.me && isKnown {
-			e.term, e.mayWin, e.isLeader = term, mayWin, isLeader && !(e.isLate && mayWin)
-		}
-		e.isLate = e.isLate || e.from == p.me
-	}
-	r.unlabeled = filter(r.unlabeled, func(e *exchange) bool { return e.term == nobody })
-
-	if !isKnown || !isLeader {
-		return
-	}
-	if mayWin {
-		r.reigns[term] = &reign{leader: p.me}
-	}
-	if r.reigns[term].applied = p.applied; term > r.term {
-		r.term, r.winner = term, p.me
-	}
-}
-
-// showsCommands recognizes plain gob. Other formats may escape some commands, and compression spares the first.
-func (r *rehearsal) showsCommands(state []byte) bool {
-	const gobString, enough = "\x06string", 4
-	count := 0
-	for c := range r.started {
-		if bytes.Contains(state, []byte(c)) {
-			count++
-		}
-	}
-	return count >= enough && bytes.Count(state, []byte(gobString)) >= enough
-}
-
-// checkVote looks at each vote once, because some solutions overwrite it when they hear from the leader.
-func (r *rehearsal) checkVote(p *peer) {
-	voter := fact{p.vote.Term, p.me}
-	if _, isChecked := r.votes[voter]; isChecked || p.vote.Term == 0 {
-		return
-	}
-	r.votes[voter] = p.vote.Peer
-	r.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
-
-	if term, _, isKnown := p.getState(); isKnown && term < p.vote.Term { // a pre-vote that looks like a vote
-		r.guesses.vote = nil
-	}
-}
-
-func (r *rehearsal) checkLog(p *peer) {
-	base := p.snapshotIndex()
-	r.guesses.log.keep(p.raft, func(guess raftLog) bool { return r.fits(guess.after(base), p) })
-
-	if len(r.guesses.log) == 0 { // Raft may count its entries differently
-		r.guesses.commit = nil
-	}
-
-	// the isolated leader's entries show whether the field counts entries that are not committed
-	committed := 0
-	for _, other := range r.peers {
-		if log, _ := r.guesses.log.read(other.raft); other != p {
-			committed = larger(committed, larger(log.last(), other.snapshotIndex()))
-		}
-	}
-	r.guesses.commit.keep(p.raft, func(guess int) bool {
-		return (guess >= p.applied || p.applied <= base) && guess <= committed
-	})
-}
-
-func (r *rehearsal) fits(log raftLog, p *peer) bool {
-	if log.first > larger(p.base.index, p.applied)+1 || log.last() < p.applied {
-		return false
-	}
-	for i, e := range log.entries {
-		index := log.first + i
-		if started := r.started[e.command]; started.index != 0 && started != (position{index, e.term}) {
-			return false
-		}
-		if applied, isApplied := p.commands[index]; isApplied && applied != e.command {
-			return false
-		}
-	}
-	return log.disorder() == 0
-}
-
-// disorder returns the first index whose term is impossible, or 0.
-func (log raftLog) disorder() int {
-	for index := log.first; index <= log.last(); index++ {
-		if log.at(index).term < larger(1, log.at(index-1).term) {
-			return index
-		}
-	}
-	return 0
-}
-
-// advice says what is unknown, or returns "".
-func (g guesses) advice(p part) string {
-	var unknown []string
-	if len(g.vote) == 0 {
-		unknown = append(unknown, "vote")
-	}
-	if len(g.commit) == 0 && p.hasLog() {
-		unknown = append(unknown, "commit index")
-	}
-	if len(g.log) == 0 && p.hasLog() {
-		unknown = append(unknown, "log")
-	}
-	if unknown == nil {
-		return ""
-	}
-	return "a rehearsal could not confirm where Raft keeps its " + strings.Join(unknown, ", ") +
-		". If Raft works, add this method (docs/course-reference.md): " +
-		"RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{})"
 }

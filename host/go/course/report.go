@@ -26,8 +26,10 @@ func (s *status) readRole(p *peer) bool {
 	if isKnown {
 		p.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
 	} else {
+		shown := term
 		term, isKnown = p.guesses.term.read(p.raft)
-		isLeader = isLeader && p.leader.Term == term || s.role == "leader" && s.term == term
+		hasLed := isLeader && shown == term || s.role == "leader" && s.term == term
+		isLeader = hasLed && p.resigned != term
 	}
 	if term = larger(term, 0); !isKnown {
 		return false
@@ -36,6 +38,9 @@ func (s *status) readRole(p *peer) bool {
 	isNewVote := term != s.term && s.role != "" || s.vote == nobody
 	if term != s.term || s.role == "" {
 		s.term, s.role, s.vote, s.leader = term, "follower", nobody, nobody
+	}
+	if isLeader && p.hidesOwnVote() && p.vote.Term < term {
+		p.vote = fact{term, p.me}
 	}
 	if p.vote.Term == term && term > 0 {
 		s.vote = p.vote.Peer
@@ -51,6 +56,10 @@ func (s *status) readRole(p *peer) bool {
 	case s.role == "leader":
 		s.role, s.leader = "follower", nobody
 	case s.vote == p.me && isNewVote:
+		s.role = "candidate"
+	case p.hidesOwnVote() && s.vote != nobody:
+		s.role = "follower"
+	case p.hidesOwnVote() && p.campaign == term && term > 0:
 		s.role = "candidate"
 	}
 	return true
@@ -91,8 +100,7 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	next.readProgress(p)
 	for index := larger(r.applied+1, log.first); hasLog && index <= p.applied; index++ {
 		if c, isKnown := p.commands[index]; isKnown && c != log.at(index).command {
-			sched.Warn("Raft applies a command that is not at this index of its log; " +
-				"if Ringside misreads the log, add the method RingsideState (docs/course-reference.md)")
+			sched.Warn("Raft applies a command that is not at this index of its log")
 		}
 	}
 
@@ -139,7 +147,7 @@ func (s status) body(p *peer) body {
 	if !dialect.hidesLeader {
 		b["leader"] = nodeName(s.leader)
 	}
-	if len(p.guesses.vote) > 0 {
+	if p.guesses.showsVotes {
 		b["voted_for"] = nodeName(s.vote)
 	}
 	if len(p.guesses.commit) > 0 {

@@ -17,6 +17,8 @@ const (
 	// After so many entries and so much time, Snapshot must have discarded an entry.
 	discardEntries = 5 * snapshotInterval
 	discardTime    = 2 * time.Second
+
+	servicePauseMax = 250 * time.Millisecond
 )
 
 // HasStrictTester is true if the student's folder contains the tester of 2022 or later.
@@ -38,12 +40,15 @@ type service struct {
 	watched      int // the index of an entry that Snapshot should discard, or 0
 	watchedSince time.Time
 
+	choosePause func() time.Duration // returns how long the service is busy with an ApplyMsg; or nil
+	wake        chan bool            // ends that pause
+
 	repeats    int // of the last ApplyMsg, without a pause
 	repeatedAt time.Time
 }
 
 func newService() service {
-	return service{commands: map[int]command{},
+	return service{commands: map[int]command{}, wake: make(chan bool),
 		onApply: func(command, body) {}}
 }
 
@@ -114,6 +119,22 @@ func (s *service) slowDownRepeats(isRepeat bool) {
 		s.repeats, s.repeatedAt = 0, sched.Now()
 	}
 }
+
+// rest keeps the service from taking the next ApplyMsg for a while. The pause ends as soon as it blocks GetState, so
+// that a Raft that sends with its lock held loses no heartbeats.
+func (p *peer) rest() {
+	if p.choosePause == nil || p.isQuerying {
+		return
+	}
+	if length := p.choosePause(); length > 0 {
+		defer sched.Schedule(length, p.endPause).Stop()
+		<-sched.Receive(p.wake)
+	}
+}
+
+func (s *service) endPause() { sched.Offer(s.wake, true) }
+
+func drawPause() time.Duration { return sched.Holdup(sched.AtService, 16, servicePauseMax) }
 
 // holdupBeforeApply gives another goroutine the time to overtake one that is about to apply something.
 func (p *peer) holdupBeforeApply(value any) time.Duration {

@@ -180,6 +180,7 @@ const (
 	AtStepDown
 	AtCommand
 	AtSnapshot
+	AtService
 	holdupKinds
 )
 

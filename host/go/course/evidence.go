@@ -1,0 +1,160 @@
+package course
+
+// This file compares the guesses with what a rehearsal shows, after each of its steps.
+
+import "bytes"
+
+func (r *rehearsal) check() {
+	leader := fact{Peer: nobody}
+	for _, p := range r.peers {
+		term, isLeader, isKnown := p.getState()
+		r.label(p, isKnown)
+		if isKnown {
+			r.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
+			r.guesses.roles = filter(r.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
+		}
+		if isLeader && p.me != r.isolated && term > leader.Term {
+			leader = fact{term, p.me}
+		}
+		if p.hasUsurped {
+			r.guesses.onlyLeadersAppend = false
+		}
+		if p.raft != nil {
+			r.checkVote(p)
+			r.checkLog(p)
+			r.checkCommit(p)
+			r.guesses.showsCommands = r.guesses.showsCommands || r.showsCommands(p.persister.ReadRaftState())
+		}
+	}
+
+	if r.leader = leader.Peer; r.hasLeader() {
+		votes := 0
+		for voter := range r.peers {
+			if vote, found := r.votes[fact{leader.Term, voter}]; found && vote == leader.Peer {
+				votes++
+			}
+		}
+		r.lacksVotes = r.lacksVotes || votes <= len(r.peers)/2
+	}
+}
+
+// checkLateAnswer runs as soon as GetState has got the lock. Some Rafts hold it whenever all goroutines are blocked.
+func (r *rehearsal) checkLateAnswer(p *peer) {
+	r.answered[p], r.isActive = true, true
+	if fitting := r.guesses.term.fitting(p.raft, func(guess int) bool { return guess == p.answer.term }); fitting != nil {
+		r.guesses.term = fitting
+	}
+}
+
+// label adds the result of GetState to the requests that a peer has sent before, and to its reign.
+func (r *rehearsal) label(p *peer, isCurrent bool) {
+	term, isLeader, isKnown := p.answer.term, p.answer.isLeader, isCurrent || r.answered[p]
+	delete(r.answered, p)
+
+	mayWin := r.reigns[term] == nil
+	for _, e := range r.unlabeled {
+		switch {
+		case e.from != p.me:
+		case isCurrent || isKnown && e.isLate:
+			e.isUnsure = e.isLate && isLeader && mayWin
+			e.term, e.mayWin, e.isLeader = term, mayWin, isLeader && !e.isUnsure
+		default:
+			e.isLate = true
+		}
+	}
+	r.unlabeled = filter(r.unlabeled, func(e *exchange) bool { return e.term == nobody })
+
+	if !isKnown || !isLeader {
+		return
+	}
+	if mayWin {
+		r.reigns[term] = &reign{leader: p.me}
+	}
+	if r.reigns[term].applied = p.applied; term > r.term {
+		r.term, r.winner = term, p.me
+	}
+}
+
+// showsCommands recognizes plain gob. Other formats may escape some commands, and compression spares the first.
+func (r *rehearsal) showsCommands(state []byte) bool {
+	const gobString, enough = "\x06string", 4
+	count := 0
+	for c := range r.started {
+		if bytes.Contains(state, []byte(c)) {
+			count++
+		}
+	}
+	return count >= enough && bytes.Count(state, []byte(gobString)) >= enough
+}
+
+// checkVote looks at each vote once, because some solutions overwrite it when they hear from the leader.
+func (r *rehearsal) checkVote(p *peer) {
+	voter := fact{p.vote.Term, p.me}
+	if _, isChecked := r.votes[voter]; isChecked || p.vote.Term == 0 {
+		return
+	}
+	r.votes[voter], r.hasGrants = p.vote.Peer, r.hasGrants || p.vote.Peer != p.me
+
+	switch term, _, isKnown := p.getState(); {
+	case !isKnown || term == p.vote.Term:
+		r.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
+	case term < p.vote.Term: // a pre-vote that looks like a vote
+		r.guesses.showsVotes = false
+	}
+}
+
+// checkLog relies on what Raft has just applied. A bug can change these entries later, or make Start miscount.
+func (r *rehearsal) checkLog(p *peer) {
+	base := p.snapshotIndex()
+	r.guesses.log.keep(p.raft, func(guess raftLog) bool {
+		log := guess.after(base)
+		return log.first <= larger(base, p.applied)+1 && log.disorder() == 0 && p.hasAppliedFrom(log, r.checked[p]+1)
+	})
+	r.guesses.log.doubt(p.raft, func(guess raftLog) bool {
+		log := guess.after(base)
+		return log.last() >= p.applied && p.hasAppliedFrom(log, 1) && r.agreesWithStart(log) && guess.at(0).command == ""
+	})
+	r.checked[p] = p.applied
+}
+
+// hasAppliedFrom returns true if the log agrees with the applied commands, from an index on.
+func (p *peer) hasAppliedFrom(log raftLog, first int) bool {
+	for index := larger(first, log.first); index <= p.applied; index++ {
+		if c, isKnown := p.commands[index]; isKnown && c != log.at(index).command {
+			return false
+		}
+	}
+	return true
+}
+
+func (r *rehearsal) agreesWithStart(log raftLog) bool {
+	for i, e := range log.entries {
+		if started := r.started[e.command]; started.index != 0 && started != (position{log.first + i, e.term}) {
+			return false
+		}
+	}
+	return true
+}
+
+// checkCommit expects that applied entries are committed, and that committed ones are also on another peer.
+func (r *rehearsal) checkCommit(p *peer) {
+	copied := 0
+	for _, other := range r.peers {
+		if log, _ := r.guesses.log.read(other.raft); other != p {
+			copied = larger(copied, larger(log.last(), other.snapshotIndex()))
+		}
+	}
+	r.guesses.commit.doubt(p.raft, func(guess int) bool {
+		return (guess >= p.applied || p.applied <= p.base.index) && guess <= copied
+	})
+}
+
+// disorder returns the first index whose term is impossible, or 0.
+func (log raftLog) disorder() int {
+	for index := log.first; index <= log.last(); index++ {
+		if log.at(index).term < larger(1, log.at(index-1).term) {
+			return index
+		}
+	}
+	return 0
+}
