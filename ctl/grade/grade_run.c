@@ -116,7 +116,7 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
                            plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
 
     result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
-    virtual_nodes_warnings(runner->nodes, &outcome->warnings);
+    virtual_nodes_warnings(runner->nodes, has_failed(result), &outcome->warnings);
     return true;
 }
 

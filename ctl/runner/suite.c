@@ -178,7 +178,8 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
 
     /* the simulator's workers collect these in one place */
     if (suite->nodes != NULL && totals->runs > 0) {
-        virtual_nodes_warnings(suite->nodes, &totals->warnings);
+        bool has_failed = summary_verdict(&run->summary, totals) != TEST_PASSED;
+        virtual_nodes_warnings(suite->nodes, has_failed, &totals->warnings);
         totals->coverage.disk_gaps = virtual_nodes_disk_gaps(suite->nodes);
     }
     if (totals->failures.seed_count > 0) name_command(suite, test, &totals->failures);

@@ -119,16 +119,19 @@ func (c *Conn) Accept(features Body) {
 	c.features = features.with(Body{"clock": c.init.Ringside.Clock})
 	c.Write(c.init.Src, Body{"type": "init_ok", "in_reply_to": c.init.ID, "ringside": c.features})
 
-	sched.Warn = c.warn
+	sched.Warn, sched.Hint = c.warn, c.hint
 	for _, text := range append(Warnings, sched.EarlyWarnings...) {
 		c.warn(text)
 	}
 }
 
-func (c *Conn) warn(text string) {
+func (c *Conn) warn(text string) { c.remark(text, nil) }
+func (c *Conn) hint(text string) { c.remark(text, Body{"hint": true}) }
+
+func (c *Conn) remark(text string, more Body) {
 	if !c.warned[text] {
 		c.warned[text] = true
-		c.Write("ringside", Body{"type": "warning", "text": text})
+		c.Write("ringside", more.with(Body{"type": "warning", "text": text}))
 	}
 }
 

@@ -1,5 +1,5 @@
 /* host/node/node_warnings.c - stores each warning as the target of a symbolic link, which is
- * created atomically, so that processes need no lock. Its first character tells a note.
+ * created atomically, so that processes need no lock. Its first character tells its kind.
  * Each occurrence of a counted warning appends one byte to a file. */
 #include "host/node/node_warnings.h"
 
@@ -14,7 +14,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { WARNING_MARK = 'w', NOTE_MARK = 'n' };
+enum { WARNING_MARK = 'w', NOTE_MARK = 'n', HINT_MARK = 'h' };
 enum { FIRST_COUNTED = NODE_WARNINGS_MAX, END_COUNTED = FIRST_COUNTED + NODE_COUNTED_MAX };
 
 /* The history already shows whether read(), write() and cas() work. */
@@ -97,19 +97,21 @@ void node_warnings_note(const char *root, const char *format, ...)
     va_end(arguments);
 }
 
-void node_warnings_quote(const char *root, const char *text)
+void node_warnings_quote(const char *root, bool is_hint, const char *text)
 {
     char warning[NODE_WARNING_SIZE];
-    snprintf(warning, sizeof(warning), "%c%s", WARNING_MARK, text);
+    snprintf(warning, sizeof(warning), "%c%s", is_hint ? HINT_MARK : WARNING_MARK, text);
     store_warning(root, NODE_WARNINGS_MAX / 2, warning);
 }
 
-void node_warnings_read(const char *root, struct warning_list *list)
+void node_warnings_read(const char *root, bool has_failed, struct warning_list *list)
 {
     char path[PATH_MAX], warning[NODE_WARNING_SIZE];
-    for (int number = 0; root != NULL && number < NODE_WARNINGS_MAX; number++)
-        if (read_warning(path_of(root, "warning", number, path), warning))
+    for (int number = 0; root != NULL && number < NODE_WARNINGS_MAX; number++) {
+        if (!read_warning(path_of(root, "warning", number, path), warning)) continue;
+        if (has_failed || warning[0] != HINT_MARK)
             warning_list_quote(list, warning[0] == NOTE_MARK, warning + 1);
+    }
 }
 
 void node_warnings_count(const char *root, bool is_note, const char *text)

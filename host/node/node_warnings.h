@@ -15,10 +15,10 @@ void node_warnings_add(const char *root, const char *format, ...)
 /* The same for a fact on which the user cannot act. */
 void node_warnings_note(const char *root, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* The same for a `warning` message of a node. */
-void node_warnings_quote(const char *root, const char *text);
-/* Add them all to `list`. `root` may be NULL. */
-void node_warnings_read(const char *root, struct warning_list *list);
+/* The same for a `warning` message of a node. A hint names a mistake that need not do harm. */
+void node_warnings_quote(const char *root, bool is_hint, const char *text);
+/* Add them to `list`, the hints only if the test has failed. `root` may be NULL. */
+void node_warnings_read(const char *root, bool has_failed, struct warning_list *list);
 
 /* Count a node's text. Texts that are equal up to their first colon count together, and the first
  * one is kept. Kinds beyond NODE_COUNTED_MAX are dropped, but notes leave room for warnings. */

@@ -563,6 +563,7 @@ static enum node_problem decode_warning(json_t *body, struct protocol_message *m
     message->function = json_string_value(json_object_get(body, "function"));
     message->is_counted = json_is_true(json_object_get(body, "counted"));
     message->is_note = json_is_true(json_object_get(body, "note"));
+    message->is_hint = json_is_true(json_object_get(body, "hint"));
     if (message->warning != NULL) return PROBLEM_NONE;
     return protocol_problem(PROBLEM_NOT_A_MESSAGE, "a warning needs 'text'");
 }

@@ -83,6 +83,7 @@ struct protocol_message {
     const char *warning;       /* for WARNING */
     const char *function;      /* for WARNING: it has failed, or worked if the text is "" */
     bool is_counted, is_note;  /* for WARNING */
+    bool is_hint;              /* for WARNING: it is shown only after a failure */
     const char *ignored;       /* for INIT_OK and STATE: a member that means nothing, or NULL */
     struct node_work work;     /* for BEGIN */
     struct node_note note;     /* for NOTE: what the node has written */

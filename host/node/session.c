@@ -303,7 +303,7 @@ static void process_warning(const struct session *session, const struct protocol
     child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
     if (message->is_counted && !session->config.is_virtual)
         node_warnings_count(root, message->is_note, message->warning);
-    else node_warnings_quote(root, message->warning);
+    else node_warnings_quote(root, message->is_hint, message->warning);
 }
 
 /* The next functions return PROBLEM_NONE, or else leave the details in err_context(). */

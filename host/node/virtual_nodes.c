@@ -175,9 +175,10 @@ void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *tri
     nodes->trial = trial;
 }
 
-void virtual_nodes_warnings(const struct virtual_nodes *nodes, struct warning_list *list)
+void virtual_nodes_warnings(const struct virtual_nodes *nodes, bool has_failed,
+                            struct warning_list *list)
 {
-    node_warnings_read(nodes->files.root, list);
+    node_warnings_read(nodes->files.root, has_failed, list);
 }
 
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes)

@@ -46,8 +46,9 @@ void virtual_nodes_set_debugger(struct virtual_nodes *nodes, struct debugger *de
 void virtual_nodes_set_time(struct virtual_nodes *nodes, uint64_t cluster_ns);
 /* Make the next run a trial. Pass NULL after that run. */
 void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *trial);
-/* Add the warnings of all runs so far. */
-void virtual_nodes_warnings(const struct virtual_nodes *nodes, struct warning_list *list);
+/* Add the warnings of all runs so far, and after a failure also their hints. */
+void virtual_nodes_warnings(const struct virtual_nodes *nodes, bool has_failed,
+                            struct warning_list *list);
 
 /* Damage a node's files; see node_disk_corrupt() and node_disk_wipe(). */
 err_t virtual_nodes_corrupt(struct virtual_nodes *nodes, uint32_t id, bool in_snapshot);

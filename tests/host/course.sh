@@ -247,6 +247,36 @@ failed_rehearsal() {
     passes sim --part C --seeds 1..3 --twice --no-shrink plan
 }
 
+held_locks() {
+    printf 'cluster 3\nput a 1\nexpect no leader\n' >plan
+    flaw lock-during-call
+    for command in sim run 'grade --no-sandbox'; do
+        ! ./ringside $command --course lab plan >out 2>&1 || fail "$command passes"
+        says 'holds the lock from raft.go:243 during the Call at raft.go:244'
+    done
+
+    variant -f "$root/tests/course/flaws/lock-during-call.sed" \
+        -e 's/if !\(rf.peers\[i\].Call(.*)\) {/done := make(chan bool); go func() { done <- \1 }(); if !<-done {/'
+    fails sim --no-shrink --no-blame plan
+    says 'holds the lock from raft.go:243 during the Call at raft.go:244'
+
+    # a lock for each follower blocks no handler
+    variant 's/^\tme  *int/&; turns [9]sync.Mutex/; s/^func (rf \*Raft) call.*/& rf.turns[i].Lock(); defer rf.turns[i].Unlock()/'
+    fails sim --no-shrink --no-blame plan
+    never_says 'holds the lock'
+}
+
+small_letters() {
+    calm_plan
+    variant 's/LeaderCommit/leaderCommit/g; s/VotedFor/votedFor/g; s/^\tSuccess  *bool/&; why string; At time.Time; done chan int/'
+    fails sim --no-shrink --no-blame plan
+    for name in AppendEntriesArgs.leaderCommit AppendEntriesReply.why persistent.votedFor; do says "the field $name is"; done
+    [ "$(grep -c '^# warning: the field' out)" = 3 ] || fail 'another field is named'
+
+    printf 'cluster 3\nexpect leader within 15s\n' >plan
+    passes sim --part A --strict plan
+}
+
 errors() {
     variant 's/rf.Term++/rf.Trem++/'
     fails sim --seeds 1
@@ -359,6 +389,6 @@ races() {
 }
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
-    results_of_start dialects flaws unfinished hidden_vote slow_service failed_rehearsal \
+    results_of_start dialects flaws unfinished hidden_vote slow_service failed_rehearsal held_locks small_letters \
     errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

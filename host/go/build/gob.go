@@ -52,7 +52,7 @@ var gobPatches = []patch{
 }
 
 // The functions of gob and labgob, and what wraps their last argument.
-var gobWrappers = map[string]string{"Register": "Registered", "RegisterName": "Registered"}
+var gobWrappers = map[string]string{"Encode": "Encoded", "Register": "Registered", "RegisterName": "Registered"}
 
 func isLabgob(pkg *types.Package) bool { return path.Base(pkg.Path()) == "labgob" }
 

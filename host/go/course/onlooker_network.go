@@ -285,7 +285,8 @@ func (o *Onlooker) Call(end any, method string, args any) (finish func(isAnswere
 	}
 	defer o.contain()
 
-	p, request := w.from.peer, describeRPC(methodOf(method), args)
+	sched.BeginCall()
+	p, request := w.from.peer, describeRPC(methodOf(method), sched.Encoded(args))
 	o.judge(w.from, func() {
 		p.checkSender(request)
 		p.learnFrom(p.me, request)
@@ -304,6 +305,7 @@ func (o *Onlooker) Call(end any, method string, args any) (finish func(isAnswere
 	}
 
 	return func(isAnswered *bool) {
+		sched.EndCall()
 		if w.from.isBusy = true; o.isActive && c.summary != "" {
 			o.finishCall(w, c, *isAnswered)
 		}
@@ -360,6 +362,7 @@ func (o *Onlooker) Dispatch(server, message any) (finish func(result any)) {
 	}
 
 	request := decodeRPC(name, handler.Type().In(0), fields.FieldByName("args").Bytes())
+	sched.Encoded(reflect.Zero(handler.Type().In(1)).Interface())
 	c := o.receive(w, request)
 	m.isBusy = true
 

@@ -111,11 +111,12 @@ func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *pee
 		to := i
 		ends[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
 			sched.Preempt()
+			sched.BeginCall()
 			request := newRPC(methodOf(method), args)
 			p.checkSender(request)
 			p.learnFrom(me, request)
 			data := send(to, request)
-			if data != nil {
+			if sched.EndCall(); data != nil {
 				decode(data, reply)
 			}
 			return data != nil
@@ -162,6 +163,7 @@ func (p *peer) handle(from int, name string, data []byte) rpc {
 	decode(data, args.Interface())
 	request := describeRPC(name, args.Elem().Interface())
 
+	sched.Serve()
 	method.Call([]reflect.Value{args.Elem(), reply})
 	return p.learnFromReply(from, request, newRPC(name, reply.Interface()))
 }
@@ -246,6 +248,7 @@ func (p *peer) query() {
 	p.isQuerying = true
 	p.Go(func() {
 		old := p.answer
+		sched.Serve()
 		sched.Atomically(func() { p.answer.term, p.answer.isLeader = p.raft.GetState() })
 		p.isQuerying = false
 

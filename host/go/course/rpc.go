@@ -117,7 +117,7 @@ func describeRPC(method string, value any) rpc {
 // newRPC uses gob, as the course does. Gob ignores fields whose names start with a lower-case letter.
 func newRPC(method string, value any) rpc {
 	var data bytes.Buffer
-	if err := gob.NewEncoder(&data).Encode(value); err != nil {
+	if err := gob.NewEncoder(&data).Encode(sched.Encoded(value)); err != nil {
 		sched.Fatalf("cannot encode the RPC %s: %v", method, err)
 	}
 	r := describeRPC(method, value)

@@ -41,6 +41,10 @@ type goroutine struct {
 	holdup   *Timer // ends its latest holdup
 
 	libraryCalls int // the depth of calls of EnterLibrary
+
+	parent    int // the ID of the goroutine that has started it
+	born      time.Duration
+	isServing bool // see Serve
 }
 
 var (
@@ -61,6 +65,7 @@ func (group *Group) start(f func(), ancestors int) {
 	}
 	lastID++
 	g := &goroutine{id: lastID, group: group, body: f, isAtRest: true, rounds: ancestors, ancestors: ancestors}
+	g.parent, g.born = current.id, now
 	goroutines[g.id] = g
 	g.wake()
 }

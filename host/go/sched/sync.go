@@ -130,6 +130,9 @@ func (m *RWMutex) addReader(g *goroutine, at site) {
 
 func (m *RWMutex) addHolder(g *goroutine, at site) {
 	m.holder, m.site, g.locks = g, at, append(g.locks, m)
+	if g.isServing {
+		servingLocks[m] = true
+	}
 	if g.atomic > 0 { // an adapter asks for the state
 		wantedLocks[m] = true
 	}

@@ -35,7 +35,7 @@ func Reset(start time.Duration, seed int64) {
 		}
 	}
 	now, reads, Failure, HasHarnessPanicked = start, 0, nil, false
-	wantedLocks, hasPoller = map[*RWMutex]bool{}, false
+	wantedLocks, servingLocks, hasPoller = map[*RWMutex]bool{}, map[*RWMutex]bool{}, false
 	runnable.dropKilled()
 	preempted.dropKilled()
 	deferring.dropKilled()

@@ -69,13 +69,18 @@ func notePreemption(place string, now time.Duration) {
 	}
 }
 
-func warn(text string) {
-	for _, old := range result.Warnings {
+var hints []string // they become warnings if the test fails
+
+func warn(text string) { addOnce(&result.Warnings, text) }
+func hint(text string) { addOnce(&hints, text) }
+
+func addOnce(list *[]string, text string) {
+	for _, old := range *list {
 		if old == text {
 			return
 		}
 	}
-	result.Warnings = append(result.Warnings, text)
+	*list = append(*list, text)
 }
 
 // An M describes the tests of a package.
@@ -129,7 +134,7 @@ func Main(m *M) {
 	for _, text := range append(m.Warnings, sched.EarlyWarnings...) {
 		warn(text)
 	}
-	sched.Warn = warn
+	sched.Warn, sched.Hint = warn, hint
 	sched.Reset(0, hash(request.Test, request.Seed))
 	sched.HoldupMax = chooseHoldupMax()
 	if request.Trial != nil {
@@ -230,6 +235,10 @@ func (m *M) conclude() {
 		fail("", fmt.Sprintf("the test did not finish within %v minutes", timeLimit.Minutes()))
 		stacks := make([]byte, 1<<20)
 		os.Stderr.Write(stacks[:runtime.Stack(stacks, true)])
+	}
+
+	if result.Failure != "" {
+		result.Warnings = append(result.Warnings, hints...)
 	}
 
 	// A deadlock alone is no failure, because its peer may have been killed.
