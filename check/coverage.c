@@ -42,8 +42,11 @@ static const struct rule {
 state_set coverage_withdrawn(struct coverage coverage)
 {
     const state_set log = STATE_ANY_LOG | STATE_BIT(FIRST) | STATE_BIT(LAST) | STATE_BIT(SNAPSHOT) |
-                          STATE_BIT(DURABLE) | STATE_BIT(COMMIT) | STATE_BIT(APPLIED);
-    return coverage.problems >> PROBLEM_LOG_WITHDRAWN & 1 ? log : 0;
+                          STATE_BIT(DURABLE) | STATE_BIT(COMMIT);
+    if (!(coverage.problems >> PROBLEM_LOG_WITHDRAWN & 1)) return 0;
+
+    /* a lab's applied index comes from applyCh */
+    return subject_has(coverage.subject, HAS_PARTS) ? log : log | STATE_BIT(APPLIED);
 }
 
 bool coverage_excuses(struct coverage coverage, enum failure_kind kind)

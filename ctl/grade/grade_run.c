@@ -222,9 +222,10 @@ err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct j
 static state_set missing_members(char part, const struct totals *totals,
                                  const struct job_outcome *worst)
 {
-    const state_set election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
+    const state_set get_state = STATE_BIT(TERM) | STATE_BIT(ROLE);
     state_set missing = coverage_missing_for_all_rules(totals->coverage);
-    if (part == 'A') missing &= election;
+    if (subject_has(totals->coverage.subject, HAS_PARTS)) missing &= get_state; /* (GR2) */
+    else if (part == 'A') missing &= get_state | STATE_BIT(VOTED_FOR);
     return missing != 0 ? missing : worst->result.unreported;
 }
 

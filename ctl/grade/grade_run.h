@@ -2,7 +2,9 @@
  * it, and judges a test when its jobs have ended.
  * Owns   the decision between "passed", "failed" and "not checked".
  * Always (GR1) a test passes only if the nodes report all state that the rules of its part need,
- *              so hiding state never turns a failure into a pass. */
+ *              so hiding state never turns a failure into a pass;
+ *        (GR2) except that a lab does not choose what Ringside can read. It is then judged by
+ *              GetState, Start and applyCh, which it cannot hide. */
 #ifndef CTL_GRADE_GRADE_RUN_H
 #define CTL_GRADE_GRADE_RUN_H
 

@@ -66,6 +66,23 @@ static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
     return newest_leader(view, in_term);
 }
 
+/* Return true for a lab whose progress shows only on applyCh, as it does to the course's tester. */
+static bool shows_only_applies(const struct expect_view *view)
+{
+    return subject_has(view->coverage.subject, HAS_PARTS) &&
+           !coverage_has(view->coverage, STATE_BIT(LOG) | STATE_BIT(COMMIT));
+}
+
+static void infer_from_applies(struct expect_view *view, struct peer_facts *peer)
+{
+    peer->commit_index = peer->last_applied;
+    view->counts.commits = MAX_OF(view->counts.commits, peer->last_applied);
+    if (coverage_has(view->coverage, STATE_BIT(LOG))) return;
+
+    peer->last_index = peer->last_applied;
+    peer->last_term = peer->state_hash = 0;
+}
+
 void expect_view_infer(struct expect_view *view)
 {
     bool has_role = coverage_has(view->coverage, STATE_BIT(ROLE));
@@ -80,6 +97,7 @@ void expect_view_infer(struct expect_view *view)
             peer->last_applied = peer->commit_index;
             peer->state_hash = 0;
         }
+        if (shows_only_applies(view)) infer_from_applies(view, peer);
         if (!has_role) view->counts.elections = MAX_OF(view->counts.elections, peer->term);
     }
 }
@@ -293,6 +311,13 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
         left &= ~same;
 
         bool is_single = peer_count(same) == 1;
+        if (!coverage_has(view->coverage, STATE_BIT(LOG))) {
+            out_add(&out, "%s%s ", out.length > 0 ? "; " : "", is_single ? "peer" : "peers");
+            out_peers(&out, same);
+            out_add(&out, ": applied %llu", U(peer->last_applied));
+            continue;
+        }
+
         out_add(&out, "%sthe %s ", out.length > 0 ? "; " : "",
                 is_single ? "log of peer" : "logs of peers");
         out_peers(&out, same);
@@ -519,6 +544,10 @@ static state_set needed_members(const struct expect_view *view, const struct ste
     bool is_polled = !subject_has(view->coverage.subject, REPORTS_EACH_CHANGE);
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
     if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
+
+    bool is_about_progress = step->expect == EXPECT_LOGS_EQUAL ||
+                             step->expect == EXPECT_CAUGHT_UP || step->expect == EXPECT_COMMIT;
+    if (is_about_progress && shows_only_applies(view)) return role | STATE_BIT(APPLIED);
 
     switch (step->expect) {
     case EXPECT_DEAD:

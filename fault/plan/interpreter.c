@@ -679,6 +679,10 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     state_set withdrawn = coverage_withdrawn(view.coverage);
     if (withdrawn != 0 && (expect_unreported(&view, step) & withdrawn) != 0) return true;
 
+    /* a lab's adapter also looks for old entries in the Persister */
+    bool is_lab = subject_has(view.coverage.subject, HAS_PARTS);
+    if (is_lab && step->expect == EXPECT_LOG && expect_unreported(&view, step) != 0) return true;
+
     const struct expect_counts *since = &run->rounds[run->depth].counts;
     if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;

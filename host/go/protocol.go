@@ -48,8 +48,16 @@ type Members struct {
 	Op    string   // of "change", or from a peer
 	Nodes []string // of "change"
 
+	Prefix Prefix `json:"lab_prefix"` // from a peer of the course's adapter
+
 	Key, Value, From, To json.RawMessage // from a client; see Command
 	ownMembers
+}
+
+// A Prefix stands for the commands that a peer has applied.
+type Prefix struct {
+	Index int
+	Hash  uint32
 }
 
 // ownMembers contains the members that only this package reads.

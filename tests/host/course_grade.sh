@@ -87,17 +87,39 @@ $a func (p *persistent) get() *persistent { return p }'
     # After the rehearsal, the interface gets another type.
     variant -e "$behind_interface" \
         -e 's/^func (rf \*Raft) persist.*/& if rf.last() > 70 { rf.state = struct{ *persistent }{rf.state.get()} }/'
-    grade plan
-    expect '^not checked '
+    passes plan
+    expect '^unchecked: .*log-matching'
     expect 'stopped fitting'
 
     # After the rehearsal, First no longer is the first index.
     variant 's/rf.First, rf.snapshot = index,/rf.Low, rf.High, rf.snapshot = index%64, index\/64,/
 s/rf\.First/(rf.Low + 64*rf.High)/g; s/First int/Low, High int/'
-    grade plan
-    expect '^not checked '
+    passes plan
     "$root/build/release/ringside" sim --course lab --seeds 1..3 >table
     expect 'stopped fitting'
+}
+
+# Ringside does not look into arrays.
+hidden() {
+    hide='s/^\tpersistent$/\tbox [1]persistent/; s/rf\.persistent/rf.box[0]/g; s/rf\.\(Term\|VotedFor\|First\|Log\)\b/rf.box[0].\1/g'
+    variant "$hide"
+    passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan" "$plans/d4-short-logs.plan"
+    expect '^unchecked: .*log-matching'
+    [ "$(grep -c RingsideState table)" = 1 ]
+
+    variant -e 's/for rf.lastApplied == rf.commitIndex/& || rf.role != leader/' -e "$hide"
+    grade "$plans/b1-agreement.plan"
+    expect 'expect caught up.* applied'
+    expect '^total .* failed$'
+
+    # No client notices this, because the leader answers.
+    variant -e 's/^\t\t\tcommand := .*/&; if rf.role != leader \&\& rf.lastApplied == 2 { command = nil }/' -e "$hide"
+    grade "$plans/b1-agreement.plan"
+    expect 'have applied different commands'
+
+    variant -e 's/^func (rf \*Raft) Snapshot(.*/& return/' -e "$hide"
+    grade "$plans/d4-short-logs.plan"
+    expect 'Snapshot does not discard the log'
 }
 
 submissions() {
@@ -127,5 +149,5 @@ submissions() {
     expect 'secret.h: no such file'
 }
 
-[ $# -gt 0 ] || set -- correct incomplete size applies state submissions
+[ $# -gt 0 ] || set -- correct incomplete size applies state hidden submissions
 run_tests needs_go "$@"

@@ -34,7 +34,7 @@ func (n *node) call(to int, request rpc) []byte {
 	id, link := n.lastCall, &n.links[to]
 	c := call{link, sched.Now(), make(chan []byte, 1)}
 	n.calls[id] = c
-	n.send(nodeName(to), request.requestBody(id))
+	n.send(nodeName(to), n.peer.withApplied(request.requestBody(id)))
 
 	loss := sched.Schedule(lossTimeout, func() {
 		if request.kind != voteRPC && link.pending == 1 && !link.isSlow && link.losses < lossesMax {

@@ -167,6 +167,7 @@ func (n *node) Advance(now time.Duration) {
 
 func (n *node) Receive(messages ...ringside.Message) {
 	for _, message := range messages {
+		n.peer.checkAgreement(message)
 		n.deliver(message)
 	}
 	n.settle()
@@ -191,7 +192,7 @@ func (n *node) serve(request ringside.Message) {
 	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
 		n.acks = append(n.acks, ack{request.Op, request.Data, reply.lastPromised(n.peer.guesses.replyIndexes)})
 	}
-	n.send(request.Src, reply.replyBody(request.ID, request.Term))
+	n.send(request.Src, n.peer.withApplied(reply.replyBody(request.ID, request.Term)))
 }
 
 // An attempt is a call of Start.

@@ -28,6 +28,7 @@ type service struct {
 	store    ringside.Store
 	applied  int
 	commands map[int]command // those applied since the start
+	hashes   map[int]uint32  // of all commands up to an index
 	onApply  func(c command, reply body)
 	base     position // of the newest snapshot that Raft has persisted
 	parsed   []byte   // the persisted snapshot, when base was last updated
@@ -48,7 +49,7 @@ type service struct {
 }
 
 func newService() service {
-	return service{commands: map[int]command{}, wake: make(chan bool),
+	return service{commands: map[int]command{}, hashes: map[int]uint32{}, wake: make(chan bool),
 		onApply: func(command, body) {}}
 }
 
@@ -158,7 +159,7 @@ func (p *peer) isWanted(message applyMsg) bool {
 }
 
 func (p *peer) restore(snapshot []byte) {
-	var restored ringside.Store
+	var restored snapshotContents
 	last, contents := parseSnapshot(snapshot)
 	p.latest = last.index
 
@@ -168,7 +169,7 @@ func (p *peer) restore(snapshot []byte) {
 	case last.index < p.applied:
 		sched.Warn("Raft applies a snapshot that is older than a command that it has applied")
 	default:
-		p.store, p.applied = restored, last.index
+		p.store, p.applied, p.hashes[last.index] = restored.Store, last.index, restored.Hash
 	}
 }
 
@@ -201,6 +202,7 @@ func (p *peer) applyCommand(index int, c command) {
 		sched.Warn("Raft applies an old command after a snapshot that contains it")
 	default:
 		p.applied, p.commands[index] = index, c
+		p.extendHash(c)
 		if c != "" {
 			p.onApply(c, p.store.Execute(c))
 		}
@@ -222,7 +224,7 @@ func (p *peer) takeSnapshot() {
 	}
 
 	log, _ := p.readLog()
-	snapshot := newSnapshot(&p.store, position{p.applied, log.at(p.applied).term})
+	snapshot := newSnapshot(snapshotContents{p.store, p.hashes[p.applied]}, position{p.applied, log.at(p.applied).term})
 	method.Call([]reflect.Value{reflect.ValueOf(p.applied), reflect.ValueOf(snapshot)})
 	p.checkDiscarded()
 }

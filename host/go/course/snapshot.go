@@ -43,8 +43,14 @@ type position struct{ index, term int }
 
 const snapshotHeader = "snapshot %d %d\n"
 
-func newSnapshot(store *ringside.Store, last position) []byte {
-	return append([]byte(fmt.Sprintf(snapshotHeader, last.index, last.term)), store.Snapshot()...)
+type snapshotContents struct {
+	ringside.Store
+	Hash uint32 // see agreement.go
+}
+
+func newSnapshot(contents snapshotContents, last position) []byte {
+	text, _ := json.Marshal(contents)
+	return append([]byte(fmt.Sprintf(snapshotHeader, last.index, last.term)), text...)
 }
 
 // parseSnapshot returns index 0 if there is no snapshot. Some solutions wrap it in their own format.
