@@ -278,6 +278,7 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *   REPORTS_MORE   unreported: those of the first 32 STATE_BITs that are unknown. STARTED has the
  *                  first such set, which is 0 for Ringside's own Raft. reported: all known ones,
  *                  or 0 in recordings of version 1.0
+ *   TERM_SEEN      extra: 1 if a user's node is a candidate, but has not reported its own vote
  *   FOLLOWER_INDEXES  only a user's node has this event, when an index changes. An unknown
  *                  index is 0. extra: 1 if the next index is known
  *   WRITING        precedes events published before their disk write completes. If the peer is

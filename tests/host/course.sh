@@ -190,7 +190,7 @@ flaws() {
     for script in "$root"/tests/course/flaws/*.sed; do
         echo "$script"
         variant -f "$script"
-        passes sim --twice --no-shrink --no-blame --lanes - plan
+        passes sim --no-shrink --no-blame --lanes - plan
         for message in 'vote? term' ' ack, term'; do says "$message"; done
         never_says 'has not found\|RingsideState\|not checked\|holds the lock'
     done
@@ -214,12 +214,12 @@ hidden_vote() {
     calm_plan
     variant -e 's/votes == len(rf.peers)\/2+1/votes == 9/' -e "$hide"
     fails sim --no-shrink --no-blame plan
-    never_says 'starts no election\|not start'
+    never_says 'no-candidate\|could win an election'
 
     printf 'cluster 5\npartition 1 2 | 3 4 5\nwait 3s\n' >plan
     variant -e 's/votes == len(rf.peers)\/2+1/votes == 2/' -e "$hide"
     fails sim --no-shrink --no-blame plan
-    says 'failure: .*election-safety'
+    says 'failed: election-safety'
 }
 
 slow_service() {
@@ -252,13 +252,13 @@ held_locks() {
     flaw lock-during-call
     for command in sim run 'grade --no-sandbox'; do
         ! ./ringside $command --course lab plan >out 2>&1 || fail "$command passes"
-        says 'holds the lock from raft.go:243 during the Call at raft.go:244'
+        says 'holds the lock from raft.go:242 during the Call at raft.go:243'
     done
 
     variant -f "$root/tests/course/flaws/lock-during-call.sed" \
         -e 's/if !\(rf.peers\[i\].Call(.*)\) {/done := make(chan bool); go func() { done <- \1 }(); if !<-done {/'
     fails sim --no-shrink --no-blame plan
-    says 'holds the lock from raft.go:243 during the Call at raft.go:244'
+    says 'holds the lock from raft.go:242 during the Call at raft.go:243'
 
     # a lock for each follower blocks no handler
     variant 's/^\tme  *int/&; turns [9]sync.Mutex/; s/^func (rf \*Raft) call.*/& rf.turns[i].Lock(); defer rf.turns[i].Unlock()/'

@@ -258,6 +258,7 @@ func (l *lesson) sampleRequests() {
 		case e.term == nobody || isSampled[e.term]:
 		case l.kind == otherRPC && !e.isLeader: // a pre-vote names the next term
 			l.samples[requestTerm] = append(l.samples[requestTerm], sample{e.request, e.term, e.term + 1})
+		case l.kind == appendRPC && !e.isLeader: // it may have waited for a lock since an earlier term
 		case l.kind != voteRPC || l.isCampaign(e):
 			l.expect(requestTerm, e.request, e.term)
 			isSampled[e.term] = l.kind == appendRPC

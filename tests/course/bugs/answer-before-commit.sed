@@ -1,3 +1,3 @@
 # A leader applies an entry as soon as it has appended it.
-# Expect: <<WRONG_ANSWER>>
+# Expect: commit-quorum
 s/^\treturn rf.last(), rf.Term, true$/\trf.commit(rf.last()); &/
