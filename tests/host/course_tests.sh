@@ -226,6 +226,17 @@ END
     says 'warning: .*spins at raft.go'
 }
 
+hints() {
+    plant flaws/lock-during-call
+    sed -i 's/^\tSuccess  *bool/&; why string/' lab/raft/raft.go
+    exits 0 tests 'raft/TestCommit$' --seeds 1 --strict
+
+    fail_late 't.Fatal("on purpose")'
+    exits 2 tests AfterCuts --seeds 1 --no-blame
+    says 'holds the lock from raft.go:242 during the Call at raft.go:243'
+    says 'the field AppendEntriesReply.why is'
+}
+
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
     never_says 'has not found\|note:'
@@ -305,5 +316,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures stall replay layout selection processes used_folder busy_loop rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures stall replay layout selection processes used_folder busy_loop hints rules recording late_links numbers errors
 run_tests new_lab "$@"

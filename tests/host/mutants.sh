@@ -18,7 +18,7 @@ hardest_are_found() {
 stalls_name_the_broken_step() {
     "$root/tests/mutants/stalls.py" "$root/build/release/ringside" raft.py
 
-    # a rehearsal finds no log in these labs, and sees no successful reply or no applied entry
+    # in these labs, a rehearsal sees no successful reply or no applied entry
     "$root/tests/mutants/stalls.py" "$root/build/release/ringside" 'args.PrevLogIndex > rf.last() => true' \
         'go rf.apply(applyCh) => deleted'
 }
