@@ -198,11 +198,21 @@ flaws() {
 
 unfinished() {
     calm_plan
-    for change in '/go rf.apply(applyCh)/d' 's/votes == len(rf.peers)\/2+1/votes == 9/'; do
+    for change in '/go rf.apply(applyCh)/d' 's/votes == len(rf.peers)\/2+1/votes == 9/' \
+        's/rf.First\].Command/rf.First]/'; do
         variant -e "$change" -e 's/commitIndex/committed_idx/g; s/VotedFor/Vote_for/g; s/\bLog\b/Logs/g'
         fails sim --no-shrink --no-blame plan
         never_says 'has not found\|RingsideState'
     done
+}
+
+allocated_log() {
+    variant -e 's/First int/First, Used int/; s/Log: \[\]Entry{{}}/Used: 1, Log: make([]Entry, 2000)/; s/len(rf.Log)/rf.Used/' \
+        -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log[rf.Used] = \1; rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \
+        -e 's/rf.Log = append(rf.Log\[:index.*/rf.Used = index + copy(rf.Log[index:], args.Entries[i:])/' \
+        -e 's/^func (rf \*Raft) persist.*/& return/'
+    passes sim --part B "$root/plans/course/b5-rejoin.plan"
+    is_fully_checked
 }
 
 hidden_vote() {
@@ -389,6 +399,6 @@ races() {
 }
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
-    results_of_start dialects flaws unfinished hidden_vote slow_service failed_rehearsal held_locks small_letters \
+    results_of_start dialects flaws unfinished allocated_log hidden_vote slow_service failed_rehearsal held_locks small_letters \
     errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

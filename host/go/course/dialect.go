@@ -67,7 +67,7 @@ func (h hint) matches(name string) bool {
 
 var (
 	termHint    = newHint(`\.(leader|candidate|follower|voter|peer|sender|reply|my)?s?(cur|curr|current)?term(id|num|number)?$`)
-	grantedHint = newHint(`grant|succ|accept|agree|\.(is)?(ok|voted?|result)$`)
+	grantedHint = newHint(`grant|succ|accept|agree|\.(is|has|got|give)?(ok|voted?(for)?(me|you)?|result)$`)
 	preVoteHint = newHint(`pre(vote|election)`)
 	kindHints   = map[rpcKind]hint{voteRPC: newHint(`vote`), appendRPC: newHint(`append|heartbeat`)}
 	memberHints = map[member]hint{

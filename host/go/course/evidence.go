@@ -108,11 +108,13 @@ func (r *rehearsal) checkLog(p *peer) {
 	base := p.snapshotIndex()
 	r.guesses.log.keep(p.raft, func(guess raftLog) bool {
 		log := guess.after(base)
-		return log.first <= larger(base, p.applied)+1 && log.disorder() == 0 && p.hasAppliedFrom(log, r.checked[p]+1)
+		hasGap := log.first > larger(base, p.applied)+1 && !r.hasRestarted // Raft may have lost its snapshot
+		return !hasGap && log.disorder() == 0 && p.hasAppliedFrom(log, r.checked[p]+1)
 	})
 	r.guesses.log.doubt(p.raft, func(guess raftLog) bool {
 		log := guess.after(base)
-		return log.last() >= p.applied && p.hasAppliedFrom(log, 1) && r.agreesWithStart(log) && guess.at(0).command == ""
+		reachesApplied := log.first <= larger(base, p.applied)+1 && log.last() >= p.applied
+		return reachesApplied && p.hasAppliedFrom(log, 1) && r.agreesWithStart(log) && guess.at(0).command == ""
 	})
 	r.checked[p] = p.applied
 }
@@ -120,7 +122,7 @@ func (r *rehearsal) checkLog(p *peer) {
 // hasAppliedFrom returns true if the log agrees with the applied commands, from an index on.
 func (p *peer) hasAppliedFrom(log raftLog, first int) bool {
 	for index := larger(first, log.first); index <= p.applied; index++ {
-		if c, isKnown := p.commands[index]; isKnown && c != log.at(index).command {
+		if c := p.commands[index]; c != "" && c != log.at(index).command {
 			return false
 		}
 	}

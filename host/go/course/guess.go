@@ -7,6 +7,7 @@ package course
 
 import (
 	"bytes"
+	"math"
 	"reflect"
 	"sort"
 	"strings"
@@ -351,21 +352,43 @@ func guessLog(sample reflect.Value) (list readers[raftLog]) {
 				continue
 			}
 
+			counts := guessCount(sample, commands.slice)
 			isNamed := logHint.matches(commands.slice.name) && entryTermHint.matches(terms.member.name)
 			for _, first := range guessFirstIndex(sample, commands.slice) {
-				read := logReader(first.read, terms, commands)
-				list = append(list, reader[raftLog]{read: read, isNamed: isNamed && first.isNamed})
+				for _, count := range counts {
+					read := logReader(first.read, count.read, terms, commands)
+					list = append(list, reader[raftLog]{read: read, isNamed: isNamed && first.isNamed && count.isNamed})
+				}
 			}
 		}
 	}
 	return list.ranked()
 }
 
-func logReader(first func(raft) int, terms, commands column) func(raft) raftLog {
+func logReader(first, count func(raft) int, terms, commands column) func(raft) raftLog {
 	return func(r raft) raftLog {
 		slice := commands.slice.of(r)
+		if used := larger(0, count(r)); used < length(slice) {
+			slice = slice.Slice(0, used)
+		}
 		return raftLog{first(r), readEntries(terms.slice.of(r), terms.member, slice, commands.member), !slice.IsValid()}
 	}
+}
+
+// guessCount lists the ways to find how many elements of a slice are in use. Some logs are allocated in advance.
+func guessCount(sample reflect.Value, slice field) (list readers[int]) {
+	const placeholdersMax = 2
+	if length(slice.sample) <= placeholdersMax {
+		return only(func(raft) int { return math.MaxInt })
+	}
+
+	for _, f := range fieldsOf(sample, isInteger) {
+		for extra := 0; extra <= 1; extra++ {
+			f, extra := f, extra
+			list = append(list, reader[int]{read: func(r raft) int { return integer(f.of(r), 0) + extra }})
+		}
+	}
+	return list
 }
 
 // Each shift turns a stored number into the index of a slice's first element.

@@ -22,17 +22,18 @@ type rehearsal struct {
 	guesses guesses
 	now     time.Duration
 
-	isolated    int
-	leader      int                  // nobody, or a connected peer
-	started     map[command]position // the results of Start
-	lastStarted int                  // the latest of these indexes
-	votes       map[fact]int         // by term and voter
-	lacksVotes  bool                 // a peer has led without the votes of a majority
-	hasGrants   bool                 // a peer has voted for another one
-	checked     map[*peer]int        // the applied index at the last check
-	answered    map[*peer]bool       // GetState has returned since the last check
-	isActive    bool                 // something has happened since the last check
-	isComplete  bool                 // Raft has done all that the rehearsal asked for
+	isolated     int
+	leader       int                  // nobody, or a connected peer
+	started      map[command]position // the results of Start
+	lastStarted  int                  // the latest of these indexes
+	votes        map[fact]int         // by term and voter
+	lacksVotes   bool                 // a peer has led without the votes of a majority
+	hasGrants    bool                 // a peer has voted for another one
+	checked      map[*peer]int        // the applied index at the last check
+	answered     map[*peer]bool       // GetState has returned since the last check
+	hasRestarted bool
+	isActive     bool // something has happened since the last check
+	isComplete   bool // Raft has done all that the rehearsal asked for
 
 	exchanges    []*exchange
 	unlabeled    []*exchange    // GetState has not told their terms yet
@@ -201,7 +202,7 @@ func (r *rehearsal) restart() bool {
 		p.Kill()
 		r.start(i, p.persister.ReadRaftState(), p.persister.ReadSnapshot())
 	}
-	r.leader, r.unlabeled = nobody, nil
+	r.leader, r.unlabeled, r.hasRestarted = nobody, nil, true
 	return r.agree(1)
 }
 
