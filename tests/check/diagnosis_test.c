@@ -252,8 +252,8 @@ static const struct headline_row {
 } headline_rows[] = {
     { "the headline names the clients' loss", LED_BY_1("3") "drop 99% on clients\nwait 2s\n",
       "200x40", "", "Peer 1 has a lossy link to the clients." },
-    { "a small headline keeps some words", LED_BY_1("3") "drop 97%\nwait 12s\n", "40x10", "v",
-      " 97% of all" },
+    { "a small headline keeps its point", LED_BY_1("3") "drop 97%\nwait 12s\n", "40x10", "v",
+      " No leader lasts." },
 };
 
 static void headline_names_the_cause(void **state)
