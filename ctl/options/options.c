@@ -162,6 +162,10 @@ static err_t set_option(const struct option_row *row, const char *value)
     snprintf(name, sizeof(name), "--%s", row->name);
     if (row->flag != NULL) *row->flag = true;
     if (value == NULL) return row->parse != NULL ? row->parse(NULL, row->context) : ERR_OK;
+    if (row->output != NULL && value[0] == '-' && value[1] != '\0')
+        return err_set(ERR_INPUT, "invalid %s '%.64s' (expected a file name, such as ./%.64s)",
+                       name, value, value);
+
     if (row->text != NULL) *row->text = value;
     if (row->output != NULL) {
         *row->output = value;
@@ -278,27 +282,55 @@ static int next_key(int argc, char **argv)
     return getopt_long(argc, argv, letters, names, NULL);
 }
 
+/* Return true if `word` is one of the long options, with or without a value. */
+static bool is_option(const char *word)
+{
+    if (strncmp(word, "--", 2) != 0) return false;
+
+    const char *name = word + 2;
+    size_t length = strcspn(name, "=");
+    for (const struct option_row *row = options; row->name != NULL; row++)
+        if (strlen(row->name) == length && strncmp(row->name, name, length) == 0) return true;
+    return false;
+}
+
+/* Set the option that getopt has just read. It takes any next word for the value. */
+static err_t take_option(size_t index, char **argv)
+{
+    const struct option_row *row = &options[index];
+    bool is_next_word = optarg != NULL && optarg == argv[optind - 1];
+    if (is_next_word && is_option(optarg)) {
+        optind--;
+        return err_set(ERR_INPUT, "--%s lacks its value (expected %s before %.64s)", row->name,
+                       row->value, optarg);
+    }
+
+    err_t err = set_option(row, optarg);
+    values[index] = row->output != NULL ? *row->output : optarg;
+    return err;
+}
+
 /* Report only the first mistake, but read on, so that all outputs and inputs are known. */
 static bool parse_options(const char *name, int argc, char **argv)
 {
-    bool is_valid = true;
+    bool is_valid = true, wants_help = false;
     optind = 0; /* start over */
     opterr = true;
 
     for (int key; (key = next_key(argc, argv)) != -1; opterr = is_valid) {
-        if (key == 'h' && is_valid) print_help(argv[0]);
+        wants_help |= key == 'h';         /* it may be the start of a mistake, such as -html */
         if (key == '?') is_valid = false; /* getopt has reported it */
         if (optarg != NULL) unmask(optarg);
 
         for (size_t i = 0; i < option_count; i++) {
-            if (key_of(i) != key) continue;
+            if (key_of(i) != key || take_option(i, argv) == ERR_OK) continue;
 
-            values[i] = optarg;
-            if (set_option(&options[i], optarg) == ERR_OK) continue;
             if (is_valid) subcommand_fail(name);
             is_valid = false;
         }
     }
+
+    if (wants_help && is_valid) print_help(argv[0]);
 
     for (int i = optind; i < argc; i++) unmask(argv[i]);
     return is_valid;
@@ -316,27 +348,36 @@ static bool check_count(const struct syntax *syntax, const char *name, int count
     return false;
 }
 
-/* Return true if no output replaces a file that is needed. Otherwise, unset all outputs. Any
- * argument may name an input. */
+/* Return true if no output replaces a file that is needed. Unset only those that would, so that the
+ * caller can still replace an old result. Any argument may name an input. */
 static bool check_outputs(int count, char **arguments)
 {
     struct named_file outputs[OPTIONS_MAX];
+    const char **variables[OPTIONS_MAX];
     struct named_file *inputs = xcalloc(OPTIONS_MAX + (size_t)count, sizeof(*inputs));
     size_t output_count = 0, input_count = 0;
     for (int i = 0; i < count; i++) inputs[input_count++].path = arguments[i];
 
     for (size_t i = 0; i < option_count; i++) {
         const struct named_file file = { options[i].name, values[i], options[i].signature };
-        if (file.path != NULL && options[i].output != NULL) outputs[output_count++] = file;
         if (file.path != NULL && options[i].is_input) inputs[input_count++] = file;
+        if (file.path == NULL || options[i].output == NULL) continue;
+
+        variables[output_count] = options[i].output;
+        outputs[output_count++] = file;
     }
 
-    err_t err = output_guard_check(outputs, output_count, inputs, input_count);
-    free(inputs);
+    /* go backward, so that the error of the first output remains */
+    bool are_safe = true;
+    for (size_t i = output_count; i-- > 0;) {
+        if (output_guard_check(&outputs[i], outputs, output_count, inputs, input_count) == ERR_OK)
+            continue;
+        *variables[i] = NULL;
+        are_safe = false;
+    }
 
-    for (size_t i = 0; i < option_count && err != ERR_OK; i++)
-        if (options[i].output != NULL) *options[i].output = NULL;
-    return err == ERR_OK;
+    free(inputs);
+    return are_safe;
 }
 
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc, char **argv)

@@ -145,8 +145,8 @@ static err_t check_file(const struct named_file *output, const struct named_file
     return ERR_OK;
 }
 
-err_t output_guard_check(const struct named_file *outputs, size_t output_count,
-                         const struct named_file *inputs, size_t input_count)
+err_t output_guard_check(const struct named_file *output, const struct named_file *outputs,
+                         size_t output_count, const struct named_file *inputs, size_t input_count)
 {
     /* plans are not listed, because artifact_open_beside never replaces one */
     static const struct {
@@ -156,18 +156,14 @@ err_t output_guard_check(const struct named_file *outputs, size_t output_count,
                        { "test", ".log", TIMELINE_SIGNATURE },
                        { "harm", ".rec", RECORDING_SIGNATURE } };
 
-    err_t err = ERR_OK;
-    for (size_t i = 0; err == ERR_OK && i < output_count; i++) {
-        err = check_file(&outputs[i], outputs, output_count, inputs, input_count);
-        if (strcmp(outputs[i].option, "record") != 0) continue;
+    err_t err = check_file(output, outputs, output_count, inputs, input_count);
+    if (strcmp(output->option, "record") != 0) return err;
 
-        for (size_t k = 0; err == ERR_OK && k < COUNT(companions); k++) {
-            char path[ARTIFACT_PATH_MAX];
-            const struct named_file companion = { "record", path, companions[k].signature };
-            if (artifact_name_beside(outputs[i].path, companions[k].kind, companions[k].suffix,
-                                     path))
-                err = check_file(&companion, outputs, output_count, inputs, input_count);
-        }
+    for (size_t i = 0; err == ERR_OK && i < COUNT(companions); i++) {
+        char path[ARTIFACT_PATH_MAX];
+        const struct named_file companion = { "record", path, companions[i].signature };
+        if (artifact_name_beside(output->path, companions[i].kind, companions[i].suffix, path))
+            err = check_file(&companion, outputs, output_count, inputs, input_count);
     }
     return err;
 }

@@ -8,6 +8,8 @@
 
 #define FOREIGN "not an earlier output"
 #define TWICE(command) "cd $TMPDIR && " command " && " command
+#define ENDS_OLD_PASS(mistake)                                                                     \
+    "$R sim my.plan --json ../j && ! $R sim my.plan " mistake " --json ../j && ! grep passed ../j"
 #define ALL_FILES                                                                                  \
     "--log a --record b --history c --html d --cast e --lanes f --phases g --json h --junit i"
 
@@ -41,6 +43,11 @@ static const struct row {
     { "an output of another kind", "$R sim my.plan --log ../h && $R sim my.plan --json ../h",
       FOREIGN },
     { "a refused command", "! $R sim --jobs 0 --json notes --junit script", NULL },
+    { "an option in place of a file", "! $R sim --json --strict my.plan", NULL },
+    { "a letter in place of a file", "! $R sim --json -v my.plan", NULL },
+    { "a long option with one dash", "! $R sim -html new my.plan", NULL },
+    { "an old pass beside a refused output", ENDS_OLD_PASS("--log notes"), NULL },
+    { "an old pass after a missing value", ENDS_OLD_PASS("--log"), NULL },
     { "earlier outputs", TWICE("$R sim $D/load.plan " ALL_FILES), NULL },
     { "earlier outputs without a load", TWICE("$R sim $D/my.plan " ALL_FILES), NULL },
     { "earlier outputs in real time", TWICE("$R run $D/my.plan " ALL_FILES), NULL },
