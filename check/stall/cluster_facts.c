@@ -109,6 +109,11 @@ uint64_t facts_reply_ns(const struct cluster_facts *facts, uint32_t asker, uint3
            average_delay_ns(facts, id, asker);
 }
 
+bool facts_can_send(const struct cluster_facts *facts, uint32_t from, uint32_t to)
+{
+    return from == to || !link_rule_blocks(facts->rule(facts->links, from, to));
+}
+
 bool facts_link_works(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
 {
     if (asker == id) return true;
@@ -116,8 +121,7 @@ bool facts_link_works(const struct cluster_facts *facts, uint32_t asker, uint32_
     uint64_t trip_ns = average_delay_ns(facts, asker, id) + average_delay_ns(facts, id, asker);
     uint64_t limit_ns = facts_election_limit(facts, asker).ns;
     bool is_late = limit_ns != 0 && trip_ns > limit_ns;
-    return !is_late && !link_rule_blocks(facts->rule(facts->links, asker, id)) &&
-           !link_rule_blocks(facts->rule(facts->links, id, asker));
+    return !is_late && facts_can_send(facts, asker, id) && facts_can_send(facts, id, asker);
 }
 
 uint32_t facts_loss_ppm(const struct cluster_facts *facts, uint32_t from, uint32_t to)

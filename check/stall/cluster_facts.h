@@ -74,6 +74,8 @@ bool facts_has_campaigned(const struct cluster_facts *facts, uint32_t id);
 /* Return how many leaders have lost their office recently, or within the last `wait_ns`. */
 uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns);
 
+/* Return true if some messages get through this direction of a link. */
+bool facts_can_send(const struct cluster_facts *facts, uint32_t from, uint32_t to);
 /* Return the share of the messages that one direction of a link drops or corrupts at random. */
 uint32_t facts_loss_ppm(const struct cluster_facts *facts, uint32_t from, uint32_t to);
 /* Return FINDING_ALL_LOSSY if all links between peers have the same loss, or else FINDING_NONE. */

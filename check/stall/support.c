@@ -3,6 +3,22 @@
 
 /* ---- obstacles ---- */
 
+struct finding reach_obstacle(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct peer_facts *peer = &facts->peer[id];
+    if (peer->is_dead || peer->is_paused || peer->is_starting) return facts_fault(facts, id, id);
+
+    bool is_linked = facts_can_send(facts, asker, id) && facts_can_send(facts, id, asker);
+    return is_linked ? FINDING(NONE, id) : FINDING(CUT_OFF, id, .other = asker);
+}
+
+struct finding speed_obstacle(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
+{
+    if (support_is_unhindered(diagnosis, asker, id)) return FINDING(NONE, id);
+    return FINDING(LATE_REPLY, id, .other = asker);
+}
+
 struct finding link_obstacle(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
 {
     return facts_fault(&diagnosis->facts, asker, id);
@@ -94,7 +110,7 @@ bool support_suffices(const struct diagnosis *diagnosis, uint32_t asker, peer_se
     return configuration_can_commit(support_configuration(diagnosis, asker), set, half_commits);
 }
 
-static bool has_quorum(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker)
+bool support_has_majority(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker)
 {
     peer_set set = support_of(diagnosis, find, asker);
     return peer_in(set, asker) && support_suffices(diagnosis, asker, set);
@@ -185,12 +201,15 @@ void support_survey(struct diagnosis *diagnosis)
         if (!finding_blocks(facts_fault(facts, id, id).kind)) diagnosis->working |= peer_bit(id);
         if (!support_may_lead(diagnosis, id)) continue;
 
-        if (has_quorum(diagnosis, link_obstacle, id)) diagnosis->connected |= peer_bit(id);
-        if (has_quorum(diagnosis, vote_obstacle, id)) diagnosis->electable |= peer_bit(id);
+        if (support_has_majority(diagnosis, link_obstacle, id))
+            diagnosis->connected |= peer_bit(id);
+        if (support_has_majority(diagnosis, vote_obstacle, id))
+            diagnosis->electable |= peer_bit(id);
     }
 
     diagnosis->leader = leader;
-    diagnosis->can_commit = leader != PEER_NONE && has_quorum(diagnosis, append_obstacle, leader);
+    diagnosis->can_commit =
+        leader != PEER_NONE && support_has_majority(diagnosis, append_obstacle, leader);
     diagnosis->configuration =
         leader != PEER_NONE ? facts->peer[leader].configuration : newest_configuration(facts);
     diagnosis->focus = choose_focus(diagnosis);
@@ -281,4 +300,59 @@ bool support_is_unhindered(const struct diagnosis *diagnosis, uint32_t asker, ui
     for (uint32_t i = 0; i < faults.count; i++)
         if (!support_is_harmless(diagnosis, asker, id, &faults.fault[i])) return false;
     return !finding_blocks(timing_obstacle(diagnosis, asker, id).kind);
+}
+
+/* ---- service ---- */
+
+static bool has_wild_clock(const struct cluster_facts *facts, uint32_t id)
+{
+    uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
+    return rate_ppm != 0 && (rate_ppm < PPM * 2 / 3 || rate_ppm > PPM * 3 / 2);
+}
+
+static bool would_serve(const struct diagnosis *diagnosis, uint32_t leader)
+{
+    return support_is_unhindered(diagnosis, LINK_CLIENTS, leader) &&
+           support_has_majority(diagnosis, speed_obstacle, leader);
+}
+
+/* A leader that cannot serve still keeps the peers that hear it from electing another [T §6.2]. A
+ * peer with a wild clock can keep deposing theirs. */
+static bool is_disruptive(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    if (finding_blocks(reach_obstacle(diagnosis, id, id).kind)) return false;
+
+    bool may_lead =
+        facts->peer[id].role == LEADER || !coverage_has(facts->coverage, STATE_BIT(ROLE));
+    return has_wild_clock(facts, id) || (may_lead && !would_serve(diagnosis, id));
+}
+
+/* Return the peers that hear no disruptive peer. */
+static peer_set undisturbed_peers(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    peer_set peers = peers_up_to(facts->slots);
+    for (uint32_t from = 1; from <= facts->slots; from++) {
+        if (!is_disruptive(diagnosis, from)) continue;
+
+        for (uint32_t to = 1; to <= facts->slots; to++)
+            if (facts_can_send(facts, from, to)) peers &= ~peer_bit(to);
+    }
+    return peers;
+}
+
+bool support_can_serve(const struct diagnosis *diagnosis)
+{
+    if (!facts_has_timers(&diagnosis->facts) || diagnosis->facts.holds_messages) return false;
+
+    peer_set undisturbed = undisturbed_peers(diagnosis);
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        bool may_campaign = peer_in(undisturbed, id) && support_may_lead(diagnosis, id);
+        if (!may_campaign || !would_serve(diagnosis, id)) continue;
+
+        peer_set votes = undisturbed & support_of(diagnosis, vote_obstacle, id);
+        if (support_suffices(diagnosis, id, votes)) return true;
+    }
+    return false;
 }

@@ -10,6 +10,8 @@
  */
 typedef struct finding obstacle_finder(const struct diagnosis *diagnosis, uint32_t asker,
                                        uint32_t id);
+obstacle_finder reach_obstacle;  /* stopped peers and broken links */
+obstacle_finder speed_obstacle;  /* all faults that are not harmless */
 obstacle_finder link_obstacle;   /* faults */
 obstacle_finder timing_obstacle; /* also replies after an election timeout; `asker` may be 0 */
 obstacle_finder vote_obstacle;   /* also newer logs */
@@ -20,6 +22,11 @@ obstacle_finder
 peer_set support_of(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker);
 /* Return true if `set` is a quorum for `asker`, or for the cluster if `asker` is 0. */
 bool support_suffices(const struct diagnosis *diagnosis, uint32_t asker, peer_set set);
+/* Return true if `asker` and a quorum can work together, as far as `find` is concerned. Diagnoses,
+ * expectations, excuses and explanations all ask this. It needs only the facts. */
+bool support_has_majority(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker);
+/* Return true if any correct Raft would serve its clients. This also needs only the facts. */
+bool support_can_serve(const struct diagnosis *diagnosis);
 const struct configuration *support_configuration(const struct diagnosis *diagnosis,
                                                   uint32_t asker);
 peer_set support_voters(const struct diagnosis *diagnosis, uint32_t asker);

@@ -2,46 +2,13 @@
 #include "fault/plan/conditions.h"
 
 #include "base/raft/time_scale.h"
+#include "check/stall/support.h"
 
 #include <stdlib.h>
 
 static const uint64_t ANSWER_NS = NS_PER_S; /* how long a correct program may take to answer */
-enum { HARMLESS_DELAYS_PER_TIMEOUT = 15, LIGHT_LOSS_PPM = PPM / 10 };
 
 /* ---- faults ---- */
-
-static bool is_short(uint64_t delay_ns, uint32_t election_ms)
-{
-    uint64_t timeout_ns = NS_PER_MS * (election_ms != 0 ? election_ms : USUAL_ELECTION_MS);
-    return delay_ns <= timeout_ns / HARMLESS_DELAYS_PER_TIMEOUT;
-}
-
-static bool is_harsh_rule(const struct link_rule *rule, uint32_t election_ms)
-{
-    bool is_fast = rule->bytes_per_s == 0 && is_short(link_rule_max_delay_ns(rule), election_ms);
-    return !is_fast || rule->loss_ppm + rule->corrupt_ppm > LIGHT_LOSS_PPM;
-}
-
-/* Return true if the command may stall the cluster in a way that a view does not show. */
-static bool is_hidden_fault(const struct command *command, uint32_t election_ms)
-{
-    if (command_targets_message(command)) return true;
-    if (verb_is_link_fault(command->verb)) return is_harsh_rule(&command->rule, election_ms);
-
-    for (uint32_t i = 0; i < command->groups; i++)
-        if (command->group[i].has_clients && command_is_fault(command)) return true;
-
-    switch (command->verb) {
-    case VERB_KILL: return command_kills_later(command);
-    case VERB_SLOW_DISK: return !is_short(command->time_ns, election_ms);
-    case VERB_FAIL_DISK:
-    case VERB_CORRUPT_DISK:
-    case VERB_SKEW:
-    case VERB_RATE:
-    case VERB_HOLD: return true;
-    default: return verb_is_change(command->verb);
-    }
-}
 
 static bool is_repair(const struct command *command)
 {
@@ -50,24 +17,37 @@ static bool is_repair(const struct command *command)
     return turns_fault_off || verb == VERB_RESTART || verb == VERB_RESUME || verb == VERB_HEAL;
 }
 
-/* Return true if the running members are a majority, and all reach each other. */
-static bool is_connected(const struct expect_view *view)
+void conditions_observe(struct conditions *conditions, const struct expect_view *view,
+                        uint64_t now_ns)
 {
-    struct configuration configuration = expect_view_configuration(view);
-    peer_set live = configuration_members(&configuration) & view->live;
+    struct diagnosis diagnosis = { .facts = { .settings = conditions->settings,
+                                              .holds_messages = conditions->holds_messages } };
+    expect_view_get_facts(view, &diagnosis.facts);
+    bool is_harsh = conditions->has_slow_clock || conditions->has_unknown_voters ||
+                    !support_can_serve(&diagnosis);
 
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(live, id) && (live & ~view->reaches[id]) != 0) return false;
-    return configuration_has_quorum(&configuration, live | view->starting);
+    /* A kill point or a failed disk takes effect at some time between two observations. */
+    if (is_harsh != conditions->is_harsh) {
+        conditions_end_stall(conditions, conditions->observed_ns);
+        conditions->since_ns = conditions->observed_ns;
+    }
+    conditions->is_harsh = is_harsh;
+    conditions->observed_ns = now_ns;
+
+    bool has_lasted = now_ns - conditions->since_ns > facts_quiet_ns(&diagnosis.facts);
+    conditions->had_time_to_elect |= !is_harsh && has_lasted;
 }
 
 void conditions_add_command(struct conditions *conditions, const struct command *command,
                             const struct expect_view *view, uint64_t now_ns)
 {
-    if (is_repair(command) || !conditions->is_harsh) conditions_end_stall(conditions, now_ns);
+    if (command->verb == VERB_HOLD) conditions->holds_messages = command->is_on;
+    if (command->verb == VERB_RATE) conditions->has_slow_clock = command->rate_ppm < PPM;
+    if (verb_is_change(command->verb) && command->verb != VERB_TRANSFER)
+        conditions->has_unknown_voters = !coverage_has(view->coverage, STATE_BIT(VOTERS));
 
-    conditions->has_hidden_fault |= is_hidden_fault(command, view->coverage.election_ms);
-    conditions->is_harsh = conditions->has_hidden_fault || !is_connected(view);
+    if (is_repair(command)) conditions_end_stall(conditions, now_ns);
+    conditions_observe(conditions, view, now_ns);
 }
 
 /* ---- stalls ---- */
@@ -77,29 +57,35 @@ static bool is_stalled(const struct conditions *conditions)
     return conditions->count > 0 && conditions->stalls[conditions->count - 1].stop_ns == TIME_NEVER;
 }
 
-void conditions_begin_stall(struct conditions *conditions, uint64_t now_ns)
+static void begin_stall(struct conditions *conditions, uint64_t start_ns)
 {
-    if (is_stalled(conditions)) return;
-
-    uint64_t start_ns = conditions->is_harsh ? conditions->harsh_since_ns : now_ns;
     conditions->stalls =
         xreallocarray(conditions->stalls, conditions->count + 1, sizeof(*conditions->stalls));
     conditions->stalls[conditions->count++] = (struct expected_stall){ start_ns, TIME_NEVER };
 }
 
+void conditions_expect_stall(struct conditions *conditions)
+{
+    conditions->expects_stall = true;
+    if (conditions->is_harsh && !is_stalled(conditions))
+        begin_stall(conditions, conditions->since_ns);
+}
+
 void conditions_end_stall(struct conditions *conditions, uint64_t now_ns)
 {
     if (is_stalled(conditions)) conditions->stalls[conditions->count - 1].stop_ns = now_ns;
-    conditions->harsh_since_ns = now_ns; /* no later stall reaches further back */
+    if (conditions->is_harsh) conditions->since_ns = now_ns; /* no later stall begins earlier */
 }
 
 void conditions_finish(struct conditions *conditions, const struct expect_view *view,
                        uint64_t now_ns)
 {
+    conditions_observe(conditions, view, now_ns);
+
     bool lacks_leader =
         coverage_has(view->coverage, STATE_BIT(ROLE)) && view->counts.elections == 0;
-    if (conditions->count > 0 && lacks_leader)
-        conditions->stalls[conditions->count - 1].stop_ns = TIME_NEVER;
+    if (conditions->expects_stall && lacks_leader && !conditions->had_time_to_elect)
+        begin_stall(conditions, 0);
 
     conditions->end_ns = now_ns;
     conditions->election_ms = view->coverage.election_ms;

@@ -1,8 +1,9 @@
 /* fault/plan/conditions.h - when a plan expects that the cluster cannot serve its clients.
  * Owns   these stalls, and the rule that says whether an operation may fail (docs/verdicts.md). A
- *        fault alone excuses nothing. But if a step expects a stall during harsh faults, the stall
- *        lasts from the first of them until the next repair. All times are on the history's clock.
- * Leaves counting to fault/plan/run_result.h. */
+ *        fault alone excuses nothing, and nothing is excused while a majority can work. If a step
+ *        expects a stall while none can, the stall lasts from the loss of the majority until the
+ *        next repair. All times are on the history's clock.
+ * Leaves majorities to check/stall/support.h, and counting to fault/plan/run_result.h. */
 #ifndef FAULT_PLAN_CONDITIONS_H
 #define FAULT_PLAN_CONDITIONS_H
 
@@ -12,23 +13,34 @@
 struct expected_stall {
     uint64_t start_ns, stop_ns; /* TIME_NEVER while it lasts */
 };
-/* A zeroed struct describes a run that has been calm so far. */
+/* At the start of a run, only `settings`, `observed_ns` and `since_ns` are set. */
 struct conditions {
+    struct settings settings;
     struct expected_stall *stalls;
     size_t count;
-    bool has_hidden_fault; /* one that a view does not show, such as a slow disk */
-    bool is_harsh;         /* the faults can stall a correct program */
-    uint64_t harsh_since_ns;
+    bool expects_stall; /* a step has expected one, with or without a majority */
+
+    /* what a view does not show */
+    bool holds_messages, has_slow_clock, has_unknown_voters;
+
+    bool is_harsh;          /* a correct program may be unable to serve */
+    uint64_t observed_ns;   /* when that was last decided */
+    uint64_t since_ns;      /* when it last changed, or a stall was ended */
+    bool had_time_to_elect; /* a majority could work for several election timeouts in a row */
+
     uint64_t leader_ns; /* the last time at which the plan was waiting for a leader */
     uint64_t end_ns;
     uint32_t election_ms;
 };
 
-/* Note a command that has had an effect. */
+/* Decide whether a majority can work. Call this before and after anything that may change that. */
+void conditions_observe(struct conditions *conditions, const struct expect_view *view,
+                        uint64_t now_ns);
+/* Note a command that has had an effect. `view` is from afterwards. */
 void conditions_add_command(struct conditions *conditions, const struct command *command,
                             const struct expect_view *view, uint64_t now_ns);
-/* Note that a step expects a stall now. */
-void conditions_begin_stall(struct conditions *conditions, uint64_t now_ns);
+/* Note that a step expects a stall in the conditions that were just observed. */
+void conditions_expect_stall(struct conditions *conditions);
 /* End the expected stall, if there is one. */
 void conditions_end_stall(struct conditions *conditions, uint64_t now_ns);
 /* Call this at the end of the run. */

@@ -1,16 +1,10 @@
 /* fault/plan/expect.c - one function for each expectation in EXPECT_LIST (fault/plan/plan.h). */
 #include "fault/plan/expect.h"
 
+#include "check/stall/support.h"
+
 #include <stdarg.h>
 #include <stdio.h>
-
-/* Return true if `set` is a quorum in the configuration of the live peer `id`: one with which it
- * can commit if it leads, or else be elected. */
-static bool is_quorum(const struct expect_view *view, uint32_t id, peer_set set)
-{
-    bool half_suffices = view->peer[id].role == LEADER && coverage_has_half_commits(view->coverage);
-    return configuration_can_commit(&view->peer[id].configuration, set, half_suffices);
-}
 
 static bool is_leader(const struct expect_view *view, uint32_t id)
 {
@@ -33,6 +27,7 @@ void expect_view_add(struct expect_view *view, uint32_t id, const struct peer_fa
 
 void expect_view_connect(struct expect_view *view, const struct link_table *links)
 {
+    view->links = links;
     for (uint32_t a = 1; a <= view->slots; a++) {
         view->reaches[a] = 0;
         for (uint32_t b = 1; b <= view->slots; b++) {
@@ -42,6 +37,19 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
             bool receives = a == b || !link_rule_blocks(&links->rule[b][a]);
             if (sends && receives) view->reaches[a] |= peer_bit(b);
         }
+    }
+}
+
+void expect_view_get_facts(const struct expect_view *view, struct cluster_facts *facts)
+{
+    facts->slots = view->slots;
+    facts->coverage = view->coverage;
+    facts->rule = link_table_rule;
+    facts->links = view->links;
+
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        if (peer_in(view->live, id)) facts->peer[id] = view->peer[id];
+        else facts->peer[id].is_dead = true;
     }
 }
 
@@ -171,7 +179,8 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
 
     peer_set followers = followers_of(view, leader) & view->reaches[leader];
     peer_set voters = configuration_voters(&view->peer[leader].configuration);
-    bool is_followed = is_quorum(view, leader, followers);
+    bool is_followed = configuration_can_commit(&view->peer[leader].configuration, followers,
+                                                coverage_has_half_commits(view->coverage));
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
 
     bool can_declare = !subject_has(view->coverage.subject, OBEYS_SETTINGS) &&
@@ -191,9 +200,12 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
 /* Return the peers that can reach a majority, including themselves. */
 static peer_set connected_peers(const struct expect_view *view)
 {
+    struct diagnosis diagnosis = { 0 };
+    expect_view_get_facts(view, &diagnosis.facts);
+
     peer_set set = 0;
     for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->live, id) && is_quorum(view, id, view->reaches[id])) set |= peer_bit(id);
+        if (support_has_majority(&diagnosis, reach_obstacle, id)) set |= peer_bit(id);
     return set;
 }
 

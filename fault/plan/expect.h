@@ -42,6 +42,7 @@ struct expect_view {
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
      * each other if their link blocks all messages in either direction. */
     peer_set reaches[PEER_MAX + 1];
+    const struct link_table *links; /* the backend's */
     /* the state of each peer, which is valid only for live peers */
     struct peer_facts peer[PEER_MAX + 1];
     struct expect_counts counts;
@@ -55,6 +56,8 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
  * leader of its term. Without `applied`, a peer has applied what it has committed. Without
  * `role`, each term counts as an election. */
 void expect_view_infer(struct expect_view *view);
+/* Fill zeroed facts with the peers and the links. A peer that is not live counts as dead. */
+void expect_view_get_facts(const struct expect_view *view, struct cluster_facts *facts);
 /* Return the newest leader's configuration, or else the newest one of a live peer. */
 struct configuration expect_view_configuration(const struct expect_view *view);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period

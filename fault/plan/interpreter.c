@@ -116,6 +116,19 @@ static uint64_t history_now(const struct interpreter *run)
     return backend->history_now != NULL ? backend->history_now(backend->state) : run->now_ns;
 }
 
+static void observe_conditions(struct interpreter *run)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    conditions_observe(&run->conditions, &view, history_now(run));
+}
+
+static void expect_stall(struct interpreter *run)
+{
+    observe_conditions(run);
+    conditions_expect_stall(&run->conditions);
+}
+
 static void update_conditions(struct interpreter *run, const struct command *command)
 {
     struct expect_view view;
@@ -131,7 +144,7 @@ static void count_attempt(struct interpreter *run, const struct command *command
     bool is_fault = command_is_fault(command);
     bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
     run->result.excuses.is_disturbed |= is_fault || shifts_time;
-    run->may_lack_election |= verb == VERB_ELECTABLE;
+    run->has_asked_question |= verb == VERB_ELECTABLE;
     if (!is_fault || run->plan->peers == 1) return; /* a single peer has no links or followers */
 
     bool is_needless = verb == VERB_TIMEOUT_NOW && effect->leaders != 0;
@@ -166,6 +179,8 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     const struct command *command = step->command;
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
+
+    observe_conditions(run);
     err_t err = run->backend->execute(run->backend->state, command, &effect);
     if (err == ERR_OK && command_had_effect(command, &effect)) update_conditions(run, command);
     if (err == ERR_OK && command->verb == VERB_LOAD)
@@ -287,7 +302,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
         run->result.excuses.operations.of[verb_operation(step->command->verb)]++;
     if (step->no_answer) {
-        if (run->conditions.is_harsh) conditions_begin_stall(&run->conditions, history_now(run));
+        expect_stall(run);
         check_no_answer(run, step, &answer);
         return true;
     }
@@ -326,6 +341,7 @@ static bool may_wait_for_leader(const struct interpreter *run)
 /* Send a change to its peer. Return true if the step is done, because there is no such peer. */
 static bool submit_change(struct interpreter *run, const struct step *step)
 {
+    observe_conditions(run);
     err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
     if (err == ERR_OK) update_conditions(run, step->command);
 
@@ -832,13 +848,11 @@ static bool expects_stall(const struct step *step)
 static void end_expectation(struct interpreter *run, const struct step *step)
 {
     bool has_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER;
-    if (!has_leader && !expects_stall(step)) return;
+    if (!has_leader) return;
 
     bool has_waited = step->for_ns == 0 && run->now_ns > run->step_start_ns;
-    if (has_leader && has_waited) run->conditions.leader_ns = history_now(run);
-
-    if (has_leader || !run->conditions.is_harsh)
-        conditions_end_stall(&run->conditions, history_now(run));
+    if (has_waited) run->conditions.leader_ns = history_now(run);
+    conditions_end_stall(&run->conditions, history_now(run));
 }
 
 /* Check an expectation. Return true when the step is done, whether it passed or failed. */
@@ -846,7 +860,7 @@ static bool run_expect(struct interpreter *run, const struct step *step)
 {
     if (step->expect == EXPECT_LINEARIZABLE) return run_check(run, step);
 
-    if (expects_stall(step)) conditions_begin_stall(&run->conditions, history_now(run));
+    if (expects_stall(step)) expect_stall(run);
     if (step->for_ns > 0) return run_expect_for(run, step);
 
     uint64_t within_ns =
@@ -991,6 +1005,8 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     if (tap != NULL) run->effects = calloc(plan->count + 1, sizeof(*run->effects));
     run->now_ns = run->wake_ns = run->next_watch_ns = backend->now(backend->state);
     run->cluster_start_ns = backend->cluster_now(backend->state);
+    run->conditions.settings = plan->settings;
+    run->conditions.observed_ns = run->conditions.since_ns = history_now(run);
     leader_gaps_begin(&run->leader_gaps, run->cluster_start_ns);
     begin_round(run, 1);
     return run;
@@ -1068,11 +1084,13 @@ static void decide_result(struct interpreter *run)
         is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     /* a leader may have term 0; without roles, `elections` only counts terms */
     bool has_elected = view.counts.term > 0 || (shows_elections && view.counts.elections > 0);
-    run->result.needs_answer = !run->may_lack_election && !(is_judged && has_elected);
+    bool may_lack_election =
+        run->has_asked_question || (run->expects_no_election && !run->conditions.had_time_to_elect);
+    run->result.needs_answer = !may_lack_election && !(is_judged && has_elected);
 
     struct attempts plan = { ATTEMPT_EMPTY_PLAN, true, .tried = plan_is_empty(run->plan) };
     struct attempts election = { ATTEMPT_FIRST_ELECTION, true, .tried = shows_elections,
-                                 .worked = has_elected, .excused = run->may_lack_election };
+                                 .worked = has_elected, .excused = may_lack_election };
     attempt_list_add(&run->result.attempts, &plan);
     attempt_list_add(&run->result.attempts, &election);
 }

@@ -70,9 +70,8 @@ struct interpreter {
     /* true while the history is being checked */
     bool checking;
     bool unchecked; /* true if operations were started since the last check */
-    /* True if the plan has a result that needs no leader: an expectation of something absent, or
-     * the answer to a question. A run without an election is then not an error. */
-    bool may_lack_election;
+    /* These results need no leader: an expectation of something absent, and `electable`. */
+    bool expects_no_election, has_asked_question;
     bool has_load;      /* true from `load` until `load off` or a check of the history */
     bool has_cut_links; /* true if links were cut since all peers last came back */
     struct fault_log faults;

@@ -242,8 +242,10 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step)
     run->result.excuses.expects_absence |= expects_absence(step);
 
     /* Without faults, a limit such as `elections < 2` is meant for a cluster that works. */
-    bool is_mere_limit = step->kind == STEP_EXPECT && step->number > 1 && !run->conditions.is_harsh;
-    if (expects_absence(step) && !is_mere_limit && could_elect(run)) run->may_lack_election = true;
+    bool is_hindered = run->result.excuses.is_disturbed && run->conditions.is_harsh;
+    bool is_mere_limit = step->kind == STEP_EXPECT && step->number > 1 && !is_hindered;
+    if (expects_absence(step) && !is_mere_limit && could_elect(run))
+        run->expects_no_election = true;
 
     interpreter_trace_step(run, step, "ok");
     if (run->tap == NULL) return;

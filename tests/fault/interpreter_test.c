@@ -92,13 +92,15 @@ static bool fake_answer(void *state, const struct pending_operation *pending, st
     return fake.now_ns >= pending->due_ns;
 }
 
+static const struct link_table faultless_links;
+
 static void fake_observe(void *state, struct expect_view *view)
 {
     UNUSED(state);
     fake.observed++;
     *view = (struct expect_view){ .slots = 1, .live = peer_bit(1) };
     view->counts = (struct expect_counts){ .rpcs = fake.now_ns, .term = 1 };
-    view->reaches[1] = peer_bit(1);
+    expect_view_connect(view, &faultless_links);
     if (fake.now_ns < fake.started_ns) view->starting = peer_bit(1);
     if (fake.now_ns < fake.leader_ns) return;
     view->peer[1] = (struct peer_facts){ .role = LEADER, .leader = 1, .term = 1 };
@@ -218,8 +220,8 @@ static void plan_wakes_at_the_exact_time(void **state)
     assert_string_equal(fake.calls, "1.500 kill 1;2.000 pause 1;");
     assert_int_equal(fake.now_ns, 3602 * NS_PER_S);
     assert_true(polls < 8); /* the plan does not poll while it waits */
-    /* the plan reads the status at the start, twice for each fault, and at the end */
-    assert_int_equal(fake.observed, 6);
+    /* the plan reads the status at the start, four times for each fault, and at the end */
+    assert_int_equal(fake.observed, 10);
     assert_false(played.checked);
 }
 
@@ -358,7 +360,7 @@ static void safety_violation_ends_a_wait(void **state)
     play("cluster 1\nput a b\nwait 1h\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
     assert_string_equal(played.failure, worded("<<TWO_LEADERS peer=1 other=2 term=3>>"));
-    assert_int_equal(fake.checked, 0);
+    assert_int_equal(fake.checked, 1);
 }
 
 /* Events caused by the last step are also checked (IN5). */
@@ -440,7 +442,7 @@ static void wait_distinguishes_leaders_from_candidates(void **unused)
     UNUSED(unused);
     static const struct expect_counts none;
     struct expect_view view = { .slots = 5, .live = peers_up_to(4), .dead = peer_bit(5) };
-    for (uint32_t id = 1; id <= 4; id++) view.reaches[id] = peers_up_to(4);
+    expect_view_connect(&view, &faultless_links);
     view.peer[1] = (struct peer_facts){ .role = CANDIDATE, .term = 5 };
     view.peer[2] = (struct peer_facts){ .role = LEADER, .leader = 2, .term = 4 };
     view.peer[3] = view.peer[4] = (struct peer_facts){ .role = FOLLOWER, .leader = 2, .term = 4 };

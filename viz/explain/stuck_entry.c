@@ -2,6 +2,7 @@
  * have not confirmed it by their faults. */
 #include "viz/explain/stuck_entry.h"
 
+#include "check/stall/support.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary/quorum_text.h"
 #include "viz/model/summary/summary.h"
@@ -47,16 +48,10 @@ static bool has_slow_disk(const struct cluster_state *now, uint32_t id)
 
 bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t leader)
 {
-    enum { SHORT_DELAYS_PER_TIMEOUT = 20 };
-    struct cluster_facts facts = state_facts(now);
-    peer_set fast = peer_bit(leader);
-    for (uint32_t id = 1; id <= now->slots; id++) {
-        struct finding fault = facts_fault(&facts, leader, id);
-        bool is_near = fault.duration_ns <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT;
-        if (fault.kind == FINDING_NONE || (fault.kind == FINDING_DELAYED && is_near))
-            fast |= peer_bit(id);
-    }
-    return !has_slow_disk(now, leader) && state_has_quorum(now, leader, fast);
+    /* a client notices delays that are too short to endanger a leader */
+    struct diagnosis diagnosis = { state_facts(now),
+                                   .question.wait = { LIMIT_CLIENT, WAIT_PRECISION_NS } };
+    return support_has_majority(&diagnosis, speed_obstacle, leader);
 }
 
 /* Return true if a command has changed links or disks after the position `after`. */

@@ -227,6 +227,53 @@ static void verdict_follows_the_attempts(void **state)
     assert_contains(output.out, row->text);
 }
 
+/* ---- majorities ---- */
+
+#define FLAWED "--node=tests/host/programs/flawed.py "
+
+static const struct fault_row {
+    const char *faults;
+    bool has_majority;
+} fault_rows[] = {
+    { "isolate leader", true },
+    { "partition leader follower | rest", true },
+    { "slow-disk 9s on follower", true },
+    { "delay 9s on follower > all", true },
+    { "drop 5%", true },
+    { "skew +5%", true },
+    { "partition 1 2 | 3 4 | 5", false },
+    { "cut followers > leader", false },
+    { "cut clients > leader", false },
+    { "slow-disk 20s on followers", false },
+    { "fail-disk eio", false },
+    { "kill followers before-write", false },
+};
+
+static void stall_is_excused_only_without_a_majority(void **state)
+{
+    const struct fault_row *row = *state;
+    char text[256];
+    snprintf(text, sizeof(text),
+             "cluster 5\nwait leader\n%s\nload put 5/s clients 1\n%s\nwait 2s\n", row->faults,
+             row->has_majority ? "expect commits < 1" : "expect commits < 1 for 1s");
+    const char *plan = sandbox_file("a.plan", text);
+
+    struct output output = RUN("sim", "--no-shrink", FLAWED, plan);
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+    if (row->has_majority) assert_contains(RUN("sim", FLAWED "never-commits", plan).out, NO_WRITES);
+}
+
+static void minority_does_not_excuse_a_missing_election(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("a.plan", "cluster 3\nisolate 1\nexpect no leader on 1 for 5s\n");
+    assert_int_equal(RUN("sim", FLAWED, plan).code, EXIT_OK);
+    assert_contains(RUN("sim", FLAWED "never-elects", plan).out, NO_LEADER);
+}
+
+/* ---- commands ---- */
+
 static void run_and_grade_need_a_write(void **state)
 {
     UNUSED(state);
@@ -332,6 +379,7 @@ static void folder_stands_for_all_plans_below_it(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        IN_SANDBOX(minority_does_not_excuse_a_missing_election),
         IN_SANDBOX(run_and_grade_need_a_write),
         IN_SANDBOX(short_ranges_of_correct_raft_have_no_warning),
         IN_SANDBOX(shards_add_up_their_attempts),
@@ -340,6 +388,8 @@ int main(void)
         IN_SANDBOX(folder_stands_for_all_plans_below_it),
     };
     GROUP_ROWS_WITH(rows, name, verdict_follows_the_attempts, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_ROWS_WITH(fault_rows, faults, stall_is_excused_only_without_a_majority, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
     return group_run("empty_pass");

@@ -29,6 +29,13 @@ class Raft(raft.Raft):
         super().become_leader()
         self.elected = self.now
 
+    def start_election(self):
+        self.restart_timer() if "never-elects" in sys.argv else super().start_election()
+
+    def commit_majority(self):
+        if "never-commits" not in sys.argv:
+            super().commit_majority()
+
     def must_interrupt(self):
         """Return true if a leader ends its reign after REIGN_MS."""
         if "is-stopped" in sys.argv or "resigns" in sys.argv:
