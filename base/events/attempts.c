@@ -33,11 +33,26 @@ void attempt_list_merge(struct attempt_list *sum, const struct attempt_list *oth
     for (size_t i = 0; i < other->count; i++) attempt_list_add(sum, &other->items[i]);
 }
 
-const struct attempts *attempt_list_find_lack(const struct attempt_list *list)
+uint64_t attempt_list_worked(const struct attempt_list *list, const char *name)
 {
     for (const struct attempts *item = list->items; item < list->items + list->count; item++)
-        if (item->is_required && attempts_are_in_vain(item)) return item;
-    return NULL;
+        if (strcmp(item->name, name) == 0) return item->worked;
+    return 0;
+}
+
+const struct attempts *attempt_list_find_lack(const struct attempt_list *list)
+{
+    const struct attempts *lack = NULL;
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
+        bool is_lacking = item->is_required && attempts_are_in_vain(item);
+        if (is_lacking && (lack == NULL || attempts_are_runs(lack))) lack = item;
+    }
+    return lack;
+}
+
+bool attempts_are_runs(const struct attempts *attempts)
+{
+    return strcmp(attempts->name, ATTEMPT_RUN) == 0;
 }
 
 bool attempts_are_in_vain(const struct attempts *attempts)
@@ -52,6 +67,8 @@ void attempts_describe(struct out *out, const struct attempts *attempts)
         out_add(out, "the plan has no commands and no expectations");
     else if (strcmp(attempts->name, ATTEMPT_FIRST_ELECTION) == 0)
         out_add(out, "no leader was ever elected");
+    else if (attempts_are_runs(attempts))
+        out_add(out, "no operation succeeded, and the peers do not report each election");
     else
         out_add(out, "%s never worked (tried %llu time%s)", attempts->name, U(attempts->tried),
                 attempts->tried == 1 ? "" : "s");

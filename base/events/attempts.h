@@ -13,6 +13,7 @@ enum { ATTEMPT_KINDS_MAX = 48, ATTEMPT_NAME_SIZE = 20, ATTEMPT_ERROR_SIZE = 200 
 /* A run tries each of these at most once. */
 #define ATTEMPT_EMPTY_PLAN "empty-plan"
 #define ATTEMPT_FIRST_ELECTION "first-election"
+#define ATTEMPT_RUN "runs" /* works if it gets far enough to test something */
 
 struct attempts {
     char name[ATTEMPT_NAME_SIZE];
@@ -31,9 +32,13 @@ struct attempt_list {
 /* Add to the count with this name. A full list drops new names. */
 void attempt_list_add(struct attempt_list *list, const struct attempts *added);
 void attempt_list_merge(struct attempt_list *sum, const struct attempt_list *other);
-/* Return the first required item that was tried in vain, or NULL. */
+/* Return how often the attempts with this name have worked. */
+uint64_t attempt_list_worked(const struct attempt_list *list, const char *name);
+/* Return the first required item that was tried in vain, or NULL. ATTEMPT_RUN comes last, because
+ * any other says more. */
 const struct attempts *attempt_list_find_lack(const struct attempt_list *list);
 
+bool attempts_are_runs(const struct attempts *attempts); /* ATTEMPT_RUN */
 /* Return true if nothing has worked, and some failure has no excuse. */
 bool attempts_are_in_vain(const struct attempts *attempts);
 /* Append "writes never worked (tried 16 times); the last error was ...". */

@@ -51,8 +51,8 @@ struct history_attempts history_count_attempts(const struct history *history,
     }
 
     /* A cas that finds another value writes nothing, so it cannot stand in for other writes. */
-    if (all.writes.tried > 0) all.writes.worked += replaced;
-    else add_kind(&all.writes, &all.kinds[OPERATION_CAS]);
+    struct attempts replacements = { .tried = replaced, .worked = replaced };
+    add_kind(&all.writes, all.writes.tried > 0 ? &replacements : &all.kinds[OPERATION_CAS]);
 
     add_kind(&all.read_back, &all.reads);
     all.read_back.tried -= absent;

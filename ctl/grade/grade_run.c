@@ -235,7 +235,8 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
     const struct grade_test *test = &suite->tests[index];
     const struct totals *totals = &summary->tests[index];
     enum test_verdict verdict = summary_verdict(summary, totals);
-    bool lacks_success = attempt_list_find_lack(&totals->attempts) != NULL;
+    const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
+    bool lacks_success = lack != NULL && !attempts_are_runs(lack);
     struct grade_result result = { GRADE_NOT_CHECKED, EXIT_UNMET, .totals = totals };
     struct out out = { result.reason, sizeof(result.reason), 0 };
 

@@ -136,7 +136,6 @@ void summary_add_job(struct summary *summary, const struct job *job,
     struct totals *totals = &summary->tests[job->index];
     totals->runs++;
     totals->skipped += outcome->is_skipped;
-    totals->tested += has_tested(outcome);
     totals->seconds = seconds;
 
     totals->hash += result->hash;
@@ -149,6 +148,9 @@ void summary_add_job(struct summary *summary, const struct job *job,
 
     if (job_has_failed(outcome)) add_failure(summary, totals, job, outcome);
     if (result->end == PLAN_DONE) attempt_list_merge(&totals->attempts, &result->attempts);
+
+    struct attempts run = { ATTEMPT_RUN, true, .tried = 1, .worked = has_tested(outcome) };
+    attempt_list_add(&totals->attempts, &run);
     update_warnings(totals);
 }
 
@@ -164,8 +166,7 @@ void totals_add(struct totals *sum, const struct totals *part)
     sum->planned = add_up_to_max(sum->planned, part->planned);
     sum->runs += part->runs;
     sum->skipped += part->skipped;
-    sum->tested += part->tested;
-    sum->has_untested_shard |= part->has_untested_shard;
+    sum->has_idle_shard |= part->has_idle_shard;
     sum->seconds = MAX_OF(sum->seconds, part->seconds);
 
     sum->hash += part->hash;
@@ -228,11 +229,11 @@ static enum test_verdict judge(const struct summary *summary, const struct total
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
     if (is_cut_short) return TEST_INCOMPLETE; /* (TV2) */
-    if (totals->has_untested_shard) return TEST_UNTESTED;
+    if (totals->has_idle_shard) return TEST_UNTESTED;
     if (totals->runs == 0) return is_due ? TEST_UNTESTED : TEST_NOT_RUN;
     if (totals_inconclusive(totals) == totals->runs) return TEST_INCONCLUSIVE;
-    if (attempt_list_find_lack(&totals->attempts) != NULL) return TEST_UNTESTED; /* (TV1) */
-    if (totals->tested == 0) return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
+    if (attempt_list_find_lack(&totals->attempts) != NULL) /* (TV1) */
+        return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
     if (summary->is_strict && warning_list_first(&totals->warnings) != NULL) return TEST_WARNED;
     return TEST_PASSED;
 }
@@ -261,22 +262,27 @@ int summary_exit_code(const struct summary *summary, const struct totals *totals
     return MAX_OF(code, failure_list_exit_code(&totals->failures));
 }
 
+static void add_lack(struct out *out, const struct totals *totals, const struct attempts *lack)
+{
+    bool has_operations =
+        totals->counts[COUNT_OPERATIONS_FAIL] + totals->counts[COUNT_OPERATIONS_UNKNOWN] > 0;
+
+    attempts_describe(out, lack);
+    if (attempts_are_runs(lack) && !has_operations) out_add(out, "; add a `load`");
+}
+
 static void add_untested_reason(struct out *out, const struct totals *totals)
 {
     const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
-    bool is_cut_short = totals->tested == 0 && ignore_list_total(&totals->ignored).runs > 0;
-    bool has_operations =
-        totals->counts[COUNT_OPERATIONS_FAIL] + totals->counts[COUNT_OPERATIONS_UNKNOWN] > 0;
+    bool has_tested_run = attempt_list_worked(&totals->attempts, ATTEMPT_RUN) > 0;
+    bool is_cut_short = !has_tested_run && ignore_list_total(&totals->ignored).runs > 0;
 
     out_add(out, "nothing was tested: ");
     if (totals->runs == 0) out_add(out, "the test never ran");
     else if (totals->skipped == totals->runs) out_add(out, "every run was skipped");
     else if (is_cut_short) out_add(out, "no run got past an ignored failure");
-    else if (lack != NULL) attempts_describe(out, lack);
-    else if (totals->tested > 0) out_add(out, "one of the shards has no run that counts");
-    else
-        out_add(out, "no operation succeeded, and the peers do not report each election%s",
-                has_operations ? "" : "; add a `load`");
+    else if (lack != NULL) add_lack(out, totals, lack);
+    else out_add(out, "one of the shards has no run that counts");
 }
 
 void summary_add_reason(struct out *out, const struct summary *summary, const struct totals *totals)

@@ -2,8 +2,8 @@
  * Owns   counting jobs and shards, and the one decision whether a test has passed.
  * Leaves running the jobs to ctl/runner/job_loop.h, and the formats to ctl/runner/report.h,
  *        ctl/runner/summary_json.h and ctl/runner/junit.h.
- * Always (TV1) a test passes only if it has run in each of its shards, one of its runs has got far
- *              enough to test something, and none of its required attempts were all in vain
+ * Always (TV1) a test passes only if it has run in each of its shards, and none of its required
+ *              attempts were all in vain
  *        (TV2) a test that a signal or an error has cut short does not pass. */
 #ifndef CTL_RUNNER_SUMMARY_H
 #define CTL_RUNNER_SUMMARY_H
@@ -39,9 +39,9 @@ struct totals {
     char *name;                   /* of the test, or NULL for the sum of all */
     uint64_t planned;             /* number of jobs in this shard */
     uint64_t runs;                /* number of jobs that have ended */
-    uint64_t skipped, tested;     /* of those; see (TV1) */
-    bool has_untested_shard;      /* a merged shard has failed for that reason */
-    struct attempt_list attempts; /* of the runs that have passed */
+    uint64_t skipped;             /* of those */
+    bool has_idle_shard;          /* a merged shard has run none of its jobs */
+    struct attempt_list attempts; /* the runs, and what those that passed have tried */
     uint64_t hash;                /* the sum of all runs' hashes; 0 in real time */
     uint64_t counts[COUNT_PRINTED];
     struct coverage coverage; /* what the nodes have reported in any run */

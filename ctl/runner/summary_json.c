@@ -106,7 +106,7 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
     set_number(object, "planned", MIN_OF(totals->planned, (uint64_t)INT64_MAX));
     set_number(object, "runs", totals->runs);
     set_number(object, "skipped", totals->skipped);
-    set_number(object, "tested", totals->tested);
+    set_number(object, "tested", attempt_list_worked(&totals->attempts, ATTEMPT_RUN));
     json_object_set_new(object, "attempts", pack_attempts(&totals->attempts));
 
     pack_warnings(&totals->warnings, object);
@@ -180,7 +180,7 @@ static bool unpack_ignored(struct ignore_list *list, const json_t *array)
     return true;
 }
 
-/* Files before version 1.2 have no such object, so their own verdict stands. */
+/* Files before version 1.2 have no such object. */
 static void unpack_attempts(struct attempt_list *list, json_t *object)
 {
     const char *name;
@@ -226,22 +226,26 @@ static bool unpack_warnings(struct warning_list *list, const json_t *array, bool
 /* `totals` already has the numbers of jobs that a file of version 1.0 implies. */
 static bool unpack_totals(const struct summary *summary, struct totals *totals, json_t *object)
 {
-    const char *hash, *name = "tests", *verdict = "";
+    const char *hash, *name = "tests";
     json_t *counts;
-    if (json_unpack(object, "{ss,sF,so,s?s,s?s}", "hash", &hash, "seconds", &totals->seconds,
-                    "counts", &counts, "name", &name, "verdict", &verdict) != 0)
+    if (json_unpack(object, "{ss,sF,so,s?s}", "hash", &hash, "seconds", &totals->seconds, "counts",
+                    &counts, "name", &name) != 0)
         return false;
 
     totals->name = xstrdup(name);
     totals->planned = get_number(object, "planned", totals->planned);
     totals->runs = get_number(object, "runs", totals->runs);
     totals->skipped = get_number(object, "skipped", 0);
-    totals->tested = get_number(object, "tested", totals->runs - totals->skipped);
-    unpack_attempts(&totals->attempts, json_object_get(object, "attempts"));
+    totals->has_idle_shard =
+        totals->runs == 0 && totals->planned > 0 && summary->stop != STOP_FAILURE;
 
-    bool never_ran = totals->runs == 0 && totals->planned > 0 && summary->stop != STOP_FAILURE;
-    bool is_untested = strcmp(verdict, test_verdict_name(TEST_UNTESTED)) == 0;
-    totals->has_untested_shard = never_ran || is_untested;
+    /* before version 1.3, the runs were not among the attempts */
+    json_t *attempts = json_object_get(object, "attempts");
+    struct attempts runs = { ATTEMPT_RUN, true, .tried = totals->runs,
+                             .worked =
+                                 get_number(object, "tested", totals->runs - totals->skipped) };
+    unpack_attempts(&totals->attempts, attempts);
+    if (json_object_get(attempts, ATTEMPT_RUN) == NULL) attempt_list_add(&totals->attempts, &runs);
 
     totals->hash = strtoull(hash, NULL, 16);
     totals->coverage = coverage_from_json(object);

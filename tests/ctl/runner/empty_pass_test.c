@@ -245,8 +245,8 @@ static const struct fault_row {
     { "cut followers > leader", false },
     { "cut clients > leader", false },
     { "slow-disk 20s on followers", false },
-    { "fail-disk eio", false },
-    { "kill followers before-write", false },
+    { "fail-disk eio on followers", false },
+    { "kill followers after-write", false },
 };
 
 static void stall_is_excused_only_without_a_majority(void **state)
@@ -320,7 +320,24 @@ static void shards_add_up_their_attempts(void **state)
     assert_int_equal(count_matches(merge().out, "cas never worked"), 0);
 
     run_shard("--shard=1/2", NODE "cannot-write", "1");
+    assert_int_equal(merge().code, EXIT_OK); /* as in a range, one run with writes suffices */
+
+    run_shard("--shard=2/2", NODE "cannot-write", "2");
     assert_int_equal(merge().code, EXIT_UNMET);
+}
+
+static void nothing_works_more_often_than_it_is_tried(void **state)
+{
+    UNUSED(state);
+    run_shard("--shard=1/1", NODE, "1");
+    json_t *result = json_load_file(sandbox_path("1"), 0, NULL);
+
+    int tried, worked;
+    assert_int_equal(json_unpack(result, "{s{s{si,si}}}", "attempts", "writes", "tried", &tried,
+                                 "worked", &worked),
+                     0);
+    assert_int_equal(worked, tried);
+    json_decref(result);
 }
 
 /* Make the second shard look like one of version 1.1, which has no attempts. */
@@ -383,6 +400,7 @@ int main(void)
         IN_SANDBOX(run_and_grade_need_a_write),
         IN_SANDBOX(short_ranges_of_correct_raft_have_no_warning),
         IN_SANDBOX(shards_add_up_their_attempts),
+        IN_SANDBOX(nothing_works_more_often_than_it_is_tried),
         IN_SANDBOX(older_shard_counts_if_it_has_run),
         IN_SANDBOX(time_limit_gives_each_plan_a_run),
         IN_SANDBOX(folder_stands_for_all_plans_below_it),
