@@ -311,7 +311,9 @@ static bool check_history(void *state, struct expected_failures expected, struct
     struct sim_backend *backend = state;
     *verdict = (struct verdict){ .err = ERR_OK };
     if (!backend->workload.is_stopping) workload_stop(&backend->workload);
-    if (!workload_is_done(&backend->workload) && backend->rate_ppm != 0) return false;
+
+    bool can_drain = backend->rate_ppm != 0 && !backend->world->oracle.violated;
+    if (can_drain && !workload_is_done(&backend->workload)) return false;
 
     backend->workload.history.expected = expected;
     check_operations(backend, verdict);

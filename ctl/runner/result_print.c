@@ -162,6 +162,7 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
                     "add --ignore %s",
                     passed);
 
+    if (result->sequel[0] != '\0') tap_comment(tap, "afterwards, %s", result->sequel);
     if (result->last_words.lines[0] == '\0') return;
     tap_comment(tap, "the server's last lines:");
     tap_listing(tap, result->last_words.lines);

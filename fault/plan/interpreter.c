@@ -543,6 +543,8 @@ static void run_backgrounds(struct interpreter *run)
 
 /* ---- the history ---- */
 
+#define WHOLE_HISTORY "all operations of the run"
+
 /* Report a wrong answer, or the lost write that has caused it. */
 static void fail_history(struct interpreter *run, const char *name, const struct violation *wrong)
 {
@@ -582,7 +584,7 @@ static bool expects_answers(const struct plan *plan)
 static void report_verdict(struct interpreter *run, const struct step *step,
                            const struct verdict *verdict)
 {
-    char name[640] = "all operations of the run", first_line[sizeof(run->result.unchecked_history)];
+    char name[640] = WHOLE_HISTORY, first_line[sizeof(run->result.unchecked_history)];
     if (verdict->err == ERR_OK) {
         run->result.checked = true;
         run->result.linearizable = verdict->linearizable;
@@ -608,18 +610,24 @@ static void report_verdict(struct interpreter *run, const struct step *step,
     if (run->tap != NULL) tap_comment(run->tap, "%s", report);
 }
 
+/* Begin or continue a check of the history. Return true when it has a verdict. */
+static bool poll_check(struct interpreter *run, struct verdict *verdict)
+{
+    if (!run->checking) run->unchecked = run->has_load = false;
+
+    struct expected_failures expected = run->result.excuses.operations;
+    run->checking = !run->backend->check_history(run->backend->state, expected, verdict);
+    if (run->checking) poll_again_soon(run);
+    return !run->checking;
+}
+
 /* Check the history: for a step, or at the end of the run if `step` is NULL. Return true when the
  * check is done, whether it passed or failed. */
 static bool run_check(struct interpreter *run, const struct step *step)
 {
     struct verdict verdict = { .err = ERR_OK };
-    if (!run->checking) run->unchecked = run->has_load = false;
-    struct expected_failures expected = run->result.excuses.operations;
-    run->checking = !run->backend->check_history(run->backend->state, expected, &verdict);
-    if (run->checking) {
-        poll_again_soon(run);
-        return false;
-    }
+    if (!poll_check(run, &verdict)) return false;
+
     report_verdict(run, step, &verdict);
     free(verdict.report);
     return true;
@@ -1021,8 +1029,7 @@ static void comment_event(struct interpreter *run, const char *label,
                 event->self, text);
 }
 
-/* Report a safety violation and end the run immediately (IN2). */
-static void end_unsafe(struct interpreter *run, const struct violation *violation)
+static void report_violation(struct interpreter *run, const struct violation *violation)
 {
     char name[64];
     enum failure_kind kind = violation_kind(violation);
@@ -1033,6 +1040,27 @@ static void end_unsafe(struct interpreter *run, const struct violation *violatio
         comment_event(run, "first", &violation->first);
         comment_event(run, "second", &violation->second);
     }
+}
+
+/* End a run that a violation has halted (IN2). A wrong answer is worse than a crash, but a broken
+ * safety rule is closer to its cause. */
+static void end_halted(struct interpreter *run)
+{
+    struct verdict verdict = { .err = ERR_EMPTY };
+    if ((run->unchecked || run->checking) && !poll_check(run, &verdict)) return;
+
+    free(verdict.report);
+    if (verdict.err == ERR_OK) {
+        run->result.checked = true;
+        run->result.linearizable = verdict.linearizable;
+    }
+
+    bool is_wrong = verdict.err == ERR_OK && verdict.linearizable == LINEARIZABLE_NO;
+    bool is_rule = failure_is_rule(violation_kind(&run->halt));
+    if (is_rule) report_violation(run, &run->halt);
+    if (is_wrong && run->result.end != PLAN_UNSAFE)
+        fail_history(run, WHOLE_HISTORY, &verdict.violation);
+    if (!is_rule) report_violation(run, &run->halt);
     run->phase = PHASE_END;
 }
 
@@ -1109,7 +1137,12 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     run->may_finish_early = false;
     /* Look for a leader before the next step can change the cluster. */
     if (run->watches_leader) measure_leaderless_time(run);
-    if (violation != NULL) end_unsafe(run, violation);
+
+    if (violation != NULL && run->phase != PHASE_HALTED) {
+        run->halt = *violation;
+        run->phase = PHASE_HALTED;
+    }
+    if (run->phase == PHASE_HALTED) end_halted(run);
     else if (crash != NULL) end_crashed(run, crash);
     if (run->phase == PHASE_LAST_EVENTS) run->phase = PHASE_END;
     if (run->phase == PHASE_STEPS) run_steps(run);

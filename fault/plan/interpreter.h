@@ -5,7 +5,7 @@
  *        (fault/plan/backend.h), expectations to fault/plan/expect.h, and most of the summary to
  *        the caller.
  * Always (IN1) the plan ends at the first failure, but the history is still checked
- *        (IN2) the plan ends immediately if a safety rule is violated; the peers keep their state
+ *        (IN2) after a violation, only the history is still checked; the peers keep their state
  *        (IN3) the same plan on the same backend causes the same calls, because the interpreter
  *              uses only the backend's clock
  *        (IN4) a run without any election was in vain, unless it has a result that needs none

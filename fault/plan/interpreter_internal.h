@@ -28,7 +28,7 @@ struct step_effect { /* summary of all executions of a command */
     char *no_effect_text;
     peer_set kill_pending; /* peers that will kill themselves at a kill point */
 };
-enum phase { PHASE_STEPS, PHASE_HISTORY, PHASE_LAST_EVENTS, PHASE_END };
+enum phase { PHASE_STEPS, PHASE_HISTORY, PHASE_LAST_EVENTS, PHASE_HALTED, PHASE_END };
 
 struct interpreter {
     const struct backend *backend;
@@ -36,6 +36,7 @@ struct interpreter {
     struct tap *tap;
     struct run_result result;
     enum phase phase;
+    struct violation halt; /* in PHASE_HALTED, it is reported once the history is checked */
     size_t pc;
     uint32_t depth;
     struct round rounds[REPEAT_DEPTH_MAX + 1];

@@ -112,6 +112,8 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->last_words = words;
         if (is_unmet && stall == NULL) violation_set_detail(&result->violation, reason);
         if (step != NULL) set_failed_step(result, step);
+    } else if (!failure_is_found_by_plan(kind) && !failure_is_rule(kind)) {
+        out_add(&(struct out){ result->sequel, sizeof(result->sequel), 0 }, "%s", cause);
     }
 
     uint64_t at_ns = run->backend->record_failure(run->backend->state, &result->violation);

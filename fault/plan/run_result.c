@@ -133,6 +133,9 @@ void run_result_set_unsafe(struct run_result *result, const struct violation *vi
         return;
     }
 
+    bool has_wrong_answer = violation_kind(&result->violation) == FAILURE_LINEARIZABILITY;
+    if (has_wrong_answer && !failure_is_rule(violation_kind(violation))) return;
+
     result->end = PLAN_UNSAFE;
     result->violation = *violation;
     result->id = id;

@@ -65,6 +65,7 @@ struct run_result {
     struct last_words last_words;
     struct failure_id id;
     char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */
+    char sequel[320];             /* a crash that has followed a wrong answer, or "" */
     /* For PLAN_UNMET, the step that was running, if any. */
     uint32_t line;
     enum step_kind step_kind;
@@ -111,7 +112,8 @@ void run_result_count_operations(struct run_result *result, const struct history
                                  const struct conditions *conditions);
 /* Complete `comeback` from the history of a finished run. */
 void run_result_check_comeback(struct run_result *result, const struct history *history);
-/* End the run at `violation`, which replaces any earlier failure unless it is ignored. */
+/* End the run at `violation`, which replaces any earlier failure unless it is ignored. Only a
+ * safety rule replaces a wrong answer. */
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation);
 
 /* Return the ID for a step that has failed. It names the expectation or the verb. */

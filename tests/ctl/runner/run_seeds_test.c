@@ -90,6 +90,27 @@ static void reads_that_all_fail_prove_nothing(void **state)
     }
 }
 
+static void crash_does_not_hide_a_wrong_answer(void **state)
+{
+    static const char *const commands[] = { "sim", "run" };
+    UNUSED(state);
+
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        const char *plan = sandbox_file("plan", "cluster 2\nput a 1 on 1\nget a on 2\nget crash");
+        struct output output = RUN(commands[i], "--node", NODE, plan, unshrunk(commands[i]));
+        assert_contains(value_after(output.out, "failure_id: "), "linearizability/");
+        assert_contains(value_after(output.out, "afterwards, "), "out of luck");
+
+        output = RUN(commands[i], "--ignore=crash", "--node", NODE, plan, unshrunk(commands[i]));
+        assert_int_equal(output.code, EXIT_UNSAFE);
+
+        plan = sandbox_file("plan", "cluster 2\nput a 1 on 1\nget a on 1\nget crash");
+        output = RUN(commands[i], "--ignore=crash", "--node", NODE, plan);
+        assert_int_equal(output.code, EXIT_OK);
+        assert_contains(output.out, "linearizable: \"yes\"");
+    }
+}
+
 /* ---- ranges ---- */
 
 static const char *kept(struct output output, const char *name)
@@ -224,6 +245,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         KEEPING_FILES(write_in_a_reported_log_is_not_lost),
         KEEPING_FILES(reads_that_all_fail_prove_nothing),
+        KEEPING_FILES(crash_does_not_hide_a_wrong_answer),
         KEEPING_FILES(failure_keeps_its_evidence),
         IN_SANDBOX(ignored_failure_keeps_nothing),
         IN_SANDBOX(shards_merge_only_with_real_ones),

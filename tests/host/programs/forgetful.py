@@ -2,7 +2,7 @@
 """Each node has its own keys, and only in memory. Arguments such as min_nodes=4 are declared in init_ok.
 With `starves`, the node competes with its children for one CPU. With `cannot-read`, `cannot-write` or `cannot-cas`,
 each such request fails. With `drops-write`, writes get no answer. With `hides-values`, only absent keys can be read.
-With `busy`, writes of the value 9 fail.
+With `busy`, writes of the value 9 fail. The key `crash` ends the node.
 With `reports`, a single node claims that it has committed one entry."""
 import json
 import os
@@ -28,6 +28,8 @@ for line in sys.stdin:
         register.send(src, type="init_ok", in_reply_to=body["msg_id"], ringside={"clock": "virtual", **declared})
         if "reports" in sys.argv:
             register.send("ringside", type="state", term=1, commit=1, last=1, entries=[[1, 1, "put a 1"]])
+    elif body.get("key") == "crash":
+        sys.exit("out of luck")
     elif "cannot-" + body["type"] in sys.argv:
         register.send(src, type="error", in_reply_to=body["msg_id"], code=13, text="no table")
     elif "busy" in sys.argv and body.get("value") == 9:
