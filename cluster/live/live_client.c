@@ -2,6 +2,7 @@
  * and detects lost messages. */
 #include "cluster/live/live_client.h"
 
+#include "base/events/link_rule.h"
 #include "base/events/state_member.h"
 
 #include <stdlib.h>
@@ -45,6 +46,21 @@ static uint64_t count_losses(const struct live_client *live, uint32_t peer,
     return dropped + deaths + process->starts + page->incarnation;
 }
 
+static peer_set find_cut_off(const struct live_client *live)
+{
+    peer_set peers = 0;
+    if (subject_has(region_subject(live->region), SERVES_SESSIONS)) return peers; /* it retries */
+
+    for (uint32_t peer = 1; peer <= live->peers; peer++) {
+        struct link_rule rule;
+        bool is_read = latch_read(region_link_rule(live->region, LINK_CLIENTS, peer), &rule,
+                                  LINK_RULE_WORDS, NULL);
+        if (is_read && link_rule_is_valid(&rule) && link_rule_blocks(&rule))
+            peers |= peer_bit(peer);
+    }
+    return peers;
+}
+
 /* Tell the client about lost messages, and about the peers that it need not ask. */
 static void report_peers(struct live_client *live)
 {
@@ -77,6 +93,7 @@ static void report_peers(struct live_client *live)
     if (subject_has(region_subject(live->region), SENDS_PACKETS))
         retired |= live->self == SUPERVISOR ? stopped : dead;
     client_set_retired(live->client, retired);
+    client_set_unreachable(live->client, dead | find_cut_off(live));
 }
 
 /* Follow what the nodes have declared at startup. */
@@ -175,11 +192,11 @@ void live_client_sleep(struct live_client *live, uint64_t until_ns)
 
 /* Prepare to send a request, and return the time on the client's clock. Losses are polled only
  * while requests are pending, so an idle client catches up here. Otherwise, earlier losses would be
- * attributed to the new request. */
+ * attributed to the new request. The supervisor may just have killed a peer. */
 static uint64_t prepare_request(struct live_client *live)
 {
     uint64_t real_ns = real_now_ns();
-    if (client_outstanding(live->client) == 0) {
+    if (client_outstanding(live->client) == 0 || live->self == SUPERVISOR) {
         report_peers(live);
         check_declarations(live);
         live->next_check_ns = real_ns + CHECK_INTERVAL_NS;

@@ -106,6 +106,16 @@ static struct client_roles find_roles(const struct world *world)
     return roles;
 }
 
+static peer_set find_unreachable(const struct world *world, uint32_t from)
+{
+    peer_set peers = 0;
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (!world->machines[id].up ||
+            link_rule_blocks(&network_link(&world->network, from, id)->rule))
+            peers |= peer_bit(id);
+    return peers;
+}
+
 static void report_losses(struct client_endpoint *endpoint)
 {
     const struct world *world = endpoint->workload->world;
@@ -113,6 +123,8 @@ static void report_losses(struct client_endpoint *endpoint)
         client_set_retired(endpoint->client, world_retired_peers(world));
         client_set_roles(endpoint->client, find_roles(world));
     }
+    if (!subject_has(world->subject, SERVES_SESSIONS))
+        client_set_unreachable(endpoint->client, find_unreachable(world, endpoint->id));
 
     for (uint32_t id = 1; id <= world->slots; id++) {
         uint64_t losses = world_count_losses(world, endpoint->id, id);

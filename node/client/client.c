@@ -52,6 +52,7 @@ struct client {
     uint32_t leader;  /* the peer to which new commands are sent */
     uint32_t reads;   /* number of reads that could have been spread (CL9) */
     peer_set retired; /* never all peers */
+    peer_set unreachable;
     struct client_roles roles;
     uint64_t sequence;
     uint64_t oldest; /* lowest sequence number that may be outstanding */
@@ -234,13 +235,19 @@ static uint32_t next_peer(const struct client *client, uint32_t peer)
     return peer % client->config.peers + 1;
 }
 
+/* Return the peers that are not worth an attempt. */
+static peer_set avoided_peers(const struct client *client, const struct slot *slot)
+{
+    return client->retired | (slot->send_once ? client->unreachable : 0);
+}
+
 /* Return the first peer that is not in `skipped`, starting with the presumed leader, or 0 if there
  * is none. */
-static uint32_t choose_peer(const struct client *client, peer_set skipped)
+static uint32_t choose_peer(const struct client *client, const struct slot *slot, peer_set skipped)
 {
     uint32_t peer = client->leader;
     for (uint32_t i = 0; i < client->config.peers; i++, peer = next_peer(client, peer))
-        if (!peer_in(skipped | client->retired, peer)) return peer;
+        if (!peer_in(skipped | avoided_peers(client, slot), peer)) return peer;
     return 0;
 }
 
@@ -262,7 +269,7 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
         send_to_only_peer(client, slot, now_ns);
         return;
     }
-    uint32_t peer = choose_peer(client, slot->tried | slot->awaited);
+    uint32_t peer = choose_peer(client, slot, slot->tried | slot->awaited);
     if (peer == 0) {
         slot->tried = 0;
         if (slot->awaited != 0) {
@@ -273,8 +280,13 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
             slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
             return;
         }
-        peer = choose_peer(client, 0);
+        peer = choose_peer(client, slot, 0);
     }
+    if (peer == 0) {
+        slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
+        return;
+    }
+
     client->leader = peer; /* send other operations to this peer as well */
     send_command(client, slot, peer, now_ns,
                  slot->awaited == 0 ? client->config.retry_ns : REJECTED_DELAY_NS);
@@ -303,7 +315,7 @@ static bool is_retry_needless(const struct client *client, const struct slot *sl
     bool is_unchanged = roles->hash != 0 && roles->hash == slot->round_hash;
     if (!is_unchanged || slot->awaited != 0 || (slot->tried & roles->leaders) != 0) return false;
 
-    bool has_asked_all = slot->only_peer != 0 || choose_peer(client, slot->tried) == 0;
+    bool has_asked_all = slot->only_peer != 0 || choose_peer(client, slot, slot->tried) == 0;
     return has_asked_all && now_ns < slot->round_ns + client_patience_ns(client, QUIET_ROUND_NS);
 }
 
@@ -356,6 +368,11 @@ void client_set_retired(struct client *client, peer_set retired)
 {
     bool leaves_any = (peers_up_to(client->config.peers) & ~retired) != 0;
     client->retired = leaves_any ? retired : 0;
+}
+
+void client_set_unreachable(struct client *client, peer_set unreachable)
+{
+    client->unreachable = unreachable;
 }
 
 void client_set_roles(struct client *client, struct client_roles roles)
@@ -446,7 +463,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
                              uint64_t now_ns)
 {
     uint32_t leader = leader_hint(client, frame);
-    bool was_tried = peer_in(slot->tried | slot->awaited | client->retired, leader);
+    bool was_tried = peer_in(slot->tried | slot->awaited | avoided_peers(client, slot), leader);
     bool is_late = !slot->send_once && !peer_in(slot->awaited, frame->from);
     slot->last_reply = frame->client.status;
     slot->awaited &= ~peer_bit(frame->from);

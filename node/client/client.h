@@ -103,6 +103,9 @@ void client_set_leader(struct client *client, uint32_t leader);
  * running nor members. */
 void client_set_retired(struct client *client, peer_set retired);
 
+/* Name the peers that no request can reach now. A write with one attempt avoids them (CL6). */
+void client_set_unreachable(struct client *client, peer_set unreachable);
+
 struct client_roles {
     peer_set leaders;
     uint64_t hash; /* differs after any change of a role or a term; 0 if they are unknown */

@@ -1,0 +1,40 @@
+/* tests/host/legal_nodes_test.c - nodes that lack an optional feature, or have an unusual one, are
+ * not blamed for it. */
+#include "base/exit_code.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <string.h>
+
+#define FLAWED "tests/host/programs/flawed.py "
+#define WITHOUT "tests/host/programs/variant.py raft "
+
+static const struct row {
+    const char *name, *subcommand, *node, *plan;
+    int code;
+} rows[] = {
+    { "a single attempt avoids the dead leader", "sim", WITHOUT "retries",
+      "cluster 3\nput x 1\nkill leader\nput x 2\n", EXIT_OK },
+    { "it avoids dead and cut-off processes", "run", "tests/host/programs/forgetful.py",
+      "cluster 3\nkill 1\ncut clients > 2\nput x 1\n", EXIT_OK },
+    { "it avoids a cut link", "sim", "tests/host/programs/forgetful.py",
+      "cluster 2\ncut clients > 1\nput x 1\n", EXIT_OK },
+    { "it waits for a restart", "sim", WITHOUT "retries",
+      "cluster 1\nevery 1s restart 1\nkill 1\nput x 1\n", EXIT_OK },
+    { "it is not repeated if it may have arrived", "sim", WITHOUT "retries",
+      "cluster 3\nput x 1\npause leader\nput x 2\n", EXIT_UNMET },
+};
+
+static void plan_has_result(void **state)
+{
+    const struct row *row = *state;
+    struct output output = RUN(row->subcommand, "--node", row->node,
+                               sandbox_file("plan", row->plan), unshrunk(row->subcommand));
+    if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
+}
+
+int main(void)
+{
+    GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
+    return group_run("legal_nodes");
+}
