@@ -673,6 +673,27 @@ static bool compares_growing_logs(const struct interpreter *run, const struct st
     return is_growing && step->expect == EXPECT_LOGS_EQUAL;
 }
 
+/* Some leaders append an entry with each heartbeat, so their logs never rest. If entries seem to
+ * come without clients, it suffices that all members apply one that does not exist yet. */
+static void allow_for_own_entries(struct interpreter *run)
+{
+    enum { OWN_ENTRIES_MIN = 3 };
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    bool are_clients_done = run->now_ns >= run->command_ns + patience_ns(run, LAG_NS) / 2;
+    bool has_grown = view.counts.commits >= run->command_commits + OWN_ENTRIES_MIN;
+    if (!are_clients_done || !has_grown || subject_has(view.coverage.subject, OBEYS_SETTINGS))
+        return;
+
+    run->allows_lag = true;
+    run->lag_start_ns = run->now_ns;
+
+    uint64_t *index = &run->step_start_counts.commits;
+    for (uint32_t id = 1; id <= view.slots; id++)
+        if (peer_in(view.live, id)) *index = MAX_OF(*index, view.peer[id].last_index);
+}
+
 /* With `for`, the members must catch up with the load in one round after another. The last round
  * begins when the time is over, so that it covers everything that was committed until then. */
 static bool keeps_up(struct interpreter *run, const struct step *step,
@@ -869,6 +890,7 @@ static bool run_expect(struct interpreter *run, const struct step *step)
     if (step->expect == EXPECT_LINEARIZABLE) return run_check(run, step);
 
     if (expects_stall(step)) expect_stall(run);
+    if (step->expect == EXPECT_LOGS_EQUAL && !run->allows_lag) allow_for_own_entries(run);
     if (step->for_ns > 0) return run_expect_for(run, step);
 
     uint64_t within_ns =
@@ -993,6 +1015,10 @@ static bool run_step(struct interpreter *run, const struct step *step)
     bool is_expectation =
         step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
     if (is_expectation) end_expectation(run, step);
+    if (step->kind == STEP_COMMAND) {
+        run->command_ns = run->now_ns;
+        run->command_commits = counts_now(run).commits;
+    }
 
     run->backend->watch->after_turn = NULL;
     run->has_step_begun = run->is_decided = false;

@@ -50,7 +50,7 @@ struct interpreter {
     uint64_t step_start_ns;
     /* totals at the start of `for` or of an expectation about all logs; see keeps_up() */
     struct expect_counts step_start_counts;
-    bool allows_lag;       /* the step is `logs equal`, and logs were growing when it began */
+    bool allows_lag;       /* the step is `logs equal`, and the logs are growing */
     bool must_catch_up;    /* its `for` cannot end yet */
     uint64_t lag_start_ns; /* when the members began to catch up with step_start_counts */
     struct expect_counts latest_counts; /* totals at the last fault, or when the last expectation
@@ -73,7 +73,8 @@ struct interpreter {
     bool unchecked; /* true if operations were started since the last check */
     /* These results need no leader: an expectation of something absent, and `electable`. */
     bool expects_no_election, has_asked_question;
-    bool has_load;      /* true from `load` until `load off` or a check of the history */
+    bool has_load; /* true from `load` until `load off` or a check of the history */
+    uint64_t command_ns, command_commits; /* the time and the commits at the last command's end */
     bool has_cut_links; /* true if links were cut since all peers last came back */
     struct fault_log faults;
     struct conditions conditions;

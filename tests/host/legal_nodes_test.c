@@ -23,6 +23,10 @@ static const struct row {
       "cluster 1\nevery 1s restart 1\nkill 1\nput x 1\n", EXIT_OK },
     { "it is not repeated if it may have arrived", "sim", WITHOUT "retries",
       "cluster 3\nput x 1\npause leader\nput x 2\n", EXIT_UNMET },
+    { "logs that never rest can be equal", "sim", FLAWED "appends-heartbeats",
+      "cluster 3\nput x 1\nexpect logs equal within 2s\nexpect logs equal for 2s\n", EXIT_OK },
+    { "they must all grow", "sim", FLAWED "appends-heartbeats",
+      "cluster 3\nput x 1\nwait 1s\nisolate follower\nexpect logs equal within 3s\n", EXIT_UNMET },
 };
 
 static void plan_has_result(void **state)

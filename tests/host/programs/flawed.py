@@ -9,6 +9,7 @@ import threading
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
 import raft
 
+NO_OP = '["read", {"key": "none"}]'
 REIGN_MS = 4000 if "rarely" in sys.argv else 1000
 
 
@@ -35,6 +36,17 @@ class Raft(raft.Raft):
     def commit_majority(self):
         if "never-commits" not in sys.argv:
             super().commit_majority()
+
+    def send_entries(self):
+        if "appends-heartbeats" in sys.argv:  # this is legal
+            self.write_log(len(self.log), [self.current_term, NO_OP])
+        super().send_entries()
+
+    def apply(self, term, command):
+        if "lacks-sessions" in sys.argv:
+            self.answers.clear()
+        if command != NO_OP:
+            super().apply(term, command)
 
     def must_interrupt(self):
         """Return true if a leader ends its reign after REIGN_MS."""
