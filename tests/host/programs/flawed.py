@@ -73,6 +73,10 @@ class Raft(raft.Raft):
 
 if "is-slow" in sys.argv:
     raft.HEARTBEAT_MS, raft.ELECTION_MS = 5000, (15000, 30000)
+if "lacks-heartbeats" in sys.argv:
+    raft.HEARTBEAT_MS = 50000
+if "never-saves" in sys.argv:
+    raft.Journal.save = lambda journal, node: None
 if "persists-in-memory" in sys.argv:  # this survives `reset`, but not a new process
     raft.Journal.save = lambda journal, node: setattr(journal, "vote", [node.current_term, node.voted_for])
     raft.Journal = functools.cache(raft.Journal)
