@@ -3,13 +3,15 @@
 
 #include "base/process/process_stat.h"
 #include "base/raft/time_scale.h"
+#include "cluster/live/live_facts.h"
 
 #include <glob.h>
 #include <stdlib.h>
 
-enum { SAMPLES = 20, PROCESSES_MAX = 1024 };
-static const uint64_t WINDOW_NS = NS_PER_S, STANDSTILL_NS = 2 * NS_PER_S;
-static const int64_t WATCH_INTERVAL_NS = 20 * NS_PER_MS;
+enum { PROCESSES_MAX = 1024 };
+static const uint64_t SHORTEST_WAIT_NS = NS_PER_S;
+/* between two samples: usually, and while a leader must last */
+static const uint64_t INTERVAL_NS = 100 * NS_PER_MS, LEADER_INTERVAL_NS = 20 * NS_PER_MS;
 
 struct sample {
     pid_t pids[PROCESSES_MAX];
@@ -66,52 +68,91 @@ static struct sample take_sample(const struct cluster *cluster)
     return sample;
 }
 
-bool starvation_measure(struct supervisor *supervisor)
+/* Return how much a counter has grown, and remember it. A restart resets it. */
+static int64_t advance(uint64_t *known, uint64_t count)
 {
-    if (supervisor->longest_starvation_ns >= STANDSTILL_NS) return true;
-
-    uint64_t start_ns = real_now_ns();
-    struct sample previous = take_sample(supervisor->cluster);
-    int64_t running_ns = 0, waiting_ns = 0;
-    uint32_t blocked = 0;
-    for (uint32_t i = 1; i <= SAMPLES; i++) {
-        uint64_t until_ns = start_ns + i * WINDOW_NS / SAMPLES;
-        while (!supervisor->stop && real_now_ns() < until_ns) supervisor_poll(supervisor, until_ns);
-
-        /* the sums decrease when a thread exits */
-        struct sample sample = take_sample(supervisor->cluster);
-        running_ns += MAX_OF(sample.running_ns - previous.running_ns, 0);
-        waiting_ns += MAX_OF(sample.waiting_ns - previous.waiting_ns, 0);
-        blocked += sample.is_blocked;
-        previous = sample;
-    }
-
-    int64_t elapsed_ns = (int64_t)(real_now_ns() - start_ns);
-    bool lacks_cpu = waiting_ns > elapsed_ns / 2 && waiting_ns > 3 * running_ns;
-    return lacks_cpu || blocked > SAMPLES / 2;
+    uint64_t growth = count - MIN_OF(*known, count);
+    *known = count;
+    return (int64_t)growth;
 }
 
-void starvation_watch_poll(struct starvation_watch *watch, const struct cluster *cluster)
+/* Return true if the peers have answered clients since the last sample, and have left no earlier
+ * request waiting. */
+static bool count_answers(struct starvation_watch *watch, const struct cluster *cluster)
 {
-    uint64_t now_ns = real_now_ns();
-    int64_t elapsed_ns = (int64_t)(now_ns - watch->sampled_ns);
-    if (elapsed_ns < WATCH_INTERVAL_NS) return;
+    int64_t requests = 0, answers = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct status_page page;
+        if (!cluster_read_status(cluster, id, &page)) continue;
 
-    struct sample sample = take_sample(cluster);
-    if (watch->sampled_ns != 0) {
-        int64_t own_ns = elapsed_ns - WATCH_INTERVAL_NS;
-        int64_t peers_ns = sample.waiting_ns - watch->waiting_ns;
-        watch->blocked_ns = sample.is_blocked ? watch->blocked_ns + elapsed_ns : 0;
-        watch->longest_ns = MAX_OF(watch->longest_ns, MAX_OF(own_ns, peers_ns));
-        watch->longest_ns = MAX_OF(watch->longest_ns, watch->blocked_ns);
+        requests += advance(&watch->requests[id], page.proposals);
+        answers += advance(&watch->answers[id], page.answers);
     }
+
+    bool is_prompt = answers > 0 && answers >= watch->wait.unanswered;
+    watch->wait.unanswered = MAX_OF(watch->wait.unanswered + requests - answers, 0);
+    return is_prompt;
+}
+
+/* Judge the time since the last sample, as far as it belongs to the wait. */
+static void add_interval(struct starvation_watch *watch, const struct cluster *cluster,
+                         uint64_t interval_ns)
+{
+    struct starved_wait *wait = &watch->wait;
+    struct sample sample = take_sample(cluster);
+    uint64_t now_ns = real_now_ns();
+    int64_t elapsed_ns = (int64_t)(now_ns - MAX_OF(watch->sampled_ns, wait->start_ns));
+    int64_t standstill_ns = MAX_OF(elapsed_ns - (int64_t)interval_ns, 0);
+
+    /* the sums decrease when a thread exits */
+    int64_t running_ns = MAX_OF(sample.running_ns - watch->running_ns, 0);
+    int64_t waiting_ns = MAX_OF(sample.waiting_ns - watch->waiting_ns, 0);
+    if (watch->sampled_ns < wait->start_ns) waiting_ns = MIN_OF(waiting_ns, elapsed_ns);
+
+    bool lacks_cpu = waiting_ns > elapsed_ns / 2 && waiting_ns > 3 * running_ns;
+    bool is_prompt = count_answers(watch, cluster);
+    wait->starved_ns += (lacks_cpu || sample.is_blocked) && !is_prompt ? elapsed_ns : standstill_ns;
+
+    wait->blocked_ns = sample.is_blocked ? wait->blocked_ns + elapsed_ns : 0;
+    wait->longest_ns = MAX_OF(wait->longest_ns, wait->blocked_ns);
+    wait->longest_ns = MAX_OF(wait->longest_ns, MAX_OF(standstill_ns, waiting_ns));
+
     watch->sampled_ns = now_ns;
+    watch->running_ns = sample.running_ns;
     watch->waiting_ns = sample.waiting_ns;
 }
 
+void starvation_begin_wait(struct starvation_watch *watch, bool keeps_leader)
+{
+    watch->wait = (struct starved_wait){ .start_ns = real_now_ns(), .keeps_leader = keeps_leader };
+}
+
+void starvation_poll(struct starvation_watch *watch, const struct cluster *cluster)
+{
+    /* clients ask less often if the election timeout is long */
+    uint64_t interval_ns = time_scale_wait(INTERVAL_NS, status_coverage(cluster).election_ms);
+    interval_ns =
+        watch->wait.keeps_leader ? LEADER_INTERVAL_NS : MIN_OF(interval_ns, SHORTEST_WAIT_NS / 2);
+
+    if (real_now_ns() >= watch->sampled_ns + interval_ns) add_interval(watch, cluster, interval_ns);
+}
+
 /* With heartbeats every 100 ms and timeouts of 150 to 300 ms, a sixth of the longest is enough. */
-bool starvation_watch_explains_election(const struct starvation_watch *watch, uint32_t election_ms)
+static bool explains_election(const struct starved_wait *wait, uint32_t election_ms)
 {
     int64_t timeout_ms = election_ms != 0 ? election_ms : USUAL_ELECTION_MS;
-    return 6 * watch->longest_ns >= timeout_ms * (int64_t)NS_PER_MS;
+    return wait->keeps_leader && 6 * wait->longest_ns >= timeout_ms * (int64_t)NS_PER_MS;
+}
+
+bool starvation_explains_failure(struct starvation_watch *watch, struct supervisor *supervisor)
+{
+    const struct starved_wait *wait = &watch->wait;
+    starvation_poll(watch, supervisor->cluster);
+    if (explains_election(wait, status_coverage(supervisor->cluster).election_ms)) return true;
+
+    while (!supervisor->stop && watch->sampled_ns < wait->start_ns + SHORTEST_WAIT_NS) {
+        supervisor_poll(supervisor, TIME_NEVER);
+        starvation_poll(watch, supervisor->cluster);
+    }
+    return 2 * wait->starved_ns >= (int64_t)(watch->sampled_ns - wait->start_ns);
 }

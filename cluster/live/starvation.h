@@ -7,21 +7,29 @@
 
 #include "cluster/live/supervisor.h"
 
-/* Let the cluster run for a second. Return true if it mostly waits for a CPU or for the disk, or if
- * the whole machine has stood still for seconds. */
-bool starvation_measure(struct supervisor *supervisor);
-
-/* Looks for brief starvation, which suffices to depose a leader. A zeroed watch has seen none. */
+/* Follows a cluster through the waits of a plan. It begins zeroed. All times are real. */
 struct starvation_watch {
-    uint64_t sampled_ns; /* real time */
-    int64_t waiting_ns;  /* the peers' total time of waiting for a CPU, at that sample */
-    int64_t blocked_ns;  /* how long a peer has been stopped or has waited for the disk */
-    int64_t longest_ns;
+    /* the last sample */
+    uint64_t sampled_ns;
+    int64_t running_ns, waiting_ns; /* the peers' total time on a CPU, and of waiting for one */
+    uint64_t requests[PEER_MAX + 1], answers[PEER_MAX + 1];
+
+    struct starved_wait {
+        uint64_t start_ns;
+        bool keeps_leader;  /* so even brief starvation can make it fail */
+        int64_t unanswered; /* number of requests */
+        int64_t starved_ns; /* in total */
+        int64_t blocked_ns; /* how long a peer has been stopped or has waited for the disk */
+        int64_t longest_ns;
+    } wait;
 };
+
+/* Begin another wait. Earlier starvation does not excuse it. */
+void starvation_begin_wait(struct starvation_watch *watch, bool keeps_leader);
 /* Call this often. It does not block. */
-void starvation_watch_poll(struct starvation_watch *watch, const struct cluster *cluster);
-/* Return true if the starvation was long enough to make a follower time out. `election_ms` is the
- * declared timeout, or 0. */
-bool starvation_watch_explains_election(const struct starvation_watch *watch, uint32_t election_ms);
+void starvation_poll(struct starvation_watch *watch, const struct cluster *cluster);
+/* Return true if the peers were starved for half of the wait, not counting the time in which they
+ * answered promptly. If the wait was too short to tell, first let them run for up to a second. */
+bool starvation_explains_failure(struct starvation_watch *watch, struct supervisor *supervisor);
 
 #endif

@@ -184,13 +184,12 @@ static bool may_be_lateness(const struct run_result *result)
     return is_unmet || run_result_is_hang(result);
 }
 
-/* Keep only the starvation that occurs while the current step counts elections. */
-static void watch_starvation(struct starvation_watch *starvation, const struct step *step,
-                             const struct cluster *cluster)
+static bool keeps_leader(const struct step *step)
 {
-    bool counts_elections = step != NULL && step->expect == EXPECT_ELECTIONS;
-    if (counts_elections) starvation_watch_poll(starvation, cluster);
-    else *starvation = (struct starvation_watch){ 0 };
+    bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
+                           step->expect == EXPECT_TERM;
+    return step->kind == STEP_EXPECT &&
+           (step->expect == EXPECT_ELECTIONS || (is_about_leader && step->for_ns > 0));
 }
 
 /* Run to the end of the plan and its last check. If `starvation` is not NULL, return at such a
@@ -199,16 +198,21 @@ static void run_steps(struct live_backend *live, struct interpreter *interpreter
                       struct starvation_watch *starvation)
 {
     struct supervisor *supervisor = live->supervisor;
+    const struct step *waiting = NULL;
     interpreter_watch_leader(interpreter); /* before the first step changes the cluster */
     while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
         if (starvation != NULL && may_be_lateness(interpreter_result(interpreter))) return;
 
+        /* a step that fails at once is judged by the wait before it */
+        const struct step *step = interpreter_current_step(interpreter);
+        if (starvation != NULL && step != NULL && step != waiting)
+            starvation_begin_wait(starvation, keeps_leader(step));
+        waiting = step;
+
         uint64_t wake_ns =
             MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));
         supervisor_poll(supervisor, live_backend_real_ns(live, wake_ns));
-        if (starvation != NULL)
-            watch_starvation(starvation, interpreter_current_step(interpreter),
-                             supervisor->cluster);
+        if (starvation != NULL) starvation_poll(starvation, supervisor->cluster);
     }
 }
 
@@ -239,11 +243,10 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     live_backend_open(&live, supervisor);
     struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
     struct starvation_watch starvation = { 0 };
+    starvation_begin_wait(&starvation, false);
     run_steps(&live, interpreter, config->checks_machine ? &starvation : NULL);
     if (config->checks_machine && may_be_lateness(interpreter_result(interpreter))) {
-        uint32_t election_ms = live_backend_coverage(&live).election_ms;
-        run->is_inconclusive = starvation_watch_explains_election(&starvation, election_ms) ||
-                               starvation_measure(supervisor);
+        run->is_inconclusive = starvation_explains_failure(&starvation, supervisor);
         run_steps(&live, interpreter, NULL);
     }
 

@@ -218,6 +218,28 @@ static void only_starved_peers_may_miss_a_deadline(void **state)
     assert_null(strstr(output.out, "--jobs"));
 }
 
+static void prompt_answers_show_that_time_was_not_lacking(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nexpect value a 1 within 3s");
+    const char *node = NODE " stops-child election_timeout_ms=1500";
+    assert_int_equal(RUN("run", "--node", node, "--seeds", "1", plan).code, EXIT_UNMET);
+
+    node = NODE " stops-child drops-read";
+    assert_contains(RUN("run", "--node", node, "--seeds", "1", plan).err, "too busy");
+}
+
+/* The node stops Ringside when it is asked for the key `freeze`. */
+static void standstill_excuses_only_its_own_wait(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nget freeze\nexpect value a 1 within 2s");
+    assert_int_equal(RUN("run", "--node", NODE, "--seeds", "1", plan).code, EXIT_UNMET);
+
+    plan = sandbox_file("plan", "cluster 1\nexpect value freeze 1 within 2s");
+    assert_contains(RUN("run", "--node", NODE, "--seeds", "1", plan).err, "too busy");
+}
+
 static void only_stalled_peers_may_lose_their_leader(void **state)
 {
     UNUSED(state);
@@ -254,6 +276,8 @@ int main(void)
         KEEPING_FILES(only_starved_peers_may_miss_a_deadline),
     };
     const struct CMUnitTest long_tests[] = {
+        KEEPING_FILES(prompt_answers_show_that_time_was_not_lacking),
+        KEEPING_FILES(standstill_excuses_only_its_own_wait),
         KEEPING_FILES(only_stalled_peers_may_lose_their_leader),
         KEEPING_FILES(correct_raft_passes_random_plans),
     };

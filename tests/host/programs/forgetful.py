@@ -2,11 +2,14 @@
 """Each node has its own keys, and only in memory. Arguments such as min_nodes=4 are declared in init_ok.
 With `starves`, the node competes with its children for one CPU. With `cannot-read`, `cannot-write` or `cannot-cas`,
 each such request fails. With `drops-write`, writes get no answer. With `hides-values`, only absent keys can be read.
-With `busy`, writes of the value 9 fail. The key `crash` ends the node.
+With `busy`, writes of the value 9 fail. The key `crash` ends the node, and `freeze` stops its supervisor for a while.
+With `stops-child`, one of its processes never runs.
 With `reports`, a single node claims that it has committed one entry."""
 import json
 import os
+import signal
 import sys
+import time
 
 import register
 
@@ -17,11 +20,26 @@ if "starves" in sys.argv:
         if os.fork() == 0:
             while True:
                 os.sched_yield()
+if "stops-child" in sys.argv and os.fork() == 0:
+    os.kill(os.getpid(), signal.SIGSTOP)
+    os._exit(0)
+
+
+def freeze():
+    """The peer's process leads the group, and the supervisor is its parent."""
+    supervisor = int(open(f"/proc/{os.getpgrp()}/stat").read().rpartition(")")[2].split()[1])
+    time.sleep(0.2)
+    os.kill(supervisor, signal.SIGSTOP)
+    time.sleep(2.5)
+    os.kill(supervisor, signal.SIGCONT)
+
 
 for line in sys.stdin:
     message = json.loads(line)
     src, body = message["src"], message["body"]
     register.me = message["dest"]
+    if body.get("key") == "freeze":
+        freeze()
     if body["type"] == "init":
         is_virtual = body["ringside"].get("clock") == "virtual"
         print("starting", register.me, file=sys.stderr, flush=True)
