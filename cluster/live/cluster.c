@@ -234,16 +234,39 @@ static err_t wait_for_peer(const struct cluster *cluster, uint32_t id, siginfo_t
     return ERR_OK;
 }
 
+/* Append the first and the last lines of a server, because any of them may give the reason. */
+static void quote_output(struct out *out, const struct node_files *files, uint32_t id)
+{
+    enum { AT_EACH_END = 2, QUOTE_BYTES = 110 };
+    struct node_failure failure;
+    if (!node_files_read_failure(files, id, &failure)) return;
+
+    char *lines[LAST_LINES], *rest = failure.words.lines;
+    size_t count = 0;
+    while (count < LAST_LINES && rest != NULL && rest[0] != '\0')
+        lines[count++] = strsep(&rest, "\n");
+    if (count == 1 && strcmp(lines[0], failure.words.cause) == 0) return;
+
+    for (size_t i = 0; i < count; i++) {
+        bool is_at_end = i < AT_EACH_END || i + AT_EACH_END >= count;
+        if (is_at_end)
+            out_add(out, "%s%.*s", i == 0 ? "; its output: " : " | ", QUOTE_BYTES, lines[i]);
+        else if (i == AT_EACH_END) out_add(out, " | ...");
+    }
+}
+
 /* Return the reason why a peer has exited as an error. */
 static err_t start_error(struct cluster *cluster, uint32_t id, const siginfo_t *info)
 {
-    char reason[512], logs[PATH_MAX];
+    char reason[880], logs[PATH_MAX];
     exit_reason_describe(cluster->stderr_fd, 0, id, info, reason, sizeof(reason));
+    quote_output(&(struct out){ reason, sizeof(reason), strlen(reason) }, &cluster->node_files, id);
+
     /* Discard the rest, because other peers may still be writing the same message. */
     close(cluster->stderr_fd);
     cluster->stderr_fd = -1;
 
-    /* `reason` has only the last line of stderr, so keep the full logs if there is more */
+    /* `reason` has only a part of stderr, so keep the full logs if there is more */
     if (!node_files_has_long_log(&cluster->node_files, id))
         return err_set(ERR_DOWN, "peer %u: %s", id, reason);
     node_files_keep(&cluster->node_files, logs, sizeof(logs));

@@ -234,6 +234,16 @@ static bool keeps_files(const struct run_config *config, const struct job_outcom
     return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
 }
 
+/* A run in real time cannot be repeated, so a warning about a server needs the logs. */
+static err_t keep_logs_for_warnings(const struct live_backend *live, uint64_t seed,
+                                    struct job_outcome *run)
+{
+    bool has_warning =
+        warning_list_first(&run->warnings) != NULL || run->result.comeback.lacks_success;
+    if (!has_warning || !subject_has(run->result.coverage.subject, SENDS_PACKETS)) return ERR_OK;
+    return make_folder(live, seed, run);
+}
+
 /* Run the plan on a running cluster, then stop the cluster. Return an error if the run was
  * interrupted. */
 static err_t run_cluster(const struct run_config *config, const struct plan *plan,
@@ -273,6 +283,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (keeps && config->keeps != KEEPS_FOLDER)
         node_files_keep(&supervisor->cluster->node_files, run->artifacts.logs, ARTIFACT_PATH_MAX);
     else if (keeps) err = make_folder(&live, plan->seed, run);
+    else if (err == ERR_OK && config->keeps != KEEPS_NOTHING)
+        err = keep_logs_for_warnings(&live, plan->seed, run);
 
     supervisor_close(supervisor);
     interpreter_close(interpreter);

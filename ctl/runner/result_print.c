@@ -101,7 +101,8 @@ void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, stru
 void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap)
 {
     for (const struct warning *item = list->items; item < list->items + list->count; item++) {
-        bool is_routine = item->is_note && strcmp(item->id, WARNING_MISSED_EVENTS) != 0;
+        bool is_routine = item->is_note && strcmp(item->id, WARNING_MISSED_EVENTS) != 0 &&
+                          strcmp(item->id, WARNING_LOGS) != 0;
         if (is_routine && tap->is_brief) continue;
 
         char share[96] = "";
@@ -164,7 +165,8 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
 
     if (result->sequel[0] != '\0') tap_comment(tap, "afterwards, %s", result->sequel);
     if (result->last_words.lines[0] == '\0') return;
-    tap_comment(tap, "the server's last lines:");
+    tap_comment(
+        tap, "the server's %slast lines:", result->last_words.has_first_lines ? "first and " : "");
     tap_listing(tap, result->last_words.lines);
 }
 

@@ -83,6 +83,9 @@ static void add_warnings(struct totals *totals, const struct job *job,
              result->comeback.line, U(result->comeback.started));
     if (result->end == PLAN_DONE && result->unchecked_history[0] != '\0')
         warn(totals, job->seed, WARNING, "unchecked-history", "%s", result->unchecked_history);
+    if (result->end == PLAN_DONE && outcome->folder[0] != '\0')
+        warn(totals, job->seed, NOTE, WARNING_LOGS, "a warning has kept the logs: %s",
+             outcome->folder);
     if (result->events_missed > 0)
         warn(totals, job->seed, NOTE, WARNING_MISSED_EVENTS,
              "the safety checker missed %llu events; the verdict does not cover them",

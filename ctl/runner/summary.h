@@ -15,6 +15,8 @@
 #define WARNING_UNRECOVERED "unrecovered"
 #define WARNING_MISSED_EVENTS "incomplete"
 #define WARNING_INCONCLUSIVE "inconclusive"
+/* The ID of the note that says where a run with a warning has left its logs. */
+#define WARNING_LOGS "logs"
 
 /* X(NAME, its name in JSON, whether it makes the result incomplete, text): why no more jobs were
  * started. If there are several reasons, the last of these rows counts. */

@@ -97,8 +97,9 @@ static void keep_last_words(struct session *session, const char *cause)
     if (session->end != SESSION_RUNNING) return;
 
     out_add(&(struct out){ words->cause, sizeof(words->cause), 0 }, "%s", cause);
-    server_output_print(&(struct out){ words->lines, sizeof(words->lines), 0 },
-                        &child_stderr(session->child)->server);
+    words->has_first_lines =
+        server_output_print(&(struct out){ words->lines, sizeof(words->lines), 0 },
+                            &child_stderr(session->child)->server);
 }
 
 /* `cause` is the part of `text` that distinguishes this crash from others. */
@@ -116,7 +117,12 @@ static void crash(struct session *session, const char *text, const char *cause)
 static void report_own_failure(struct session *session, const char *action, const char *cause)
 {
     char text[sizeof(session->failure.detail)];
-    snprintf(text, sizeof(text), "%s: %s", action, cause);
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "%s: %s", action, cause);
+
+    const struct server_output *server = &child_stderr(session->child)->server;
+    if (server->has_assertion) out_add(&out, "; it has printed: %s", server->alarm);
+
     keep_last_words(session, cause);
     give_up(session, VIOLATION(NODE_FAILED, .signature = panic_signature(cause, "")), text);
 }

@@ -297,7 +297,13 @@ static void check_exit(struct node_child *child)
     siginfo_t info = { 0 };
     /* WNOWAIT leaves a zombie, so that the process ID is not reused before child_stop() */
     int options = WEXITED | WNOHANG | WNOWAIT;
-    if (waitid(P_PID, (id_t)child->reaper, &info, options) != 0 || info.si_pid == 0) return;
+    if (child->scanner.crash_code != 0) { /* the server's script may still run */
+        info.si_code = CLD_EXITED;
+        info.si_status = child->scanner.crash_code;
+    } else if (waitid(P_PID, (id_t)child->reaper, &info, options) != 0 || info.si_pid == 0) {
+        return;
+    }
+
     child->has_ended = true;
     child_read_stderr(child);
     panic_scanner_add(&child->scanner, "\n", 1);

@@ -126,7 +126,9 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
 {
     bool is_announced = is_python_heading(scanner->reason) || is_rust_heading(scanner->reason);
     bool is_fatal = is_announced || is_panic(line);
-    bool is_help_after_error = starts_with(line, "Usage") && scanner->reason[0] != '\0';
+    const char *words = line + strspn(line, "=>*#- ");
+    bool is_help = starts_with(words, "Usage") || starts_with(words, "USAGE");
+    bool is_help_after_error = is_help && scanner->reason[0] != '\0';
     if (is_help_after_error) scanner->trailer_lines_left = USAGE_LINES;
     if (!is_fatal && scanner->trailer_lines_left > 0) {
         scanner->trailer_lines_left--;
@@ -149,19 +151,20 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
     }
 }
 
-/* An orderly exit can have any code, so only a panic or the signal of a fault tells a crash. */
+/* An orderly exit can have any code, and some servers panic when they learn of their removal. */
 static void scan_excused_exit(struct panic_scanner *scanner, long code)
 {
     static const int faults[] = { SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGSYS };
+    bool is_crash = scanner->server.has_assertion;
+    for (size_t i = 0; i < COUNT(faults); i++) is_crash |= code == 128 + faults[i];
+    if (is_crash) scanner->crash_code = (int)code;
+
     bool has_panic = scanner->is_reason_fatal || server_output_shows_bug(&scanner->server);
-    const char *cause = code != 0 && has_panic ? "panic" : NULL;
-    for (size_t i = 0; i < COUNT(faults); i++)
-        if (code == 128 + faults[i]) cause = strsignal(faults[i]);
-    if (cause == NULL) return;
+    if (is_crash || code == 0 || !has_panic) return;
 
     const char *words = scanner->server.alarm[0] != '\0' ? scanner->server.alarm : scanner->reason;
     struct out out = { scanner->excused_crash, sizeof(scanner->excused_crash), 0 };
-    out_add(&out, "(%s)%s%s", cause, words[0] != '\0' ? ": " : "", words);
+    out_add(&out, "(panic): %s", words);
 }
 
 static void scan_server_line(struct panic_scanner *scanner, const char *text)
@@ -178,7 +181,7 @@ static void scan_server_line(struct panic_scanner *scanner, const char *text)
 
 static void scan_line(struct panic_scanner *scanner, const char *line)
 {
-    if (line[0] == '\0' || starts_with(line, "Node.js v")) return;
+    if (line[0] == '\0' || starts_with(line, "Node.js v") || scanner->crash_code != 0) return;
     if (strcmp(line, SCRIPT_MARK "starts the server") == 0) {
         struct panic_scanner fresh = { .has_server = true,
                                        .server.now_ns = scanner->server.now_ns };
@@ -187,7 +190,7 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
         return;
     }
     if (strcmp(line, SCRIPT_MARK "finds the server ready") == 0)
-        scanner->server.has_survived = true;
+        scanner->server.has_survived = scanner->server.has_started = true;
     if (starts_with(line, EXIT_MARK))
         scan_excused_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
     if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;

@@ -7,11 +7,13 @@
 
 /* A report begins within a moment, but may go on with a slow dump or a test of the memory. */
 static const uint64_t SURVIVED_NS = 2 * NS_PER_S, FORGOTTEN_NS = 15 * NS_PER_S;
+/* After a restart, the script does not say when the server is ready. */
+static const uint64_t STARTED_NS = 60 * NS_PER_S;
 
 #define BUG_WORD "assert(ion)?(error)?|panic(ked)?|check failed|guru meditation"
 #define ALARM_WORD "(fatal|" BUG_WORD ")"
 #define SOURCE_SUFFIX "(c|cc|cpp|cxx|h|hh|hpp|go|rs|py|java|kt|scala|js|ts|zig|erl|ex|rb|cs)"
-enum pattern { ALARM, BUG, HEADING, SOURCE_LINE, LETTER, PATTERN_COUNT };
+enum pattern { ALARM, BUG, ASSERTION, HEADING, SOURCE_LINE, LETTER, PATTERN_COUNT };
 
 /* Return the offset in `line` at which the first match ends, or 0. */
 static size_t find(enum pattern pattern, const char *line)
@@ -20,6 +22,8 @@ static size_t find(enum pattern pattern, const char *line)
         /* a color may precede the word, but "non-fatal" and "panic_on_error" are no alarms */
         [ALARM] = "(^|[^a-z_/-]|[0-9]m)" ALARM_WORD "($|[^a-z_=-])",
         [BUG] = BUG_WORD,
+        [ASSERTION] = "assert.*fail|failed assert|assertionerror|check failed|nil pointer "
+                      "dereference|sigsegv",
         [HEADING] = ALARM_WORD "( failed| failure| error)?[^a-z]*$",
         [SOURCE_LINE] = "\\." SOURCE_SUFFIX "(:|\", line )[0-9]",
         [LETTER] = "[a-z]",
@@ -38,7 +42,9 @@ void server_output_set_time(struct server_output *output, uint64_t now_ns)
 {
     output->now_ns = now_ns;
     if (now_ns > output->alarm_ns + SURVIVED_NS) output->has_survived = true;
-    if (now_ns > output->alarm_ns + FORGOTTEN_NS) output->alarm[0] = '\0';
+    if (now_ns > output->alarm_ns + FORGOTTEN_NS && !output->has_assertion) output->alarm[0] = '\0';
+    if (output->line_count > 0 && now_ns > output->first_line_ns + STARTED_NS)
+        output->has_started = true;
 }
 
 static void set_alarm(struct server_output *output, const char *line, bool is_panic)
@@ -46,31 +52,55 @@ static void set_alarm(struct server_output *output, const char *line, bool is_pa
     out_add(&(struct out){ output->alarm, sizeof(output->alarm), 0 }, "%s", line);
     output->alarm_ns = output->now_ns;
     output->has_survived = false;
+    output->has_assertion = find(ASSERTION, line) > 0;
 
     bool says_no_more = !is_panic && find(HEADING, line) > 0 && find(SOURCE_LINE, line) == 0;
     output->is_heading = says_no_more || line[strlen(line) - 1] == ':';
 }
 
+/* A mere fatal error hides no assertion, whether it comes before or after it. */
+static bool replaces_alarm(const struct server_output *output, const char *line, bool is_panic)
+{
+    if (!is_panic && find(ALARM, line) == 0) return false;
+    if (output->alarm[0] == '\0') return true;
+
+    if (output->has_survived) return !output->has_assertion || is_panic || find(BUG, line) > 0;
+    return find(ASSERTION, line) > 0 && find(BUG, output->alarm) == 0;
+}
+
 void server_output_add(struct server_output *output, const char *line, bool is_panic)
 {
+    if (output->line_count == 0) output->first_line_ns = output->now_ns;
+
     char *kept = output->lines[output->line_count++ % LAST_LINES];
     out_add(&(struct out){ kept, sizeof(output->lines[0]), 0 }, "%s", line);
     text_make_printable(kept);
+    if (output->line_count <= FIRST_LINES)
+        memcpy(output->first_lines[output->line_count - 1], kept, sizeof(output->lines[0]));
 
     struct out alarm = { output->alarm, sizeof(output->alarm), strlen(output->alarm) };
-    if (alarm.length == 0 || output->has_survived) {
-        if (is_panic || find(ALARM, line) > 0) set_alarm(output, line, is_panic);
-    } else if (output->is_heading && find(LETTER, line) > 0) {
+    if (output->is_heading && !output->has_survived && find(LETTER, line) > 0) {
         out_add(&alarm, " %s", line);
         output->is_heading = false;
+        output->has_assertion = find(ASSERTION, output->alarm) > 0;
+    } else if (replaces_alarm(output, line, is_panic)) {
+        set_alarm(output, line, is_panic);
     }
 }
 
-void server_output_print(struct out *out, const struct server_output *output)
+bool server_output_print(struct out *out, const struct server_output *output)
 {
-    size_t count = output->line_count;
-    for (size_t i = count - MIN_OF(count, (size_t)LAST_LINES); i < count; i++)
+    size_t count = output->line_count, last_count = MIN_OF(count, (size_t)LAST_LINES);
+    bool shows_first = !output->has_started && count > LAST_LINES;
+    if (shows_first) {
+        for (size_t i = 0; i < FIRST_LINES; i++) out_add(out, "%s\n", output->first_lines[i]);
+        out_add(out, "...\n");
+        last_count -= FIRST_LINES + 1;
+    }
+
+    for (size_t i = count - last_count; i < count; i++)
         out_add(out, "%s\n", output->lines[i % LAST_LINES]);
+    return shows_first;
 }
 
 bool server_output_shows_bug(const struct server_output *output)

@@ -252,6 +252,18 @@ void sandbox_delete_node_logs(void)
     globfree(&kept);
 }
 
+bool sandbox_delete_warning_logs(const char *out)
+{
+    static const char label[] = "has kept the logs: ";
+    if (strstr(out, label) == NULL) return false;
+
+    char log[PATH_MAX];
+    snprintf(log, sizeof(log), "%s/peer-1.log", value_after(out, label));
+    assert_int_equal(access(log, R_OK), 0);
+    node_files_delete(value_after(out, label));
+    return true;
+}
+
 const char *sandbox_file(const char *name, const char *text)
 {
     const char *path = sandbox_path(name);

@@ -29,6 +29,8 @@ int sandbox_teardown(void **state);
 int sandbox_teardown_failed(void **state);
 /* Delete the logs that a failed `run --node` has kept. Fail the test if there are none. */
 void sandbox_delete_node_logs(void);
+/* Delete the folder that `out` names if a warning has kept the logs. Return false if none has. */
+bool sandbox_delete_warning_logs(const char *out);
 #define IN_SANDBOX(test) cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown)
 #define IN_SANDBOX_FAILED(test)                                                                    \
     cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown_failed)

@@ -56,6 +56,7 @@ static struct output finish(struct program *program, size_t variant, int code)
     struct output output = program_finish(program);
     if (output.code != code)
         fail_msg("variant %zu: exit code %d: %s%s", variant, output.code, output.out, output.err);
+    sandbox_delete_warning_logs(output.out);
     return output;
 }
 

@@ -23,6 +23,7 @@ static const struct alarm_row {
 } alarm_rows[] = {
     { "the first alarm counts", "up\nFATAL no entry\npanic: exit\nbye\n", "FATAL no entry" },
     { "a heading needs its next line", "RAFT PANIC\n!!!\n\ngap\nbye\n", "RAFT PANIC gap" },
+    { "an error hides no assertion", "fatal is on\nassert(x) failed\n", "assert(x) failed" },
     { "a place needs none", "a.c:7: assertion failed\nbye\n", "a.c:7: assertion failed" },
     { "a color hides nothing", "\033[31mFATAL gap\n", "\033[31mFATAL gap" },
     { "an exception is an alarm", "Traceback (most recent call last):\n  f()\nKeyError: 1\n",
@@ -52,6 +53,14 @@ static void alarm_that_the_server_survives_gives_way(void **state)
     assert_string_equal(scanner.server.alarm, "");
 }
 
+static void assertion_outlasts_a_slow_dump(void **state)
+{
+    UNUSED(state);
+    struct panic_scanner scanner = scan("a.c:7: assertion failed\n");
+    add(&scanner, 200, "fatal signal 6\n");
+    assert_string_equal(scanner.server.alarm, "a.c:7: assertion failed");
+}
+
 static void leaving_server_may_end_with_an_error_but_not_a_panic(void **state)
 {
     UNUSED(state);
@@ -62,11 +71,15 @@ static void leaving_server_may_end_with_an_error_but_not_a_panic(void **state)
     assert_string_equal(scanner.excused_crash, "(panic): PANIC gap");
 }
 
-static void last_ten_lines_are_kept(void **state)
+static void first_lines_matter_only_during_the_start(void **state)
 {
     UNUSED(state);
     char text[64];
     struct panic_scanner scanner = scan("a\nb\n0\n1\n2\n3\n4\n\n5\n6\n7\n[script] c\n8\n9\a\n");
+    server_output_print(&(struct out){ text, sizeof(text), 0 }, &scanner.server);
+    assert_string_equal(text, "a\nb\n0\n...\n4\n5\n6\n7\n8\n9?\n");
+
+    add(&scanner, 101, "[script] finds the server ready\n");
     server_output_print(&(struct out){ text, sizeof(text), 0 }, &scanner.server);
     assert_string_equal(text, "0\n1\n2\n3\n4\n5\n6\n7\n8\n9?\n");
 }
@@ -111,7 +124,8 @@ int main(void)
     GROUP_ROWS(alarm_rows, name, alarm_is_found);
     GROUP_ROWS(id_rows, name, each_bug_has_one_id);
     GROUP_TEST(alarm_that_the_server_survives_gives_way);
+    GROUP_TEST(assertion_outlasts_a_slow_dump);
     GROUP_TEST(leaving_server_may_end_with_an_error_but_not_a_panic);
-    GROUP_TEST(last_ten_lines_are_kept);
+    GROUP_TEST(first_lines_matter_only_during_the_start);
     return group_run("server_output");
 }

@@ -58,7 +58,8 @@ static const struct row {
       "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "n2 exited with code 7" },
     { "a panic of a leaving server is a warning", "panics", LEAVES, EXIT_OK,
       "warning: a server that joins, leaves or has left has crashed (panic): panic: out of range" },
-    { "so is the signal of a fault", "aborts", LEAVES, EXIT_OK, "has crashed (Aborted)" },
+    { "the signal of a fault is a crash", "aborts", LEAVES, EXIT_UNSAFE, "n2 was killed by signal 6" },
+    { "so is a failed assertion", "asserts", LEAVES, EXIT_UNSAFE, "code 1: assertion failed: x" },
     { "a leader may exit before it confirms its removal", "",
       LED("3") "remove 1 nowait\nwait voters 2 3\nget k\n", EXIT_OK, "" },
     { "a second removal reaches the server", "needs-two",
@@ -108,6 +109,9 @@ static void plan_has_result(void **state)
 
     assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->output);
     if (row->code > EXIT_INPUT) sandbox_delete_node_logs();
+
+    bool has_logs = sandbox_delete_warning_logs(output.out);
+    if (strstr(row->output, "warning: ") != NULL) assert_true(has_logs);
 }
 
 static void removed_peer_may_exit_and_returns_without_files(void **state)

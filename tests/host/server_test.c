@@ -21,6 +21,7 @@ static struct output run(const char *server, const char *plan, int code)
     skip_without_namespaces();
     struct output output = RUN("run", "--server", server, sandbox_file("plan", plan));
     if (output.code != code) fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
+    sandbox_delete_warning_logs(output.out);
     return output;
 }
 
@@ -339,6 +340,7 @@ static const struct refusal {
     const char *message, *server, *plan;
 } refusals[] = {
     { "peer 2: the node exited with code 7: bad option", SERVER " exits", "cluster 2\nget k\n" },
+    { "its output: bad option | Usage: | ... | 29 | 30", SERVER " exits", "cluster 2\nget k\n" },
     { "cannot run no-such-server", SERVER " missing", "cluster 1\nget k\n" },
     { "is not ready after 0.3 s", SERVER " deaf", "cluster 1\nget k\n" },
     { "start must return", SLOPPY " no-command", "cluster 1\nget k\n" },

@@ -13,7 +13,8 @@ import ringside
 
 SHARED, FLAW = pathlib.Path(sys.argv[1]), sys.argv[-1]
 me, writing = None, threading.Lock()
-ENDINGS = {"panics": "echo panic: out of range; exit 2", "aborts": "ulimit -c 0; kill -ABRT $$"}
+ENDINGS = {"panics": "echo panic: out of range; exit 2", "aborts": "ulimit -c 0; kill -ABRT $$",
+           "asserts": "echo assertion failed: x; exit 1"}
 
 
 def note(*words):

@@ -15,7 +15,7 @@ rival_terms = iter([5, 4] * 5)
 
 def start(me, peers):
     if "exits" in sys.argv:
-        return "echo bad option; echo Usage:; echo Flags:; exit 7" if me.id == 2 else "sleep 1000"
+        return "echo bad option; echo Usage:; seq 30; exit 7" if me.id == 2 else "sleep 1000"
     if "missing" in sys.argv:
         return ["no-such-server"]
     if "deaf" in sys.argv or me.id != 1:
