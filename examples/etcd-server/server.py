@@ -54,6 +54,8 @@ def status():
     """The term in maintenance/status is only that of the last applied entry."""
     with urlopen("http://127.0.0.1:2379/debug/vars") as response:
         raft = json.load(response)["raft.status"]
+    if raft["term"] == 0:  # a removed member has stopped its Raft
+        return {"role": "follower"}
     return {"role": "leader" if raft["raftState"] == "StateLeader" else "follower",
             "term": raft["term"], "commit": raft["commit"]}
 
