@@ -290,6 +290,7 @@ static void numbers_come_from_the_clients(void **state)
         assert_contains(out, "answers/s");
         assert_int_not_equal(atoi(value_after(strstr(out, "answers/s"), "load 50/s")), 0);
         assert_true(summary_number(out, "longest_leaderless_ms") >= 1000);
+        sandbox_delete_warning_logs(out);
     }
     assert_contains(run(SLOPPY " none", "cluster 1\nget k\n", EXIT_OK).out,
                     "longest_leaderless_ms: null");
@@ -324,6 +325,16 @@ static void server_without_status_is_shown_as_started(void **state)
     const char *server = SLOPPY " none", *plan = sandbox_file("plan", "cluster 3\nget k\n");
     assert_int_equal(RUN("run", "--server", server, "--record", path, plan).code, EXIT_OK);
     assert_contains(RUN("play", path, "--dump", "--at", "end").out, "The leader is unknown.");
+}
+
+static void unknown_commit_index_is_not_shown_as_0(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    const char *path = sandbox_path("a.rec"), *server = SLOPPY " commits";
+    RUN("run", "--server", server, "--record", path,
+        sandbox_file("plan", "cluster 1\nwait commit 77\n"));
+    assert_contains(RUN("play", path, "--dump=cluster", "--at", "end").out, "commit ?");
 }
 
 /* On a busy machine, the script can take longer to load than a node may. */
@@ -436,6 +447,7 @@ int main(void)
         IN_SANDBOX(web_page_does_not_call_servers_safe),
         IN_SANDBOX(numbers_come_from_the_clients),
         IN_SANDBOX(unknown_term_is_not_shown_as_0),
+        IN_SANDBOX(unknown_commit_index_is_not_shown_as_0),
         IN_SANDBOX(server_without_status_is_shown_as_started),
         IN_SANDBOX(up_fails_if_the_network_ends),
         IN_SANDBOX(forbidden_namespaces_are_explained),

@@ -72,6 +72,16 @@ static void install_snapshot(struct status_page *page, uint64_t index, uint64_t 
 
 /* ---- roles ---- */
 
+/* Without a log, a peer's commits cause no events, so a replay does not know its indexes. */
+static void set_reported(struct model_peer *peer, state_set reported, uint32_t unreported)
+{
+    bool has_log = ((reported | ~unreported) & STATE_ANY_LOG) != 0;
+    state_set unknown = has_log ? 0 : STATE_BIT(COMMIT) | STATE_BIT(APPLIED);
+
+    peer->page.node_members = reported & ~unknown;
+    peer->unreported = unreported | (uint32_t)unknown;
+}
+
 static void apply_start(struct model_peer *peer, const struct trace_event *event)
 {
     struct status_page *page = &peer->page;
@@ -99,11 +109,10 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     page->lease_end_ns = page->transfer_target = 0;
     page->disk_writes = page->disk_ns = page->proposals = page->answers = 0;
     page->timer_deadline_ns = TIME_NEVER;
-    page->node_members = 0;
     memset(page->followers, 0, sizeof(page->followers));
 
     peer->published = true;
-    peer->unreported = event->unreported;
+    set_reported(peer, 0, event->unreported);
     peer->process.alive = 1;
     peer->process.paused = 0;
     peer->process.starts = event->incarnation;
@@ -273,10 +282,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct status_page *page = &peer->page;
     switch (event->kind) {
     case TRACE_STARTED: apply_start(peer, event); break;
-    case TRACE_REPORTS_MORE:
-        peer->unreported = event->unreported;
-        page->node_members = event->reported;
-        break;
+    case TRACE_REPORTS_MORE: set_reported(peer, event->reported, event->unreported); break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;

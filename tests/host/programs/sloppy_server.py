@@ -68,6 +68,7 @@ CORRECT = {"start": lambda me, peers: ["sleep", 1000], "read": store.get, "write
 MISTAKES = {
     "none": {},
     "role-only": {"status": lambda: {"role": "leader"}},
+    "commits": {"status": lambda: {"role": "leader", "term": 1, "commit": 77}},
     "start-hangs": {"start": lambda me, peers: time.sleep(1000), "start_timeout_s": 0.3},
     "setup-raises": {"setup": lambda: 1 / 0, "start_timeout_s": 0.5},
     "always-refuses": {"write": lambda *_: throw(ringside.Refused("no")), "start_timeout_s": 0.5},
