@@ -4,6 +4,9 @@
 
 #include "base/base.h"
 
+/* For this key, a server's script turns a redirection into an answer (host/server/ringside.py). */
+#define ABSENT_KEY "ringside-absent"
+
 enum { COMPACTION_WRITES_MAX = 60000 };
 
 /* Recordings contain this struct, so its size and its offsets must not change. */
@@ -17,7 +20,9 @@ struct node_traits {
     bool removes_for_good;      /* a removed ID must never be added again */
     bool has_trials;            /* it follows `trial` in `init` */
     bool is_graded;             /* it needs only the course's sizes, clocks and speed */
-    bool is_polled;             /* its state is only polled, as that of an unmodified server */
+    bool is_polled : 1;         /* its state is only polled, as that of an unmodified server */
+    bool lacks_cas : 1;         /* it has refused a cas as not supported */
+    bool answers_anywhere : 1;  /* each peer has answered a read of ABSENT_KEY */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
     uint16_t peers_min;         /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
     uint16_t value_bytes_max;   /* random plans write no larger values; 0 if there is no limit */

@@ -138,11 +138,17 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
 
 /* ---- traits ---- */
 
-/* The verdict does not matter. If the nodes fail here, the first seed will say why. */
+/* Some members are first reported after an election or a commit. */
+#define PROBE_WRITES                                                                               \
+    "every 700ms put 0 0\nwait value 0 0\nwait 500ms\ncas 0 0 0 expect any result\n"
+#define PROBE_EACH_SERVER                                                                          \
+    "get " ABSENT_KEY " on 1\nget " ABSENT_KEY " on 2\nget " ABSENT_KEY " on 3"
+
+/* If the nodes fail here, the first seed will say why. */
 static err_t probe_with(const struct shared_options *options, const char *steps,
-                        struct node_traits *traits)
+                        struct node_traits *traits, bool *has_passed)
 {
-    char text[128];
+    char text[256];
     snprintf(text, sizeof(text), "cluster %u preset fast\n%s\n", MAX_OF(traits->peers_min, 3u),
              steps);
 
@@ -153,6 +159,7 @@ static err_t probe_with(const struct shared_options *options, const char *steps,
     };
     plan_run_parse(xstrdup(text), &plan_run);
     err_t err = run_plan(&config, PLAN_FILE, &plan_run.plan, &(struct tap){ 0 }, &outcome);
+    *has_passed = outcome.result.end == PLAN_DONE;
     plan_run_free(&plan_run);
     return err;
 }
@@ -160,12 +167,14 @@ static err_t probe_with(const struct shared_options *options, const char *steps,
 /* Run a user's nodes without faults, to learn what they declare and report. */
 static err_t probe(const struct shared_options *options, struct node_traits *traits)
 {
-    err_t err = probe_with(options, "wait 1ms", traits);
+    bool has_passed;
+    err_t err = probe_with(options, "wait 1ms", traits, &has_passed);
     if (err != ERR_OK) return err;
 
-    /* some members are first reported after an election or a commit */
-    const char *write = "every 700ms put 0 0\nwait value 0 0\nwait 500ms";
-    return probe_with(options, traits->only_elects ? "wait leader" : write, traits);
+    const char *steps = traits->is_polled ? PROBE_WRITES PROBE_EACH_SERVER : PROBE_WRITES;
+    err = probe_with(options, traits->only_elects ? "wait leader" : steps, traits, &has_passed);
+    traits->answers_anywhere = traits->is_polled && has_passed;
+    return err;
 }
 
 int real_mode_run(const struct test_options *options, const char *name,

@@ -22,6 +22,8 @@
 #include <string.h>
 #include <unistd.h>
 
+enum { CODE_NOT_SUPPORTED = 10 }; /* an error of the node protocol */
+
 /* ---- collecting results ---- */
 
 static void sum_links(const struct cluster *cluster, uint64_t *counts)
@@ -98,6 +100,9 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         err = history_save(&history, config->shared.history_path);
         if (err != ERR_OK) err_prefix(err, "--history");
     }
+    if (config->traits != NULL)
+        config->traits->lacks_cas = history.errors.of[OPERATION_CAS].code == CODE_NOT_SUPPORTED;
+
     run_result_count_operations(result, &history, conditions);
     run_result_check_comeback(result, &history);
     run_result_latency(result, &history);

@@ -24,7 +24,7 @@ struct link_faults {
 struct plan_generator {
     struct rng rng;
     enum subject_kind kind;
-    bool is_graded; /* see struct node_traits */
+    bool is_graded, lacks_cas; /* see struct node_traits */
     FILE *file;
 
     /* drawn once */

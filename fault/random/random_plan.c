@@ -79,8 +79,8 @@ static void print_load(struct plan_generator *plan)
     static const uint32_t rates[] = { 10, 30, 80, 200 };
     if (!subject_has(plan->kind, SERVES_SESSIONS)) {
         /* without retries, a lost request blocks its client for a long time */
-        emit(plan, "load put+get+cas {10..40}/s keys {1..3} clients %u",
-             has(plan, RETRIES) ? 4u : 12u);
+        emit(plan, "load put+get%s {10..40}/s keys {1..3} clients %u",
+             plan->lacks_cas ? "" : "+cas", has(plan, RETRIES) ? 4u : 12u);
     } else if (chance(plan, 3)) { /* these entries span several frames */
         plan->load_rate = 20;
         emit(plan, "load put+get %u/s keys 2 clients 8 bytes {60000..150000}", plan->load_rate);
@@ -321,6 +321,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
     struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
     plan.peers = phase.peers;
     plan.is_graded = node->is_graded;
+    plan.lacks_cas = node->lacks_cas;
     if (plan.is_graded && plan.peers % 2 == 0 && plan.peers < PEER_MAX) plan.peers++;
     generator_count_voters(&plan, plan.peers);
     plan.removable = choose_removable(&plan);

@@ -213,8 +213,32 @@ static void print_dense_round(struct plan_generator *plan)
     emit(plan, "restart all");
 }
 
+/* All changes must close, and each voter must serve or redirect. A server that only ever refuses
+ * seems to redirect, so each is also needed for a quorum once. */
+static void print_recovery(struct plan_generator *plan, const struct node_traits *server)
+{
+    peer_set all = peers_up_to(plan->peers);
+    emit(plan, "load off");
+    generator_expect_progress(plan);
+
+    if (can_change(plan, server)) { /* a leader may refuse to complete its own removal */
+        emit(plan, "repeat 1\nevery 8s pause leader\nwait 1s\nevery 8s resume all");
+        emit_peers(plan, "wait voters", all, " within 40s\nend\nresume all");
+    }
+
+    uint32_t majority = configuration_majority(all);
+    peer_set minorities[] = { peers_up_to(plan->peers - majority), all & ~peers_up_to(majority) };
+    for (size_t i = 0; i < COUNT(minorities); i++) {
+        emit_peers(plan, "isolate", minorities[i], "");
+        generator_expect_progress(plan);
+        emit(plan, "heal");
+    }
+
+    if (server->answers_anywhere) emit_for_each(plan, "get " ABSENT_KEY " on", all, "");
+}
+
 /* The load has no rate, so each client sends as soon as it has an answer. No request has to
- * succeed, and the voters are unknown afterwards. */
+ * succeed until the faults are over. */
 static void print_dense_faults(struct plan_generator *plan, const struct node_traits *server)
 {
     peer_set changing = 0;
@@ -224,7 +248,7 @@ static void print_dense_faults(struct plan_generator *plan, const struct node_tr
 
     plan->subject = has(plan, ROLES) ? "leader" : "random";
     plan->load_keys = 8;
-    emit(plan, "load put+get+cas keys %u clients 20", plan->load_keys);
+    emit(plan, "load put+get%s keys %u clients 20", plan->lacks_cas ? "" : "+cas", plan->load_keys);
     emit_for_each(plan, "every {100..250}ms add", changing, "");
 
     emit(plan, "repeat 1");
@@ -235,6 +259,7 @@ static void print_dense_faults(struct plan_generator *plan, const struct node_tr
     uint32_t minute_ms = 60000 * USUAL_ELECTION_MS / MAX_OF(server->election_ms, 1000u);
     while (plan->at_ms < MAX_OF(minute_ms, 20u * USUAL_ELECTION_MS)) print_dense_round(plan);
     emit(plan, "end\nwait %ums", STABLE_MS);
+    print_recovery(plan, server);
 }
 
 /* ---- the choice ---- */

@@ -291,6 +291,10 @@ class _Node:
         type, key = request["type"], str(request["key"])
         if self.members and self.members.is_joining:  # it may still be a cluster of its own
             raise Refused("the server has not joined yet")
+        if type == "read" and key == _ABSENT_KEY:  # a plan asks if this server serves or redirects
+            with contextlib.suppress(Refused):
+                self.read(key)
+            return {"type": "read_ok", "value": None}
         if type == "read":
             return {"type": "read_ok", "value": _protocol_value(self.read(key))}
         if type == "write":

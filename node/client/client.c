@@ -476,7 +476,11 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
     if (is_late && !subject_has(client->config.subject, SERVES_SESSIONS)) return false;
 
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
-    if (slot->only_peer != 0) return frame->client.status == REPLY_NOT_LEADER && leader != 0;
+
+    /* a server's script rejects a read after any error, which may pass */
+    bool may_pass = subject_has(client->config.subject, SENDS_PACKETS) && !slot->is_write;
+    bool follows_other = frame->client.status == REPLY_NOT_LEADER && leader != 0 && !may_pass;
+    if (slot->only_peer != 0) return follows_other;
     if (leader == 0 || was_tried || (slot->send_once && slot->uncertain_sends > 0)) return false;
     client->leader = leader;
     send_command(client, slot, leader, now_ns, client->config.retry_ns);

@@ -58,7 +58,7 @@ static const struct row {
       "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "n2 exited with code 7" },
     { "a panic of a leaving server is a warning", "panics", LEAVES, EXIT_OK,
       "warning: a server that joins, leaves or has left has crashed (panic): panic: out of range" },
-    { "the signal of a fault is a crash", "aborts", LEAVES, EXIT_UNSAFE, "n2 was killed by signal 6" },
+    { "the signal of a fault is a crash", "aborts", LEAVES, EXIT_UNSAFE, "killed by signal 6" },
     { "so is a failed assertion", "asserts", LEAVES, EXIT_UNSAFE, "code 1: assertion failed: x" },
     { "a leader may exit before it confirms its removal", "",
       LED("3") "remove 1 nowait\nwait voters 2 3\nget k\n", EXIT_OK, "" },
@@ -167,7 +167,8 @@ static void random_plans_have_each_phase(void **state)
     assert_contains(plans, " remove ");
     assert_int_equal(count_matches(plans, "load put burst"), 2);
     assert_int_equal(count_matches(plans, "load get burst"), 2);
-    assert_int_equal(count_matches(plans, "load put+get+cas keys"), 5);
+    assert_int_equal(count_matches(plans, "load put+get keys"), 5);
+    assert_null(strstr(plans, "cas")); /* the script has none */
     assert_contains(plans, "partition leader follower | rest\nrestart all\nremove ");
 
     plans = RUN("run", "--server", server("limits"), "--seeds", "9", "--show").out;
@@ -181,11 +182,40 @@ static void dense_plan_requires_progress_only_at_its_end(void **state)
     const char *end = strstr(plan, "expect ");
     assert_non_null(end);
 
-    static const char *const verbs[] = { "kill ", "partition ", "pause ", "snapshot ", "remove " };
+    static const char *const verbs[] = { "kill ", "partition ", "pause random", "snapshot ",
+                                         "remove " };
     for (size_t i = 0; i < COUNT(verbs); i++) {
         assert_contains(plan, verbs[i]);
         assert_null(strstr(end, verbs[i]));
     }
+}
+
+/* Run the end of a dense plan, after these steps. */
+static struct output recover(const char *flaw, const char *steps)
+{
+    const char *command = server(flaw);
+    const char *dense = RUN("run", "--server", command, "--seeds", "1", "--show").out;
+    assert_contains(dense, "wait voters 1 2 3 4 5 ");
+
+    char plan[4096];
+    snprintf(plan, sizeof(plan), LED("5") "put 0 0\n%s%s", steps, strstr(dense, "load off"));
+    return RUN("run", "--server", command, sandbox_file("plan", plan));
+}
+
+static void dense_plan_accepts_a_voter_that_redirects(void **state)
+{
+    UNUSED(state);
+    struct output output = recover("redirects", "kill 5\nrestart 5\n");
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+    sandbox_delete_warning_logs(output.out);
+}
+
+static void dense_plan_fails_a_voter_that_stays_down(void **state)
+{
+    UNUSED(state);
+    struct output output = recover("stays-down", "kill 5\nrestart 5\n");
+    assert_contains(value_after(output.out, "failure: "), "get ringside-absent on 5");
+    sandbox_delete_node_logs();
 }
 
 /* Run the block of a random plan that removes peer 1, which leads here. */
@@ -225,6 +255,8 @@ int main(void)
         IN_SANDBOX(refusal_names_the_missing_function),
         IN_SANDBOX(random_plans_have_each_phase),
         IN_SANDBOX(dense_plan_requires_progress_only_at_its_end),
+        IN_SANDBOX(dense_plan_accepts_a_voter_that_redirects),
+        IN_SANDBOX_FAILED(dense_plan_fails_a_voter_that_stays_down),
         IN_SANDBOX(leader_need_not_remove_itself),
         IN_SANDBOX(restarted_server_may_report_an_earlier_term),
         IN_SANDBOX(burst_does_not_overload_a_slow_node),

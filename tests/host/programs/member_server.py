@@ -27,8 +27,8 @@ def member(peer):
 
 
 def start(self, peers):
-    global me
-    me = self
+    global me, is_restarted
+    me, is_restarted = self, os.path.exists("log")
     if me.is_added and FLAW == "never-starts":
         raise KeyError("port")
     if me.is_added and FLAW == "never-runs":
@@ -45,12 +45,16 @@ def start(self, peers):
 
 
 def path(key):
+    if FLAW == "stays-down" and is_restarted:
+        raise ConnectionRefusedError
     if not member(me).exists() or (FLAW in ("never-joins", "never-runs") and me.is_added):
         raise ConnectionRefusedError
     return SHARED / key
 
 
 def read(key):
+    if FLAW == "redirects" and me.id == 5 and key != "leader":
+        raise ringside.Refused
     return path(key).read_text() if path(key).exists() else None
 
 
