@@ -21,6 +21,7 @@ struct node_traits {
     bool has_trials;            /* it follows `trial` in `init` */
     bool is_graded;             /* it needs only the course's sizes, clocks and speed */
     bool is_polled : 1;         /* its state is only polled, as that of an unmodified server */
+    bool is_undeclared : 1;     /* it declares nothing but `clock` and `reset` */
     bool lacks_cas : 1;         /* it has refused a cas as not supported */
     bool answers_anywhere : 1;  /* each peer has answered a read of ABSENT_KEY */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
@@ -29,5 +30,12 @@ struct node_traits {
     uint32_t election_ms;       /* its longest election timeout, or 0 if it has not declared one */
     uint32_t members; /* of the first 32 STATE_BITs, those that it has reported or declared */
 };
+
+/* Call this after a write, with the size of all nodes' files. A node that was written for Maelstrom
+ * stores nothing, and does not know that it could declare that. */
+static inline void node_traits_infer_volatile(struct node_traits *traits, uint64_t file_bytes)
+{
+    traits->is_volatile |= traits->is_undeclared && file_bytes == 0;
+}
 
 #endif

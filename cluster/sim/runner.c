@@ -210,7 +210,13 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
 
     runner_run(&(struct runner_config){ .nodes = nodes }, &plan, NULL, &outcome);
     plan_free(&plan);
-    return *virtual_nodes_traits(nodes);
+
+    uint64_t file_bytes = 0;
+    for (uint32_t id = 1; id <= peers; id++) file_bytes += virtual_nodes_file_bytes(nodes, id);
+
+    struct node_traits traits = *virtual_nodes_traits(nodes);
+    node_traits_infer_volatile(&traits, file_bytes);
+    return traits;
 }
 
 struct node_traits runner_probe(struct virtual_nodes *nodes)

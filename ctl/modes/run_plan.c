@@ -116,6 +116,20 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     return err;
 }
 
+static struct node_traits learn_traits(const struct cluster *cluster, struct coverage coverage)
+{
+    uint64_t file_bytes = 0;
+    for (uint32_t id = 1; id <= cluster->peers && cluster->node_files.root != NULL; id++) {
+        struct node_paths paths;
+        node_files_paths(&cluster->node_files, id, &paths);
+        file_bytes += node_files_bytes(paths.files);
+    }
+
+    struct node_traits traits = status_traits(cluster, coverage);
+    node_traits_infer_volatile(&traits, file_bytes);
+    return traits;
+}
+
 static void copy_log(const struct node_files *files, uint32_t peer, const char *folder)
 {
     struct node_paths paths;
@@ -269,7 +283,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     summarize(&live, &run->result);
     run->is_inconclusive &= may_be_lateness(&run->result); /* a worse failure may have followed */
     if (config->traits != NULL)
-        *config->traits = status_traits(supervisor->cluster, run->result.coverage);
+        *config->traits = learn_traits(supervisor->cluster, run->result.coverage);
     node_warnings_read_calls(supervisor->cluster->node_files.root, &run->result.attempts);
     err_t err =
         read_history(config, supervisor, &live, interpreter_conditions(interpreter), &run->result);

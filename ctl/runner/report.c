@@ -232,14 +232,48 @@ void report_unchecked(struct coverage coverage, const struct subject *subject, s
     }
 }
 
+static void add_item(struct out *list, const char *item)
+{
+    out_add(list, "%s%s", list->length > 0 ? ", " : "", item);
+}
+
+/* Name the large things that random plans leave out until the program changes. Return the coverage
+ * without the gap that this covers. A written plan, or the part of a lab, is the user's choice. */
+static struct coverage print_untested(const struct test_point *point, struct tap *tap)
+{
+    const struct totals *totals = point->totals;
+    struct coverage coverage = totals->coverage;
+    bool is_chosen = point->summary->plan[0] != '\0' || subject_has(coverage.subject, HAS_PARTS);
+    if (is_chosen || !subject_has(coverage.subject, RUNS_PROGRAM)) return coverage;
+
+    char text[160];
+    struct out list = { text, sizeof(text), 0 };
+    if (point->summary->is_volatile) add_item(&list, "restarts (the node stores nothing)");
+    if (coverage.disk_gaps >> GAP_UNDECLARED & 1) add_item(&list, "power cuts (declare `syncs`)");
+    coverage.disk_gaps &= (uint8_t) ~(1u << GAP_UNDECLARED);
+
+    uint64_t snapshots =
+        totals->counts[COUNT_SNAPSHOTS_TAKEN] + totals->counts[COUNT_SNAPSHOTS_INSTALLED];
+    bool is_server = subject_has(coverage.subject, SENDS_PACKETS);
+    if (snapshots == 0 && !coverage_has(coverage, STATE_BIT(SNAPSHOTS)))
+        add_item(&list, is_server ? "forced snapshots (pass `snapshot` to serve())"
+                                  : "snapshots (declare `snapshots`)");
+
+    if (list.length > 0) tap_comment(tap, "not tested: %s", text);
+    return coverage;
+}
+
 static void print_remarks(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
     enum test_verdict verdict = summary_verdict(point->summary, totals);
     print_answers(point, tap);
     if (is_single_run(point)) result_print_limits(&point->outcome->result, point->test->plan, tap);
+
+    struct coverage coverage =
+        verdict == TEST_PASSED ? print_untested(point, tap) : totals->coverage;
     if (!tap->is_brief || verdict == TEST_PASSED)
-        report_unchecked(totals->coverage, &point->options->shared.subject, tap);
+        report_unchecked(coverage, &point->options->shared.subject, tap);
 
     bool is_in_verdict = tap->is_brief && verdict == TEST_WARNED && totals->warnings.count == 1;
     if (!is_in_verdict)

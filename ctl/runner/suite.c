@@ -261,6 +261,7 @@ static void open_summary(struct suite_run *run, size_t count)
     struct summary *summary = &run->summary;
     *summary = test_options_summary(options, run->tests, count);
     summary->program = XXH32(words, strlen(words), 0);
+    summary->is_volatile = run->suite->traits.is_volatile;
     summary->is_real_time = run->suite->mode->is_real_time;
     summary->is_foreign = run->suite->mode->is_foreign;
     if (program.bug != NULL) snprintf(summary->bug, sizeof(summary->bug), "%s", program.bug->name);

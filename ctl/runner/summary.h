@@ -62,6 +62,7 @@ struct summary {
     char bug[64];           /* the name of the bug that all peers have, or "" */
     char plan[24];          /* a hash of the plans or the tests, or "" for random plans */
     uint32_t program;       /* a hash of --node, --server and the like, or 0 if it is unknown */
+    bool is_volatile;       /* the program stores nothing, so random plans do not restart it */
     bool is_real_time;
     bool is_foreign; /* the tests are the course's own, which count only their virtual time */
     bool is_strict;  /* a warning is a failure */

@@ -535,6 +535,7 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
 
     const char *name;
     json_object_foreach (ringside, name, value) {
+        message->has_declarations |= strcmp(name, "clock") != 0 && strcmp(name, "reset") != 0;
         enum node_problem problem = decode_declaration(rows, name, value, message);
         if (problem != PROBLEM_NONE) return problem;
     }

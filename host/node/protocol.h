@@ -78,6 +78,7 @@ struct protocol_message {
     struct json_t *line;       /* the decoded line, which owns the memory of the strings below */
     struct node_traits traits; /* for INIT_OK */
     bool has_unsafe_quorums;   /* for INIT_OK: it asks for more than `half_commits` allows */
+    bool has_declarations;     /* for INIT_OK: any besides `clock` and `reset` */
     bool declares_sync;        /* for INIT_OK: whether the node claims to survive a power cut */
     const char *failure;       /* for IDLE: a bug that the node has found in itself, or NULL */
     const char *warning;       /* for WARNING */

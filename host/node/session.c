@@ -258,6 +258,7 @@ static void process_report(struct session *session, const struct state_report *r
 static void process_init_ok(struct session *session, const struct protocol_message *message)
 {
     session->traits = message->traits;
+    session->traits.is_undeclared = !message->has_declarations;
     node_disk_begin(session->disk, child_listener(session->child), message->declares_sync);
 
     struct violation mismatch = VIOLATION(NODE_PROBLEM, .signature = PROBLEM_NONE);

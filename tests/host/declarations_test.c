@@ -1,9 +1,12 @@
 /* tests/host/declarations_test.c - each declaration in `init_ok` reaches its place, and a wrong one
  * is named. */
 #include "host/node/protocol.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 static enum node_problem decode(const char *members, struct protocol_message *message)
@@ -64,6 +67,37 @@ static void exactly_the_declared_members_are_accepted(void **state)
     }
 }
 
+static void assert_documented(const char *document, const char *name)
+{
+    char pattern[64];
+    snprintf(pattern, sizeof(pattern), "*[`\"]%s[`\":]*", name);
+    if (fnmatch(pattern, document, 0) != 0) fail_msg("docs/node-protocol.md lacks `%s`", name);
+}
+
+/* The decoder's table is private, so its names are taken from the source. */
+static void protocol_lists_every_declaration(void **state)
+{
+    UNUSED(state);
+    char *document = file_read_text("docs/node-protocol.md");
+    for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
+        assert_documented(document, state_member_names[member]);
+
+    char *source = file_read_text("host/node/protocol.c"), name[32];
+    const char *table = strstr(source, "struct declaration rows[]");
+    assert_non_null(table);
+
+    size_t count = 0;
+    for (const char *at = table, *end = strstr(table, "};"); at < end; at++) {
+        if (sscanf(at, "{ \"%31[a-z_]", name) != 1) continue;
+        assert_documented(document, name);
+        count++;
+    }
+    assert_true(count > 10);
+
+    free(source);
+    free(document);
+}
+
 static const struct wrong_row {
     const char *members, *error;
 } wrong_rows[] = {
@@ -86,6 +120,7 @@ int main(void)
 {
     GROUP_ROWS(rows, members, declaration_is_stored);
     GROUP_TEST(exactly_the_declared_members_are_accepted);
+    GROUP_TEST(protocol_lists_every_declaration);
     GROUP_ROWS(wrong_rows, members, wrong_number_is_refused);
     return group_run("declarations");
 }

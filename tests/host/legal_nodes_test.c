@@ -37,8 +37,45 @@ static void plan_has_result(void **state)
     if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
 }
 
+#define DISKLESS "tests/host/programs/variant.py flawed has-no-files "
+
+static bool is_restarted(const char *subcommand, const char *node)
+{
+    struct output output = RUN(subcommand, "--node", node, "--seeds=1..20", "--show");
+    assert_int_equal(output.code, EXIT_OK);
+    return strstr(output.out, "restart") != NULL;
+}
+
+static void only_a_node_without_files_and_declarations_is_spared(void **state)
+{
+    UNUSED(state);
+    assert_false(is_restarted("sim", DISKLESS "syncs retries"));
+    assert_true(is_restarted("sim", DISKLESS "retries"));
+    assert_true(is_restarted("sim", WITHOUT "syncs retries"));
+
+    assert_false(is_restarted("run", "tests/host/programs/forgetful.py"));
+    assert_true(is_restarted("run", WITHOUT "syncs retries"));
+}
+
+static void pass_names_what_it_has_not_tested(void **state)
+{
+    UNUSED(state);
+    const char *node = DISKLESS "syncs retries";
+    assert_string_equal(value_after(RUN("sim", "--node", node, "--seeds=1").out, "not tested: "),
+                        "restarts (the node stores nothing), snapshots (declare `snapshots`)");
+
+    node = WITHOUT "syncs";
+    assert_contains(RUN("sim", "--node", node, "--seeds=1..12").out, "not tested: power cuts");
+    assert_null(strstr(RUN("sim", "--seeds=1").out, "not tested"));
+}
+
 int main(void)
 {
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(only_a_node_without_files_and_declarations_is_spared),
+        IN_SANDBOX(pass_names_what_it_has_not_tested),
+    };
+    GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
     return group_run("legal_nodes");
 }

@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 import threading
+import types
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
 import raft
@@ -77,6 +78,8 @@ if "lacks-heartbeats" in sys.argv:
     raft.HEARTBEAT_MS = 50000
 if "never-saves" in sys.argv:
     raft.Journal.save = lambda journal, node: None
+if "has-no-files" in sys.argv:
+    raft.Journal = lambda path: types.SimpleNamespace(vote=[0, None], log=[[0, None]], save=id)
 if "persists-in-memory" in sys.argv:  # this survives `reset`, but not a new process
     raft.Journal.save = lambda journal, node: setattr(journal, "vote", [node.current_term, node.voted_for])
     raft.Journal = functools.cache(raft.Journal)
