@@ -242,7 +242,7 @@ var (
 	appliedHint   = newHint(`appl`)
 	logHint       = newHint(`\.(raft)?(logs?|(log)?entr(y|ys|ies))(list|array)?(\.|$)`)
 	entryTermHint = newHint(`term`)
-	originHint    = newHint(`(includ|snap|base|first|start).*(index|idx)|\.(log|entry|command)?(index0?|idx|first|base|offset|start)$`)
+	originHint    = newHint(`(includ|snap|base|first|start).*(index|idx)|\.(log|entry|command|cur|current)?(index0?|idx|first|base|offset|start)$`)
 	foreignHint   = newHint(`leader|snapshot|args?\.`) // copies of another peer's values
 )
 
