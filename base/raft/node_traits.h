@@ -25,7 +25,8 @@ struct node_traits {
     bool lacks_cas : 1;         /* it has refused a cas as not supported */
     bool answers_anywhere : 1;  /* each peer has answered a read of ABSENT_KEY */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
-    uint16_t peers_min;         /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
+    uint8_t peers_min;          /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
+    bool checks_quorum;         /* it behaves as with `check_quorum` in struct features */
     uint16_t value_bytes_max;   /* random plans write no larger values; 0 if there is no limit */
     uint32_t election_ms;       /* its longest election timeout, or 0 if it has not declared one */
     uint32_t members; /* of the first 32 STATE_BITs, those that it has reported or declared */

@@ -36,6 +36,7 @@ uint32_t plan_traits_of(const struct node_traits *node)
         VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING | TURNS;
     for (size_t i = 0; i < COUNT(rows); i++)
         if (coverage_has(coverage, rows[i].members)) traits |= rows[i].traits;
+    if (node->checks_quorum) traits |= CHECK_QUORUM;
 
     uint32_t lacks = 0;
     if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;

@@ -452,9 +452,10 @@ struct declaration {
     bool *flag;       /* receives a boolean, unless there is a `word` */
     const char *word; /* the string that sets the flag */
     uint32_t member;  /* the STATE_BIT that `true` adds to the traits */
+    uint8_t *count;   /* receives a whole number */
     uint16_t *number; /* receives a whole number, or the largest one that it can hold */
     uint32_t *ms;     /* receives any number */
-    int low, high;    /* the range of either; `high` is 0 if there is no limit */
+    int low, high;    /* the range of these; `high` is 0 if there is no limit */
 };
 
 static enum node_problem decode_amount(const struct declaration *row, const json_t *value)
@@ -468,6 +469,7 @@ static enum node_problem decode_amount(const struct declaration *row, const json
                                 row->high);
 
     if (row->ms != NULL) *row->ms = (uint32_t)amount;
+    else if (row->count != NULL) *row->count = (uint8_t)amount;
     else *row->number = (uint16_t)MIN_OF(amount, UINT16_MAX);
     return PROBLEM_NONE;
 }
@@ -477,7 +479,8 @@ static enum node_problem decode_declaration(const struct declaration *rows, cons
 {
     const struct declaration *row = rows;
     while (row->name != NULL && strcmp(row->name, name) != 0) row++;
-    if (row->number != NULL || row->ms != NULL) return decode_amount(row, value);
+    bool is_amount = row->count != NULL || row->number != NULL || row->ms != NULL;
+    if (is_amount) return decode_amount(row, value);
 
     bool is_understood = row->name != NULL && (row->word != NULL || json_is_boolean(value));
     if (!is_understood && message->ignored == NULL) message->ignored = name;
@@ -503,9 +506,10 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         { "volatile", .flag = &traits->is_volatile },
         { "elections_only", .flag = &traits->only_elects },
         { "permanent_removal", .flag = &traits->removes_for_good },
+        { "check_quorum", .flag = &traits->checks_quorum },
         { "syncs", .flag = &message->declares_sync },
         { "half_elects", .flag = &message->has_unsafe_quorums },
-        { "min_nodes", .number = &traits->peers_min, .low = 1, .high = PEER_MAX },
+        { "min_nodes", .count = &traits->peers_min, .low = 1, .high = PEER_MAX },
         { "compaction_writes", .number = &traits->compaction_writes, .low = 1,
           .high = COMPACTION_WRITES_MAX },
         { "max_value_bytes", .number = &traits->value_bytes_max, .low = 16 },

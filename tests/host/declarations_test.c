@@ -32,6 +32,7 @@ static const struct row {
     { "\"volatile\":true", { .is_volatile = true }, NULL },
     { "\"elections_only\":true", { .only_elects = true }, NULL },
     { "\"permanent_removal\":true", { .removes_for_good = true }, NULL },
+    { "\"check_quorum\":true", { .checks_quorum = true }, NULL },
     { "\"retries\":true", { .can_retry = true, .members = STATE_BIT(RETRIES) }, NULL },
     { "\"min_nodes\":3", { .peers_min = 3 }, NULL },
     { "\"compaction_writes\":60000", { .compaction_writes = 60000 }, NULL },

@@ -71,6 +71,7 @@ static void adapt_plan(struct plan *plan, const struct node_traits *traits)
 {
     if (traits->election_ms != 0) plan_scale(plan, traits->election_ms, USUAL_ELECTION_MS);
     plan->settings.features.pre_vote = (traits->members & STATE_BIT(PRE_VOTE)) != 0;
+    plan->settings.features.check_quorum = traits->checks_quorum;
 
     for (size_t i = 0; i < plan->count; i++)
         if (plan->steps[i].command != NULL) command_of(&plan->steps[i])->work = WORK_ANY;
