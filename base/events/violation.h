@@ -312,7 +312,10 @@
     X(WORKER_HUNG, SIMULATOR_HUNG, "the seed did not finish in time")                              \
     X(NEXT_NOT_ABOVE_MATCH, MATCH_INDEX,                                                           \
       "peer {peer} leads term {term} and has next_index {other_index} for peer {other}, which is " \
-      "not above its match_index {index}")
+      "not above its match_index {index}")                                                         \
+    X(TOO_FEW_HEARD, COMMIT_QUORUM,                                                                \
+      "peer {peer} commits index {index} term {term}, but can have heard from only {count} of "    \
+      "{total} peers since they stored it")
 #define VIOLATION_ENUM(reason, kind, text) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

@@ -77,6 +77,7 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
     switch (violation->reason) {
     case VIOLATION_TOO_FEW_VOTES:
     case VIOLATION_TOO_FEW_HOLDERS:
+    case VIOLATION_TOO_FEW_HEARD:
     case VIOLATION_TOO_FEW_DISKS: explain_small_quorum(safety, violation); break;
     case VIOLATION_LOG_NOT_RESTORED:
     case VIOLATION_COMMIT_NOT_ON_DISK:

@@ -2,6 +2,7 @@
  * message to the oracle and to observers. */
 #include "cluster/sim/machine_internal.h"
 
+#include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/leader_checks.h"
 #include "cluster/sim/checks/machine_checks.h"
 
@@ -155,6 +156,9 @@ static void net_send(void *state, struct packet *packet)
     check_append(machine, packet);
     struct encoded_packet *encoded =
         encode_packet(&machine->world->network, packet, machine->world->now_ns);
+    struct knowledge *knowledge = machine->world->oracle.knowledge;
+    if (knowledge != NULL) encoded = knowledge_send(knowledge, encoded);
+
     if (machine->pending_save == NULL) machine_send(machine, encoded);
     else packet_list_add(&machine->outbox, encoded); /* wait for the write (MC1) */
 }
@@ -174,6 +178,8 @@ static bool net_receive(void *state, struct packet *packet)
                       valid ? TRACE_RECEIVED : TRACE_LOST_CORRUPT);
         if (!valid) continue;
 
+        struct knowledge *knowledge = machine->world->oracle.knowledge;
+        if (knowledge != NULL) knowledge_receive(knowledge, machine->last_received);
         leader_checks_receive(machine, &packet->frame);
         return true;
     }

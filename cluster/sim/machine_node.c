@@ -3,6 +3,7 @@
 #include "cluster/sim/machine_internal.h"
 
 #include "base/text.h"
+#include "cluster/sim/checks/knowledge.h"
 
 #include <stdlib.h>
 
@@ -26,7 +27,8 @@ static uint64_t find_unreported_write(struct oracle *oracle, uint32_t id,
 }
 
 /* Write the term, the vote, and the entries from index `from` on. */
-static void write_state(struct machine *machine, const struct mirror *mirror, uint64_t from)
+static void write_state(struct machine *machine, const struct mirror *mirror, uint64_t from,
+                        enum entry_source source)
 {
     struct oracle *oracle = &machine->world->oracle;
     struct disk_contents *disk = &oracle->disks[machine->id];
@@ -47,6 +49,7 @@ static void write_state(struct machine *machine, const struct mirror *mirror, ui
                               .count = count };
     machine_publish_entries(machine, &save);
     oracle_write(oracle, machine->id, &save);
+    knowledge_add_entries(oracle->knowledge, machine->id, &save, source);
     free(entries);
 }
 
@@ -61,6 +64,12 @@ static uint64_t find_durable_index(const struct oracle *oracle, uint32_t id,
     uint64_t index = MIN_OF(now->durable, disk->unsynced_from - 1);
     while (stored_term(disk, index) != stored_term(&oracle->committed, index)) index--;
     return index;
+}
+
+static bool shows_voters(const struct mirror *mirror)
+{
+    state_set members = reporter_members(&mirror->reporter);
+    return (members & STATE_BIT(VOTERS)) != 0 || (members & STATE_ANY_CHANGES) == 0;
 }
 
 static void check_report(void *context, const struct mirror *mirror,
@@ -86,10 +95,13 @@ static void check_report(void *context, const struct mirror *mirror,
 
     uint64_t from = effect->log.added_from != 0 ? effect->log.added_from : log->last + 1;
     if (is_replaced) from = find_unreported_write(oracle, machine->id, log);
-    write_state(machine, mirror, from);
+    enum entry_source source = status.role == LEADER ? ENTRIES_CREATED : ENTRIES_RECEIVED;
+    write_state(machine, mirror, from, effect->is_new_log ? ENTRIES_LOADED : source);
     if (durable < log->last) oracle->disks[machine->id].unsynced_from = durable + 1;
 
+    bool is_first_to_commit = status.commit_index > oracle->committed.count;
     oracle_check_commits(oracle, &status, machine->commit_seen);
+    if (is_first_to_commit && shows_voters(mirror)) oracle_check_knowledge(oracle, &status);
     oracle_note_configuration(oracle, machine->id, &status.configuration);
     machine->commit_seen = status.commit_index;
 }

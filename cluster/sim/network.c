@@ -31,10 +31,20 @@ struct encoded_packet *encode_packet(struct network *network, struct packet *pac
     return encoded;
 }
 
+struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data, size_t bytes)
+{
+    CHECK(encoded->attached_bytes == 0);
+    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + encoded->length + bytes);
+    memcpy((uint8_t *)encoded->bytes + encoded->length, data, bytes);
+    encoded->attached_bytes = bytes;
+    return encoded;
+}
+
 static struct encoded_packet *copy_packet(const struct encoded_packet *encoded)
 {
-    struct encoded_packet *copy = xmalloc(sizeof(*copy) + encoded->length);
-    memcpy(copy, encoded, sizeof(*copy) + encoded->length);
+    size_t bytes = sizeof(*encoded) + encoded->length + encoded->attached_bytes;
+    struct encoded_packet *copy = xmalloc(bytes);
+    memcpy(copy, encoded, bytes);
     return copy;
 }
 

@@ -20,6 +20,7 @@ struct encoded_packet {          /* a packet as bytes */
     struct encoded_packet *next; /* the next packet in a struct packet_list */
     uint32_t from, to;
     size_t length;
+    size_t attached_bytes; /* see packet_attach() */
     uint64_t bytes[];
 };
 
@@ -57,6 +58,15 @@ uint32_t network_rule_index(const struct network *network, uint32_t endpoint);
 /* Encode a packet. The caller owns the result. */
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
                                      uint64_t now_ns);
+/* Attach a checker's data, which no peer sees and no fault changes. Call this at most once. Return
+ * the packet, which may move. */
+struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data,
+                                     size_t bytes);
+/* Return that data, which is not aligned. */
+static inline const void *packet_attachment(const struct encoded_packet *encoded)
+{
+    return (const uint8_t *)encoded->bytes + encoded->length;
+}
 /* Send a packet, and return whether and when it will be delivered. The network takes ownership of
  * the packet. */
 struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,

@@ -4,6 +4,7 @@
 
 #include "base/hash_table.h"
 #include "check/safety/quorum.h"
+#include "cluster/sim/checks/knowledge.h"
 #include "node/entry_text.h"
 
 #include <stdlib.h>
@@ -38,6 +39,7 @@ void oracle_open(struct oracle *oracle, const struct raft_config *config)
 void oracle_set_subject(struct oracle *oracle, enum subject_kind subject)
 {
     oracle->subject = subject;
+    if (!subject_has(subject, SHOWS_ALL_STATE)) oracle->knowledge = knowledge_new(oracle->slots);
     if (!subject_has(subject, OBEYS_SETTINGS))
         safety_set_rules(oracle->safety,
                          (struct safety_rules){ .are_fixed = subject_has(subject, HAS_PARTS) });
@@ -59,6 +61,7 @@ void oracle_close(struct oracle *oracle)
     entry_pool_free(&oracle->entry_pool);
     free(oracle->commits);
     safety_free(oracle->safety);
+    knowledge_free(oracle->knowledge);
     memset(oracle, 0, sizeof(*oracle));
 }
 
@@ -666,6 +669,26 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
             ORACLE_REPORT(oracle, COMMITS_SECOND_ENTRY, .peer = id, .term = term, .index = i,
                           .entry = name_index(&oracle->committed, i));
     }
+}
+
+void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer)
+{
+    /* In any other case, the quorum may be one of a configuration that this report does not show. */
+    uint64_t index = peer->commit_index, term = stored_term(&oracle->committed, index);
+    bool has_counted = peer->role == LEADER && term == peer->term && !is_bootstrapping(oracle);
+    if (!has_counted || !is_same_configuration(&oracle->in_use[peer->self], &peer->configuration))
+        return;
+
+    peer_set known =
+        knowledge_holders(oracle->knowledge, peer->self, (struct entry_id){ term, index });
+    if (can_commit(oracle, &peer->configuration, known)) return;
+
+    struct violation violation =
+        VIOLATION(TOO_FEW_HEARD, .peer = peer->self, .index = index, .term = term);
+    quorum_explain_commit(&violation, &peer->configuration, known,
+                          safety_has_half_commits(oracle->safety));
+    safety_name_declaration(oracle->safety, &violation);
+    oracle_report(oracle, &violation);
 }
 
 void oracle_check_state(struct oracle *oracle, const struct peer_status *peer)

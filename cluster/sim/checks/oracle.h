@@ -5,7 +5,7 @@
  *        log-matching: entries with the same index and term are identical on all disks, and so are
  *          all entries before them
  *        commit-quorum: when an entry is committed, it is synced on a majority of disks, and it
- *          belongs to the leader's term
+ *          belongs to the leader's term. A user's node can also know of that majority
  *        commit-durability: from the term in which an entry is committed, no peer deletes it
  *        leader-completeness: a new leader has all committed entries
  *        state-machine-safety: all peers commit and apply the same entries, and reach the same
@@ -69,6 +69,7 @@ struct oracle {
     uint64_t proposal_count, proposal_capacity;
     struct command_outcomes outcomes;
     struct safety *safety;
+    struct knowledge *knowledge; /* NULL with SHOWS_ALL_STATE */
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
      * client. */
     bool reports_only_harm;
@@ -106,6 +107,9 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event);
 /* Check the entries that a running peer considers committed. `before` is its previous commit
  * index. */
 void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer, uint64_t before);
+/* Check that a user's node, which is the first to reach its commit index, can know of a quorum.
+ * Call this before oracle_note_configuration(). */
+void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer);
 /* Record the configuration with which peer `id` may commit, even before it is on disk. */
 void oracle_note_configuration(struct oracle *oracle, uint32_t id,
                                const struct configuration *configuration);

@@ -154,6 +154,25 @@ SCRIPTS |= {
     "lists-indexes": MATCHED[:-1] + [(4, 1, dict(match_index=[0, 2, 0], next_index=[0, 3, 1]))],
     "hides-roles": [(step, n, dict(term=1, voted_for="n1")) for step in (0, 9) for n in (1, 2, 3)],
 }
+
+
+def tells(node):
+    """In place of a report, send a message."""
+    return dict(dest=f"n{node}", type="hello")
+
+
+SENT = ELECTED + [(2, 1, log(X)), (2, 1, tells(2))]
+ACKNOWLEDGED = SENT + [(3, 2, log(X)), (3, 2, tells(1))]
+SCRIPTS |= {
+    "lucky-commit": SENT + [(1, 2, tells(1)), (3, 2, log(X)), (6, 1, COMMIT)],
+    "relays-reply": SENT + [(3, 2, log(X)), (3, 2, tells(3)), (4, 3, tells(1)), (6, 1, COMMIT)],
+    "relays-too-early": SENT + [(3, 2, log(X)), (4, 3, tells(1)), (5, 2, tells(3)), (6, 1, COMMIT)],
+    "replies-before-report": SENT + [(3, 2, tells(1)), (4, 2, log(X)), (6, 1, COMMIT)],
+    "reports-entry-again": ACKNOWLEDGED + [(4, 1, tells(2)), (5, 2, log(X)), (6, 1, COMMIT)],
+    "reports-durable-late": SENT + [(3, 2, log(X) | dict(durable=0)), (4, 2, tells(1)), (5, 2, dict(durable=1)), (6, 1, COMMIT)],
+    "commits-beyond-reply": ACKNOWLEDGED + [(4, 1, log(Y)), (4, 1, tells(2)), (5, 2, log(Y)), (6, 1, BOTH)],
+    "hears-half": elected(uses("12")) + [(2, 1, tells(2))] + COPIED + [(6, 1, COMMIT)],
+}
 DECLARED = dict.fromkeys(sys.argv[2:], True)
 
 
@@ -173,8 +192,10 @@ for line in sys.stdin:
     elif body["type"] == "change":
         send(message["src"], type="change_ok", in_reply_to=body["msg_id"])
     for step, node, report in SCRIPTS[sys.argv[1]]:
-        if (step, f"n{node}") == (now, message["dest"]):
-            send("ringside", type="state", **report)
+        if (step, f"n{node}") == (now, message["dest"]) and body["type"] != "hello":
+            send(**dict(dest="ringside", type="state") | report)
     if body["type"] == "read":
         send(message["src"], type="read_ok", in_reply_to=body["msg_id"], value=None)
-    send("ringside", type="idle", wake_ms=now * 10 + 10)
+    if body["type"] != "hello":
+        wake_ms = now * 10 + 10
+    send("ringside", type="idle", wake_ms=wake_ms)

@@ -80,6 +80,11 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "leader needs a vote from one of those peers, so it also has the entry (sections 5.3 and "
         "5.4).",
     },
+    [MUST_HEAR_BEFORE_COMMIT] = {
+        "a majority acknowledges an entry before it is committed (Figure 2).",
+        "a leader counts a follower only after it has acknowledged the entry. An earlier reply, or "
+        "a matchIndex from an earlier term, says nothing about this entry (Figure 2).",
+    },
     [MUST_KEEP_TERM] = {
         "a peer's term never decreases, even if it restarts (section 5.1).",
         "a peer stores each new term on disk before it uses that term, and reads it back after a "
