@@ -340,6 +340,14 @@ static bool should_fail(const struct node_disk *disk, enum file_call_kind kind)
     return disk->faults.error == ENOSPC ? needs_space : disk->faults.error != 0;
 }
 
+static void fail_call(struct node_disk *disk, int listener, const struct file_call *call)
+{
+    log_fault(disk, "gets an error from", call);
+    disk->failures++;
+    disk->error = disk->faults.error;
+    file_calls_skip(listener, call, disk->faults.error);
+}
+
 static void complete_call(struct node_disk *disk, int listener, const struct file_call *call)
 {
     if (disk->gap == GAP_NONE && !update_backup(disk, call)) add_gap(disk, GAP_NO_BACKUP);
@@ -378,7 +386,9 @@ void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults
     disk->was_slow |= is_slow;
 
     while (disk->slow_syncs != NULL && node_disk_due_ns(disk) <= now_ns) {
-        complete_call(disk, disk->slow_syncs->listener, &disk->slow_syncs->call);
+        const struct slow_sync *sync = disk->slow_syncs;
+        if (should_fail(disk, sync->call.kind)) fail_call(disk, sync->listener, &sync->call);
+        else complete_call(disk, sync->listener, &sync->call);
         drop_oldest_sync(disk);
     }
 }
@@ -416,10 +426,7 @@ bool node_disk_serve(struct node_disk *disk, int listener)
         return false;
     }
     if (can_inject && should_fail(disk, call.kind)) {
-        log_fault(disk, "gets an error from", &call);
-        disk->failures++;
-        disk->error = disk->faults.error;
-        file_calls_skip(listener, &call, disk->faults.error);
+        fail_call(disk, listener, &call);
         return true;
     }
 

@@ -177,6 +177,7 @@ void session_advance(struct session *session, uint64_t now_ns, const struct sess
     if (session->config.is_virtual) session->deferred.slow_disk = faults->slow_disk;
 
     set_disk_faults(session);
+    node_disk_trace(session->disk, &session->mirror.reporter); /* a slow sync may have failed */
     if (session_write_due_ns(session) <= now_ns) session->stored_ns = TIME_NEVER;
 }
 

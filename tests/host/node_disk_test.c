@@ -100,11 +100,24 @@ static void template_recovers_from_disk_faults(void **state)
     }
 }
 
+static void slow_sync_fails_after_its_write_has_worked(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *plan = "cluster 1\nput x 1\nslow-disk 20ms\npropose 2\nwait 10ms\n"
+                       "fail-disk eio\nexpect dead 1 within 20ms\n";
+
+    struct output output = RUN("sim", "--node", "examples/raft.py", sandbox_file("plan", plan));
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+    assert_int_equal(summary_number(output.out, "disk_failures"), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(unsynced_data_survives_a_kill_until_the_power_fails),
         IN_SANDBOX_FAILED(template_recovers_from_disk_faults),
+        IN_SANDBOX_FAILED(slow_sync_fails_after_its_write_has_worked),
         IN_SANDBOX_FAILED(missing_seccomp_is_reported),
     };
     GROUP_ROWS_WITH(rows, way, power_cut_loses_only_unsynced_data, sandbox_setup,
