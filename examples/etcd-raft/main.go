@@ -32,7 +32,7 @@ var useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead o
 
 var declarations = map[string]any{
 	"clock": "virtual", "reset": true, "syncs": true, "retries": true,
-	"pre_vote": true, "election_timeout_ms": 2 * electionTicks * tickMs,
+	"pre_vote": true, "check_quorum": true, "election_timeout_ms": 2 * electionTicks * tickMs,
 	"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true,
 	"snapshots": true, "defers_writes": true, "defers_applies": true, "defers_snapshots": true,
 }

@@ -95,6 +95,19 @@ void emit_writes(struct plan_generator *plan, const char *peer, uint32_t period_
     emit(plan, "end");
 }
 
+void emit_timed_write(struct plan_generator *plan)
+{
+    CHECK(plan->is_timed);
+    emit(plan, "every 1s until %ums put %u 1", plan->at_ms + 1, generator_new_key(plan));
+}
+
+void emit_tail(struct plan_generator *plan, const char *peer)
+{
+    enum { PERIOD_MS = 2 };
+    uint32_t writes = random_between(plan, 1, chance(plan, 50) ? 6 : 36);
+    emit_writes(plan, peer, PERIOD_MS, writes * PERIOD_MS - 1);
+}
+
 void emit_await_writing(struct plan_generator *plan, const char *event)
 {
     emit(plan, "repeat 1\nevery 100ms put %u 1 on leader\nawait %s within 1s\nend",
@@ -147,6 +160,12 @@ peer_set generator_choose_peers(struct plan_generator *plan, uint32_t percent)
         if (chance(plan, percent)) peers |= peer_bit(id);
 
     return peers != 0 ? peers : peer_bit(random_between(plan, 1, plan->peers));
+}
+
+peer_set generator_choose_several(struct plan_generator *plan, peer_set among, uint32_t count)
+{
+    while (peer_count(among) > count) among &= ~peer_bit(generator_choose_peer(plan, among));
+    return among;
 }
 
 void generator_count_voters(struct plan_generator *plan, uint32_t voters)

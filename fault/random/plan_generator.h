@@ -39,6 +39,7 @@ struct plan_generator {
     struct link_faults network, client_network; /* an action can override them on some links */
     bool uses_ranks;
     bool has_opening; /* then all peers start as voters */
+    bool has_rounds;  /* likewise */
     bool is_idle;     /* the safety phase has no load, so moves must make their own writes */
     peer_set removable;
 
@@ -51,8 +52,9 @@ struct plan_generator {
     uint32_t keys_used;
     uint32_t burst_keys;   /* the keys that bursts have written */
     peer_set failed_disks; /* peers that may need a restart after a disk error */
-    peer_set retired;      /* peers that must not be added again */
-    peer_set voters;       /* 0 until they are known */
+    peer_set retired;  /* removed peers that must not return, or that would disturb the others */
+    peer_set voters;   /* 0 until they are known */
+    peer_set learners; /* former voters that are known to be learners */
 };
 
 struct move {
@@ -104,6 +106,10 @@ void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
 void emit_busy_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
 /* Send a write to `peer` every `period_ms` for `ms`, without waiting for the answers. */
 void emit_writes(struct plan_generator *plan, const char *peer, uint32_t period_ms, uint32_t ms);
+/* Among timed lines, send one write without waiting for its answer. */
+void emit_timed_write(struct plan_generator *plan);
+/* Quickly send from one to dozens of writes to `peer`, which may be unable to replicate them. */
+void emit_tail(struct plan_generator *plan, const char *peer);
 /* Keep sending writes to the leader until this event, for at most a second. */
 void emit_await_writing(struct plan_generator *plan, const char *event);
 
@@ -116,6 +122,8 @@ void emit_move(struct plan_generator *plan, const struct move *moves, size_t cou
 uint32_t generator_choose_peer(struct plan_generator *plan, peer_set among);
 /* Return at least one peer. Each one is included with about this chance. */
 peer_set generator_choose_peers(struct plan_generator *plan, uint32_t percent);
+/* Return `count` of these peers, or all if there are fewer. */
+peer_set generator_choose_several(struct plan_generator *plan, peer_set among, uint32_t count);
 void generator_count_voters(struct plan_generator *plan, uint32_t voters);
 
 /* Return a key that neither the load nor an earlier line uses. Some nodes accept only numbers. */
@@ -141,6 +149,10 @@ void generator_print_repair(struct plan_generator *plan);
 void generator_print_requests(struct plan_generator *plan);
 void generator_print_episode(struct plan_generator *plan);
 void generator_print_needless_snapshot(struct plan_generator *plan);
+
+/* ---- fault/random/random_rounds.c: one chosen leader after another ---- */
+enum { ROUNDS_NEED = THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING };
+void generator_print_rounds(struct plan_generator *plan);
 
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
 /* Require a leader, and a write that succeeds. */

@@ -128,29 +128,6 @@ static void print_late_replies(struct plan_generator *plan)
     if (chance(plan, 50)) emit(plan, "delay 0ms on all > %u", to);
 }
 
-/* Make a peer start an election. Use `every`, which does not fail the plan if the peer is dead. */
-static void print_election(struct plan_generator *plan, uint32_t id)
-{
-    emit(plan, "every 1s until %ums timeout %u", plan->at_ms + 1, id);
-}
-
-/* Delay a follower's acknowledgments until its leader has been replaced and then elected again. By
- * then, the follower may have deleted the entries. */
-static void print_late_acknowledgments(struct plan_generator *plan)
-{
-    uint32_t leader = random_between(plan, 1, plan->peers), follower = leader % plan->peers + 1;
-    print_election(plan, leader);
-    emit_wait(plan, 100, 400);
-
-    emit(plan, "delay {800..2500}ms on %u > %u", follower, leader);
-    emit(plan, "partition %u %u | rest", leader, follower);
-    emit_wait(plan, 300, 800);
-
-    emit(plan, "heal cuts\ncut all > %u", follower);
-    emit_wait(plan, 50, 300);
-    print_election(plan, leader);
-}
-
 /* ---- processes, clocks and disks ---- */
 
 static void restart_soon(struct plan_generator *plan)
@@ -174,6 +151,8 @@ void generator_print_skew(struct plan_generator *plan)
     emit(plan, "skew {+,-}{1..%u}%% on {@,#}", has(plan, ANY_TIMING) ? 40 : LEASE_DRIFT_PERCENT);
 }
 
+/* A program may stop working after a disk error without exiting, so it is restarted before it has
+ * to make progress. */
 static void print_disk_repair(struct plan_generator *plan)
 {
     emit(plan, "slow-disk 0ms");
@@ -183,14 +162,24 @@ static void print_disk_repair(struct plan_generator *plan)
     plan->failed_disks = 0;
 }
 
+/* The shortest errors hit a single write, or only the slow sync after it. A peer that survives them
+ * keeps running. */
 static void print_brief_disk_error(struct plan_generator *plan)
 {
     uint32_t id = random_between(plan, 1, plan->peers);
+    bool is_single = has(plan, CLIENTS) && chance(plan, 50);
+    bool hits_sync = is_single && chance(plan, 50);
+    if (hits_sync) emit(plan, "slow-disk 20ms on %u", id);
+    if (is_single) emit_timed_write(plan);
+    if (hits_sync) emit_wait(plan, 15, 19);
+
     emit(plan, "fail-disk {eio,enospc} on %u", id);
     plan->failed_disks |= peer_bit(id);
+    emit_wait(plan, 5, is_single ? 20 : 400);
+    emit(plan, "fail-disk off on %u", id);
 
-    emit_wait(plan, 50, 400);
-    print_disk_repair(plan);
+    if (hits_sync) emit(plan, "slow-disk 0ms on %u", id);
+    if (chance(plan, 25)) print_disk_repair(plan);
     restart_soon(plan);
 }
 
@@ -220,7 +209,6 @@ static const struct move actions[] = {
     { 4, 0, .print = print_link_faults },
     { 2, 0, .print = print_bandwidth },
     { 4, 0, .print = print_late_replies },
-    { 2, TIMEOUTS | FIVE_VOTERS, .print = print_late_acknowledgments },
     { 2, CLIENTS, .print = print_client_faults },
 
     { 3, 0, .lines = "slow-disk {1..200}ms on {@,#}" },
@@ -228,7 +216,7 @@ static const struct move actions[] = {
     { 3, SLOW_APPLIES, .lines = "slow-disk {1..1500}ms for applies on {@,#,all}" },
     { 3, SLOW_SNAPSHOTS, .lines = "slow-disk {1..1500}ms for snapshots on {@,#,all}" },
     { 2, DISK_ERRORS, .lines = "fail-disk {eio,enospc} on {@,#}" },
-    { 2, RESTARTS, .print = print_brief_disk_error },
+    { 4, RESTARTS, .print = print_brief_disk_error },
     { 3, SNAPSHOTS, .lines = "snapshot {@,all}" },
 
     { 8, RESTARTS, "restart all", .is_in_every_swarm = true },

@@ -17,6 +17,11 @@ void generator_expect_progress(struct plan_generator *plan)
     expect_leader(plan);
     if (!has(plan, CLIENTS)) return;
 
+    /* a write would help a new leader that needs an entry of its own term to read [R §8] */
+    if (chance(plan, 30))
+        emit(plan, "wait value %u within 20s",
+             FIRST_KEY + random_between(plan, 0, plan->keys_used));
+
     uint32_t key = generator_new_key(plan);
     bool may_fail = !has(plan, RETRIES) || (plan->failed_disks != 0 && !has(plan, DISK_ERRORS));
     /* a client gives up sooner than the course's tester */
@@ -87,10 +92,42 @@ static void print_settling(struct plan_generator *plan, peer_set voters)
     else emit(plan, "wait 1s");
     emit(plan, "end");
 
+    bool is_first = plan->voters == 0; /* otherwise, the repair has stopped the retired peers */
     plan->longest_delay_ms = plan->longest_queue_ms = 0;
     plan->voters = voters;
+    plan->learners = 0;
     generator_count_voters(plan, peer_count(voters));
-    print_retirement(plan);
+    if (is_first) print_retirement(plan);
+}
+
+/* A voter misses its own demotion or removal, and returns. As a learner, it must catch up. Some
+ * leaders refuse to remove themselves, but this peer is isolated, so it does not lead. */
+static void print_departure(struct plan_generator *plan)
+{
+    uint32_t id = generator_choose_peer(plan, plan->voters);
+    bool is_demoted =
+        has(plan, LEARNER_CHANGES) && (!has(plan, SINGLE_CHANGES) || chance(plan, 60));
+    plan->voters &= ~peer_bit(id);
+    generator_count_voters(plan, peer_count(plan->voters));
+
+    emit(plan, "isolate %u", id);
+    generator_expect_progress(plan);
+    emit(plan, "repeat 1\nevery 300ms %s %u", is_demoted ? "demote" : "remove", id);
+    emit(plan, "every 700ms put %u 1", generator_new_key(plan));
+    emit_peers(plan, "expect voters", plan->voters, " within 20s\nend");
+    if (has(plan, SNAPSHOTS) && chance(plan, 50)) emit(plan, "wait 200ms\nsnapshot all");
+
+    emit(plan, "wait {200..600}ms\nheal\nwait {300..900}ms");
+    if (is_demoted) plan->learners |= peer_bit(id);
+    else if (!has(plan, REJOINS | IGNORES_REMOVED)) plan->retired |= peer_bit(id);
+
+    /* Its term may depose a leader once, and the program may then prefer another [T §4.2.3]. */
+    if (has(plan, PRE_VOTE) || has(plan, CHECK_QUORUM)) {
+        expect_logs(plan, "caught up");
+        emit(plan, "expect elections < 3 for 3s");
+    }
+    print_repair(plan);
+    expect_logs(plan, "caught up");
 }
 
 /* ---- lasting faults ---- */
@@ -209,8 +246,8 @@ static void print_hasty_candidate(struct plan_generator *plan)
 static void print_diverged_logs(struct plan_generator *plan)
 {
     emit(plan, "load off\nisolate leader");
-    emit(plan, "repeat 1\nevery 10ms put %u 1 on leader\nwait {20..60}ms\nend",
-         generator_new_key(plan));
+    emit_tail(plan, "leader");
+    emit_wait(plan, 1, 20);
 
     if (has(plan, VOTES) && chance(plan, 40)) {
         emit(plan, "await vote within 1s\npause candidate\nheal");
@@ -269,9 +306,16 @@ static void print_transfer(struct plan_generator *plan)
     emit(plan, "repeat 1\nevery 500ms transfer %u\nexpect leader %u within 15s\nend", id, id);
 }
 
-/* Begin a change, and make some peers miss one of its entries. No other leader gets a turn before
- * the lasting faults: if that one reached only a learner, the learner could block all candidates,
- * and Raft would not guarantee progress. */
+/* Make some peers miss one of the entries of the change that has just been requested. */
+static void print_interruption(struct plan_generator *plan)
+{
+    for (uint32_t entries = random_between(plan, 1, 3); entries > 0; entries--)
+        emit(plan, "await configuration within 200ms");
+    emit_peers(plan, "power-cut", generator_choose_peers(plan, 40), "\nwait 1ms");
+}
+
+/* No other leader gets a turn before the lasting faults: if that one reached only a learner, the
+ * learner could block all candidates, and Raft would not guarantee progress. */
 static void print_interrupted_change(struct plan_generator *plan)
 {
     uint32_t id = random_between(plan, 1, plan->peers);
@@ -285,22 +329,50 @@ static void print_interrupted_change(struct plan_generator *plan)
         emit(plan, "add %u nowait\npromote %u nowait", id, id);
     }
 
-    for (uint32_t entries = random_between(plan, 1, 3); entries > 0; entries--)
-        emit(plan, "await configuration within 200ms");
-    emit_peers(plan, "power-cut", generator_choose_peers(plan, 40), "\nwait 1ms");
-
+    print_interruption(plan);
     print_lasting_faults(plan,
                          &(struct configuration){ .voters = target, .old_voters = plan->voters });
     print_settling(plan, target);
+}
+
+/* One peer gains or loses its vote. It is a voter in the end, because it might refuse to leave. */
+static void print_interrupted_single_change(struct plan_generator *plan)
+{
+    peer_set outside =
+        has(plan, REJOINS) ? peers_up_to(plan->peers) & ~plan->voters : plan->learners;
+    bool can_return = has(plan, REJOINS) || has(plan, LEARNER_CHANGES);
+    if (outside == 0 && !(can_return && has(plan, THREE_VOTERS))) {
+        print_bare_quorum(plan);
+        return;
+    }
+
+    uint32_t id = generator_choose_peer(plan, outside != 0 ? outside : plan->voters);
+    bool is_member = peer_in(plan->learners, id); /* both before and after the change */
+    if (outside != 0) {
+        plan->retired &= ~peer_bit(id);
+        print_repair(plan);
+        emit(plan, "%s %u nowait", is_member ? "promote" : "add", id);
+    } else {
+        is_member = has(plan, LEARNER_CHANGES) && (!has(plan, REJOINS) || chance(plan, 50));
+        emit(plan, "%s %u nowait", is_member ? "demote" : "remove", id);
+    }
+    print_interruption(plan);
+
+    /* If changes wait until they are applied, the only complete log may be a former voter's. */
+    struct configuration both = { .voters = plan->voters ^ peer_bit(id),
+                                  .old_voters = plan->voters };
+    if (has(plan, THESIS_MEMBERSHIP) && (is_member || has(plan, IGNORES_REMOVED)))
+        print_lasting_faults(plan, &both);
+    else emit_wait(plan, 1, 900);
+    print_settling(plan, configuration_voters(&both));
 }
 
 /* A joint phase can end only with the help of an outgoing voter, which needs a snapshot from inside
  * that phase. All incoming voters stay healthy. */
 static void print_joint_snapshot(struct plan_generator *plan)
 {
-    peer_set healthy = plan->voters;
-    while (peer_count(healthy) > configuration_majority(plan->voters))
-        healthy &= ~peer_bit(generator_choose_peer(plan, healthy));
+    peer_set healthy =
+        generator_choose_several(plan, plan->voters, configuration_majority(plan->voters));
     uint32_t outgoing = generator_choose_peer(plan, healthy);
     peer_set target = healthy & ~peer_bit(outgoing);
 
@@ -330,6 +402,7 @@ static const struct move endings[] = {
     { 2, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS, .print = print_narrow_miss },
     { 3, TWO_VOTERS | TRANSFERS | TURNS, .print = print_transfer },
     { 14, FREE_CHANGES | THESIS_MEMBERSHIP | RESTARTS, .print = print_interrupted_change },
+    { 6, SINGLE_CHANGES | TWO_VOTERS | RESTARTS, .print = print_interrupted_single_change },
     { 4, FREE_CHANGES | THREE_VOTERS | SNAPSHOTS | LOGS, .print = print_joint_snapshot },
     { 3, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS | SLOW_WRITES,
       .print = print_unstored_snapshot },
@@ -387,6 +460,10 @@ void generator_print_liveness_phase(struct plan_generator *plan)
         print_true_clocks(plan);
         print_repair(plan);
     }
+
+    bool can_depart = has(plan, SINGLE_CHANGES) || has(plan, LEARNER_CHANGES);
+    if (can_depart && has(plan, THREE_VOTERS | LOGS) && !has(plan, REAL_TIME) && chance(plan, 40))
+        print_departure(plan);
 
     for (uint32_t count = subject_has(plan->kind, HAS_CHEAP_TURNS) ? 2 : 1; count > 0; count--) {
         if (has(plan, TURNS)) expect_leader(plan);

@@ -63,6 +63,12 @@ void generator_print_requests(struct plan_generator *plan)
 {
     do emit_move(plan, requests, COUNT(requests), ALL_MOVES);
     while (chance(plan, 40));
+
+    bool is_flood = has(plan, CHANGES) && chance(plan, 3);
+    for (uint32_t left = is_flood ? random_between(plan, 24, 60) : 0; left > 0; left--) {
+        emit_move(plan, requests, COUNT(requests), ALL_MOVES);
+        if (chance(plan, 30)) emit_wait(plan, 1, 3);
+    }
 }
 
 /* ---- strikes ---- */
@@ -82,6 +88,16 @@ static void print_stragglers(struct plan_generator *plan)
     emit(plan, "delay 0ms on @ > rest");
 }
 
+/* The plan does not know which peer the subject is. */
+static void print_disk_error(struct plan_generator *plan)
+{
+    emit(plan, "fail-disk {eio,enospc} on @");
+    plan->failed_disks = peers_up_to(plan->peers);
+
+    emit_wait(plan, 1, 100);
+    emit(plan, "fail-disk off\nrestart all");
+}
+
 static const struct move strikes[] = {
     { 2, 0, .lines = "isolate @" },
     { 2, 0, .print = print_partition },
@@ -91,6 +107,9 @@ static const struct move strikes[] = {
     { 2, 0, .lines = "delay {10..600}ms on all > @" },
     { 2, 0, .lines = "delay {10..140}ms on @" },
     { 2, 0, .print = print_stragglers },
+    { 1, 0, .lines = "drop {20..60}% on @" },
+    { 1, DISORDER, .lines = "dup {10..25}% reorder delay 0ms..{20..600}ms on @ > rest" },
+    { 1, RESTARTS | TURNS, .print = print_disk_error },
     { 2, 0, .lines = "pause @" },
     { 2, RESTARTS, .lines = "kill @" },
     { 2, RESTARTS, .lines = "power-cut @\nrestart @" },

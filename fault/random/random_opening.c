@@ -77,16 +77,20 @@ static void print_first_entry_conflict(struct plan_generator *plan)
     if (!has(plan, SNAPSHOTS) && !plan->is_graded) print_overtaken_snapshots(plan);
 }
 
-/* A cas fails, the value that it expects is written, and then a late copy of the cas arrives. The
+/* A cas races with the write of the value that it expects, and late copies of both arrive. The
  * values of a load are unique, so there a failed cas can never succeed later. */
-static void print_late_cas(struct plan_generator *plan)
+static void print_late_cas(struct plan_generator *plan, bool has_two_sessions)
 {
     uint32_t key = generator_new_key(plan);
     emit(plan, "put %u 1 expect any result", key);
     emit(plan, "dup 100%% reorder delay 0ms..300ms on clients > all");
-    emit(plan, "cas %u 2 3 expect any result\nheal", key);
 
-    emit(plan, "put %u 2 expect any result\nwait 300ms\nget %u expect any result", key, key);
+    /* operations that overlap belong to different sessions */
+    if (has_two_sessions)
+        emit(plan, "repeat 1\nevery 1s cas %u 2 3\nevery 1s put %u 2\nend\nheal", key, key);
+    else emit(plan, "cas %u 2 3 expect any result\nheal\nput %u 2 expect any result", key, key);
+
+    emit(plan, "wait 300ms\nget %u expect any result", key);
 }
 
 /* A follower acknowledges entries that another leader then replaces. Its replies arrive after the
@@ -120,7 +124,10 @@ void generator_print_opening(struct plan_generator *plan, uint64_t seed,
     else if (suits_all && turn == 2) print_first_entry_conflict(plan);
     else print_quiet_stretch(plan, node);
 
-    if (has(plan, CLIENTS | RETRIES | DISORDER)) print_late_cas(plan);
+    if (has(plan, CLIENTS | RETRIES | DISORDER)) {
+        print_late_cas(plan, false);
+        print_late_cas(plan, true);
+    }
     if (has(plan, FIVE_VOTERS | LOGS | VIRTUAL_CLOCK | ANY_TIMING))
         print_late_acknowledgments(plan);
 }

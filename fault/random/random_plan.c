@@ -20,6 +20,7 @@ static uint32_t choose_size(struct plan_generator *plan, uint64_t seed)
 {
     static const uint32_t usual[] = { 3, 3, 3, 3, 3, 4, 5, 5, 5 }, large[] = { 4, 5, 6, 7, 8, 9 };
     if (seed % 13 == 12) return random_between(plan, 1, 2); /* (RP3) */
+    if (plan->has_rounds && chance(plan, 50)) return 5; /* a minority can then have a follower */
 
     return subject_has(plan->kind, HAS_CHEAP_TURNS) && chance(plan, 40) ? PICK(plan, large)
                                                                         : PICK(plan, usual);
@@ -58,8 +59,10 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed)
             subject_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
     if (subject_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
+    plan->has_rounds &= has(plan, ROUNDS_NEED);
+    bool needs_all_voters = plan->has_opening || plan->has_rounds;
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
-    if (has(plan, CHANGES | TWO_VOTERS) && !plan->has_opening && chance(plan, 30))
+    if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
     emit(plan, "cluster %u seed %llu %s", plan->peers, U(seed), text);
 }
@@ -172,7 +175,7 @@ static void print_mixed_moves(struct plan_generator *plan)
         } else if (chance(plan, requests)) {
             generator_print_requests(plan);
         } else if (plan->is_idle && chance(plan, 25)) {
-            emit(plan, "every 1s until %ums put %u 1", plan->at_ms + 1, generator_new_key(plan));
+            emit_timed_write(plan);
         } else {
             generator_print_action(plan);
         }
@@ -316,6 +319,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
 
     plan.load_keys = 4;
     plan.has_opening = seed % 10 == 5;
+    plan.has_rounds = seed % 7 == 0 && !plan.has_opening && !has(&plan, REAL_TIME);
     plan.peers = choose_size(&plan, seed);
     plan.peers = MAX_OF(plan.peers, node->peers_min);
     struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
@@ -332,6 +336,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
     print_cluster(&plan, seed);
     if (phase.print != NULL) phase.print(&plan, node);
     else if (plan.has_opening) print_opening_and_safety_phase(&plan, seed, node);
+    else if (plan.has_rounds) generator_print_rounds(&plan);
     else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
 
     if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);

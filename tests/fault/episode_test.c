@@ -26,6 +26,7 @@ struct scorer {
 
     uint32_t tries[SITUATION_END], hits[SITUATION_END];
     struct reach_tally tally;
+    struct virtual_nodes *repaired; /* the same nodes without their exposed bug, or NULL */
 };
 
 static enum situation find_situation(const char *name)
@@ -117,18 +118,21 @@ static void run_seed(struct scorer *scorer, struct virtual_nodes *nodes, struct 
         .observer = { .each_event = see_event, .each_message = see_event, .context = scorer }
     };
     runner_run(&config, &plan, NULL, &result);
-    plan_free(&plan);
-    bool is_exposed_bug = nodes != NULL && result.end == PLAN_UNSAFE;
-    if (result.end != PLAN_DONE && !is_exposed_bug)
-        fail_msg("seed %llu: %s", U(seed), result.failure);
     reach_tally_add(&scorer->tally, result.reach);
+
+    if (result.end != PLAN_DONE && scorer->repaired != NULL)
+        runner_run(&(struct runner_config){ .nodes = scorer->repaired }, &plan, NULL, &result);
+    plan_free(&plan);
+    if (result.end != PLAN_DONE) fail_msg("seed %llu: %s", U(seed), result.failure);
 }
 
 /* `aims` is the number of different situations that the episodes of this program aim at. */
-static void check_episodes(struct virtual_nodes *nodes, uint64_t seeds, uint32_t aims)
+static void check_episodes(struct virtual_nodes *nodes, struct virtual_nodes *repaired,
+                           uint64_t seeds, uint32_t aims)
 {
     static struct scorer scorer;
     memset(&scorer, 0, sizeof(scorer));
+    scorer.repaired = repaired;
     struct node_traits traits = nodes != NULL ? runner_probe(nodes) : (struct node_traits){ 0 };
     for (uint64_t seed = 1; seed <= seeds; seed++) run_seed(&scorer, nodes, traits, seed);
 
@@ -150,7 +154,7 @@ static void check_episodes(struct virtual_nodes *nodes, uint64_t seeds, uint32_t
 static void episodes_work_with_our_raft(void **state)
 {
     UNUSED(state);
-    check_episodes(NULL, 400, 10);
+    check_episodes(NULL, NULL, 400, 10);
 }
 
 /* Only this program has slow applies, which some episodes need. It must not prevent the elections
@@ -164,12 +168,16 @@ static void episodes_work_with_etcd(void **state)
     bool has_path = fscanf(build, "%4095[^\n]", path) == 1;
     if (pclose(build) != 0 || !has_path) skip_for_package("golang-etcd-server-dev");
 
-    struct virtual_nodes *nodes;
+    struct virtual_nodes *nodes, *repaired;
     char command[PATH_MAX + 64];
     snprintf(command, sizeof(command), "'%s' -expose unapplied-change", path);
     struct virtual_program program = { .command = command };
     assert_int_equal(virtual_nodes_open(program, &nodes), ERR_OK);
-    check_episodes(nodes, 300, 13);
+    snprintf(command, sizeof(command), "'%s'", path);
+    assert_int_equal(virtual_nodes_open(program, &repaired), ERR_OK);
+
+    check_episodes(nodes, repaired, 300, 13);
+    virtual_nodes_close(repaired);
     virtual_nodes_close(nodes);
 }
 

@@ -7,6 +7,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 
+#include <regex.h>
 #include <string.h>
 
 enum {
@@ -55,6 +56,7 @@ static void plans_suit_any_combination_of_traits(void **state)
                                       .needs_order = bits & 4,
                                       .is_volatile = bits & 8,
                                       .removes_for_good = bits & 16,
+                                      .checks_quorum = bits & 32,
                                       .only_elects = seed % 7 == 0,
                                       .election_ms = (uint32_t[]){ 0, 10, 30000 }[seed % 3],
                                       .members = (uint32_t)(bits >> 32) | (seed % 2 ? PAPER : 0) };
@@ -161,6 +163,51 @@ static void few_plans_have_one_or_two_nodes(void **state)
     assert_in_range(small, 1, 10); /* (RP3) */
 }
 
+/* ---- draws ---- */
+
+#define LINE "[^\n]*\n"
+#define LASTING_CUT "\ncut [1-5] > [1-5]\nexpect leader"
+
+/* Some plans for such a node have lines that match the pattern, unless it `is_forbidden`. */
+static const struct draw {
+    const char *name, *pattern;
+    uint32_t members;
+    bool checks_quorum, is_forbidden;
+} draws[] = {
+    { "read before any write", "\nexpect leader" LINE "wait value", .members = PAPER },
+    { "peer outlives a disk error", "fail-disk off on .\nat [0-9]+ms restart", .members = PAPER },
+    { "only a sync fails", "slow-disk 20ms" LINE LINE "at [0-9]+ms fail-disk e", .members = PAPER },
+    { "dozens of entries in a tail", "\nevery 2ms put" LINE "wait [5-7].ms", .members = PAPER },
+    { "learner stays", "\nevery 300ms demote" LINE LINE "expect voters", .members = SINGLE },
+    { "interrupted promotion", "\npromote . nowait\n(await" LINE ")+power-cut", .members = SINGLE },
+    { "flood of requests", "nowait\n([^\n]*nowait\n){20}", .members = SINGLE },
+    { "change in a round", " on [1-5] nowait\nevery 1s put 1 ", .members = SINGLE },
+    { "leader outlasts a former voter", "elections < 3", SINGLE, .checks_quorum = true },
+    { "former voter may disturb", "elections < 3", SINGLE, .is_forbidden = true },
+    { "partial cuts with check_quorum", LASTING_CUT, THESIS, .checks_quorum = true },
+    { "no partial cuts without it", LASTING_CUT, THESIS, .is_forbidden = true },
+};
+
+static void plans_make_the_draw(void **state)
+{
+    const struct draw *draw = *state;
+    struct node_traits traits = { .is_virtual = true,
+                                  .checks_quorum = draw->checks_quorum,
+                                  .members = draw->members };
+    regex_t pattern;
+    assert_int_equal(regcomp(&pattern, draw->pattern, REG_EXTENDED | REG_NOSUB), 0);
+
+    bool is_found = false;
+    for (uint64_t seed = 1; seed <= 500 && !is_found; seed++) {
+        char *text = random_plan_for_nodes(seed, &traits);
+        is_found = regexec(&pattern, text, 0, NULL, 0) == 0;
+        free(text);
+    }
+
+    regfree(&pattern);
+    assert_int_equal(is_found, !draw->is_forbidden);
+}
+
 /* ---- verdicts ---- */
 
 static bool passes(uint64_t seed, const struct node_traits *traits, struct features features,
@@ -170,7 +217,7 @@ static bool passes(uint64_t seed, const struct node_traits *traits, struct featu
     struct plan plan = plan_for(seed, traits);
     plan.settings.features = features;
     plan.settings.features.pre_vote |= (traits->members & STATE_BIT(PRE_VOTE)) != 0;
-    plan.settings.noop_on_election = (traits->members & STATE_ANY_CHANGES) != 0 || seed % 5 < 3;
+    plan.settings.noop_on_election = (traits->members & STATE_ANY_CHANGES) != 0 || seed % 3 < 2;
 
     runner_run(&(struct runner_config){ .bug = bug }, &plan, NULL, &result);
     plan_free(&plan);
@@ -182,12 +229,16 @@ static bool passes(uint64_t seed, const struct node_traits *traits, struct featu
 static void correct_raft_passes_with_any_features(void **state)
 {
     UNUSED(state);
-    static const uint32_t members[] = { PAPER | STATE_BIT(SNAPSHOTS), SINGLE, THESIS };
+    static const uint32_t members[] = { PAPER | STATE_BIT(SNAPSHOTS), SINGLE, THESIS,
+                                        SINGLE | STATE_BIT(THESIS_MEMBERSHIP),
+                                        SINGLE | STATE_BIT(THESIS_MEMBERSHIP) |
+                                            STATE_BIT(PRE_VOTE) };
     for (uint64_t seed = 1; seed <= SHORT_OR_LONG(48, 2000); seed++) {
         struct features features = { seed & 1, seed & 2, seed & 4 ? READS_INDEX : READS_LOG };
         struct node_traits traits = { .is_virtual = true,
                                       .removes_for_good = seed & 8,
                                       .can_retry = seed & 16,
+                                      .checks_quorum = features.check_quorum && (seed & 32),
                                       .members = members[seed % COUNT(members)] };
         if (!passes(seed, &traits, features, NULL)) fail_msg("seed %llu fails", U(seed));
     }
@@ -227,6 +278,7 @@ int main(void)
         cmocka_unit_test(correct_raft_passes_with_any_features),
     };
     GROUP_TESTS(tests);
+    GROUP_ROWS(draws, name, plans_make_the_draw);
 
     for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
         bool applies = bug != bug_find("skip-large-entry"); /* their loads have small values */

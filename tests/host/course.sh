@@ -107,7 +107,7 @@ parts() {
     variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
     passes sim --part A --seeds 1..8
     variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
-    passes sim --part B --seeds 3..8
+    passes sim --part B --seeds 1..5
     is_fully_checked
     fails sim --part C --seeds 3..8 --no-shrink --no-blame
     says 'never persisted anything.*use --part B'

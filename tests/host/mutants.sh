@@ -15,6 +15,32 @@ hardest_are_found() {
     "$root/tests/mutants/hardest.py" "$root/build/release/ringside" "$work"
 }
 
+# is_found PATTERN SED: seeds find this change of the template, which plans with a fixed order of steps would miss.
+is_found() {
+    sed "$2" "$root/examples/raft.py" >node.py
+    ! "$root/build/release/ringside" sim --node 'python3 node.py' --seeds 1..300 --no-shrink >out 2>&1 || fail 'the bug passes'
+    says "failure: .*$1"
+}
+
+read_that_needs_a_write_is_found() {
+    is_found 'wait value' '/^        command = json.dumps/i\
+        if operation == "read" and self.log[-1][0] != self.current_term: return'
+}
+
+repeated_cas_is_found_despite_sessions() {
+    is_found 'not linearizable' '/^        request = client, msg_id/a\
+        session = client, "last", msg_id >> 20\
+        if msg_id < self.answers.get(session, 0): return\
+        self.answers[session] = msg_id\
+        if self.answers.get(request, {}).get("type") == "error": del self.answers[request]'
+}
+
+old_reply_is_found_despite_a_clamp() {
+    is_found 'early commit' '/if self.role != LEADER or term < self.current_term:/c\
+        index = min(index, len(self.log) - 1)\
+        if self.role != LEADER:'
+}
+
 stalls_name_the_broken_step() {
     "$root/tests/mutants/stalls.py" "$root/build/release/ringside" raft.py
 
@@ -52,5 +78,6 @@ error_of_ringside_finds_nothing() {
 }
 
 [ $# != 0 ] || set -- hardest_are_found stalls_name_the_broken_step \
+    read_that_needs_a_write_is_found repeated_cas_is_found_despite_sessions old_reply_is_found_despite_a_clamp \
     found_and_listed_mutants_pass wrong_list_fails error_of_ringside_finds_nothing
 run_tests needs_go "$@"

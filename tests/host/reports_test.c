@@ -363,8 +363,9 @@ int main(void)
     GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
 
     TESTS_IN(BOTH_RUNS, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
-             "* joint-quorum", "* one-tally-of-votes", "* changes-overlap thesis_membership",
-             "* has-pre-votes *", "* one-half *", "* raft retries", "own_messages_*", "evidence_*");
+             "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
+             "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
+             "* raft retries", "own_messages_*", "evidence_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("reports");
 }

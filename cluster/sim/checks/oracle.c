@@ -673,7 +673,7 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
 
 void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer)
 {
-    /* In any other case, the quorum may be one of a configuration that this report does not show. */
+    /* otherwise, the quorum may belong to a configuration that this report does not show */
     uint64_t index = peer->commit_index, term = stored_term(&oracle->committed, index);
     bool has_counted = peer->role == LEADER && term == peer->term && !is_bootstrapping(oracle);
     if (!has_counted || !is_same_configuration(&oracle->in_use[peer->self], &peer->configuration))

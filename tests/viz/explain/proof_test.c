@@ -157,11 +157,11 @@ static const struct mistake_row {
 } mistake_rows[] = {
     { "a late rejection moves nextIndex",
       "next-below-match",
-      "23..23",
+      "54..54",
       { "Cause: leader ", " moves nextIndex back" } },
     { "a reordered acknowledgment names its fault",
       "match-goes-back",
-      "1..1",
+      "3..3",
       { "\nFault: ", "will arrive after a newer one" } },
     { "a follower ignores a snapshot",
       "term-from-snapshot",
@@ -169,11 +169,11 @@ static const struct mistake_row {
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "29..29",
+      "3..3",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
-      "322..322",
+      "327..327",
       { "\nCause: ", " installs a snapshot" } },
 };
 
