@@ -6,21 +6,32 @@ With --serializable, reads need no quorum. Other options, such as --unsafe-no-fs
 import json
 import sys
 from base64 import b64decode, b64encode
+from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import urlopen
 
 import ringside
 
 
+def removals(peer):
+    return Path(f"../../removals-{peer.name}")  # all peers share this folder
+
+
+def port(peer):
+    """A joining etcd looks up its ID by its URL. With the old URL, it could get its removed ID."""
+    return 2380 + (removals(peer).stat().st_size if removals(peer).exists() else 0)
+
+
 def url(peer):
-    return f"http://{peer.address}:2380"
+    return f"http://{peer.address}:{port(peer)}"
 
 
 def start(me, peers):
     cluster = ",".join(f"{peer.name}={url(peer)}" for peer in peers)
     return ["etcd", "--name", me.name, "--initial-cluster", cluster, "--logger", "zap",
             "--initial-cluster-state", "existing" if me.is_added else "new",
-            "--listen-peer-urls", "http://0.0.0.0:2380", "--initial-advertise-peer-urls", url(me),
+            "--listen-peer-urls", f"http://0.0.0.0:{port(me)}",
+            "--initial-advertise-peer-urls", url(me),
             "--snapshot-count", 100,
             *(option for option in sys.argv[1:] if option != "--serializable")]
 
@@ -83,6 +94,8 @@ def add_member(peer):
 def remove_member(peer):
     if member := find_member(peer):
         reconfigure("cluster/member/remove", ID=member)
+    with removals(peer).open("a") as file:
+        file.write(".")
 
 
 def transfer(peer):
