@@ -21,8 +21,8 @@ if "starves" in sys.argv:
             while True:
                 os.sched_yield()
 if "stops-child" in sys.argv and os.fork() == 0:
-    os.kill(os.getpid(), signal.SIGSTOP)
-    os._exit(0)
+    while True:
+        os.kill(os.getpid(), signal.SIGSTOP)
 
 
 def freeze():
