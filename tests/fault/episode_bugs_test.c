@@ -169,6 +169,17 @@ static bool finds_bug(const struct program *buggy, const struct program *correct
     return is_found;
 }
 
+/* Only followers write in the background. Their entries are replaced only if they were in a
+ * minority with their leader. */
+static bool is_worth_a_try(const struct row *row, const char *text, const char *begin)
+{
+    if (strcmp(row->bug, "stale-write") != 0) return true;
+
+    const char *partition = strstr(begin, "partition leader");
+    return strstr(text, "cluster 5 ") != NULL && partition != NULL &&
+           partition < strstr(begin, END);
+}
+
 static void episode_finds_its_bug(void **state)
 {
     const struct row *row = *state;
@@ -181,8 +192,9 @@ static void episode_finds_its_bug(void **state)
     for (uint64_t seed = 1; seed <= SEEDS && tries < TRIES_MAX && !is_found; seed++) {
         char *text = plan_for(&correct, seed);
         const char *begin = strstr(text, comment);
-        tries += begin != NULL;
-        is_found = begin != NULL && finds_bug(&buggy, &correct, text, begin);
+        bool is_tried = begin != NULL && is_worth_a_try(row, text, begin);
+        tries += is_tried;
+        is_found = is_tried && finds_bug(&buggy, &correct, text, begin);
         free(text);
     }
 

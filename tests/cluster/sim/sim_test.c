@@ -307,14 +307,14 @@ static void look_for_late_vote(void *context, const struct trace_event *event)
     vote_was_late |= event->kind == TRACE_VOTE_STALE && event->term >= event->a + 4;
 }
 
-/* In many random plans, a vote arrives several terms late. This happens in half of the plans that
+/* In many random plans, a vote arrives several terms late. This happens in a third of the plans that
  * delay messages to a candidate, but only in a tenth of the others. */
 static void votes_arrive_several_terms_late(void **state)
 {
     UNUSED(state);
     const struct runner_config config = { .observer.each_event = look_for_late_vote };
     uint32_t plans = 0, late = 0;
-    for (uint64_t seed = 1; plans < 40; seed++) {
+    for (uint64_t seed = 1; plans < 140; seed++) {
         struct parse_error error;
         struct run_result outcome;
         struct plan plan;

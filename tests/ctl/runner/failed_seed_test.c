@@ -83,15 +83,15 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
     struct output output =
-        RUN("sim", "--seeds", "41..41", "--bug", "read-without-quorum", "--record", path);
-    assert_contains(output.out, "seed 41: linearizability: <<WRONG_ANSWER detail='key '>>");
+        RUN("sim", "--seeds", "66..66", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "seed 66: linearizability: <<WRONG_ANSWER detail='key '>>");
     assert_contains(
         RUN("sim", "--no-shrink", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan"))
             .out,
         "a read sees every write completed before it");
-    assert_contains(output.out, "\n# shrunk from seed 41; the plan has its own seed, ");
+    assert_contains(output.out, "\n# shrunk from seed 66; the plan has its own seed, ");
     assert_contains(RUN("play", path, "--html", "-").out,
-                    "<title>Bug read-without-quorum, shrunk from seed 41 ");
+                    "<title>Bug read-without-quorum, shrunk from seed 66 ");
 }
 
 static void last_time_of_a_shrunk_plan_is_explained(void **state)

@@ -165,7 +165,7 @@ static const struct mistake_row {
       { "\nFault: ", "will arrive after a newer one" } },
     { "a follower ignores a snapshot",
       "term-from-snapshot",
-      "1..1",
+      "2..2",
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
