@@ -307,8 +307,8 @@ static void look_for_late_vote(void *context, const struct trace_event *event)
     vote_was_late |= event->kind == TRACE_VOTE_STALE && event->term >= event->a + 4;
 }
 
-/* In many random plans, a vote arrives several terms late. This happens in a third of the plans that
- * delay messages to a candidate, but only in a tenth of the others. */
+/* In many random plans, a vote arrives several terms late. This happens in a third of the plans
+ * that delay messages to a candidate, but only in a tenth of the others. */
 static void votes_arrive_several_terms_late(void **state)
 {
     UNUSED(state);
