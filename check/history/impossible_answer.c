@@ -102,7 +102,6 @@ static struct reason explain_unwritten(const struct operation *const *operations
     for (size_t i = 0; i < count && reason.kind != REASON_WRITE_FAILED; i++) {
         const struct operation *write = operations[i];
         if (write == subject || write->op == OPERATION_GET || !can_produce(write, value)) continue;
-        if (!operation_may_write(write) && write->status != HISTORY_FAIL) continue;
 
         bool is_later = write->call_ns > subject->return_ns;
         reason.kind = is_later ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;

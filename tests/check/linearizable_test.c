@@ -259,6 +259,9 @@ static const struct report_row {
     { "report: the only write failed", "put 1 @1-2; put 2 @3-4!; get 2 @5-6",
       "not linearizable: key k: operation 3 read 2, but no write of that value had succeeded: "
       "operation 2 failed\n" },
+    { "report: the only write was a cas that saw another value", "cas 1 2 no @1-2; get 2 @3-4",
+      "not linearizable: key k: operation 2 read 2, but no write of that value had succeeded: "
+      "operation 1 failed\n" },
     { "report: a value that was written later", "get 1 @1-2; put 1 @3-?",
       "not linearizable: key k: operation 1 read 1, but no write of that value had begun\n"
       "  operation 1  client 1        0ns ..      1ns  get k: 1\n" },
