@@ -18,6 +18,7 @@ enum { SEEDS_TRIED = 20, FEW_SEEDS = 3 };
 enum { THOROUGH_TURNS = 150000 };
 /* A storm or a hang takes seconds to recognize, so stop after so many of them. */
 enum { SLOW_FAILURES_MAX = 4 };
+enum { CORRECT_RUNS = 20 }; /* of Ringside's Raft, to show that a plan allows progress */
 
 struct shrink {
     struct runner_config config;
@@ -30,6 +31,8 @@ struct shrink {
     const struct step *failed_step;
     /* the steps before the failed one that are not faults, as text */
     char *non_faults;
+    /* Ringside's Raft passes the original even if new leaders append no empty entry */
+    bool needs_no_noop;
     uint32_t runs_left, slow_failures;
     uint64_t node_turns; /* of a user's nodes, in all runs so far */
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
@@ -91,6 +94,9 @@ static bool correct_raft_passes(const struct shrink *shrink, const struct plan *
 
     bool has_passed = true;
     for (int i = 0; i < seeds && has_passed; i++, copy.seed++) {
+        /* without it, a correct Raft may leave its last entries uncommitted [R §5.4.2] */
+        if (shrink->needs_no_noop && i == seeds / 2) copy.settings.noop_on_election = false;
+
         struct run_result outcome;
         runner_run(shrink->correct, &copy, NULL, &outcome);
         has_passed = outcome.end == PLAN_DONE && attempt_list_find_lack(&outcome.attempts) == NULL;
@@ -181,20 +187,33 @@ static uint32_t count_lasting_faults(const struct plan *plan, uint32_t end, enum
     return count;
 }
 
-/* Return the number of steps before line `end` that let a cluster settle, plus the time that they
- * wait. Without them, a correct Raft may leave its last entries uncommitted [R §5.4.2]. */
-static uint64_t measure_settling(const struct plan *plan, uint32_t end)
+/* What lets a cluster settle after the last fault or repair. */
+struct settling {
+    uint32_t operations, expectations;
+    uint64_t wait_ns;
+};
+
+static struct settling measure_settling(const struct plan *plan, uint32_t end)
 {
-    uint64_t sum = 0;
+    struct settling settling = { 0 };
     for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
         const struct step *step = &plan->steps[i];
         const struct command *command = step->command;
-        if (command != NULL)
-            sum += verb_is_operation(command->verb) ||
-                   (command->verb == VERB_LOAD && command->load.ops == 0);
-        else if (step->kind != STEP_AT) sum += 1 + step->time_ns;
+        bool is_pause = step->kind == STEP_WAIT && step->time_ns > 0;
+
+        if (is_pause) settling.wait_ns += step->time_ns;
+        else if (command == NULL)
+            settling.expectations += step->kind == STEP_EXPECT || step->kind == STEP_WAIT;
+        else if (verb_is_operation(command->verb)) settling.operations++;
+        else if (command->verb != VERB_LOAD) settling = (struct settling){ 0 };
     }
-    return sum;
+    return settling;
+}
+
+static bool settles_as_well(struct settling candidate, struct settling original)
+{
+    return candidate.operations >= original.operations &&
+           candidate.expectations >= original.expectations && candidate.wait_ns >= original.wait_ns;
 }
 
 /* Return true if any correct Raft should make progress in `plan`, which has failed in line `end`.
@@ -202,12 +221,11 @@ static uint64_t measure_settling(const struct plan *plan, uint32_t end)
  * and has other timeouts. */
 static bool allows_progress(const struct shrink *shrink, const struct plan *plan, uint32_t end)
 {
-    enum { CORRECT_RUNS = 20 };
     const struct step *failed = shrink->failed_step;
     bool needs_commit =
         failed != NULL && (failed->command != NULL || failed->expect != EXPECT_LEADER);
-    if (needs_commit &&
-        measure_settling(plan, end) < measure_settling(&shrink->original, failed->line))
+    if (needs_commit && !settles_as_well(measure_settling(plan, end),
+                                         measure_settling(&shrink->original, failed->line)))
         return false;
 
     for (enum verb verb = 0; verb < VERB_COUNT; verb++)
@@ -657,6 +675,12 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
     if (!parse_plan(text, &shrink.original)) return shrink.text;
     if (correct != NULL && !correct_raft_passes(&shrink, &shrink.original, 1))
         shrink.correct = NULL;
+
+    shrink.needs_no_noop =
+        shrink.correct != NULL && config->nodes != NULL && failed->end == PLAN_UNMET;
+    if (shrink.needs_no_noop)
+        shrink.needs_no_noop = correct_raft_passes(&shrink, &shrink.original, 2);
+
     for (size_t i = 0; i < shrink.original.count; i++)
         if (shrink.original.steps[i].line == failed->line)
             shrink.failed_step = &shrink.original.steps[i];
