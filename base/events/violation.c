@@ -239,6 +239,8 @@ struct violation_text violation_describe(const struct violation *violation)
     const char *text = reasons[violation->reason].text;
     if (violation_kind(violation) == FAILURE_INTERNAL_ERROR) /* the detail includes the text */
         text = violation->peer != PEER_NONE ? "peer {peer} stopped: {detail}" : "{detail}";
+    if (violation->reason == VIOLATION_STEP_FAILED && violation_stall_details(violation)[0] != '\0')
+        text = "{detail}; line {line}: {subject}"; /* a stall begins with its cause */
     struct placed placed = expand(&out, violation, text);
 
     if (violation->entry.holder != PEER_NONE) {

@@ -319,6 +319,7 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
         check_configuration_in_log,
     };
     remember_clock(safety, event);
+    remember_power_cuts(safety, event);
     if (event->self == 0 || event->self > PEER_MAX) return false;
 
     if (event->kind == TRACE_TRAFFIC && safety->storms == NULL) safety->storms = storms_new();

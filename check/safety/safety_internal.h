@@ -90,6 +90,7 @@ struct safety {
     enum subject_kind subject; /* as far as the events show it */
     state_set reported;        /* see struct coverage */
     bool has_half_commits;
+    peer_set unpowered;         /* the peers that have lost power since they last stored anything */
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     uint64_t transfer_term;     /* the last term whose leader has sent TimeoutNow */
     struct observed_quorum quorums[PEER_MAX + 1];
@@ -149,6 +150,7 @@ void remember_quorum(struct safety *safety, const struct trace_event *event);
 
 /* Turn on the optional rules that a user's node declares. */
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event);
+void remember_power_cuts(struct safety *safety, const struct trace_event *event);
 /* Return the nodes that may have voted for the winner of a BECAME_LEADER event (Y6). */
 peer_set infer_votes(const struct safety *safety, const struct trace_event *event);
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined

@@ -22,6 +22,15 @@ void adopt_declared_rules(struct safety *safety, const struct trace_event *event
     safety->rules.features.pre_vote |= coverage_has(coverage, COVERAGE_PRE_VOTE);
 }
 
+void remember_power_cuts(struct safety *safety, const struct trace_event *event)
+{
+    if (event->self > PEER_MAX || event->other > PEER_MAX) return;
+
+    if (event->kind == TRACE_KILLED && event->is_power_cut)
+        safety->unpowered |= peer_bit(event->other);
+    if (event->kind == TRACE_STORED) safety->unpowered &= ~peer_bit(event->self);
+}
+
 uint32_t safety_node_problems(const struct safety *safety)
 {
     return safety->node_problems;
@@ -58,8 +67,15 @@ static void explain_small_quorum(const struct safety *safety, struct violation *
         add_remark(violation, "if the voters have changed, report `voters`");
 }
 
+static void name_power_cut(const struct safety *safety, struct violation *violation)
+{
+    if (peer_in(safety->unpowered, violation->peer))
+        add_remark(violation, "it had a power cut, which loses data that is not synced");
+}
+
 static void explain_shorter_log(const struct safety *safety, struct violation *violation)
 {
+    name_power_cut(safety, violation);
     if (!(safety->reported & STATE_BIT(DURABLE)))
         add_remark(violation,
                    "if the node reports entries before they are on disk, report `durable`");
@@ -83,10 +99,9 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
     case VIOLATION_COMMIT_NOT_ON_DISK:
     case VIOLATION_FORGETS_HELD_ENTRY: explain_shorter_log(safety, violation); break;
     case VIOLATION_TERM_FORGOTTEN:
-    case VIOLATION_TERM_NOT_RESTORED:
-        if (violation->other_term == 0)
-            add_remark(violation, "random plans do not restart a node that declares `volatile`");
-        break;
+    case VIOLATION_VOTE_FORGOTTEN:
+    case VIOLATION_VOTE_NOT_RESTORED:
+    case VIOLATION_TERM_NOT_RESTORED: name_power_cut(safety, violation); break;
     case VIOLATION_TOO_FEW_PRE_VOTES:
         if (!(safety->reported & (STATE_BIT(PRE_VOTES) | STATE_BIT(TIMEOUT_NOW))))
             add_remark(violation,

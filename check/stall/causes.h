@@ -19,7 +19,8 @@ cause_finder cause_wanted_leader, cause_hopeless_clients, cause_no_member;
 cause_finder cause_no_timers, cause_no_heartbeats, cause_same_timers, cause_held_messages;
 
 /* In causes_of_behavior.c. They also need facts.evidence. */
-cause_finder cause_lost_leader, cause_changing_leaders, cause_disruptions, cause_overload;
+cause_finder cause_lost_leader, cause_changing_leaders, cause_higher_term, cause_disruptions,
+    cause_overload;
 cause_finder cause_former_leader, cause_lost_election;
 cause_finder cause_idle_candidates, cause_held_back, cause_timers_running;
 

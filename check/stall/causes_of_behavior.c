@@ -109,13 +109,17 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
 static void add_ends(struct diagnosis *diagnosis, uint32_t count)
 {
     struct finding ends[REIGNS_MAX], best = { .kind = FINDING_NONE };
-    uint32_t times[FINDING_NONE + 1] = { 0 };
+    uint32_t times[FINDING_NONE + 1] = { 0 }, unexplained = 0;
     for (uint32_t age = 0; age < count; age++) {
         ends[age] = explain_end(diagnosis, evidence_ended_reign(diagnosis->facts.evidence, age));
+        unexplained += ends[age].kind == FINDING_NONE;
         if (ends[age].kind != FINDING_NONE && ++times[ends[age].kind] > times[best.kind])
             best = ends[age];
     }
     if (best.kind == FINDING_NONE) return;
+
+    /* one fault does not explain why many other leaders have failed */
+    if (times[best.kind] == 1 && unexplained >= REPETITIONS_MIN) return;
 
     bool goes_on = facts_count_recent_reigns(&diagnosis->facts, diagnosis->question.wait.ns) > 0;
     if (times[best.kind] >= REIGNS_MIN && goes_on)
@@ -161,6 +165,27 @@ void cause_changing_leaders(struct diagnosis *diagnosis)
 {
     uint32_t count = facts_count_recent_reigns(&diagnosis->facts, diagnosis->question.wait.ns);
     if (count >= REIGNS_MIN) add_ends(diagnosis, count);
+}
+
+/* One reply from such a peer should bring the whole cluster to its term [R §5.1]. */
+void cause_higher_term(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint32_t count =
+        MIN_OF(facts_count_recent_reigns(facts, 0),
+               evidence_count_ended_reigns(facts->evidence, facts->evidence->fault_ns));
+    if (count < REPETITIONS_MIN) return;
+
+    peer_set above = diagnosis->working & configuration_members(&diagnosis->configuration);
+    for (uint32_t age = 0; age < count; age++) {
+        const struct reign *reign = evidence_ended_reign(facts->evidence, age);
+        above &= reign->above & support_of(diagnosis, speed_obstacle, reign->leader);
+    }
+    if (above == 0) return;
+
+    diagnosis_add_effect(diagnosis, CLUSTER_FINDING(NO_LASTING_LEADER));
+    diagnosis_add(diagnosis, (struct finding){ FINDING_HIGHER_TERM, above, .count = count });
+    diagnosis->stuck = evidence_ended_reign(facts->evidence, 0)->leader;
 }
 
 void cause_disruptions(struct diagnosis *diagnosis)

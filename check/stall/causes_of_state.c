@@ -424,6 +424,9 @@ void cause_slow_candidate(struct diagnosis *diagnosis)
     if (diagnosis->can_commit || diagnosis->electable == 0) return;
     if (!facts_has_timers(&diagnosis->facts) || are_all_waiting(diagnosis)) return;
 
+    /* elections are not the problem while a leader stays in office */
+    if (peer_in(diagnosis->connected, diagnosis->leader) && !do_leaders_change(diagnosis)) return;
+
     /* one candidate with good links would be enough */
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         if (peer_in(diagnosis->electable, id) && slow_peers(diagnosis, id, 0) == 0) return;

@@ -54,6 +54,15 @@ static struct pair with_peer(struct pair pair, enum exchange_kind kind, uint32_t
 
 /* ---- any request ---- */
 
+/* Return true if no leader has ever sent the peer a request, so that a wait explains nothing. */
+static bool is_always_skipped(const struct pair *pair)
+{
+    for (uint32_t id = 1; id <= pair->facts->slots; id++)
+        if (exchanges_get(pair->past->exchanges, EXCHANGE_OTHER, id, pair->id)->requests.count > 0)
+            return false;
+    return true;
+}
+
 static struct finding sends_in_parallel(const struct pair *pair)
 {
     const struct broadcast *rounds =
@@ -70,8 +79,9 @@ static struct finding sends_in_parallel(const struct pair *pair)
         if (!waits || peer_in(round->receivers, pair->id)) continue;
 
         if (round->first.kind == MESSAGE_VOTE_REQUEST)
-            return FINDING(SEQUENTIAL_VOTES, pair->actor, .other = absent);
-        return FINDING(SEQUENTIAL_APPENDS, pair->actor, .other = absent);
+            return FINDING(SEQUENTIAL_VOTES, pair->actor, .other = absent, .count = pair->id);
+        if (!is_always_skipped(pair))
+            return FINDING(SEQUENTIAL_APPENDS, pair->actor, .other = absent, .count = pair->id);
     }
     return nothing;
 }
@@ -129,6 +139,13 @@ static struct refusal last_votes(const struct pair *pair)
         votes = (struct refusal){ replies->last.granted ? FINDING_NONE : FINDING_REFUSES,
                                   { replies->count, replies->last.time_ns },
                                   replies->last.term };
+
+    /* many voters fill in their reply before they adopt the candidate's term */
+    const struct message_event *request = &pair->exchange->requests.last;
+    bool answers_last = replies->last.is_from_node && replies->last.time_ns >= request->time_ns;
+    if (answers_last && pair->facts->peer[pair->id].term >= request->term)
+        votes.term = MAX_OF(votes.term, request->term);
+
     if (!is_recent(pair, votes.times.last_ns)) votes.times.count = 0;
     return votes;
 }
@@ -195,6 +212,10 @@ static struct finding heartbeat_is_in_time(const struct pair *pair)
     bool is_usual = reign->begun_ns + 2 * reign->silence_ns < reign->ended_ns;
     uint64_t limit_ns = facts_election_ns(pair->facts) / 3;
     if (limit_ns == 0) limit_ns = is_usual ? 2 * SHORTEST_TIMEOUT_NS : SHORTEST_TIMEOUT_NS;
+
+    /* even a short timeout is in order if no second request has ever come */
+    bool is_whole_reign = reign->begun_ns + REACTION_NS + reign->silence_ns >= reign->ended_ns;
+    if (is_whole_reign) limit_ns = MIN_OF(limit_ns, SHORTEST_TIMEOUT_NS / 2);
     if (reign->silence_ns < limit_ns) return nothing;
 
     return FINDING(RARE_HEARTBEATS, pair->actor, .other = reign->rival,
@@ -304,7 +325,14 @@ static struct finding entry_is_stored(const struct pair *pair)
 {
     uint64_t stored = pair->facts->peer[pair->id].durable_index;
     if (!knows(pair, STATE_BIT(LOG)) || stored >= due_entry(pair)) return nothing;
-    return about_entry(pair, FINDING_NOT_STORED, stored + 1);
+
+    uint64_t last = pair->facts->peer[pair->id].last_index;
+    if (last > stored || pair->exchange->sent_index > last)
+        return about_entry(pair, FINDING_NOT_STORED, stored + 1);
+    if (is_recent(pair, pair->exchange->opaque_ns))
+        return about_entry(pair, FINDING_LACKS_ENTRY, last + 1);
+    return FINDING(WITHHELD, pair->actor, .other = pair->id, .count = last + 1,
+                   .duration_ns = pair->patience_ns);
 }
 
 static bool has_accepted(const struct pair *pair)
@@ -455,36 +483,65 @@ static bool concerns(const struct chain_step *step, const struct pair *pair, pee
     return support_is_unhindered(pair->diagnosis, pair->actor, pair->id);
 }
 
-/* Add the first missing step that costs the actor its quorum, or a peer that the caller needs. */
+/* The peers that an actor depends on. */
+struct supporters {
+    peer_set left;   /* those at which all steps so far have happened */
+    peer_set needed; /* those that no quorum can replace */
+};
+
+static bool has_all_needed(struct supporters supporters)
+{
+    return (supporters.needed & ~supporters.left) == 0;
+}
+
+/* Remove the supporters at which a step has not happened. Return the finding about the first needed
+ * one, or else about the first one, together with all peers that have the same finding. */
+static struct finding check_step(const struct chain_step *step, struct pair pair,
+                                 enum exchange_kind kind, struct supporters *supporters)
+{
+    struct finding missing = nothing;
+    for (uint32_t id = 1; id <= pair.facts->slots; id++) {
+        pair = with_peer(pair, kind, id);
+        if (!concerns(step, &pair, supporters->needed)) continue;
+
+        struct finding finding = step->check(&pair);
+        if (finding.kind == FINDING_NONE) continue;
+
+        bool is_first_needed = peer_in(supporters->needed, id) && has_all_needed(*supporters);
+        if (finding_equals(&missing, &finding)) missing.peers |= finding.peers;
+        else if (missing.kind == FINDING_NONE || is_first_needed) missing = finding;
+        supporters->left &= ~peer_bit(id);
+    }
+    return missing;
+}
+
+/* Each step loses the peers at which it did not happen. The first step that loses the actor's
+ * quorum, or a peer that the caller needs, is the cause. */
 static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t actor,
                          unsigned stage)
 {
     if (diagnosis->stuck != PEER_NONE || !peer_in(diagnosis->connected, actor)) return;
     if (!support_is_unhindered(diagnosis, actor, actor)) return;
 
-    peer_set left = support_of(diagnosis, link_obstacle, actor);
-    peer_set needed = peer_bit(actor) | (stage == CAMPAIGNS ? 0 : support_needed(diagnosis) & left);
+    struct supporters supporters = { support_of(diagnosis, link_obstacle, actor), peer_bit(actor) };
+    if (stage != CAMPAIGNS) supporters.needed |= support_needed(diagnosis) & supporters.left;
+    enum exchange_kind kind = stage == CAMPAIGNS ? EXCHANGE_VOTES : EXCHANGE_OTHER;
     pair.actor = actor;
 
     for (const struct chain_step *step = chain; step < chain + COUNT(chain); step++) {
-        struct finding first = nothing;
-        for (uint32_t id = 1; id <= pair.facts->slots && (step->traits & stage) != 0; id++) {
-            pair = with_peer(pair, stage == CAMPAIGNS ? EXCHANGE_VOTES : EXCHANGE_OTHER, id);
-            struct finding finding = concerns(step, &pair, needed) ? step->check(&pair) : nothing;
-            if (finding.kind == FINDING_NONE) continue;
+        if ((step->traits & stage) == 0) continue;
 
-            bool is_first_needed = peer_in(needed, id) && (needed & ~left) == 0;
-            if (finding_equals(&first, &finding)) first.peers |= finding.peers;
-            else if (first.kind == FINDING_NONE || is_first_needed) first = finding;
-            left &= ~peer_bit(id);
-        }
-        if ((needed & ~left) == 0 && support_suffices(diagnosis, actor, left)) continue;
+        struct finding missing = check_step(step, pair, kind, &supporters);
+        if (missing.kind == FINDING_NONE) continue;
+        if (has_all_needed(supporters) && support_suffices(diagnosis, actor, supporters.left))
+            continue;
 
+        CHECK(missing.peers != 0);
         bool blames_actor = (step->traits & BLAMES_ACTOR) != 0;
-        diagnosis->stuck = blames_actor ? actor : (uint32_t)__builtin_ctzll(first.peers);
+        diagnosis->stuck = blames_actor ? actor : (uint32_t)__builtin_ctzll(missing.peers);
         if ((step->traits & IS_TIMED) != 0)
             causes_add_skew(diagnosis, stage == WAS_DEPOSED ? pair.reign->rival : PEER_NONE, actor);
-        diagnosis_add(diagnosis, first);
+        diagnosis_add(diagnosis, missing);
         return;
     }
 }

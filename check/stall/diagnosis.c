@@ -41,6 +41,7 @@ static const struct cause {
     { cause_same_timers, IS_FALLBACK | NEEDS_DELAY },
 
     /* no fault explains what the peers do (DG2) */
+    { cause_higher_term, NEEDS_EVIDENCE },
     { cause_missing_step, NEEDS_EVIDENCE },
     { cause_disruptions, NEEDS_EVIDENCE }, /* a leader that is stuck is deposed again and again */
     { cause_idle_candidates, NEEDS_EVIDENCE | UNLESS_STUCK },

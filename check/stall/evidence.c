@@ -192,6 +192,7 @@ static void add_term(struct evidence *evidence, const struct trace_event *event)
     bool has_begun_it = (peer->hides_votes || lacks_own_vote) && event->term > evidence->term;
     if (event->kind == TRACE_BECAME_CANDIDATE || has_begun_it) add_candidacy(evidence, event);
 
+    peer->term = event->term;
     peer->term_ns = event->time_ns;
     evidence->term = MAX_OF(evidence->term, event->term);
 }
@@ -233,6 +234,10 @@ static void add_victory(struct evidence *evidence, const struct trace_event *eve
     evidence->reign_count++;
     evidence->reigns[newest_reign(evidence)] =
         (struct reign){ event->self, event->term, event->time_ns, .end.kind = FINDING_NONE };
+
+    for (uint32_t id = 1; id <= evidence->slots; id++)
+        if (evidence->peer[id].term > event->term)
+            evidence->reigns[newest_reign(evidence)].above |= peer_bit(id);
 }
 
 /* Now it is known for how long a leader was paused. */
@@ -286,6 +291,7 @@ static void add_fault(struct evidence *evidence, const struct trace_event *event
     switch (event->kind) {
     case TRACE_STARTED:
         add_members(&evidence->peer[event->self], event);
+        evidence->peer[event->self].term = event->term;
         reset_gauge(&evidence->peer[event->self].last, event->last_index, event->time_ns);
         reset_gauge(&evidence->peer[event->self].commit, 0, event->time_ns);
         break;
@@ -361,7 +367,10 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
     case TRACE_SNAPSHOT_SENDING:
         repeat(evidence, &evidence->peer[event->other].snapshots, event->time_ns);
         break;
-    case TRACE_SNAPSHOT_INSTALLED: peer->snapshot_percent = peer->snapshots.count = 0; break;
+    case TRACE_SNAPSHOT_INSTALLED:
+        peer->installed_ns = event->time_ns;
+        peer->snapshot_percent = peer->snapshots.count = 0;
+        break;
     case TRACE_SNAPSHOT_RECEIVED: peer->snapshot_percent = (uint32_t)event->percent; break;
 
     case TRACE_CONFIGURED: {

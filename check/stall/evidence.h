@@ -26,6 +26,7 @@ struct reign { /* the time from one election to the next */
     struct finding end;   /* FINDING_NONE unless the events show why it has ended */
     uint64_t links_ns;    /* when links last changed during it, or 0 */
     peer_set ahead;       /* the peers that had begun newer terms by then */
+    peer_set above;       /* the peers that already had a higher term when it began */
     uint64_t disk_ns;     /* the delay of its leader's writes when it ended */
     uint32_t rival;       /* the last peer to leave its term unasked, or the leader if it gave up */
     uint64_t silence_ns;  /* see exchanges_silence_ns(); toward that peer, at that time */
@@ -46,7 +47,7 @@ struct peer_evidence {
     struct gauge last, commit; /* from its reports, and from the appends that it sends */
     uint64_t inherited_index;  /* its last index when it last won, or 0 if that is unknown */
     uint64_t append_ns;        /* when it last sent an append */
-    uint64_t term_ns;          /* when its term last rose */
+    uint64_t term, term_ns;    /* its term, and when that last rose */
     struct repetition candidacies;
     uint64_t campaign_term;        /* the last term in which it was a candidate */
     uint64_t campaign_ns;          /* when it last asked for votes or pre-votes */
@@ -54,6 +55,7 @@ struct peer_evidence {
     bool is_prompted;              /* a command or a leader has told it to start an election */
     struct repetition depositions; /* leaders that stepped down because of such a term */
     struct repetition snapshots;   /* transfers to it that have begun since the last one ended */
+    uint64_t installed_ns;         /* when it last installed a snapshot */
     uint32_t snapshot_percent;     /* of the snapshot that it is receiving */
 };
 struct evidence {

@@ -69,6 +69,17 @@ static enum exchange_kind kind_of(const struct message_event *message)
     }
 }
 
+static void track_sent_index(struct rpc_exchange *exchange, const struct message_event *request)
+{
+    bool is_append = request->kind == MESSAGE_APPEND_REQUEST;
+    const struct message_event *last = &exchange->requests.last;
+    if (is_append && last->term != 0 && last->term < request->term) exchange->sent_index = 0;
+
+    if (!is_append) exchange->opaque_ns = request->time_ns;
+    else if (request->count > 0)
+        exchange->sent_index = MAX_OF(exchange->sent_index, message_event_last_index(request));
+}
+
 void exchanges_add(struct exchanges *exchanges, const struct message_event *message)
 {
     uint32_t from = message->from, to = message->to;
@@ -79,6 +90,7 @@ void exchanges_add(struct exchanges *exchanges, const struct message_event *mess
     }
 
     struct rpc_exchange *exchange = &exchanges->links[link_of(exchanges, from, to)][kind];
+    track_sent_index(exchange, message);
     extend_streak(&exchange->requests, message);
     extend_round(exchanges->rounds[from], message);
 

@@ -17,6 +17,8 @@ struct rpc_exchange { /* the requests of one peer to another, and their replies 
     struct streak requests, replies;
     uint64_t sent_ns[REPETITIONS_MIN]; /* of the last requests; the newest comes first */
     uint64_t asked_ns;                 /* of the first request after a reply */
+    uint64_t sent_index; /* the highest that an append of the latest term has carried */
+    uint64_t opaque_ns;  /* of the last request that was not an append, and so may carry anything */
 };
 struct
     broadcast { /* the requests with which a peer begins a term, as a candidate or as its leader */

@@ -40,6 +40,9 @@
     X(SNAPSHOT_RESTARTS, "snapshot-restarts", BLOCKS | IS_IN_TRANSIT,                              \
       "still [needs|need] a snapshot from peer {other}",                                           \
       ", and the transfer has started over {count} times")                                         \
+    X(SNAPSHOT_CHASE, "snapshot-chase", BLOCKS | IS_IN_TRANSIT,                                    \
+      "[has|have] installed a snapshot, but already [needs|need] a newer one from peer {other}",   \
+      "")                                                                                          \
     X(LOSSY, "lossy-link", 0, "[has a lossy link|have lossy links] to peer {other}",               \
       " ({count}% loss)")                                                                          \
     X(NARROW, "narrow-link", 0, "[has a narrow link|have narrow links] to peer {other}",           \
@@ -70,6 +73,8 @@
       ", longer than {limit}")                                                                     \
     X(DISRUPTS, "disrupts", 0, "[has|have each] timed out and deposed {count} running leaders",    \
       "")                                                                                          \
+    X(HIGHER_TERM, "higher-term", 0, "had a higher term than each of the last {count} leaders",    \
+      " (a peer must adopt any higher term that it sees)")                                         \
     X(REMOVED_DISRUPTS, "removed-disrupts", 0, "[was|were] removed, but [starts|start] elections", \
       " that have deposed {count} leaders (kill [it|them], or turn on check-quorum)")              \
     X(NO_TIMERS, "no-timers", 0, "could win an election, but no timers run", " (use `timeout`)")   \
@@ -115,11 +120,11 @@
     X(REFUSES, "stuck", 0, TEXT_REFUSES, " {count} times in a row")                                \
     X(SAME_TERM, "stuck", 0, "remains a candidate in term {count}, and begins no new term", "")    \
     X(SEQUENTIAL_VOTES, "stuck", 0,                                                                \
-      "sends sequential vote requests: it waits for peer {other}, which cannot answer",            \
-      " (send RPCs in parallel)")                                                                  \
+      "asks silent peer {other} for its vote, but not at once peer {count}",                       \
+      " (avoid sequential vote requests)")                                                         \
     X(SEQUENTIAL_APPENDS, "stuck", 0,                                                              \
-      "sends sequential appends: it waits for peer {other}, which cannot answer",                  \
-      " (send RPCs in parallel)")                                                                  \
+      "sends an append to silent peer {other}, but not at once to peer {count}",                   \
+      " (avoid sequential appends)")                                                               \
     X(NOT_ASKED, "stuck", 0,                                                                       \
       "[gets|get] no vote request from peer {other}, which keeps starting elections", "")          \
     X(NO_REPLY, "stuck", 0, "[does|do] not answer peer {other}", " ({request})")                   \
@@ -130,8 +135,7 @@
     X(RARE_HEARTBEATS, "stuck", 0, "led, but sent no heartbeat to peer {other} for {duration}",    \
       ", and that peer started an election")                                                       \
     X(IMPATIENT, "stuck", 0,                                                                       \
-      "started an election when leader {other} had been silent for at most {duration}",            \
-      " (heartbeats must restart its timer)")                                                      \
+      "started an election when leader {other} had been silent for at most {duration}", "")        \
     X(RESIGNS, "stuck", 0,                                                                         \
       "stopped leading, although it reached a majority and no other peer had a newer term", "")    \
     X(NOT_FOLLOWING, "stuck", 0,                                                                   \
@@ -144,6 +148,10 @@
       " (the latest request: {request})")                                                          \
     X(REJECTS_SAME, "stuck", 0,                                                                    \
       "[has|have] rejected the same append from peer {other} {count} times", " ({prev})")          \
+    X(WITHHELD, "stuck", 0, "leads, but has not sent entry {count} to peer {other}",               \
+      ", although it has had it for over {duration}")                                              \
+    X(LACKS_ENTRY, "stuck", 0, "still [lacks|lack] entry {count}",                                 \
+      ", which leader {other} has had for over {duration}")                                        \
     X(NOT_STORED, "stuck", 0, "[has|have] not stored entry {count}",                               \
       ", which leader {other} has had for over {duration}")                                        \
     X(IGNORES_REPLY, "stuck", 0, "keeps sending peer {other} entries that it has acknowledged",    \

@@ -55,6 +55,9 @@ static struct finding snapshot_obstacle(const struct cluster_facts *facts, uint3
     if (facts->peer[id].has_failed_snapshot) return FINDING(FAILED_SNAPSHOT, id);
     if (facts->evidence == NULL) return FINDING(NO_SNAPSHOT, id, .other = leader);
 
+    if (facts->evidence->peer[id].installed_ns > facts->evidence->fault_ns)
+        return FINDING(SNAPSHOT_CHASE, id, .other = leader);
+
     uint32_t attempts = facts->evidence->peer[id].snapshots.count;
     if (attempts > REPETITIONS_MIN)
         return FINDING(SNAPSHOT_RESTARTS, id, .other = leader, .count = attempts - 1);

@@ -120,6 +120,7 @@ static void print_brief_row(struct grade_report *report, const struct grade_test
         if (test->first_seed != 0)
             out_add(&out, ", seed %llu", U(result->totals->failures.seeds->seed));
         out_add(&out, ": ");
+        result_add_mistake(&out, result->failed);
         result_add_cause(&out, result->failed, false);
     } else if (result->verdict == GRADE_PASSED) {
         report_add_work(&out, result->totals);

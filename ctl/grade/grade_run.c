@@ -95,7 +95,7 @@ static void add_blame(const struct runner_config *config, const struct plan *pla
 static bool simulate(const struct grade_runner *runner, const struct plan *plan, struct tap *steps,
                      struct job_outcome *outcome)
 {
-    struct run_result *result = &outcome->result, rerun;
+    struct run_result *result = &outcome->result, rerun = { 0 };
     struct runner_config config = sim_config(options_of(runner), runner->nodes);
     config.stopped = interrupt_has_arrived;
     runner_run(&config, plan, steps, result);
@@ -109,11 +109,12 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     }
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
-    if (result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
     if (limits_files(runner)) judge_files(runner, outcome);
     if (has_failed(result) && !runner->skips_evidence)
         sim_record_failure(&(struct sim_recording){ options_of(runner), .nodes = runner->nodes },
                            plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
+    if (failure_id_equals(rerun.id, result->id.text)) result->mistake = rerun.mistake;
+    if (result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
 
     result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
     virtual_nodes_warnings(runner->nodes, has_failed(result), &outcome->warnings);
@@ -242,6 +243,7 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
 
     if (verdict == TEST_FAILED) {
         if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(totals->failures.seeds->seed));
+        result_add_mistake(&out, &worst->result);
         result_add_failure(&out, &worst->result, true);
         result.verdict = GRADE_FAILED;
         result.code = summary_exit_code(summary, totals);

@@ -11,6 +11,7 @@
 #include "ctl/modes/failure_search.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
+#include "viz/explain/proof/proof_steps.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -53,6 +54,7 @@ struct test_run {
     pid_t pid;
     int resume_fd; /* the test waits for the debugger until this is closed */
     err_t recorder_err;
+    struct known_mistake mistake;
     struct violation violation; /* its reason is VIOLATION_NONE if the test has passed */
     struct course_findings findings;
     uint64_t hash, virtual_ms;
@@ -393,6 +395,10 @@ static err_t repeat(const struct suite *suite, const struct failure_case *failur
 
     err_t err = run_test(run);
     if (run->log != NULL) artifact_close(run->log, files->logs);
+    if (err == ERR_OK && has_broken_rule(run) && run->recorder->recording != NULL)
+        run->mistake = proof_known_mistake(run->recorder->recording);
+    memcpy(failure->failed->mistake, run->mistake.text, sizeof(run->mistake.text));
+
     print_cause(*failure->failed, run, tap);
     if (err != ERR_OK) {
         recording_free(recorder_take_recording(run->recorder));
@@ -447,7 +453,8 @@ static void print_blame(const struct suite *suite, struct test_run *run, struct 
     struct blame lines = { 0 };
     if (has_broken_rule(run))
         lines = blame_find(&(struct failed_run){ &run->findings.broken, rule_breaks, run,
-                                                 .skips_preemptions = true, run->stopped });
+                                                 .skips_preemptions = true, run->stopped,
+                                                 run->mistake.event });
 
     struct blame blame = blame_find(
         &(struct failed_run){ &run->violation, test_fails, run, .stopped = run->stopped });
@@ -480,6 +487,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
 
     uint64_t stop_ns = has_broken_rule(&run) ? run.findings.broken_ns
                                              : debug_time_of_stall(run.virtual_ms * NS_PER_MS);
+    if (run.mistake.event.self != PEER_NONE) stop_ns = run.mistake.event.time_ns;
     report_failure_remarks(failure->point, tap);
     if (files.logs[0] != '\0') tap_comment(tap, "output: %s", files.logs);
     tap_command(tap, "to run it again", "%s", failure->command);

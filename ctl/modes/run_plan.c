@@ -15,6 +15,7 @@
 #include "fault/plan/interpreter.h"
 #include "host/disk/node_disk.h"
 #include "host/node/node_warnings.h"
+#include "viz/explain/proof/proof_steps.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -174,6 +175,10 @@ static err_t make_folder(const struct live_backend *live, uint64_t seed, struct 
 static void save_events(const struct run_config *config, FILE *trace, uint32_t peers,
                         const struct recorder *recorder, struct job_outcome *run)
 {
+    /* a mistake is often something that is missing, so it needs all events (PF2) */
+    if (recorder_missed(recorder) == 0)
+        run->result.mistake = proof_known_mistake(recorder->recording);
+
     struct artifacts *paths = &run->artifacts;
     bool has_folder = config->keeps == KEEPS_FOLDER;
     FILE *file = has_folder ? artifact_open_in(run->folder, "trace.log", paths->trace)

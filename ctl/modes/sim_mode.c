@@ -309,7 +309,8 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
                     plan_run->result.end == PLAN_DONE ? "passes" : "fails differently");
 }
 
-/* Stop the peer that has broken a rule before its last turn. Other failures have no such moment. */
+/* Stop a peer before its mistake, or before it breaks a rule. Other failures have no such
+ * moment. */
 static void print_debug_command(const struct suite *suite, const struct printed_run *run,
                                 struct tap *tap)
 {
@@ -320,7 +321,10 @@ static void print_debug_command(const struct suite *suite, const struct printed_
     uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
     uint64_t stop_ns =
         result->end == PLAN_UNSAFE ? result->end_ns : debug_time_of_stall(result->end_ns);
-    if (peer != PEER_NONE) debug_print_command(run->command, peer, stop_ns, tap);
+    const struct trace_event *mistake = &result->mistake.event;
+    if (mistake->self != PEER_NONE)
+        debug_print_command(run->command, mistake->self, mistake->time_ns, tap);
+    else if (peer != PEER_NONE) debug_print_command(run->command, peer, stop_ns, tap);
     else debug_print_command(run->command, 1, 0, tap);
 }
 
@@ -371,7 +375,7 @@ static struct plan_run as_written(const struct plan_run *original, const struct 
 static err_t explain(const struct suite *suite, const struct failure_case *failure, struct tap *tap)
 {
     const struct test_options *options = suite->options;
-    const struct failed_seed *failed = failure->failed;
+    struct failed_seed *failed = failure->failed;
     bool has_files = failure->is_first || !options->has_seeds;
     struct shared_options files = has_files ? options->shared : without_files(&options->shared);
 
@@ -385,11 +389,10 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     }
 
     struct plan_run original;
-    struct runner_config config = config_of(suite);
-    config.is_fresh = true;
+    struct sim_recording recording = { &files, .nodes = suite->nodes };
     plan_run_parse(suite_plan_text(suite, failure->test, failed->seed), &original);
     bool only_records = options->no_shrink && options->has_seeds;
-    if (!only_records) runner_run(&config, &original.plan, NULL, &original.result);
+    if (!only_records) sim_find_mistake(&recording, &original.plan, &original.result);
     bool repeats = failure_id_equals(original.result.id, failed->id.text);
 
     struct printed_run run = { 0 };
@@ -400,11 +403,14 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     else run.plan_run = as_written(&original, failure->test->plan);
 
     /* if a single run cannot be repeated, its own files are the only evidence */
-    struct sim_recording recording = { &files, suite->nodes,
-                                       .writes_named_files = repeats || options->has_seeds };
+    recording.writes_named_files = repeats || options->has_seeds;
     err_t err = options->has_seeds ? event_log_open(files.log_path, false, &files.log) : ERR_OK;
     if (err == ERR_OK) err = record(suite, failure->test, recording, &run, tap);
     if (options->has_seeds) event_log_close(files.log, "sim", EXIT_UNMET);
+
+    const struct run_result *whole = is_shrunk ? &original.result : &run.plan_run.result;
+    if (failure_id_equals(whole->id, failed->id.text))
+        memcpy(failed->mistake, whole->mistake.text, sizeof(failed->mistake));
 
     if (err == ERR_OK) {
         print_run(suite, failure, &files, &run, tap);

@@ -8,6 +8,7 @@
 #include "base/process/interrupt.h"
 #include "ctl/runner/recorder.h"
 #include "node/bugs/bug_story.h"
+#include "viz/explain/proof/proof_steps.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -175,10 +176,31 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
         artifact_close(messages, artifacts->logs);
     }
     recorder_end(&output.recorder, &rerun.violation);
+    if (broken == NULL) result->mistake = proof_known_mistake(output.recorder.recording);
     if (broken == NULL) recorder_save(&output.recorder, record_path, artifacts->recording);
     else save_harm(output.recorder.recording, record_path, artifacts->recording);
     err = recorder_close(&output.recorder, files->record_path);
     return err != ERR_OK ? err : output.err;
+}
+
+void sim_find_mistake(const struct sim_recording *recording, const struct plan *plan,
+                      struct run_result *result)
+{
+    struct output output = { 0 };
+    CHECK(open_recorder(&output, recording, plan, NULL, NULL) == ERR_OK); /* it has no files */
+
+    struct runner_config config = sim_config(recording->options, recording->nodes);
+    config.is_fresh = true;
+    config.observer = (struct world_observer){ .each_event = record_event,
+                                               .each_message = record_event,
+                                               .each_entry = record_entry,
+                                               .context = &output };
+    config.each_history = write_operations;
+    runner_run(&config, plan, NULL, result);
+
+    recorder_end(&output.recorder, &result->violation);
+    result->mistake = proof_known_mistake(output.recorder.recording);
+    recorder_close(&output.recorder, NULL);
 }
 
 void sim_record_harm(const struct sim_recording *recording, const struct plan *plan,

@@ -49,5 +49,8 @@ bool sim_run_bug_plan(const struct bug *bug, struct plan_run *plan_run);
 /* Run the plan of a bug that has one, up to the harm if there is any. Save the recording in a
  * temporary file, and write its name to `path`. */
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX]);
+/* Run a failed plan again with new processes, and also fill result->mistake. Write no files. */
+void sim_find_mistake(const struct sim_recording *recording, const struct plan *plan,
+                      struct run_result *result);
 
 #endif

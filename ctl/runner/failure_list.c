@@ -15,14 +15,25 @@ struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result
                                   .id = result->id };
     snprintf(failed.failure, sizeof(failed.failure), "%s",
              violation_describe(&result->violation).text);
+    memcpy(failed.mistake, result->mistake.text, sizeof(failed.mistake));
     return failed;
 }
 
 void failed_seed_describe(struct out *out, const struct failed_seed *failed, bool names_seed)
 {
     if (names_seed) out_add(out, "seed %llu: ", U(failed->seed));
+    if (failed->mistake[0] != '\0') out_add(out, "%s; ", failed->mistake);
     failure_add_label(out, failed->kind, true);
     out_add(out, "%s", failed->failure);
+}
+
+void failure_print_cause(struct tap *tap, const char *label, const char *mistake, const char *cause)
+{
+    bool has_mistake = mistake[0] != '\0';
+    if (has_mistake) tap_cause(tap, "mistake", mistake);
+
+    if (has_mistake && tap->is_brief) tap_comment(tap, "%s", cause);
+    else tap_cause(tap, label, cause);
 }
 
 void failed_seed_print(const struct failed_seed *failed, struct tap *tap)
@@ -34,7 +45,7 @@ void failed_seed_print(const struct failed_seed *failed, struct tap *tap)
     out_add(&out, "%s", failed->failure);
 
     snprintf(seed, sizeof(seed), "seed %llu", U(failed->seed));
-    tap_cause(tap, seed, cause);
+    failure_print_cause(tap, seed, failed->mistake, cause);
 }
 
 static void replace_text(char **text, const char *value)
@@ -64,6 +75,14 @@ static int compare_runs(const void *left, const void *right)
 
     int order = strcmp(a->test, b->test);
     return order != 0 ? order : strcmp(a->id.text, b->id.text);
+}
+
+void failure_list_set_mistake(struct failure_list *list, const struct failed_seed *failed)
+{
+    for (size_t i = 0; i < list->seed_count; i++)
+        if (compare_runs(&list->seeds[i], failed) == 0) list->seeds[i] = *failed;
+    for (size_t i = 0; i < list->distinct_count; i++)
+        if (compare_runs(&list->distinct[i].first, failed) == 0) list->distinct[i].first = *failed;
 }
 
 static int compare_first_runs(const void *left, const void *right)
@@ -209,6 +228,11 @@ json_t *json_any_text(const char *text)
     return string;
 }
 
+static json_t *optional_text(const char *text)
+{
+    return text[0] != '\0' ? json_any_text(text) : NULL;
+}
+
 void failure_list_to_json(const struct failure_list *list, json_t *object)
 {
     struct failed_seed *sorted = xcalloc(list->seed_count + 1, sizeof(*sorted));
@@ -218,22 +242,23 @@ void failure_list_to_json(const struct failure_list *list, json_t *object)
     json_t *seeds = json_array(), *distinct = json_array();
     for (size_t i = 0; i < list->seed_count; i++) {
         const struct failed_seed *failed = &sorted[i];
-        json_t *files = failed->files[0] != '\0' ? json_any_text(failed->files) : NULL;
-        json_t *test = failed->test[0] != '\0' ? json_any_text(failed->test) : NULL;
         json_array_append_new(
-            seeds, json_pack("{sI,sb,ss,ss,so,so*,so*}", "seed", (json_int_t)failed->seed, "safety",
-                             failed->end == PLAN_UNSAFE, "invariant", failure_name(failed->kind),
-                             "id", failed->id.text, "failure", json_any_text(failed->failure),
-                             "files", files, "test", test));
+            seeds,
+            json_pack("{sI,sb,ss,ss,so,so*,so*,so*}", "seed", (json_int_t)failed->seed, "safety",
+                      failed->end == PLAN_UNSAFE, "invariant", failure_name(failed->kind), "id",
+                      failed->id.text, "failure", json_any_text(failed->failure), "mistake",
+                      optional_text(failed->mistake), "files", optional_text(failed->files), "test",
+                      optional_text(failed->test)));
     }
     free(sorted);
 
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct failed_seed *first = &list->distinct[i].first;
-        json_array_append_new(distinct, json_pack("{ss,sI,sI,so,so}", "id", first->id.text, "count",
-                                                  (json_int_t)list->distinct[i].count, "first_seed",
-                                                  (json_int_t)first->seed, "text",
-                                                  json_any_text(first->failure), "command",
+        json_array_append_new(distinct, json_pack("{ss,sI,sI,so,so*,so}", "id", first->id.text,
+                                                  "count", (json_int_t)list->distinct[i].count,
+                                                  "first_seed", (json_int_t)first->seed, "text",
+                                                  json_any_text(first->failure), "mistake",
+                                                  optional_text(first->mistake), "command",
                                                   json_any_text(list->distinct[i].command)));
     }
 
@@ -251,10 +276,11 @@ bool failure_list_from_json(struct failure_list *list, const json_t *object, boo
     json_array_foreach (array, i, item) {
         json_int_t seed;
         int safety;
-        const char *invariant, *id, *text, *files = "", *test = "";
-        if (command == NULL || json_unpack(item, "{sI,sb,ss,ss,ss,s?s,s?s}", "seed", &seed,
-                                           "safety", &safety, "invariant", &invariant, "id", &id,
-                                           "failure", &text, "files", &files, "test", &test) != 0)
+        const char *invariant, *id, *text, *files = "", *test = "", *mistake = "";
+        if (command == NULL ||
+            json_unpack(item, "{sI,sb,ss,ss,ss,s?s,s?s,s?s}", "seed", &seed, "safety", &safety,
+                        "invariant", &invariant, "id", &id, "failure", &text, "files", &files,
+                        "test", &test, "mistake", &mistake) != 0)
             return false;
 
         struct failed_seed failed = { .seed = (uint64_t)seed,
@@ -263,6 +289,7 @@ bool failure_list_from_json(struct failure_list *list, const json_t *object, boo
         snprintf(failed.id.text, sizeof(failed.id.text), "%s", id);
         text_make_printable(failed.id.text);
         snprintf(failed.failure, sizeof(failed.failure), "%s", text);
+        snprintf(failed.mistake, sizeof(failed.mistake), "%s", mistake);
         snprintf(failed.files, sizeof(failed.files), "%s", files);
         snprintf(failed.test, sizeof(failed.test), "%s", test);
         add_seed(list, &failed);

@@ -18,6 +18,7 @@ struct failed_seed {
     enum failure_kind kind;
     struct failure_id id;
     char failure[VIOLATION_TEXT];
+    char mistake[MISTAKE_TEXT]; /* what has led to the failure, or "" if that is unknown */
     char files[SEED_FILES_MAX]; /* the folder that a run in real time has kept, or "" */
     char test[TEST_NAME_MAX];   /* the value of --tests that selects only this run, or "" */
 };
@@ -38,11 +39,16 @@ struct failure_list {
 struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result);
 /* Append "seed 4: commit-quorum: early commit: ...". */
 void failed_seed_describe(struct out *out, const struct failed_seed *failed, bool names_seed);
-/* Print that with tap_cause(). */
+/* Print a failure with tap_cause(), after its `mistake`, which may be "". */
+void failure_print_cause(struct tap *tap, const char *label, const char *mistake,
+                         const char *cause);
+/* Do so for a failed seed. */
 void failed_seed_print(const struct failed_seed *failed, struct tap *tap);
 
 /* Set the commands, after the last failure_list_add(). `adds_seed` appends --seeds to them. */
 void failure_list_set_command(struct failure_list *list, const char *command, bool adds_seed);
+/* Copy the mistake of `failed` to the same run in the list. */
+void failure_list_set_mistake(struct failure_list *list, const struct failed_seed *failed);
 void failure_list_add(struct failure_list *list, const struct failed_seed *failed);
 void failure_list_merge(struct failure_list *sum, const struct failure_list *other);
 void failure_list_free(struct failure_list *list);

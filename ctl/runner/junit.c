@@ -84,6 +84,7 @@ static void write_problem(FILE *file, const struct failure_list *failures,
     for (size_t i = 0; i < failures->distinct_count; i++) {
         const struct distinct_failure *failure = &failures->distinct[i];
         write_line(file, failure->first.id.text, failure->first.failure);
+        if (failure->first.mistake[0] != '\0') write_line(file, "mistake", failure->first.mistake);
         if (failure->command != NULL) write_line(file, "to run it again", failure->command);
     }
     fprintf(file, "</%s>\n", elements[result->status]);

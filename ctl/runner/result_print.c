@@ -132,6 +132,11 @@ void result_print_limits(const struct run_result *result, const struct plan *pla
             U(result->longest_starvation_ns / NS_PER_MS));
 }
 
+void result_add_mistake(struct out *out, const struct run_result *result)
+{
+    if (result->mistake.text[0] != '\0') out_add(out, "%s; ", result->mistake.text);
+}
+
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name)
 {
     enum failure_kind kind = violation_kind(&result->violation);
@@ -179,7 +184,7 @@ void result_print_failure(const char *label, const struct run_result *result, st
 
     char cause[2 * VIOLATION_TEXT];
     result_add_cause(&(struct out){ cause, sizeof(cause), 0 }, result, is_complete);
-    tap_cause(tap, label, cause);
+    failure_print_cause(tap, label, result->mistake.text, cause);
     result_print_evidence(result, tap);
 }
 

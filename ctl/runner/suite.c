@@ -137,12 +137,13 @@ static err_t explain_failures(struct suite_run *run, const struct test_point *po
 
     err_t err = ERR_OK;
     for (size_t i = 0; i < count && err == ERR_OK; i++) {
-        const struct failed_seed *failed = &list->distinct[i].first;
+        struct failed_seed *failed = &list->distinct[i].first;
         struct failure_case failure = { point->test != NULL ? point->test : test_of(run, failed),
                                         failed, list->distinct[i].command, i == 0 ? point : NULL,
                                         .is_first = !run->has_explained };
         report_begin_failure(point, i, &run->tap);
         err = run->suite->mode->explain(run->suite, &failure, &run->tap);
+        failure_list_set_mistake(&run->summary.tests[failure.test - run->tests].failures, failed);
         run->has_explained = true;
     }
     return err;

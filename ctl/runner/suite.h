@@ -17,7 +17,7 @@ struct suite;
 /* A failure that has been reported, and may now be explained. */
 struct failure_case {
     const struct test *test;
-    const struct failed_seed *failed;
+    struct failed_seed *failed;     /* `explain` may add its mistake */
     const char *command;            /* runs this job again */
     const struct test_point *point; /* only for the first failure of a test; otherwise NULL */
     bool is_first; /* of this command; the files that the user has named show only this one */

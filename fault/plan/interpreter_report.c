@@ -190,6 +190,39 @@ static bool may_elect_slowly(const struct interpreter *run)
     return view.live != 0;
 }
 
+/* Return true if a client waits for users' nodes that elect leaders, but have never had an
+ * entry. */
+static bool may_only_elect(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    enum subject_kind subject = facts->coverage.subject;
+    bool can_declare = !subject_has(subject, OBEYS_SETTINGS | HAS_PARTS | SENDS_PACKETS);
+    bool client_waits = diagnosis->question.wait.kind == LIMIT_CLIENT && !diagnosis->has_obstacle;
+    if (!can_declare || !client_waits || !diagnosis->can_commit || facts->evidence == NULL)
+        return false;
+
+    const struct peer_evidence *leader = &facts->evidence->peer[diagnosis->leader];
+    bool shows_entries = leader->reports_log || leader->append_ns != 0;
+    return shows_entries && gauge_at(&leader->last, TIME_NEVER) == 0;
+}
+
+/* Return what the user could change in the plan or declare, or NULL. */
+static const char *hint_for(const struct interpreter *run, const struct step *step,
+                            const struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    bool is_instant = step->kind == STEP_EXPECT && step->within_ns == 0 && step->for_ns == 0;
+    bool needs_time = question->wait.kind == LIMIT_PLAN && !question->keeps_leader &&
+                      !diagnosis->has_obstacle && diagnosis->stuck == PEER_NONE;
+
+    if (is_instant && needs_time) return "to give the cluster time, add `within 5s`";
+    if (may_elect_slowly(run))
+        return "if elections take more than 1s, declare `election_timeout_ms`";
+    if (may_only_elect(diagnosis))
+        return "if the node serves no clients yet, declare `elections_only`";
+    return NULL;
+}
+
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom)
 {
@@ -207,13 +240,8 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     struct out line = { reason, sizeof(reason), 0 };
     diagnosis_describe(&line, &diagnosis, symptom);
 
-    bool is_hasty = step->kind == STEP_EXPECT && step->within_ns == 0 && step->for_ns == 0 &&
-                    question.wait.kind == LIMIT_PLAN && !question.keeps_leader &&
-                    !diagnosis.has_obstacle && diagnosis.stuck == PEER_NONE;
-    if (is_hasty || may_elect_slowly(run)) {
-        const char *hint = is_hasty
-                               ? "to give the cluster time, add `within 5s`"
-                               : "if elections take more than 1s, declare `election_timeout_ms`";
+    const char *hint = hint_for(run, step, &diagnosis);
+    if (hint != NULL) {
         out_add(&line, "; %s", hint);
         diagnosis_prepend_detail(&words, hint);
     }

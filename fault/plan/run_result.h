@@ -11,6 +11,7 @@
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
 #include "fault/plan/conditions.h"
+#include "fault/plan/known_mistake.h"
 #include "fault/plan/run_summary.h"
 #include "fault/random/situation.h"
 
@@ -62,6 +63,7 @@ struct run_result {
 
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;
+    struct known_mistake mistake; /* only if the run was recorded */
     struct last_words last_words;
     struct failure_id id;
     char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */

@@ -70,6 +70,10 @@ struct client {
     struct peer_error error;
     uint64_t error_ns;
     bool is_error_of_write;
+    /* the peers that have refused a write since one has last worked, and the one among them that
+     * has served a read since then, or 0 */
+    peer_set refusers;
+    uint32_t reading_refuser;
     bool is_error_routine; /* it only says that a peer is not the leader */
 };
 
@@ -610,12 +614,31 @@ static bool is_needless(const struct peer_error *error)
            error->outcome == CHANGE_NOT_LEARNER || error->outcome == CHANGE_NOT_VOTER;
 }
 
+/* A peer that refuses a write, serves a read and refuses the next write is not just redirecting. */
+static void track_refusers(struct client *client, const struct slot *slot,
+                           const struct frame *reply)
+{
+    bool is_ok = reply->client.status == REPLY_OK;
+    if (slot->is_write && !is_ok) {
+        client->refusers |= peer_bit(reply->from);
+    } else if (slot->is_write) {
+        client->refusers = 0;
+        client->reading_refuser = PEER_NONE;
+    } else if (is_ok && peer_in(client->refusers, reply->from)) {
+        client->reading_refuser = reply->from;
+    } else if (reply->from == client->reading_refuser) {
+        client->reading_refuser = PEER_NONE;
+    }
+}
+
 /* Update the last error from a reply, even if no operation waits for it. */
 static void track_errors(struct client *client, const struct slot *slot, uint64_t now_ns)
 {
     const struct frame *frame = &client->packet.frame;
     bool is_change = frame->kind == MESSAGE_CHANGE_REPLY;
     if (!is_change && frame->kind != MESSAGE_CLIENT_REPLY) return;
+    if (!is_change && !subject_has(client->config.subject, SERVES_SESSIONS))
+        track_refusers(client, slot, frame);
 
     if (is_change ? frame->client.index == CHANGE_DONE : frame->client.status == REPLY_OK) {
         /* a read says nothing about the refusal of a write */
@@ -627,8 +650,8 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
 
     /* the followers' rejections must not hide what the leader says */
     struct peer_error last = client_last_error(client, now_ns);
-    bool is_routine =
-        frame->client.status == REPLY_NOT_LEADER && frame->client.leader != frame->from;
+    bool is_routine = frame->client.status == REPLY_NOT_LEADER &&
+                      frame->client.leader != frame->from && frame->from != client->reading_refuser;
     bool is_operation = !is_change && slot->generation == frame->client.request >> 32;
     struct peer_error *kept = &client->operation_errors.of[slot->op];
     if (is_operation && (!is_routine || kept->count == 0)) {

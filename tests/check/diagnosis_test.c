@@ -23,6 +23,17 @@ static const struct fault_row {
 } fault_rows[] = {
     { "two of four voters are no majority", LED_BY_1("4") "kill 3\nfail-disk eio on 4\nput a 2\n",
       "peer 3 is dead, and peer 4 cannot write to its disk, so peer 1 has no majority", "peer 2" },
+    { "a leader lasts while it waits for a snapshot",
+      LED_BY_1(
+          "3 log-limit 64K") "kill 3\nload put 100/s keys 200 bytes 4000\nwait 4s\nload off\n"
+                             "bandwidth 50kB/s on 1 > 3\nrestart 3\nwait 1s\nkill 2\nput a 1\n",
+      "peer 2 is dead, and peer 3 is still receiving a snapshot", "no leader lasts" },
+    { "snapshots cannot catch up with the load",
+      LED_BY_1(
+          "3 preset production log-limit 4K") "load put 500/s bytes 500\nbandwidth 100kB/s on 3\n"
+                                              "kill 3\nwait 1s\nrestart 3\nwait 9s\nexpect commit "
+                                              "99999 on 3 within 3s\n",
+      "but already needs a newer one", "no leader lasts" },
     { "a removal loses the majority", LED_BY_1("3 preset production") "kill 3\nremove 2 force\n",
       "peer 3 is dead, so peer 1 has no majority; unknown: the leader stepped down; the change may "
       "or may not take effect; peer 1 has no majority: it needs 2 of the voters 1 3 and has 1",
@@ -307,6 +318,14 @@ static void liveness_bug_is_diagnosed(void **state)
 #define NODE "python3 -S tests/host/programs/stalled.py"
 #define PUPPET "python3 -S tests/host/programs/puppet.py"
 
+/* The template after some Python statements, or with other arguments `k` in messages of type
+ * `t`. */
+#define CHANGED(statements)                                                                        \
+    "python3 -S -B -c 'from examples import raft; from examples.raft import *; " statements        \
+    "; main()'"
+#define SENDS(arguments)                                                                           \
+    CHANGED("old = Raft.send; Raft.send = lambda s, d, t, **k: old(s, d, t, **(" arguments "))")
+
 static const struct node_row {
     const char *name, *command, *node, *plan, *said;
 } node_rows[] = {
@@ -335,6 +354,34 @@ static const struct node_row {
       "python3 -S -B -c 'from examples.raft import *; take = Raft.on_request; "
       "Raft.on_request = lambda *a, **k: \"to\" in k or take(*a, **k); main()'",
       "cluster 3\nput a 1\ncas a 1 2\n", "leads, but appends no entry" },
+    { "a skipped peer is not waited for", "sim",
+      CHANGED("old = Raft.send_batch; Raft.send_batch = lambda s, n: n == \"n3\" or old(s, n)"),
+      "cluster 3\nisolate 3\nput x 1\nkill 2\nheal\nexpect value x 1 within 10s\n",
+      "10s: peer 1 led, but sent no heartbeat to peer 3" },
+    { "short timeouts do not hide missing heartbeats", "sim",
+      CHANGED("raft.HEARTBEAT_MS = 50000; raft.ELECTION_MS = 100, 140"),
+      "cluster 3\nwait leader\nexpect elections < 2 for 5s\n", "led, but sent no heartbeat" },
+    { "a follower need not store what it never gets", "sim",
+      CHANGED("Raft.send_batch = lambda s, n: s.send(n, \"append_entries\", term=s.current_term, "
+              "prev_log_index=0, prev_log_term=0, leader_commit=0, entries=[]); "
+              "Raft.on_appended = lambda *a, **k: 0"),
+      "cluster 3\nput a 1\n", "leads, but has not sent entry 1" },
+    { "votes with an old term count as votes", "sim",
+      SENDS("k | {\"term\": k[\"term\"] - 1} if t == \"vote\" else k"),
+      "cluster 3\nexpect leader within 9s\n", "got the votes of a majority" },
+    { "a higher term that is not adopted deposes leaders", "sim",
+      CHANGED("old = Raft.turn; Raft.turn = lambda s, n, f, type, term=0, **k: "
+              "s.become_follower(None) if term > s.current_term + 9 and type == \"appended\" else "
+              "term > s.current_term + 9 or old(s, n, f, type, term, **k)"),
+      "cluster 3\nisolate 3\nwait 30s\nheal\nwait 5s\nexpect elections < 2 for 5s\n",
+      "peer 3 had a higher term than each of the last" },
+    { "a node without clients gets a hint", "sim", CHANGED("Raft.on_request = lambda *a, **k: 0"),
+      "cluster 3\nput a 1\n", "declare `elections_only`" },
+    { "a leader that only serves reads is quoted", "sim",
+      CHANGED("old = Raft.on_request; Raft.on_request = lambda s, c, o, msg_id, **k: "
+              "s.send(c, \"error\", in_reply_to=msg_id, code=11, text=\"dropped\") "
+              "if o == \"write\" and s.role == LEADER else old(s, c, o, msg_id, **k)"),
+      "cluster 3\nevery 1s put x 1\nexpect value x 1 within 8s\n", "answered error 11: dropped" },
     { "a refused snapshot is no append", "sim", PUPPET " installs",
       "cluster 2\nexpect commit 1 within 5s\n",
       "requests in a row from peer 1 (the latest request: install" },

@@ -151,6 +151,7 @@ static bool is_true(const struct run *run, const struct world *world, const stru
     case FINDING_OLD_ENTRY:
         return status.role == LEADER && status.commit_index < finding->count &&
                log_last(&status.log).term < status.term;
+    case FINDING_LACKS_ENTRY:
     case FINDING_NOT_STORED: return status.durable_index < finding->count;
     case FINDING_NOT_COMMITTED:
     case FINDING_NOT_LEARNED: return status.commit_index < finding->count;

@@ -101,7 +101,7 @@ static const struct script {
     { SCRIPTED "half-has-entry", "<<TOO_FEW_HOLDERS>>" },
     { SCRIPTED "half-has-entry", "declare `half_commits`" },
     { SCRIPTED "loses-unwritten", "report `durable`" },
-    { SCRIPTED "loses-everything", "declares `volatile`" },
+    { SCRIPTED "loses-everything", "<<TERM_FORGOTTEN other_term=0>>" },
     { SCRIPTED "counts-learner-pre-vote pre_vote", "report `pre_votes` or `timeout_now`" },
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "third-has-entry half_commits", "<<TOO_FEW_HOLDERS>>" },

@@ -75,6 +75,21 @@ static void add_changes(struct blame *blame, const struct node_trial *trial,
     }
 }
 
+/* Return the change with which a peer has made the mistake, or NULL. */
+static const struct node_note *find_mistake(const struct node_trial *trial,
+                                            const struct trace_event *mistake)
+{
+    switch (mistake->kind) {
+    case TRACE_TRUNCATED:
+        return find_latest(trial, NOTE_DELETION, mistake->self, mistake->first_index);
+    case TRACE_APPENDED: return find_latest(trial, NOTE_ENTRY, mistake->self, mistake->first_index);
+    case TRACE_VOTE_GRANTED: return find_latest(trial, NOTE_VOTE, mistake->self, 0);
+    case TRACE_BECAME_LEADER: return find_latest(trial, NOTE_ROLE, mistake->self, 0);
+    case TRACE_COMMITTED: return find_latest(trial, NOTE_COMMIT, mistake->self, 0);
+    default: return NULL;
+    }
+}
+
 /* ---- preemptions ---- */
 
 static bool is_stopped(const struct failed_run *run)
@@ -122,7 +137,13 @@ struct blame blame_find(const struct failed_run *run)
     struct blame blame = { 0 };
     struct node_trial original = { 0 };
     if (!is_stopped(run) && run->fails(run->context, &original) && !original.is_incomplete) {
-        add_changes(&blame, &original, run->violation);
+        add_note(&blame, find_mistake(&original, &run->mistake));
+
+        /* the peer at which the rule broke may be innocent */
+        bool is_other_peer =
+            run->mistake.self != PEER_NONE && run->mistake.self != run->violation->peer;
+        if (blame.count == 0 && !is_other_peer) add_changes(&blame, &original, run->violation);
+
         keep_only_preemptions(&original);
         if (!run->skips_preemptions) add_note(&blame, find_preemption(run, &original));
     }
@@ -162,7 +183,8 @@ struct blame blame_plan(const struct runner_config *config, const struct plan *p
         { .nodes = nodes, .ignored = config->ignored, .stopped = config->stopped }, plan, failed
     };
     return blame_find(&(struct failed_run){ &failed->violation, plan_fails, &context,
-                                            skips_preemptions, config->stopped });
+                                            skips_preemptions, config->stopped,
+                                            failed->mistake.event });
 }
 
 /* ---- text ---- */

@@ -22,8 +22,9 @@ struct failed_run {
     /* Repeat the run as a trial. Return true if it fails in the same way. */
     bool (*fails)(void *context, struct node_trial *trial);
     void *context;
-    bool skips_preemptions; /* then one repetition suffices */
-    bool (*stopped)(void);  /* ends the search, and may cut a trial short; or NULL */
+    bool skips_preemptions;     /* then one repetition suffices */
+    bool (*stopped)(void);      /* ends the search, and may cut a trial short; or NULL */
+    struct trace_event mistake; /* see struct known_mistake */
 };
 
 /* Repeat a run twice, or about 25 times if it passes without preemptions. */

@@ -20,6 +20,7 @@ type witness struct {
 	entries        map[instance]bool
 	added, deleted map[instance]string // the places
 	sent           map[int]string      // the place of each ApplyMsg, by its CommandIndex
+	shortened      string              // the place that has last deleted an entry, since the last report
 }
 
 // An instance tells equal entries apart, which the retries of a client cause.
@@ -89,6 +90,7 @@ func (w *witness) compareEntries(list []entry) {
 	for e := range w.entries {
 		if !entries[e] {
 			w.deleted[e] = sched.Place()
+			w.shortened = w.deleted[e]
 		}
 	}
 	w.entries = entries
@@ -96,6 +98,11 @@ func (w *witness) compareEntries(list []entry) {
 
 // noteLog names the places that have turned one reported log into the next.
 func (w *witness) noteLog(before, after raftLog, changed int) {
+	if w.shortened != "" { // an entry can come and go between two reports
+		w.Note("deletion", w.shortened, body{"index": after.last() + 1})
+		w.shortened = ""
+	}
+
 	for index := changed; w.IsTrial() && index <= larger(before.last(), after.last()); index++ {
 		hash := crc32.ChecksumIEEE([]byte(fmt.Sprint(after.at(index).term, textOf(after.at(index).command))))
 		w.Note("deletion", w.deleted[before.instanceAt(index)], body{"index": index})

@@ -499,7 +499,9 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
 
     recording_show(recording, position, model);
     struct out fields = { mistake->fields, sizeof(mistake->fields), 0 };
-    struct suspect now = { recording, proof, event, state, position, old_term, &out, &fields };
+    struct suspect now = { recording, proof, event,   state,          position,
+                           old_term,  &out,  &fields, &mistake->event };
+    mistake->event = *event;
     mistake->rule = check(&now, row + 1 == proof->count);
     return mistake->rule != NULL;
 }
@@ -523,7 +525,7 @@ const struct raft_rule *proof_check_stop(const struct recording *recording,
     if (!is_internal_error || event.other == 0) return NULL;
 
     return suspect_check_stop(
-        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL });
+        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL, NULL });
 }
 
 const struct raft_rule *proof_violated_rule(const struct violation *violation)

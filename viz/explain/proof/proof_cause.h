@@ -15,6 +15,7 @@ struct mistake {
     char action[192]; /* starts in lower case and has no final period */
     char fields[128]; /* sentences with the fields of the offending messages, or "" */
     const struct raft_rule *rule;
+    struct trace_event event; /* that of the row, unless the row only reveals the mistake */
 };
 
 /* Return true if a row of the proof is a mistake, and describe it. Moves `model` to that row. */

@@ -135,6 +135,52 @@ static const struct raft_rule *check_append(const struct suspect *now)
     return NULL;
 }
 
+/* If peer `id` lacks the committed entry although it has acknowledged it, return when the entry
+ * arrived; otherwise 0. A node that appends and deletes it between two reports shows only this. Its
+ * replies have no indexes, so it must have accepted all appends since then. */
+static uint64_t find_broken_promise(const struct suspect *now, uint32_t id)
+{
+    const struct model_peer *peer = &now->state->peer[id];
+    struct trace_event event;
+    struct message_event message;
+    int spare_acks = 0;
+    if (!state_peer_knows(peer, STATE_LOG) || peer->page.last_index >= now->event->index) return 0;
+
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.self != id) continue;
+        if (event.kind == TRACE_STARTED || event.kind == TRACE_SNAPSHOT_INSTALLED) break;
+        if (!message_event_decode(&event, &message)) continue;
+
+        bool is_reply = event.kind == TRACE_SENT && message.kind == MESSAGE_APPEND_REPLY;
+        if (message.term != now->event->term || (is_reply && !message.granted)) break;
+        spare_acks += is_reply;
+        if (event.kind != TRACE_RECEIVED || message.kind != MESSAGE_APPEND_REQUEST) continue;
+
+        if (--spare_acks < 0) break;
+        uint64_t index = now->event->index;
+        if (message.prev_index < index && index <= message_event_last_index(&message))
+            return event.time_ns;
+    }
+    return 0;
+}
+
+static const struct raft_rule *check_followers(const struct suspect *now)
+{
+    uint64_t index = now->event->index;
+    for (uint32_t id = 1; id <= now->state->slots; id++) {
+        uint64_t arrived_ns = find_broken_promise(now, id);
+        if (arrived_ns == 0) continue;
+
+        out_add(now->out, "peer %u acknowledges entry %llu, but has deleted it or not stored it",
+                id, U(index));
+        *now->culprit =
+            (struct trace_event){ arrived_ns, TRACE_TRUNCATED, (uint8_t)id,
+                                  .first_index = now->state->peer[id].page.last_index + 1 };
+        return &raft_rules[MUST_DELETE_CONFLICTS];
+    }
+    return NULL;
+}
+
 static const struct raft_rule *check_commit(const struct suspect *now)
 {
     const struct trace_event *commit = now->event;
@@ -147,7 +193,9 @@ static const struct raft_rule *check_commit(const struct suspect *now)
         out_add(now->out, " of term %llu by counting copies", U(commit->index_term));
         return &raft_rules[MUST_COMMIT_OWN_TERM];
     }
-    if (commit->holders == 0 || state_has_quorum(now->state, commit->self, holders)) return NULL;
+    bool is_early = suspect_has_failed(now, FAILURE_COMMIT_QUORUM);
+    if (commit->holders == 0) return is_early ? check_followers(now) : NULL;
+    if (state_has_quorum(now->state, commit->self, holders)) return NULL;
 
     explanation_clause(now->out, "leader", commit);
     out_add(now->out, ", although it knows of only %s copies",

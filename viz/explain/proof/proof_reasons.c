@@ -36,7 +36,8 @@ static bool breaks(const struct moment *now, enum failure_kind rule)
 
 static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64_t index)
 {
-    return state->peer[peer].published && state->peer[peer].page.last_index < index;
+    const struct model_peer *own = &state->peer[peer];
+    return own->published && state_peer_knows(own, STATE_LOG) && own->page.last_index < index;
 }
 
 /* Return the last earlier event of a kind in the proof, or NULL. If `self` is not 0, that peer

@@ -473,3 +473,60 @@ bool proof_explain_with_key(const struct recording *recording, struct explanatio
     explanation_begin_with_stall(steps, recording, proof.end, &stall);
     return true;
 }
+
+/* ---- verdicts ---- */
+
+/* Return true if a verdict would say the same twice. */
+static bool is_said_by(const struct violation *violation, const struct raft_rule *rule)
+{
+    static const struct {
+        enum violation_reason reason;
+        const struct raft_rule *rule;
+    } rows[] = {
+        { VIOLATION_COMMITS_OLD_TERM, &raft_rules[MUST_COMMIT_OWN_TERM] },
+        { VIOLATION_TOO_FEW_HOLDERS, &raft_rules[MUST_COMMIT_MAJORITY] },
+        { VIOLATION_TOO_FEW_HOLDERS, &raft_rules[MUST_COUNT_ONLY_VOTERS] },
+        { VIOLATION_CHANGES_BEFORE_OWN_COMMIT, &raft_rules[MUST_CHANGE_AFTER_COMMIT] },
+        { VIOLATION_CHANGES_OVERLAP, &raft_rules[MUST_COMMIT_JOINT] },
+        { VIOLATION_CHANGES_OVERLAP, &raft_rules[MUST_CHANGE_ONE_AT_A_TIME] },
+        { VIOLATION_LEASES_OVERLAP, &raft_rules[MUST_GIVE_UP_LEASE] },
+        { VIOLATION_LEASES_OVERLAP, &raft_rules[MUST_BOUND_DRIFT] },
+        { VIOLATION_VOTE_REPLACED, &raft_rules[MUST_KEEP_VOTE] },
+        { VIOLATION_ACCEPTS_MISMATCH, &raft_rules[MUST_CHECK_PREV_TERM] },
+        { VIOLATION_ENTRIES_DIFFER, &raft_rules[MUST_COPY_IN_ORDER] },
+        { VIOLATION_VOTE_NOT_SYNCED, &raft_rules[MUST_SYNC_FIRST] },
+        { VIOLATION_LOG_NOT_SYNCED, &raft_rules[MUST_SYNC_FIRST] },
+        { VIOLATION_APPLIED_PAST_COMMIT, &raft_rules[MUST_APPLY_COMMITTED] },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++)
+        if (rows[i].reason == violation->reason && rows[i].rule == rule) return true;
+    return rule == proof_violated_rule(violation);
+}
+
+struct known_mistake proof_known_mistake(const struct recording *recording)
+{
+    struct known_mistake known = { 0 };
+    struct proof proof;
+    proof_of_recording(recording, &proof);
+    if (proof.end == 0) return known;
+
+    struct mistake mistake = { 0 };
+    struct model *model = recording_model(recording);
+    uint32_t row = 0;
+    while (row < proof.count && !proof_find_mistake(recording, &proof, row, model, &mistake)) row++;
+    model_free(model);
+
+    struct out action = { mistake.action, sizeof(mistake.action), 0 };
+    if (row == proof.count) mistake.rule = proof_check_stop(recording, &proof, &action);
+    if (mistake.rule == NULL || is_said_by(recording_violation(recording), mistake.rule))
+        return known;
+
+    snprintf(known.text, sizeof(known.text), "%s", mistake.action);
+    if (row == proof.count) return known;
+
+    /* a peer that receives a message or times out may only be the victim */
+    const struct trace_event *event = &mistake.event;
+    if (event->kind != TRACE_RECEIVED && event->kind != TRACE_BECAME_CANDIDATE)
+        known.event = *event;
+    return known;
+}

@@ -6,6 +6,7 @@
 #ifndef VIZ_EXPLAIN_PROOF_PROOF_STEPS_H
 #define VIZ_EXPLAIN_PROOF_PROOF_STEPS_H
 
+#include "fault/plan/known_mistake.h"
 #include "viz/explain/explanation.h"
 
 /* Fill `steps` with a summary, if the cause is known, then the main events of the proof, the broken
@@ -15,5 +16,7 @@ bool proof_explain(const struct recording *recording, struct explanation *steps)
 /* Do the same, but offer a key instead of a shell command to see the harm, unless it is 0. */
 bool proof_explain_with_key(const struct recording *recording, struct explanation *steps,
                             char harm_key);
+/* Return the cause that these steps would name, for a verdict. */
+struct known_mistake proof_known_mistake(const struct recording *recording);
 
 #endif

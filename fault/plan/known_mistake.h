@@ -1,0 +1,18 @@
+/* fault/plan/known_mistake.h - the first mistake in a failed run, as a verdict names it. A checker
+ * often sees only its consequence, on another peer.
+ * Leaves finding it in a recording to viz/explain/proof/proof_steps.h. */
+#ifndef FAULT_PLAN_KNOWN_MISTAKE_H
+#define FAULT_PLAN_KNOWN_MISTAKE_H
+
+#include "base/events/trace_event.h"
+
+enum { MISTAKE_TEXT = 192 };
+
+/* It is zeroed if the mistake is unknown, or if the violation already says it. */
+struct known_mistake {
+    char text[MISTAKE_TEXT]; /* starts in lower case and has no final period */
+    /* The culprit's own event. `self` is 0 if there is none, as for an omission. */
+    struct trace_event event;
+};
+
+#endif

@@ -1,0 +1,92 @@
+/* tests/ctl/runner/known_mistake_test.c - a verdict names the mistake, and its smallest plan has no
+ * idle lines. */
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CHANGED(statements) "python3 -S -B -c 'from examples.raft import *; " statements "; main()'"
+
+static const struct bug_row {
+    const char *bug, *mistake; /* NULL if the violation already says it */
+} bug_rows[] = {
+    { "stale-vote-reply", "vote from term" },
+    { "truncate-on-overlap", "has the same entry" },
+    { "same-timeout", "both time out" },
+    { "commit-by-counting", NULL },
+};
+
+static void each_output_names_the_mistake_once(void **state)
+{
+    const struct bug_row *row = *state;
+    char plan[128];
+    snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
+    const char *json_path = sandbox_path("a.json"), *junit_path = sandbox_path("a.xml");
+    const char *tap = RUN("sim", "--no-shrink", "--bug", row->bug, "--json", json_path, "--junit",
+                          junit_path, plan)
+                          .out;
+    char *json = file_read_text(json_path), *junit = file_read_text(junit_path);
+
+    assert_int_equal(count_matches(tap, "# mistake: "), row->mistake != NULL);
+    assert_int_equal(count_matches(junit, "\nmistake: "), row->mistake != NULL);
+    if (row->mistake != NULL) {
+        assert_contains(value_after(tap, "# mistake: "), row->mistake);
+        assert_contains(value_after(json, "\"mistake\":"), row->mistake);
+        assert_contains(value_after(junit, "message="), row->mistake);
+    }
+    free(json);
+    free(junit);
+}
+
+static void debugger_stops_the_voter_and_not_the_winner(void **state)
+{
+    UNUSED(state);
+    const char *node = CHANGED("old = Raft.on_request_vote; "
+                               "Raft.on_request_vote = lambda s, c, t, **k: old(s, c, t, 99, 99)");
+    const char *plan =
+        "cluster 3\nisolate 3\nput a 1\nkill 2\nskew -90% on 1\nwait 2s\nheal\nwait 5s\n";
+    const char *tap = RUN("sim", "--no-shrink", "--node", node, sandbox_file("a.plan", plan)).out;
+    assert_contains(tap, "# mistake: peer 1 votes for peer 3");
+    assert_contains(tap, " --debug 1@");
+}
+
+static void missing_sync_is_traced_to_the_power_cut(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("a.plan", "cluster 3\nput x 1\npower-cut all\nrestart all\nget x\n");
+    const char *tap = RUN("sim", "--no-shrink", "--node", CHANGED("os.fsync = id"), plan).out;
+    assert_contains(value_after(tap, "# failed: "), "power cut");
+    assert_null(strstr(tap, "volatile"));
+}
+
+static void stall_loses_its_idle_waits(void **state)
+{
+    UNUSED(state);
+    const char *node =
+        CHANGED("old = Raft.commit_majority; "
+                "Raft.commit_majority = lambda s: all(s.match_index.values()) and old(s)");
+    const char *plan = "cluster 3\nwait 168ms\nawait election within 700ms\nkill 2\n"
+                       "expect leader within 15s\nput 1 1\n";
+    const char *tap = RUN("sim", "--node", node, sandbox_file("a.plan", plan)).out;
+    const char *smallest = strstr(tap, "the smallest plan");
+    assert_non_null(smallest);
+    assert_contains(smallest, "\n# failed: peer ");
+    assert_null(strstr(smallest, "wait "));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(debugger_stops_the_voter_and_not_the_winner),
+        IN_SANDBOX_FAILED(missing_sync_is_traced_to_the_power_cut),
+        IN_SANDBOX_FAILED(stall_loses_its_idle_waits),
+    };
+    GROUP_ROWS_WITH(bug_rows, bug, each_output_names_the_mistake_once, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_TESTS(tests);
+    return group_run("known mistake");
+}
