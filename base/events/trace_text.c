@@ -28,58 +28,39 @@ const char *node_problem_text(unsigned problem)
 
 /* ---- the narrator ---- */
 
-/* A name in the text of an event. It is not null-terminated. */
-struct name {
-    const char *text;
-    size_t length;
-};
-
-/* Read a name, and skip the character that ends it. */
-static struct name read_name(const char **text)
+static uint64_t value_of(const void *subject, struct template_name name)
 {
-    struct name name = { *text, strcspn(*text, ".?}") };
-    CHECK(name.text[name.length] != '\0');
-    *text += name.length + 1;
-    return name;
-}
-
-static bool is(struct name name, const char *word)
-{
-    return strncmp(word, name.text, name.length) == 0 && word[name.length] == '\0';
-}
-
-static uint64_t value_of(const struct narration *narration, struct name name)
-{
+    const struct narration *narration = subject;
     const struct trace_event *event = narration->event;
-    if (is(name, "a")) return event->a;
-    if (is(name, "b")) return event->b;
-    if (is(name, "c")) return event->c;
-    if (is(name, "d")) return event->d;
-    if (is(name, "self")) return event->self;
-    if (is(name, "other")) return event->other;
-    if (is(name, "extra")) return event->extra;
-    if (is(name, "term")) return event->term;
-    if (is(name, "line")) return trace_line_of(event);
+    if (name_is(name, "a")) return event->a;
+    if (name_is(name, "b")) return event->b;
+    if (name_is(name, "c")) return event->c;
+    if (name_is(name, "d")) return event->d;
+    if (name_is(name, "self")) return event->self;
+    if (name_is(name, "other")) return event->other;
+    if (name_is(name, "extra")) return event->extra;
+    if (name_is(name, "term")) return event->term;
+    if (name_is(name, "line")) return trace_line_of(event);
 
-    if (is(name, "own")) return event->other == event->self;
-    if (is(name, "refused")) return change_is_refused(event->extra);
-    if (is(name, "single")) return event->first_index == event->last_index;
-    if (is(name, "incarnation")) return event->incarnation;
-    if (is(name, "knows_term")) return ~event->unreported & STATE_BIT(TERM);
-    if (is(name, "knows_vote")) return ~event->unreported & STATE_BIT(VOTED_FOR);
-    if (is(name, "knows_log")) return ~event->unreported & STATE_ANY_LOG;
-    if (is(name, "knows_last_term")) return event->last_term != 0 || event->last_index == 0;
-    if (is(name, "old_vote")) return event->vote_term != 0 && event->vote_term != event->term;
-    if (is(name, "newer")) /* a peer with a bug can reject a newer log */
+    if (name_is(name, "own")) return event->other == event->self;
+    if (name_is(name, "refused")) return change_is_refused(event->extra);
+    if (name_is(name, "single")) return event->first_index == event->last_index;
+    if (name_is(name, "incarnation")) return event->incarnation;
+    if (name_is(name, "knows_term")) return ~event->unreported & STATE_BIT(TERM);
+    if (name_is(name, "knows_vote")) return ~event->unreported & STATE_BIT(VOTED_FOR);
+    if (name_is(name, "knows_log")) return ~event->unreported & STATE_ANY_LOG;
+    if (name_is(name, "knows_last_term")) return event->last_term != 0 || event->last_index == 0;
+    if (name_is(name, "old_vote")) return event->vote_term != 0 && event->vote_term != event->term;
+    if (name_is(name, "newer")) /* a peer with a bug can reject a newer log */
         return event->a != event->c ? event->a > event->c : event->b > event->d;
 
-    if (is(name, "trace")) return narration->voice == VOICE_TRACE;
-    if (is(name, "story")) return narration->voice == VOICE_STORY;
-    if (is(name, "many")) return peer_count(narration->peers) > 1;
-    if (is(name, "to_many")) return peer_count(narration->others) > 1;
-    if (is(name, "repeated")) return narration->count > 1;
-    if (is(name, "range")) return narration->range_ns;
-    CHECK(is(name, "commands"));
+    if (name_is(name, "trace")) return narration->voice == VOICE_TRACE;
+    if (name_is(name, "story")) return narration->voice == VOICE_STORY;
+    if (name_is(name, "many")) return peer_count(narration->peers) > 1;
+    if (name_is(name, "to_many")) return peer_count(narration->others) > 1;
+    if (name_is(name, "repeated")) return narration->count > 1;
+    if (name_is(name, "range")) return narration->range_ns;
+    CHECK(name_is(name, "commands"));
     return narration->commands != NULL && narration->commands[0] != '\0';
 }
 
@@ -108,7 +89,8 @@ static void put_broken_rule(struct out *out, const struct trace_event *event)
 }
 
 /* Return false if there is no phrase with this name. */
-static bool put_phrase(struct out *out, const struct narration *narration, struct name name)
+static bool put_phrase(struct out *out, const struct narration *narration,
+                       struct template_name name)
 {
     const struct trace_event *event = narration->event;
     const uint64_t words[] = { event->a, event->b, event->c, event->d };
@@ -116,128 +98,59 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
     struct configuration configuration = trace_configuration(event);
     bool is_plural = peer_count(narration->peers) > 1;
 
-    if (is(name, "s")) out_add(out, "%s", is_plural ? "" : "s");
-    else if (is(name, "is")) out_add(out, is_plural ? "are" : "is");
-    else if (is(name, "peers")) out_peers(out, narration->peers);
-    else if (is(name, "others")) out_peers(out, narration->others | trace_others(event));
-    else if (is(name, "entries")) out_entries(out, event->first_index, event->last_index);
-    else if (is(name, "range"))
+    if (name_is(name, "s")) out_add(out, "%s", is_plural ? "" : "s");
+    else if (name_is(name, "is")) out_add(out, is_plural ? "are" : "is");
+    else if (name_is(name, "peers")) out_peers(out, narration->peers);
+    else if (name_is(name, "others")) out_peers(out, narration->others | trace_others(event));
+    else if (name_is(name, "entries")) out_entries(out, event->first_index, event->last_index);
+    else if (name_is(name, "range"))
         out_add(out, "%llu..%llu in %.1f s", U(narration->first_index), U(trace_last_index(event)),
                 (double)narration->range_ns / NS_PER_S);
-    else if (is(name, "commands")) out_add(out, "%s", narration->commands);
-    else if (is(name, "messages"))
+    else if (name_is(name, "commands")) out_add(out, "%s", narration->commands);
+    else if (name_is(name, "messages"))
         out_add(out, narration->count > 1 ? "%llu messages" : "a message", U(narration->count));
-    else if (is(name, "message")) put_message(out, event);
-    else if (is(name, "operation")) operation_event_describe(out, event);
-    else if (is(name, "configuration")) configuration_print(out, &configuration);
-    else if (is(name, "change"))
+    else if (name_is(name, "message")) put_message(out, event);
+    else if (name_is(name, "operation")) operation_event_describe(out, event);
+    else if (name_is(name, "configuration")) configuration_print(out, &configuration);
+    else if (name_is(name, "change"))
         change_print(out, &(struct change_request){ .kind = event->change_kind,
                                                     .peers = event->change_peers });
-    else if (is(name, "broken_rule")) put_broken_rule(out, event);
-    else if (is(name, "death")) put_death(out, event);
-    else if (is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
-    else if (is(name, "characters")) out_characters(out, words, COUNT(words));
-    else if (is(name, "command")) out_add(out, "%s", trace_event_command(event, command));
+    else if (name_is(name, "broken_rule")) put_broken_rule(out, event);
+    else if (name_is(name, "death")) put_death(out, event);
+    else if (name_is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
+    else if (name_is(name, "characters")) out_characters(out, words, COUNT(words));
+    else if (name_is(name, "command")) out_add(out, "%s", trace_event_command(event, command));
     else return false;
     return true;
 }
 
 /* Times are in nanoseconds, and rates in parts per million. */
-static void put_number(struct out *out, uint64_t value, struct name unit)
+static void put_number(struct out *out, uint64_t value, struct template_name unit)
 {
-    if (is(unit, "ms")) out_add(out, "%.1f", (double)value / NS_PER_MS);
-    else if (is(unit, "whole_ms")) out_add(out, "%.0f", (double)value / NS_PER_MS);
-    else if (is(unit, "time")) out_time(out, value);
-    else if (is(unit, "errno")) out_add(out, "%s", errno_name(value));
-    else if (is(unit, "outcome")) out_add(out, "%s", change_outcome_text(value));
-    else if (is(unit, "work")) out_add(out, "%s", disk_work_plural((unsigned)value));
-    else if (is(unit, "x")) out_add(out, "%gx", (double)value / PPM);
-    else if (is(unit, "skew")) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
-    else if (is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
-    else if (is(unit, "failure")) out_add(out, "%s", failure_title((enum failure_kind)value));
-    else if (is(unit, "rule"))
+    if (name_is(unit, "ms")) out_add(out, "%.1f", (double)value / NS_PER_MS);
+    else if (name_is(unit, "whole_ms")) out_add(out, "%.0f", (double)value / NS_PER_MS);
+    else if (name_is(unit, "time")) out_time(out, value);
+    else if (name_is(unit, "errno")) out_add(out, "%s", errno_name(value));
+    else if (name_is(unit, "outcome")) out_add(out, "%s", change_outcome_text(value));
+    else if (name_is(unit, "work")) out_add(out, "%s", disk_work_plural((unsigned)value));
+    else if (name_is(unit, "x")) out_add(out, "%gx", (double)value / PPM);
+    else if (name_is(unit, "skew")) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
+    else if (name_is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
+    else if (name_is(unit, "failure")) out_add(out, "%s", failure_title((enum failure_kind)value));
+    else if (name_is(unit, "rule"))
         out_add(out, "%s: %s", failure_name((enum failure_kind)value),
                 failure_text((enum failure_kind)value));
     else {
-        CHECK(is(unit, "votes"));
+        CHECK(name_is(unit, "votes"));
         out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
     }
 }
 
-/* Write the value whose name begins at `text`. */
-static void put_value(struct out *out, const struct narration *narration, const char *text)
+static void put_value(struct out *out, const void *narration, struct template_name name,
+                      struct template_name unit)
 {
-    struct name name = read_name(&text);
-    if (text[-1] == '.') put_number(out, value_of(narration, name), read_name(&text));
+    if (unit.length > 0) put_number(out, value_of(narration, name), unit);
     else if (!put_phrase(out, narration, name)) out_add(out, "%llu", U(value_of(narration, name)));
-}
-
-static bool is_true(const struct narration *narration, struct name condition)
-{
-    const char *equals = memchr(condition.text, '=', condition.length);
-    if (equals == NULL) return value_of(narration, condition) != 0;
-
-    condition.length = (size_t)(equals - condition.text);
-    return value_of(narration, condition) == (uint64_t)(equals[1] - '0');
-}
-
-/* One side of a choice, inside all the choices that surround it. */
-struct branch {
-    struct span span;
-    bool is_skipped;
-};
-
-static struct branch enter(struct branch branch, const struct narration *narration,
-                           struct name condition, bool is_yes)
-{
-    detail_set detail = is(condition, "why")    ? SPAN_WHY
-                        : is(condition, "long") ? SPAN_LONG
-                        : is(condition, "more") ? SPAN_MORE
-                                                : 0;
-
-    if (detail == 0) branch.is_skipped |= is_true(narration, condition) != is_yes;
-    else if (narration->is_bare && detail != SPAN_LONG) branch.is_skipped |= is_yes;
-    else if (is_yes) branch.span.with |= detail;
-    else branch.span.without |= detail;
-    return branch;
-}
-
-static void expand(struct spans *spans, const struct narration *narration, const char *text)
-{
-    enum { DEPTH_MAX = 8 };
-    struct branch now = { 0 }, outer[DEPTH_MAX];
-    struct name conditions[DEPTH_MAX];
-    int depth = 0;
-
-    for (;;) {
-        int length = (int)strcspn(text, "{[|]*");
-        if (length > 0 && !now.is_skipped)
-            out_add(spans_next(spans, now.span), "%.*s", length, text);
-        text += length;
-
-        switch (*text++) {
-        case '{':
-            if (!now.is_skipped) put_value(spans_next(spans, now.span), narration, text);
-            text += strcspn(text, "}") + 1;
-            break;
-        case '[':
-            CHECK(depth < DEPTH_MAX);
-            outer[depth] = now;
-            conditions[depth] = read_name(&text);
-            now = enter(now, narration, conditions[depth++], true);
-            break;
-        case '|':
-            CHECK(depth > 0);
-            now = enter(outer[depth - 1], narration, conditions[depth - 1], false);
-            break;
-        case ']':
-            CHECK(depth > 0);
-            now = outer[--depth];
-            break;
-        case '*': now.span.style ^= STYLE_KEY_WORD; break;
-        default: CHECK(depth == 0); return;
-        }
-    }
 }
 
 void narrate(struct spans *spans, const struct narration *narration)
@@ -246,7 +159,11 @@ void narrate(struct spans *spans, const struct narration *narration)
     if (ignored != FAILURE_NONE && narration->voice != VOICE_TRACE) {
         spans_add(spans, SPAN_ALWAYS, "%s is broken", failure_rule_name(ignored));
         spans_add(spans, SPAN_WHY, "; the run continues to show the harm");
-    } else expand(spans, narration, trace_row(narration->event->kind)->text);
+        return;
+    }
+
+    struct template_values values = { narration, value_of, put_value, narration->is_bare };
+    template_expand(spans, trace_row(narration->event->kind)->text, &values);
 }
 
 void narrate_in_full(struct out *out, const struct narration *narration)

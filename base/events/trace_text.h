@@ -1,13 +1,8 @@
 /* base/events/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
- * Owns   the notation of the texts in TRACE_LIST (base/events/trace_event.h):
- *          {a} {a.ms}    a value, with an optional unit: a field of the event, or a phrase such as
- *                        {entries}. {s} and {is} agree with the number of peers in the subject
- *          [a?yes|no]    a choice that depends on whether a value is not 0. "|no" is optional
- *          [a=2?yes|no]  a choice that depends on whether a value is this digit
- *          [why?text]    a detail that needs room: `why`, `long` or `more` (base/spans.h).
- *                        [long?text|short text] has a short form
- *          *words*       the key words, which may get a color. The default is the first word
- *        In trace_text.c, value_of, put_phrase and put_number list the names.
+ * Owns   the names in the templates of TRACE_LIST (base/events/trace_event.h): a field of the event,
+ *        or a phrase such as {entries}. {s} and {is} agree with the number of peers in the subject.
+ *        In trace_text.c, value_of, put_phrase and put_number list them. If a text marks no key
+ *        words, its first word is one.
  * Leaves the subject, and reasons that the event does not contain, to the caller. */
 #ifndef BASE_EVENTS_TRACE_TEXT_H
 #define BASE_EVENTS_TRACE_TEXT_H
@@ -15,14 +10,13 @@
 #include "base/events/failure.h"
 #include "base/events/trace_event.h"
 #include "base/raft/raft_types.h"
-#include "base/spans.h"
+#include "base/template.h"
 
 enum voice {
     VOICE_SCREEN, /* for panes and pictures; commands appear as a user would type them */
     VOICE_TRACE,  /* for traces, with the fields that matter only for debugging */
     VOICE_STORY   /* for the sentences of an explanation */
 };
-enum { STYLE_KEY_WORD = 1 }; /* the style of a span with key words */
 
 /* An event, or several merged ones. All members except `event` are optional. */
 struct narration {

@@ -5,6 +5,7 @@
 #include "base/events/trace_event.h"
 
 #include "base/raft/features.h"
+#include "base/template.h"
 #include <stdio.h>
 #include <string.h>
 #include <xxhash.h>
@@ -141,33 +142,45 @@ struct violation violation_from_illegal_state(const struct trace_event *event)
 
 /* ---- text ---- */
 
-static void add_entry(struct out *out, const struct named_entry *entry, const char *format)
+static void add_entry(struct out *out, const struct named_entry *entry, bool has_index)
 {
     if (entry->is_absent) {
         out_add(out, "no index %llu", U(entry->index));
         return;
     }
 
-    if (strcmp(format, "term") != 0) out_add(out, "index %llu ", U(entry->index));
+    if (has_index) out_add(out, "index %llu ", U(entry->index));
     if (entry->term == 0 && entry->index != 0) out_add(out, "term unknown");
     else out_add(out, "term %llu", U(entry->term));
     if (entry->command.text[0] != '\0') out_add(out, " (%s)", entry->command.text);
 }
 
-static void add_number(struct out *out, uint64_t value, const char *format)
+static void add_number(struct out *out, uint64_t value, struct template_name unit)
 {
-    if (strcmp(format, "hex") == 0) out_add(out, "%08llx", U(value & UINT32_MAX));
-    else if (strcmp(format, "votes") == 0)
-        out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
-    else if (strcmp(format, "vote") == 0)
+    if (name_is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
+    else if (name_is(unit, "votes")) out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
+    else if (name_is(unit, "vote"))
         out_add(out, value != PEER_NONE ? "a vote for %llu" : "no vote", U(value));
-    else if (strcmp(format, "set") != 0) out_add(out, "%llu", U(value));
-    else if (value != 0) out_peers(out, value);
-    else out_add(out, "none");
+    else if (unit.length == 0) out_add(out, "%llu", U(value));
+    else {
+        CHECK(name_is(unit, "set"));
+        if (value != 0) out_peers(out, value);
+        else out_add(out, "none");
+    }
 }
 
-static uint64_t find_number(const struct violation *violation, const char *name)
+/* The optional members that a text has a place for. */
+struct placed {
+    bool configuration, detail;
+};
+struct filling {
+    const struct violation *violation;
+    struct placed *placed;
+};
+
+static uint64_t find_number(const void *subject, struct template_name name)
 {
+    const struct violation *violation = ((const struct filling *)subject)->violation;
 #define MEMBER(member)                                                                             \
     {                                                                                              \
 #member, violation->member                                                                 \
@@ -184,37 +197,35 @@ static uint64_t find_number(const struct violation *violation, const char *name)
 #undef MEMBER
 
     for (size_t i = 0; i < COUNT(members); i++)
-        if (strcmp(name, members[i].name) == 0) return members[i].value;
+        if (name_is(name, members[i].name)) return members[i].value;
     check_failed(__FILE__, __LINE__, "each placeholder names a member");
 }
 
-/* The optional members that a text has a place for. */
-struct placed {
-    bool configuration, detail;
-};
+static void put_member(struct out *out, const void *subject, struct template_name name,
+                       struct template_name unit)
+{
+    const struct filling *filling = subject;
+    const struct violation *violation = filling->violation;
+    filling->placed->configuration |= name_is(name, "configuration");
+    filling->placed->detail |= name_is(name, "detail");
+
+    bool has_index = !name_is(unit, "term");
+    if (name_is(name, "subject")) out_add(out, "%s", violation->subject);
+    else if (name_is(name, "detail")) out_add(out, "%s", violation->detail);
+    else if (name_is(name, "entry")) add_entry(out, &violation->entry, has_index);
+    else if (name_is(name, "other_entry")) add_entry(out, &violation->other_entry, has_index);
+    else if (name_is(name, "configuration")) configuration_print(out, &violation->configuration);
+    else if (name_is(name, "other_configuration"))
+        configuration_print(out, &violation->other_configuration);
+    else add_number(out, find_number(filling, name), unit);
+}
 
 static struct placed expand(struct out *out, const struct violation *violation, const char *text)
 {
     struct placed placed = { 0 };
-    for (const char *open; (open = strchr(text, '{')) != NULL; text = strchr(open, '}') + 1) {
-        char name[24] = "", format[8] = "";
-        sscanf(open, "{%23[a-z_].%7[a-z]", name, format);
-        out_add(out, "%.*s", (int)(open - text), text);
-        placed.configuration |= strcmp(name, "configuration") == 0;
-        placed.detail |= strcmp(name, "detail") == 0;
-
-        if (strcmp(name, "subject") == 0) out_add(out, "%s", violation->subject);
-        else if (strcmp(name, "detail") == 0) out_add(out, "%s", violation->detail);
-        else if (strcmp(name, "entry") == 0) add_entry(out, &violation->entry, format);
-        else if (strcmp(name, "other_entry") == 0) add_entry(out, &violation->other_entry, format);
-        else if (strcmp(name, "configuration") == 0)
-            configuration_print(out, &violation->configuration);
-        else if (strcmp(name, "other_configuration") == 0)
-            configuration_print(out, &violation->other_configuration);
-        else add_number(out, find_number(violation, name), format);
-    }
-
-    out_add(out, "%s", text);
+    struct filling filling = { violation, &placed };
+    template_print(out, text,
+                   &(struct template_values){ &filling, find_number, .put = put_member });
     return placed;
 }
 
@@ -232,6 +243,8 @@ static void add_clock(struct out *out, const struct clock_finding *clock)
                 clock->peer);
 }
 
+_Static_assert(sizeof(struct violation_text) <= SPANS_BYTES, "templates do not cut it off");
+
 struct violation_text violation_describe(const struct violation *violation)
 {
     struct violation_text result;
@@ -245,9 +258,9 @@ struct violation_text violation_describe(const struct violation *violation)
 
     if (violation->entry.holder != PEER_NONE) {
         out_add(&out, "; peer %u has ", violation->entry.holder);
-        add_entry(&out, &violation->entry, "");
+        add_entry(&out, &violation->entry, true);
         out_add(&out, ", peer %u has ", violation->other_entry.holder);
-        add_entry(&out, &violation->other_entry, "");
+        add_entry(&out, &violation->other_entry, true);
     }
 
     if (violation->configuration.index != 0 && !placed.configuration)

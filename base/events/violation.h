@@ -9,9 +9,10 @@
 #include "base/events/trace_event.h"
 #include "base/raft/preview_entry.h"
 
-/* X(REASON, KIND, text). A placeholder in `text` names a member of struct violation, and may add a
- * format: {hash.hex}, {peers.set} "1 3", {count.votes} "2 votes", {vote.vote} "a vote for 2" or "no
- * vote", and {entry.term}, which omits the index. The texts for CHECK_RAFT have no placeholders. */
+/* X(REASON, KIND, text). A name in `text` (base/template.h) is a member of struct violation, and
+ * may add a unit: {hash.hex}, {peers.set} "1 3", {count.votes} "2 votes", {vote.vote} "a vote for
+ * 2" or "no vote", and {entry.term}, which omits the index. The texts for CHECK_RAFT have no
+ * placeholders. */
 #define VIOLATION_LIST(X)                                                                          \
     X(TWO_WINNERS, ELECTION_SAFETY,                                                                \
       "peer {peer} and peer {other} both became leader of term {term}")                            \

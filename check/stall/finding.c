@@ -2,8 +2,7 @@
 #include "check/stall/finding.h"
 
 #include "base/events/message_text.h"
-
-#include <string.h>
+#include "base/template.h"
 
 enum finding_trait {
     BLOCKS = 1 << 0,
@@ -82,50 +81,42 @@ static void add_quorum(struct out *out, const struct finding *finding)
     add_majority(out, "old voters", configuration->old_voters, finding->counted);
 }
 
-static bool begins_with(const char *text, const char *prefix)
+static uint64_t is_singular(const void *subject, struct template_name name)
 {
-    return strncmp(text, prefix, strlen(prefix)) == 0;
+    const struct finding *finding = subject;
+    CHECK(name_is(name, "one"));
+    return peer_count(finding->peers) <= 1;
 }
 
-static void add_member(struct out *out, const struct finding *finding, const char *text)
+static void put_member(struct out *out, const void *subject, struct template_name name,
+                       struct template_name unit)
 {
-    if (begins_with(text, "{other}")) out_add(out, "%u", finding->other);
-    else if (begins_with(text, "{count}")) out_add(out, "%llu", U(finding->count));
-    else if (begins_with(text, "{duration}")) out_time(out, finding->duration_ns);
-    else if (begins_with(text, "{quorum}")) add_quorum(out, finding);
-    else if (begins_with(text, "{prev}"))
+    const struct finding *finding = subject;
+    CHECK(unit.length == 0);
+
+    if (name_is(name, "other")) out_add(out, "%u", finding->other);
+    else if (name_is(name, "count")) out_add(out, "%llu", U(finding->count));
+    else if (name_is(name, "duration")) out_time(out, finding->duration_ns);
+    else if (name_is(name, "quorum")) add_quorum(out, finding);
+    else if (name_is(name, "prev"))
         out_add(out, "prevLogIndex %llu, prevLogTerm %llu", U(finding->request.prev_index),
                 U(finding->request.prev_term));
-    else if (begins_with(text, "{request}")) {
+    else if (name_is(name, "request")) {
         char request[96];
         message_event_text(&finding->request, request, sizeof(request));
         out_add(out, "%s", request);
     } else {
-        CHECK(begins_with(text, "{limit}"));
+        CHECK(name_is(name, "limit"));
         out_add(out, "%s ", limit_texts[finding->limit.kind]);
         out_time(out, finding->limit.ns);
     }
 }
 
-static void expand(struct out *out, const struct finding *finding, const char *text)
-{
-    for (const char *open; (open = strpbrk(text, "[{")) != NULL; text = strpbrk(open, "]}") + 1) {
-        out_add(out, "%.*s", (int)(open - text), text);
-        if (*open == '{') {
-            add_member(out, finding, open);
-            continue;
-        }
-
-        const char *choice = (peer_count(finding->peers) > 1 ? strchr(open, '|') : open) + 1;
-        out_add(out, "%.*s", (int)strcspn(choice, "|]"), choice);
-    }
-    out_add(out, "%s", text);
-}
-
 void finding_add_predicate(struct out *out, const struct finding *finding, bool has_details)
 {
-    expand(out, finding, rows[finding->kind].predicate);
-    if (has_details) expand(out, finding, rows[finding->kind].details);
+    struct template_values values = { finding, is_singular, .put = put_member };
+    template_print(out, rows[finding->kind].predicate, &values);
+    if (has_details) template_print(out, rows[finding->kind].details, &values);
 }
 
 void finding_add_clause(struct out *out, const struct finding *finding, bool has_details)

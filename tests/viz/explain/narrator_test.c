@@ -1,6 +1,7 @@
-/* tests/viz/explain/narrator_test.c - the table of events, and fitting text with spans. */
+/* tests/viz/explain/narrator_test.c - the tables of texts, and fitting text with spans. */
 #include "base/events/trace_text.h"
 #include "base/events/violation.h"
+#include "check/stall/finding.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"
@@ -59,6 +60,30 @@ static void every_kind_has_a_text_in_every_voice(void **state)
         }
 }
 
+static void every_violation_has_a_text(void **state)
+{
+    UNUSED(state);
+    for (unsigned reason = VIOLATION_NONE + 1; reason < VIOLATION_REASON_COUNT; reason++) {
+        struct violation violation = { .reason = reason, .subject = "x", .detail = "y" };
+        struct violation_text sentence = violation_describe(&violation);
+        assert_string_not_equal(sentence.text, "");
+        assert_null(strpbrk(sentence.text, "{}[|]*"));
+    }
+}
+
+static void every_finding_has_a_text_for_one_peer_and_for_two(void **state)
+{
+    UNUSED(state);
+    for (enum finding_kind kind = 0; kind < FINDING_NONE; kind++)
+        for (uint32_t count = 1; count <= 2; count++) {
+            char text[SPANS_BYTES] = "";
+            struct finding finding = { .kind = kind, .peers = peers_up_to(count) };
+            finding_add_predicate(&(struct out){ text, sizeof(text), 0 }, &finding, true);
+            assert_string_not_equal(text, "");
+            assert_null(strpbrk(text, "{}[|]*"));
+        }
+}
+
 static void first_form_that_fits_is_shown(void **state)
 {
     UNUSED(state);
@@ -107,5 +132,7 @@ int main(void)
     GROUP_ROWS(fit_rows, name, details_are_kept_by_rank);
     GROUP_TEST(too_much_text_is_cut_off);
     GROUP_TEST(every_kind_has_a_text_in_every_voice);
+    GROUP_TEST(every_violation_has_a_text);
+    GROUP_TEST(every_finding_has_a_text_for_one_peer_and_for_two);
     return group_run("narrator");
 }

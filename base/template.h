@@ -1,0 +1,38 @@
+/* base/template.h - the notation of the texts in Ringside's tables of events, violations and
+ * findings: "[many?need|needs] {duration} to answer peer {other}".
+ * Owns     {a} {a.ms}    a value, with an optional unit
+ *          [a?yes|no]    a choice that depends on whether a number is not 0. "|no" is optional
+ *          [a=2?yes|no]  a choice that depends on whether a number is this digit
+ *          [why?text]    a detail that needs room: `why`, `long` or `more` (base/spans.h).
+ *                        [long?text|short text] has a short form
+ *          *words*       the key words, which may get a color
+ * Leaves the names of values and units to each table. */
+#ifndef BASE_TEMPLATE_H
+#define BASE_TEMPLATE_H
+
+#include "base/spans.h"
+
+enum { STYLE_KEY_WORD = 1 }; /* the style of a span with key words */
+
+struct template_name { /* a part of a template; not null-terminated */
+    const char *text;
+    size_t length;
+};
+bool name_is(struct template_name name, const char *word);
+
+/* What the names stand for. Both functions get `subject`, and abort if they don't know a name. */
+struct template_values {
+    const void *subject;
+    uint64_t (*number)(const void *subject, struct template_name name); /* for choices */
+    /* `unit` is empty if the template has none */
+    void (*put)(struct out *out, const void *subject, struct template_name name,
+                struct template_name unit);
+    bool is_bare; /* omit the details `why` and `more` */
+};
+
+/* Add the expansion of `text` to `spans`. Abort if `text` is malformed, so never pass input. */
+void template_expand(struct spans *spans, const char *text, const struct template_values *values);
+/* Do the same, with all details, up to SPANS_BYTES. */
+void template_print(struct out *out, const char *text, const struct template_values *values);
+
+#endif
