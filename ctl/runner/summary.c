@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STOP_ROW(name, word, is_abrupt, text) { word, is_abrupt, text },
+#define STOP_ROW(name, ...) { __VA_ARGS__ },
 const struct stop_row stop_rows[STOP_REASON_COUNT] = { STOP_LIST(STOP_ROW) };
 
 void summary_add_tests(struct summary *summary, const struct test *tests, size_t count,
@@ -228,7 +228,7 @@ static enum test_verdict judge(const struct summary *summary, const struct total
         stop_rows[summary->stop].is_abrupt && (is_total || totals->runs < totals->planned);
     /* Among the course's tests, one may skip itself or have a known failure. */
     bool must_test = !summary->is_foreign || is_total;
-    bool is_due = totals->planned > 0 && summary->stop != STOP_FAILURE;
+    bool is_due = totals->planned > 0 && !stop_rows[summary->stop].skips_the_rest;
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
     if (is_cut_short) return TEST_INCOMPLETE; /* (TV2) */

@@ -18,20 +18,21 @@
 /* The ID of the note that says where a run with a warning has left its logs. */
 #define WARNING_LOGS "logs"
 
-/* X(NAME, its name in JSON, whether it makes the result incomplete, text): why no more jobs were
+/* X(NAME, its name in JSON, whether it makes the result incomplete, whether tests that did not
+ * start count as skipped, text): why no more jobs were
  * started. If there are several reasons, the last of these rows counts. */
 #define STOP_LIST(X)                                                                               \
-    X(NONE, "", false, "")                                                                         \
-    X(FAILURE, "failure", false, "another test has failed")                                        \
-    X(TIME_LIMIT, "time-limit", false, "the --for limit was reached")                              \
-    X(ERROR, "error", true, "an error has occurred")                                               \
-    X(SIGNAL, "signal", true, "a signal has arrived")
-#define STOP_ENUM(name, word, is_abrupt, text) STOP_##name,
+    X(NONE, "", false, false, "")                                                                  \
+    X(FAILURE, "failure", false, true, "another test has failed")                                  \
+    X(TIME_LIMIT, "time-limit", false, false, "the --for limit was reached")                       \
+    X(ERROR, "error", true, false, "an error has occurred")                                        \
+    X(SIGNAL, "signal", true, false, "a signal has arrived")
+#define STOP_ENUM(name, ...) STOP_##name,
 enum stop_reason { STOP_LIST(STOP_ENUM) STOP_REASON_COUNT };
 #undef STOP_ENUM
 struct stop_row {
     const char *name;
-    bool is_abrupt;
+    bool is_abrupt, skips_the_rest;
     const char *text;
 };
 extern const struct stop_row stop_rows[STOP_REASON_COUNT];
