@@ -369,6 +369,7 @@ struct trace_event {
         uint64_t deadline_ns;   /* for TIMER_RESET and LEASE events */
         uint64_t duration_ns;   /* for DISK_RESUMED and QUORUM_LOST events */
         uint64_t error;         /* the errno value in DISK_FAILED and SNAPSHOT_FAILED events */
+        uint64_t messages;      /* for TRAFFIC events */
         uint64_t percent;       /* for SNAPSHOT_RECEIVED events */
         uint64_t signal_number; /* for DIED events */
         uint64_t is_power_cut;  /* for KILLED events */
@@ -395,6 +396,7 @@ struct trace_event {
         uint64_t by_command;           /* for DIED events */
         uint64_t match_index;          /* for FOLLOWER_INDEXES events */
         uint64_t reported;             /* for REPORTS_MORE events */
+        uint64_t new_messages;         /* for TRAFFIC events */
         uint64_t disks;                /* for SLOW_DISK events */
     };
     union {

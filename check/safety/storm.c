@@ -80,7 +80,7 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
 {
     struct pair *pair = pair_of(storms, event->self, event->other);
     struct flood *flood = &pair->flood;
-    uint64_t count = event->a;
+    uint64_t count = event->messages;
     drain(pair, event->time_ns, storms->requests);
 
     bool is_one_sided = pair->last_sender == event->self && event->other != event->self;
@@ -88,7 +88,7 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
     pair->last_sender = event->self;
 
     uint64_t *term = &pair->terms[event->self < event->other];
-    bool has_news = event->b > 0 && event->term == *term; /* (MS5) */
+    bool has_news = event->new_messages > 0 && event->term == *term; /* (MS5) */
     *term = event->term;
 
     flood->messages += count;
@@ -116,7 +116,7 @@ bool storms_check_event(struct storms *storms, const struct trace_event *event,
     case TRACE_TRAFFIC:
         if (event->other > PEER_MAX) break; /* events are untrusted */
         if (event->other != PEER_NONE) return add_messages(storms, event, violation);
-        storms->requests += event->a;
+        storms->requests += event->messages;
         break;
     case TRACE_APPENDED:
     case TRACE_COMMIT_LEARNED:

@@ -218,7 +218,7 @@ static void insert_operations(struct recorder *recorder)
     const struct violation *violation = recording_violation(recording);
     size_t count = recorder->operation_count;
     if (events == NULL) events = recorder->operations = xcalloc(1, sizeof(*events));
-    uint64_t at = recording_find(recording, recording_first(recording), false, STOP_UNSAFE);
+    uint64_t at = recording_find(recording, recording_first(recording), false, FIND_UNSAFE);
     recording_event(recording, recording_first(recording), &first);
     recording_event(recording, at, &unsafe);
     for (size_t i = 0; i < count; i++) {

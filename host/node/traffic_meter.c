@@ -28,8 +28,8 @@ static void count(struct traffic_meter *meter, uint32_t to, bool is_new, struct 
                                  .self = (uint8_t)reporter->config.self,
                                  .other = (uint8_t)to,
                                  .term = reporter->now.term,
-                                 .a = batch->count,
-                                 .b = batch->new_count };
+                                 .messages = batch->count,
+                                 .new_messages = batch->new_count };
     reporter->config.emit(reporter->config.context, &event);
     *batch = (struct traffic_batch){ 0 };
 }

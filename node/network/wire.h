@@ -48,7 +48,10 @@ struct frame {
     /* `from` and `to` are endpoints. Depending on the kind, `flag` is message.granted,
      * kv_answer.found, or whether the peer is the leader. */
     uint8_t kind, from, to, flag;
-    uint32_t count; /* number of entries in the body */
+    union {
+        uint32_t count;        /* number of entries in the body */
+        uint32_t cannot_store; /* in a reply to a leader; as in struct message */
+    };
     /* per-link sequence number; a gap means messages were dropped */
     uint64_t sequence;
     uint64_t sent_ns; /* cluster time at which the message was sent */

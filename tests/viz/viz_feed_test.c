@@ -263,7 +263,7 @@ static void faults_are_described_as_typed(void **state)
     char text[512];
     struct out out = { text, sizeof(text), 0 };
     for (uint64_t at = 0; recording_event(recording, at, &event); at++) {
-        if (!recording_stop_matches(STOP_FAULT, &event)) continue;
+        if (!recording_stop_matches(FIND_FAULT, &event)) continue;
         feed_describe(&out, &event, peer_bit(0));
         out_add(&out, "\n");
     }

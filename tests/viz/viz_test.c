@@ -437,8 +437,8 @@ static void two_writes_do_not_cover_the_timeline(void **state)
         char *before = frame_text(model, view, columns, rows);
         const char *line = row_from_bottom(before, rows, sizes[i].line);
         assert_non_null(memmem(line, strcspn(line, "\n"), " term ", 6));
-        view->writes.write[0] = (struct write){ .line = "put a b", .visible = true };
-        view->writes.write[1] = (struct write){ .line = "put c d", .visible = true };
+        view->writes.write[0] = (struct tracked_write){ .line = "put a b", .visible = true };
+        view->writes.write[1] = (struct tracked_write){ .line = "put c d", .visible = true };
         char *after = frame_text(model, view, columns, rows);
         /* only the status row changes */
         size_t status = (size_t)(row_from_bottom(before, rows, 2) - before);

@@ -91,7 +91,7 @@ static void outcome_of_write_is_shown(void **state)
     const struct writes_row *row = *state;
     struct model *model = scene_steady();
     struct writes writes = { 0 };
-    const struct write *write = &writes.write[0];
+    const struct tracked_write *write = &writes.write[0];
     state_derive(&model->cluster);
     writes_add(&writes, model, row->line, row->peer);
     for (size_t i = 0; i < COUNT(row->appended) && row->appended[i] != NULL; i++)
@@ -125,7 +125,7 @@ static void write_stays_visible_when_its_client_gives_up(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct writes writes = { 0 };
-    const struct write *write = &writes.write[0];
+    const struct tracked_write *write = &writes.write[0];
     writes_add(&writes, model, "put a b on 1", 1);
     append(model, 1, 4, "put a b");
     model->now_ns += NS_PER_S;
@@ -155,7 +155,7 @@ static void write_is_not_lost_if_another_leader_has_it(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct writes writes = { 0 };
-    const struct write *write = &writes.write[0];
+    const struct tracked_write *write = &writes.write[0];
     writes_add(&writes, model, "put a b", 0);
     append(model, 1, 4, "put a b");
     model->now_ns += NS_PER_S;
@@ -314,9 +314,10 @@ static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
-    struct write *write = view->writes.write;
-    write[0] = (struct write){ .line = "put a 1 on 1", .visible = true, .is_lost = true };
-    write[1] = (struct write){ .line = "put a 2 on 3", .visible = true, .state = WRITE_DONE };
+    struct tracked_write *write = view->writes.write;
+    write[0] = (struct tracked_write){ .line = "put a 1 on 1", .visible = true, .is_lost = true };
+    write[1] =
+        (struct tracked_write){ .line = "put a 2 on 3", .visible = true, .state = WRITE_DONE };
     spans_either(&write[0].status, SPAN_WHY, "lost for a long reason", "lost");
     spans_either(&write[1].status, SPAN_WHY, "committed as entry 5", "committed");
 

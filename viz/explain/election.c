@@ -82,11 +82,11 @@ static bool find_extent(const struct recording *recording, struct model *model,
     uint64_t forced_term = 0, forced = 0; /* the term at extent->first, and its forced timeouts */
 
     *extent = (struct extent){ .first = end, .last = end - 1 };
-    if (recording_find(recording, end, true, STOP_ELECTION) == end) return false;
+    if (recording_find(recording, end, true, FIND_ELECTION) == end) return false;
 
     recording_show(recording, end - 1, model);
     extent->bystanders = election_bystanders(&model->cluster);
-    while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
+    while ((at = recording_find(recording, at, true, FIND_ELECTION)) != end) {
         recording_event(recording, at, &event);
         bool is_win = event.kind == TRACE_BECAME_LEADER;
         if (!is_win && peer_in(extent->bystanders, event.self)) continue;
@@ -118,7 +118,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
 
     /* a restarted peer may ask for votes in the old leader's term, which starts no election */
     for (at = extent->first; at <= extent->last && recording_event(recording, at, &event);
-         at = recording_find(recording, at, false, STOP_ELECTION)) {
+         at = recording_find(recording, at, false, FIND_ELECTION)) {
         if (event.term <= extent->old_term || peer_in(extent->bystanders, event.self)) continue;
         extent->first = at;
         break;
@@ -342,7 +342,7 @@ static peer_set find_forced(const struct recording *recording, uint64_t position
     struct trace_event event;
     peer_set peers = 0;
     for (; recording_event(recording, position, &event);
-         position = recording_find(recording, position, false, STOP_ELECTION))
+         position = recording_find(recording, position, false, FIND_ELECTION))
         if (event.kind == TRACE_BECAME_CANDIDATE && event.term == term &&
             is_forced(recording, position))
             peers |= explanation_peer(event.self);
@@ -381,7 +381,7 @@ static uint32_t find_forced_candidate(const struct recording *recording, uint64_
                                       const struct cluster_state *state)
 {
     struct trace_event event;
-    uint64_t split_term, at = recording_find(recording, position, true, STOP_ELECTION);
+    uint64_t split_term, at = recording_find(recording, position, true, FIND_ELECTION);
     if (state->leader != 0 || summary_split_vote(state, &split_term) != 0) return 0;
     bool was_forced = recording_event(recording, at, &event) &&
                       event.kind == TRACE_BECAME_CANDIDATE && is_forced(recording, at);
@@ -448,7 +448,7 @@ static void add_race(struct explanation *steps, const struct recording *recordin
 
     uint64_t time_ns = first.time_ns - MIN_OF(first.waited_ns, first.time_ns);
     uint64_t at = MAX_OF(recording_find_time(recording, time_ns), extent->old_win);
-    uint64_t fault = recording_find(recording, begin, true, STOP_FAULT);
+    uint64_t fault = recording_find(recording, begin, true, FIND_FAULT);
     if (fault < begin) at = MAX_OF(at, fault);
     if (at >= begin) return;
 
@@ -577,7 +577,7 @@ bool election_is_due(const struct recording *recording)
 
     const struct cluster_state *state = &model->cluster;
     bool is_due =
-        recording_event(recording, recording_find(recording, end, true, STOP_ELECTION), &last) &&
+        recording_event(recording, recording_find(recording, end, true, FIND_ELECTION), &last) &&
         last.kind == TRACE_BECAME_LEADER && last.self <= state->slots &&
         state->page.violations == 0 && state_running_as(state, PRE_CANDIDATE) == 0 &&
         (!state->peer[last.self].process.alive || state->peer[last.self].process.paused);

@@ -8,7 +8,7 @@ static uint64_t find_win(const struct recording *recording, uint64_t position)
 {
     struct trace_event event;
     while (recording_event(recording, position, &event) && event.kind != TRACE_BECAME_LEADER)
-        position = recording_find(recording, position, false, STOP_ELECTION);
+        position = recording_find(recording, position, false, FIND_ELECTION);
     return position;
 }
 
@@ -27,9 +27,9 @@ uint64_t episode_end(const struct recording *recording, uint64_t position)
     uint64_t end = recording_end(recording);
     if (position + 1 >= end || !recording_event(recording, position, &event)) return end;
     uint64_t win = find_win(recording, position);
-    uint64_t fault = recording_find(recording, position, false, STOP_FAULT);
-    if (recording_stop_matches(STOP_ELECTION, &event) || !has_leader(recording, position) ||
-        (recording_stop_matches(STOP_FAULT, &event) && win < fault))
+    uint64_t fault = recording_find(recording, position, false, FIND_FAULT);
+    if (recording_stop_matches(FIND_ELECTION, &event) || !has_leader(recording, position) ||
+        (recording_stop_matches(FIND_FAULT, &event) && win < fault))
         return MIN_OF(win + 1, end);
-    return MIN_OF(fault, recording_find(recording, position, false, STOP_ELECTION));
+    return MIN_OF(fault, recording_find(recording, position, false, FIND_ELECTION));
 }

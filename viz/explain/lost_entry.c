@@ -123,7 +123,7 @@ static bool follows_link_change(const struct recording *recording, uint64_t posi
 {
     struct trace_event event = { 0 };
     while (event.kind != TRACE_BECAME_LEADER && event.kind != TRACE_LINKS_CHANGED) {
-        position = recording_find(recording, position, true, STOP_EVENT);
+        position = recording_find(recording, position, true, FIND_EVENT);
         if (!recording_event(recording, position, &event)) return false;
     }
     return event.kind == TRACE_LINKS_CHANGED;
@@ -179,7 +179,7 @@ static void explain_causes(struct loss *loss)
     struct trace_event event;
     bool has_writes = false;
 
-    while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
+    while ((at = recording_find(loss->recording, at, true, FIND_EVENT)) != end &&
            recording_event(loss->recording, at, &event) && loss->steps->count < CAUSES_MAX) {
         if (event.self < 1 || event.self > loss->model->cluster.slots) continue;
         bool proposes_lost_entry = event.kind == TRACE_PROPOSED && event.term == loss->term &&
@@ -299,7 +299,7 @@ static uint64_t find_replacement(const struct loss *loss)
 {
     uint64_t end = recording_end(loss->recording), at = loss->last;
     struct trace_event event;
-    while ((at = recording_find(loss->recording, at, false, STOP_EVENT)) != end &&
+    while ((at = recording_find(loss->recording, at, false, FIND_EVENT)) != end &&
            recording_event(loss->recording, at, &event)) {
         bool is_own_append = event.kind == TRACE_APPENDED && event.self == loss->deletion.self;
         bool covers_index = event.first_index <= loss->index && loss->index <= event.last_index;
@@ -344,7 +344,7 @@ static uint64_t explain_repair(struct loss *loss, uint64_t position)
     const struct status_page goal = loss->model->cluster.peer[leader].page;
     for (uint64_t at = position;
          recording_event(loss->recording, at, &event) && event.kind != TRACE_BECAME_LEADER;
-         at = recording_find(loss->recording, at, false, STOP_EVENT)) {
+         at = recording_find(loss->recording, at, false, FIND_EVENT)) {
         recording_show(loss->recording, at, loss->model);
         if (goal.last_index < loss->index || !is_repaired(loss, &goal)) continue;
         struct out out = begin_step(loss, at, loss->peers | peer_bit(leader),
@@ -452,7 +452,7 @@ static void find_deletions(struct loss *loss)
     uint64_t end = recording_end(loss->recording);
     struct trace_event event;
     for (uint64_t at = loss->last; at != end && recording_event(loss->recording, at, &event);
-         at = recording_find(loss->recording, at, true, STOP_EVENT)) {
+         at = recording_find(loss->recording, at, true, FIND_EVENT)) {
         if (event.self < 1 || event.self > loss->model->cluster.slots) continue;
         if (event.kind == TRACE_TRUNCATED && event.term == loss->deletion.term &&
             loss->deleted[event.self].position == 0)
@@ -474,7 +474,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     struct loss loss = { .recording = recording, .steps = steps, .last = end };
 
     do {
-        loss.last = recording_find(recording, loss.last, true, STOP_EVENT);
+        loss.last = recording_find(recording, loss.last, true, FIND_EVENT);
         if (loss.last <= after || !recording_event(recording, loss.last, &loss.deletion))
             return false;
     } while (loss.deletion.kind != TRACE_TRUNCATED);

@@ -48,8 +48,8 @@ static enum film_mark mark_of(const struct trace_event *event)
 {
     if (event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED) return FILM_FAILURE;
     bool resigns = event->kind == TRACE_STEPPED_DOWN && event->term == event->old_term;
-    if (resigns || recording_stop_matches(STOP_ELECTION, event)) return FILM_ELECTION;
-    return recording_stop_matches(STOP_FAULT, event) ? FILM_FAULT : FILM_NO_MARK;
+    if (resigns || recording_stop_matches(FIND_ELECTION, event)) return FILM_ELECTION;
+    return recording_stop_matches(FIND_FAULT, event) ? FILM_FAULT : FILM_NO_MARK;
 }
 
 static void follow_plan(struct film *film)

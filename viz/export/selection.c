@@ -15,7 +15,7 @@ bool selection_is_users_write(const struct trace_event *event)
 enum detail selection_detail_of(const struct trace_event *event)
 {
     struct message_event message;
-    if (recording_stop_matches(STOP_ELECTION, event) || recording_stop_matches(STOP_FAULT, event) ||
+    if (recording_stop_matches(FIND_ELECTION, event) || recording_stop_matches(FIND_FAULT, event) ||
         event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED ||
         event->kind == TRACE_CONFLICTING || event->kind == TRACE_STEPPED_DOWN)
         return DETAIL_MARKS;

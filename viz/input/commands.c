@@ -131,7 +131,8 @@ void commands_send(struct view *view, const struct model *model, const struct vi
 
 void commands_track_writes(struct view *view, const struct model *model)
 {
-    const struct write *newest = &view->writes.write[(view->writes.next + WRITES - 1) % WRITES];
+    const struct tracked_write *newest =
+        &view->writes.write[(view->writes.next + WRITES - 1) % WRITES];
     bool has_news = writes_update(&view->writes, model);
     bool is_announced = newest->visible && strcmp(newest->line, view->last_command) == 0 &&
                         view->message_topic == ABOUT_SENT_COMMAND;

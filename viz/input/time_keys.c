@@ -42,7 +42,7 @@ static void toggle_manual_mode(struct view *view, const struct model *model)
 }
 
 static void go_to_event(struct view *view, const struct model *model, bool back,
-                        enum recording_stop stop)
+                        enum event_search stop)
 {
     if (model->recording == NULL || past_seek(view, model->recording, back, stop)) return;
     if (back)
@@ -71,7 +71,7 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
     case VIEW_EVENT_BACK:
     case VIEW_EVENT: return playback_turn_step(view, key == VIEW_EVENT_BACK);
     case VIEW_DELIVER: return playback_turn_step(view, false);
-    case VIEW_STEP: go_to_event(view, model, false, STOP_ANY); return true;
+    case VIEW_STEP: go_to_event(view, model, false, FIND_ANY); return true;
     case VIEW_FASTER:
     case VIEW_SLOWER: change_speed(view, key == VIEW_FASTER); return true;
     default: return false;
@@ -127,17 +127,17 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_EVENT_BACK:
     case VIEW_EVENT:
         go_to_event(view, model, key == VIEW_EVENT_BACK,
-                    view->hide_routine ? STOP_RARE : STOP_EVENT);
+                    view->hide_routine ? FIND_RARE : FIND_EVENT);
         break;
     case VIEW_MESSAGE_BACK:
-    case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_ANY); break;
+    case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, FIND_ANY); break;
     case VIEW_ELECTION_BACK:
-    case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
+    case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, FIND_ELECTION); break;
     case VIEW_EXPLAIN: explain(view, model); break;
     case VIEW_CAUSE: show_cause(view, model); break;
     case VIEW_HARM: view->quit = view->switches = true; break;
     case VIEW_FAULT_BACK:
-    case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
+    case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, FIND_FAULT); break;
     case VIEW_FAILURE:
         if (model->recording == NULL || !past_show_failure(view, model->recording))
             view_show_message(view, true, "the recording contains no failure");

@@ -37,7 +37,7 @@ static bool follow_partition(struct writes *writes, const struct cluster_state *
 
 /* A line that the user has sent. `command` points into `line`. */
 struct typed {
-    char line[sizeof(((struct write *)NULL)->line)];
+    char line[sizeof(((struct tracked_write *)NULL)->line)];
     struct command command;
 };
 
@@ -50,7 +50,7 @@ static bool parse(const char *line, struct typed *typed)
 
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
 {
-    struct write *write = &writes->write[writes->next];
+    struct tracked_write *write = &writes->write[writes->next];
     if (strlen(line) >= sizeof(write->line) || peer > model->cluster.slots) return;
 
     struct typed typed;
@@ -61,12 +61,12 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
      * row */
     for (uint32_t i = 0; i < WRITES; i++)
         if (writes->write[i].state == WRITE_UNANSWERED && strcmp(writes->write[i].line, line) == 0)
-            writes->write[i] = (struct write){ 0 };
+            writes->write[i] = (struct tracked_write){ 0 };
     bool is_to_side = peer != 0 && follow_partition(writes, &model->cluster);
     if (is_to_side) writes->written |= peer_bit(peer);
-    *write = (struct write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
-                             .visible = is_to_side || has_open_write(writes),
-                             .changed_ns = model->now_ns };
+    *write = (struct tracked_write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
+                                     .visible = is_to_side || has_open_write(writes),
+                                     .changed_ns = model->now_ns };
     if (model->recording != NULL) write->position = recording_end(model->recording);
     snprintf(write->line, sizeof(write->line), "%s", line);
     typed.command.groups = 0;
@@ -87,11 +87,11 @@ void writes_dismiss(struct writes *writes)
 {
     if (has_open_write(writes)) return;
     for (uint32_t i = 0; i < WRITES; i++)
-        if (writes->write[i].state >= WRITE_DONE) writes->write[i] = (struct write){ 0 };
+        if (writes->write[i].state >= WRITE_DONE) writes->write[i] = (struct tracked_write){ 0 };
 }
 
 /* Search one peer's log for the operation, skipping entries that predate it. */
-static bool find_in_log(struct write *write, const struct model *model, uint32_t peer)
+static bool find_in_log(struct tracked_write *write, const struct model *model, uint32_t peer)
 {
     uint64_t term, last = model->cluster.peer[peer].page.last_index;
     for (uint64_t i = last; i > write->after[peer] && i + PREVIEW_ENTRIES > last && i > 0; i--) {
@@ -106,14 +106,15 @@ static bool find_in_log(struct write *write, const struct model *model, uint32_t
     return false;
 }
 
-static bool has_entry(const struct cluster_state *cluster, uint32_t peer, const struct write *write)
+static bool has_entry(const struct cluster_state *cluster, uint32_t peer,
+                      const struct tracked_write *write)
 {
     uint64_t term;
     return state_entry(cluster, peer, write->index, &term) == ENTRY_PRESENT && term == write->term;
 }
 
 /* Return the peers that have a copy. Add those that wait for a faulty disk to *blocked instead. */
-static peer_set find_copies(const struct cluster_state *cluster, const struct write *write,
+static peer_set find_copies(const struct cluster_state *cluster, const struct tracked_write *write,
                             peer_set *blocked)
 {
     peer_set copies = 0;
@@ -128,7 +129,7 @@ static peer_set find_copies(const struct cluster_state *cluster, const struct wr
     return copies;
 }
 
-static bool is_committed(const struct cluster_state *cluster, const struct write *write)
+static bool is_committed(const struct cluster_state *cluster, const struct tracked_write *write)
 {
     for (uint32_t id = 1; id <= cluster->slots; id++)
         if (cluster->peer[id].page.commit_index >= write->index && has_entry(cluster, id, write))
@@ -138,7 +139,7 @@ static bool is_committed(const struct cluster_state *cluster, const struct write
 
 /* Return true if a committed entry conflicts with the write. It has the same index, or a lower
  * index and a later term, because the terms in a log never decrease. */
-static bool has_conflict(const struct model *model, const struct write *write)
+static bool has_conflict(const struct model *model, const struct tracked_write *write)
 {
     const struct cluster_state *cluster = &model->cluster;
     uint64_t term;
@@ -152,7 +153,7 @@ static bool has_conflict(const struct model *model, const struct write *write)
 }
 
 /* Return true if the peer has deleted the entry (WR2). */
-static bool is_deleted(const struct cluster_state *cluster, const struct write *write)
+static bool is_deleted(const struct cluster_state *cluster, const struct tracked_write *write)
 {
     uint64_t term;
     enum entry_state own = state_entry(cluster, write->peer, write->index, &term);
@@ -161,13 +162,13 @@ static bool is_deleted(const struct cluster_state *cluster, const struct write *
 }
 
 /* Clear the status, and return the buffer for its first span. */
-static struct out *begin_status(struct write *write)
+static struct out *begin_status(struct tracked_write *write)
 {
     write->status = (struct spans){ 0 };
     return spans_next(&write->status, (struct span){ 0 });
 }
 
-static bool bypasses_log(const struct write *write, const struct cluster_state *cluster)
+static bool bypasses_log(const struct tracked_write *write, const struct cluster_state *cluster)
 {
     struct typed typed;
     return cluster->features.reads != READS_LOG && parse(write->line, &typed) &&
@@ -175,7 +176,7 @@ static bool bypasses_log(const struct write *write, const struct cluster_state *
 }
 
 /* Say why no peer has an entry for the operation yet. */
-static void describe_unstored(struct out *out, const struct write *write,
+static void describe_unstored(struct out *out, const struct tracked_write *write,
                               const struct cluster_state *cluster)
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
@@ -189,7 +190,7 @@ static void describe_unstored(struct out *out, const struct write *write,
 }
 
 /* Say why the operation is not committed yet. */
-static void describe_waiting(struct write *write, const struct model *model)
+static void describe_waiting(struct tracked_write *write, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
     struct out *out = begin_status(write);
@@ -221,7 +222,7 @@ static void describe_waiting(struct write *write, const struct model *model)
     }
 }
 
-static void set_outcome(struct write *write, enum write_state state, uint64_t now_ns)
+static void set_outcome(struct tracked_write *write, enum write_state state, uint64_t now_ns)
 {
     write->state = state;
     write->changed_ns = now_ns;
@@ -229,7 +230,7 @@ static void set_outcome(struct write *write, enum write_state state, uint64_t no
 
 /* Find the operation's entry. The client may have sent the operation to several leaders, so prefer
  * an entry that can still be committed. */
-static void find_entry(struct write *write, const struct model *model)
+static void find_entry(struct tracked_write *write, const struct model *model)
 {
     write->index = 0;
     for (uint32_t id = 1; id <= model->cluster.slots; id++)
@@ -238,7 +239,7 @@ static void find_entry(struct write *write, const struct model *model)
             return;
 }
 
-static void describe_commit(struct write *write)
+static void describe_commit(struct tracked_write *write)
 {
     begin_status(write);
     if (write->answered) spans_add(&write->status, SPAN_MORE, "no answer in time, but ");
@@ -248,7 +249,7 @@ static void describe_commit(struct write *write)
 
 /* Say that the outcome is unknown. The client has given up and a new leader has replaced the entry,
  * but another leader may also have received the write (WR1). */
-static void describe_unknown(struct write *write, uint64_t now_ns)
+static void describe_unknown(struct tracked_write *write, uint64_t now_ns)
 {
     if (write->state == WRITE_UNANSWERED) return;
     set_outcome(write, WRITE_UNANSWERED, now_ns);
@@ -256,7 +257,7 @@ static void describe_unknown(struct write *write, uint64_t now_ns)
     spans_add(&write->status, SPAN_WHY, "; the command may or may not take effect");
 }
 
-static void update(struct write *write, const struct model *model)
+static void update(struct tracked_write *write, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
     bool has_one_peer = peer_count(write->peers) == 1;
@@ -285,7 +286,8 @@ static void update(struct write *write, const struct model *model)
 }
 
 /* Remember the call of a lost write: the first call with its command after it was sent. */
-static void add_loss(struct writes *writes, const struct write *write, const struct model *model)
+static void add_loss(struct writes *writes, const struct tracked_write *write,
+                     const struct model *model)
 {
     for (uint64_t age = SPACE_TIME_ROWS + SPACE_TIME_KEPT; age-- > 0;) {
         const struct space_time_row *row = space_time_row_at(&model->space_time, age);
@@ -315,7 +317,7 @@ bool writes_update(struct writes *writes, const struct model *model)
     bool has_news = false;
     follow_partition(writes, &model->cluster);
     for (uint32_t i = 0; i < WRITES; i++) {
-        struct write *write = &writes->write[i];
+        struct tracked_write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;
 
         uint64_t age_ns = model->now_ns - MIN_OF(write->changed_ns, model->now_ns);
@@ -324,7 +326,7 @@ bool writes_update(struct writes *writes, const struct model *model)
             update(write, model);
             if (write->state == WRITE_FAILED) add_loss(writes, write, model);
             has_news |= write->visible && write->state >= WRITE_DONE;
-        } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct write){ 0 };
+        } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct tracked_write){ 0 };
         else if (write->state == WRITE_UNANSWERED) {
             find_entry(write, model);
             if (write->index != 0) update(write, model);
@@ -335,7 +337,7 @@ bool writes_update(struct writes *writes, const struct model *model)
 
 /* If a follower has rejected the write, tell the user which peer leads, just as the follower would
  * redirect a client [R §8]. */
-static void suggest_leader(struct write *write, const struct cluster_state *cluster)
+static void suggest_leader(struct tracked_write *write, const struct cluster_state *cluster)
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
     uint64_t leader = cluster->peer[peer].page.leader;
@@ -375,7 +377,7 @@ bool writes_reply(struct writes *writes, const struct model *model,
     const char *reason = reply->reason[0] != '\0' ? reply->reason : reply->text;
 
     for (uint32_t i = 0; i < WRITES; i++) {
-        struct write *write = &writes->write[(writes->next + i) % WRITES];
+        struct tracked_write *write = &writes->write[(writes->next + i) % WRITES];
         if (write->answered || strcmp(write->line, reply->operation) != 0) continue;
 
         write->answered = true;

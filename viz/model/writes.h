@@ -17,7 +17,7 @@
 
 enum { WRITES = 8 };
 enum write_state { WRITE_WAITING, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
-struct write {
+struct tracked_write {
     char line[48];    /* the command, such as "put color red on 1"; "" if the slot is free */
     char command[48]; /* the same without "on 1", as logs show it */
     /* WRITE_UNANSWERED: the client has given up, but a peer may still store the write */
@@ -39,7 +39,7 @@ struct write {
 };
 struct writes {
     uint32_t next; /* index of the oldest write, which is overwritten next */
-    struct write write[WRITES];
+    struct tracked_write write[WRITES];
     peer_set written; /* the peers that operations were sent to during the current partition */
     peer_set sides[PEER_MAX]; /* the sides of that partition */
     /* the calls of the newest lost writes, which outlast their rows in `write` */

@@ -9,8 +9,8 @@
 enum { SHOWN = 2, GAP = 3 };
 
 struct shown_write {
-    const struct write *write;
-    char line[sizeof(((struct write *)NULL)->line) + sizeof(" peer")];
+    const struct tracked_write *write;
+    char line[sizeof(((struct tracked_write *)NULL)->line) + sizeof(" peer")];
     char status[SPANS_BYTES];
 };
 
@@ -20,7 +20,7 @@ bool has_writes(const struct view *view)
 }
 
 /* Return how many visible writes have changed more recently than `write`. */
-static int count_newer(const struct writes *writes, const struct write *write)
+static int count_newer(const struct writes *writes, const struct tracked_write *write)
 {
     int count = 0;
     for (uint32_t i = 0; i < WRITES; i++)
@@ -30,16 +30,16 @@ static int count_newer(const struct writes *writes, const struct write *write)
 
 /* Return the priority of a write; 0 is the highest. The latest change comes first. Open
  * writes follow, so that finished ones cannot hide them until they expire. */
-static int rank_of(const struct writes *writes, const struct write *write)
+static int rank_of(const struct writes *writes, const struct tracked_write *write)
 {
     int newer = count_newer(writes, write);
     return newer == 0 || write->state == WRITE_WAITING ? newer : WRITES + newer;
 }
 
-static bool is_shown(const struct writes *writes, const struct write *write)
+static bool is_shown(const struct writes *writes, const struct tracked_write *write)
 {
     int places = SHOWN;
-    for (const struct write *other = writes->write; other < writes->write + WRITES; other++)
+    for (const struct tracked_write *other = writes->write; other < writes->write + WRITES; other++)
         places -= other->visible && rank_of(writes, other) < rank_of(writes, write);
     return write->visible && places > 0;
 }
@@ -50,7 +50,7 @@ static int choose_writes(struct shown_write shown[SHOWN], const struct view *vie
     const struct writes *writes = &view->writes;
     int count = 0;
     for (uint32_t i = 1; i <= WRITES && count < SHOWN; i++) {
-        const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
+        const struct tracked_write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
         if (!is_shown(writes, write)) continue;
         shown[count].write = write;
         writes_spell(write->line, &(struct out){ shown[count].line, sizeof(shown->line), 0 });

@@ -435,41 +435,41 @@ bool recording_event(const struct recording *recording, uint64_t position,
     return true;
 }
 
-bool recording_stop_matches(enum recording_stop stop, const struct trace_event *event)
+bool recording_stop_matches(enum event_search stop, const struct trace_event *event)
 {
     enum topic topic = trace_topic(event->kind);
     switch (stop) {
-    case STOP_ELECTION:
+    case FIND_ELECTION:
         return event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER;
-    case STOP_FAULT:
+    case FIND_FAULT:
         return event->kind == TRACE_TIMEOUT_FORCED ||
                (topic == TOPIC_FAULT && event->kind != TRACE_STARTED &&
                 event->kind != TRACE_CLOCK_RATE && !trace_confirms_kill(event));
-    case STOP_UNSAFE: return event->kind == TRACE_UNSAFE;
-    case STOP_PLAN_FAILED: return event->kind == TRACE_PLAN_FAILED;
-    case STOP_EVENT:
+    case FIND_UNSAFE: return event->kind == TRACE_UNSAFE;
+    case FIND_PLAN_FAILED: return event->kind == TRACE_PLAN_FAILED;
+    case FIND_EVENT:
         return event->kind == TRACE_STORED ||
                (!trace_is_hidden(event->kind) && !trace_is_message(event->kind) &&
                 topic != TOPIC_DROP);
-    case STOP_RARE:
+    case FIND_RARE:
         return event->kind == TRACE_PROPOSED ||
                (!trace_is_hidden(event->kind) && !trace_is_message(event->kind) &&
                 !trace_is_frequent(event->kind));
-    case STOP_ANY: break;
+    case FIND_ANY: break;
     }
     return true;
 }
 
-static bool stops_at(const struct recording *recording, enum recording_stop stop,
+static bool stops_at(const struct recording *recording, enum event_search stop,
                      const struct trace_event *event)
 {
-    bool may_be_read = stop == STOP_RARE && event->kind == TRACE_PROPOSED;
+    bool may_be_read = stop == FIND_RARE && event->kind == TRACE_PROPOSED;
     return recording_stop_matches(stop, event) &&
            !(may_be_read && entries_are_reads(recording->texts, event));
 }
 
 uint64_t recording_find(const struct recording *recording, uint64_t position, bool back,
-                        enum recording_stop stop)
+                        enum event_search stop)
 {
     struct trace_event event;
     if (recording->end == recording->first) return recording->end;

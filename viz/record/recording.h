@@ -34,17 +34,17 @@ struct recording_header {
     char harm_file[NAME_MAX + 1];      /* or "" */
     struct violation violation;        /* why the run failed */
 };
-/* Events at which a search stops. STOP_ANY: every event. STOP_EVENT: every event except sent,
- * received and lost messages, because even an idle cluster constantly sends messages. STOP_RARE:
+/* Events at which a search stops. FIND_ANY: every event. FIND_EVENT: every event except sent,
+ * received and lost messages, because even an idle cluster constantly sends messages. FIND_RARE:
  * also skip reads, the replication of entries, and disk writes. */
-enum recording_stop {
-    STOP_ANY,
-    STOP_EVENT,
-    STOP_RARE,
-    STOP_ELECTION,
-    STOP_FAULT,
-    STOP_UNSAFE,
-    STOP_PLAN_FAILED
+enum event_search {
+    FIND_ANY,
+    FIND_EVENT,
+    FIND_RARE,
+    FIND_ELECTION,
+    FIND_FAULT,
+    FIND_UNSAFE,
+    FIND_PLAN_FAILED
 };
 /* The texts that tell how to repeat a run. */
 enum reproducer_part {
@@ -115,11 +115,11 @@ uint64_t recording_missing_ns(const struct recording *recording);
 /* Return false if the recording has no event with this number. */
 bool recording_event(const struct recording *recording, uint64_t position,
                      struct trace_event *event);
-bool recording_stop_matches(enum recording_stop stop, const struct trace_event *event);
+bool recording_stop_matches(enum event_search stop, const struct trace_event *event);
 /* Return the first event after `position` that matches `stop`, or the last one before it if `back`
  * is true. Return recording_end if there is none. */
 uint64_t recording_find(const struct recording *recording, uint64_t position, bool back,
-                        enum recording_stop stop);
+                        enum event_search stop);
 /* Return the last event at or before a cluster time. */
 uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns);
 

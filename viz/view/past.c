@@ -25,7 +25,7 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
 }
 
 bool past_seek(struct view *view, const struct recording *recording, bool back,
-               enum recording_stop stop)
+               enum event_search stop)
 {
     uint64_t end = recording_end(recording), from = view->past ? view->at : end;
     uint64_t found = recording_find(recording, from, back, stop);
@@ -38,7 +38,7 @@ bool past_seek(struct view *view, const struct recording *recording, bool back,
  * the end. */
 static uint64_t find_failure(const struct recording *recording)
 {
-    static const enum recording_stop failures[] = { STOP_UNSAFE, STOP_PLAN_FAILED };
+    static const enum event_search failures[] = { FIND_UNSAFE, FIND_PLAN_FAILED };
     uint64_t first = recording_first(recording), end = recording_end(recording), found = end;
     for (size_t i = 0; i < COUNT(failures) && found == end; i++)
         found = recording_find(recording, first, false, failures[i]);

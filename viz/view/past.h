@@ -14,7 +14,7 @@
 /* Show the next or previous event that matches `stop`. After the last one, return to the live
  * cluster if there is one. Return false if there is no such event. */
 bool past_seek(struct view *view, const struct recording *recording, bool back,
-               enum recording_stop stop);
+               enum event_search stop);
 /* Show an event. A position beyond the end returns to the live cluster. */
 void past_show(struct view *view, const struct recording *recording, uint64_t position);
 /* Show the first safety violation, or else the event at which a plan failed. Select the first log

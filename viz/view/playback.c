@@ -236,7 +236,7 @@ void playback_toggle(struct view *view, const struct model *past)
 static void step(struct view *view, const struct recording *recording, uint64_t now_ns)
 {
     if (now_ns - MIN_OF(view->playback.real_ns, now_ns) < STEP_NS) return;
-    view->at = recording_find(recording, view->at, false, STOP_EVENT);
+    view->at = recording_find(recording, view->at, false, FIND_EVENT);
     view->playback.time_ns = 0;
     view->playback.real_ns = now_ns;
 }

@@ -45,7 +45,7 @@ void leader_checks_receive(struct machine *machine, const struct frame *frame)
     case MESSAGE_APPEND_REPLY:
     case MESSAGE_SNAPSHOT_REPLY:
         if (frame->term != contacts->led_term) break;
-        if (frame->count != 0) break; /* the follower cannot store its snapshot */
+        if (frame->cannot_store) break;
         contacts->replied |= peer_bit(frame->from);
         contacts->replied_ns[frame->from] = local_now_ns(machine);
         break;

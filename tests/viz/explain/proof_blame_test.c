@@ -20,7 +20,7 @@ static void assert_no_peer_is_blamed(const char *plan)
     struct recording *recording = load_recording(path);
     struct model *model = recording_model(recording);
     for (; recording_event(recording, row->position, &row->event); row->position++) {
-        if (!recording_stop_matches(STOP_EVENT, &row->event)) continue;
+        if (!recording_stop_matches(FIND_EVENT, &row->event)) continue;
         proof.index = row->event.first_index;
         if (proof_find_mistake(recording, &proof, 0, model, &mistake))
             fail_msg("event %llu: %s, in:\n%s", U(row->position), mistake.action, plan);

@@ -20,16 +20,16 @@ static const char faults[] = "at 1s kill 1\n"
 static const struct episode_row {
     const char *name;
     uint64_t time_ms;
-    enum recording_stop next; /* the kind of event to go to from there, or STOP_ANY to stay */
+    enum event_search next; /* the kind of event to go to from there, or FIND_ANY to stay */
     const char *title;
 } episode_rows[] = {
-    { "a quiet moment explains how the leader won", 2500, STOP_ANY, "How peer 2 won term 2" },
-    { "a kill explains the next election", 900, STOP_FAULT, "How peer 2 won term 2" },
-    { "a candidacy explains its election", 2900, STOP_ELECTION, "How peer 3 won term 3" },
-    { "a moment without a leader explains the next win", 5020, STOP_ANY, "How peer 4 won term 4" },
-    { "a heal explains the lost entry", 3900, STOP_FAULT, "was lost" },
-    { "a moment after the heal explains the lost entry", 4900, STOP_ANY, "was lost" },
-    { "the end explains the last election", 9000, STOP_ANY, "How peer 4 won term 4" },
+    { "a quiet moment explains how the leader won", 2500, FIND_ANY, "How peer 2 won term 2" },
+    { "a kill explains the next election", 900, FIND_FAULT, "How peer 2 won term 2" },
+    { "a candidacy explains its election", 2900, FIND_ELECTION, "How peer 3 won term 3" },
+    { "a moment without a leader explains the next win", 5020, FIND_ANY, "How peer 4 won term 4" },
+    { "a heal explains the lost entry", 3900, FIND_FAULT, "was lost" },
+    { "a moment after the heal explains the lost entry", 4900, FIND_ANY, "was lost" },
+    { "the end explains the last election", 9000, FIND_ANY, "How peer 4 won term 4" },
 };
 
 static void moment_is_explained(void **state)
@@ -39,7 +39,7 @@ static void moment_is_explained(void **state)
     struct view *view = replay.view;
     past_show(view, replay.recording,
               recording_find_time(replay.recording, row->time_ms * NS_PER_MS));
-    if (row->next != STOP_ANY) assert_true(past_seek(view, replay.recording, false, row->next));
+    if (row->next != FIND_ANY) assert_true(past_seek(view, replay.recording, false, row->next));
     /* a second v returns to the first step of the same explanation */
     for (int presses = 0; presses < 2; presses++) {
         assert_true(playback_explain(view, replay.recording, NULL));

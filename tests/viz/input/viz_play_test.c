@@ -256,7 +256,7 @@ static void last_election_can_be_watched(void **state)
         time_ns = viewer.past->cluster.time_ns;
         assert_true(shows(&viewer, " Step "));
     }
-    assert_int_equal(view->at, recording_find(viewer.recording, end, true, STOP_ELECTION));
+    assert_int_equal(view->at, recording_find(viewer.recording, end, true, FIND_ELECTION));
     assert_true(shows(&viewer, "3 of 5 votes"));
     past_show(view, viewer.recording, UINT64_MAX);
     assert_false(view->past);

@@ -177,7 +177,7 @@ static void waiting_write_looks_the_same_in_big_type_and_lessons(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    view->writes.write[0] = (struct write){ .line = "put a 1", .visible = true };
+    view->writes.write[0] = (struct tracked_write){ .line = "put a 1", .visible = true };
     spans_add(&view->writes.write[0].status, SPAN_ALWAYS, "waiting: entry 2");
     for (int mode = 0; mode < 3; mode++) {
         view->big_type = mode == 1;

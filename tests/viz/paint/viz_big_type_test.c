@@ -450,8 +450,8 @@ static void big_type_shows_two_writes(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    view->writes.write[0] = (struct write){ .line = "put a 1", .visible = true };
-    view->writes.write[1] = (struct write){ .line = "put a 2", .visible = true };
+    view->writes.write[0] = (struct tracked_write){ .line = "put a 1", .visible = true };
+    view->writes.write[1] = (struct tracked_write){ .line = "put a 2", .visible = true };
     view->big_type = true;
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, "\n a=1:  │ a=2:"));

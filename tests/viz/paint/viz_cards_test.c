@@ -167,7 +167,7 @@ static void big_type_suggests_a_larger_font_on_wide_screens(void **state)
     view->columns = 120;
     type_keys(view, model, "bb");
     find_in_frame(model, view, "enlarge the font");
-    view->writes.write[0] = (struct write){ .line = "put a 1", .visible = true };
+    view->writes.write[0] = (struct tracked_write){ .line = "put a 1", .visible = true };
     find_in_frame(model, view, " a=1:"); /* the hint does not hide a write */
     keys_handle(view, model, true, KEY_RESIZE);
     assert_int_equal(view->message[0], 0);

@@ -373,7 +373,8 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
         numbers_event(&model->numbers, &call, &model->cluster);
     }
     writes_add(&view->writes, model, "put x 2 on 1", 1);
-    struct write *write = &view->writes.write[0]; /* a committed entry has replaced its entry */
+    struct tracked_write *write =
+        &view->writes.write[0]; /* a committed entry has replaced its entry */
     write->peer = 1;
     write->term = 1;
     write->index = model->cluster.peer[1].page.last_index;

@@ -164,25 +164,25 @@ static void elections_and_faults_can_be_found(void **state)
     struct recording *recording = sample_recording(0, 0);
     struct trace_event event;
     uint64_t end = recording_end(recording), elections = 0, faults = 0;
-    for (uint64_t at = end; (at = recording_find(recording, at, true, STOP_ELECTION)) != end;
+    for (uint64_t at = end; (at = recording_find(recording, at, true, FIND_ELECTION)) != end;
          elections++) {
         assert_true(recording_event(recording, at, &event));
         assert_true(event.kind == TRACE_BECAME_CANDIDATE || event.kind == TRACE_BECAME_LEADER);
     }
-    uint64_t first = recording_find(recording, 0, false, STOP_FAULT);
-    for (uint64_t at = first; at != end; at = recording_find(recording, at, false, STOP_FAULT))
+    uint64_t first = recording_find(recording, 0, false, FIND_FAULT);
+    for (uint64_t at = first; at != end; at = recording_find(recording, at, false, FIND_FAULT))
         faults++;
     assert_true(elections >= 4);
     assert_true(faults >= 6);
-    for (uint64_t at = 0; (at = recording_find(recording, at, false, STOP_EVENT)) != end;) {
+    for (uint64_t at = 0; (at = recording_find(recording, at, false, FIND_EVENT)) != end;) {
         assert_true(recording_event(recording, at, &event));
         assert_false(trace_is_message(event.kind));
         assert_int_not_equal(event.kind, TRACE_TIMER_RESET);
         assert_int_not_equal(trace_topic(event.kind), TOPIC_DROP);
     }
     for (uint64_t at = 0; at + 1 < end; at++)
-        assert_int_equal(recording_find(recording, at, false, STOP_ANY), at + 1);
-    assert_int_equal(recording_find(recording, end, true, STOP_UNSAFE), end);
+        assert_int_equal(recording_find(recording, at, false, FIND_ANY), at + 1);
+    assert_int_equal(recording_find(recording, end, true, FIND_UNSAFE), end);
     assert_int_equal(past_initial_position(recording), end - 1);
     uint64_t at = recording_find_time(recording, 3 * NS_PER_S), position, time_ns;
     assert_true(recording_event(recording, at, &event) && event.time_ns <= 3 * NS_PER_S);

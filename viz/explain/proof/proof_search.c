@@ -365,7 +365,7 @@ static bool find_proof(const struct recording *recording, const struct violation
     struct search search = { .recording = recording, .violation = violation };
     bool is_plan = failure_is_unmet(violation_kind(violation));
     search.end = recording_find(recording, recording_first(recording), false,
-                                is_plan ? STOP_PLAN_FAILED : STOP_UNSAFE);
+                                is_plan ? FIND_PLAN_FAILED : FIND_UNSAFE);
     if (!recording_event(recording, search.end, &search.unsafe)) return false;
 
     if (is_plan) search_failed_plan(&search);

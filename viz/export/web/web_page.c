@@ -188,7 +188,7 @@ static json_t *lesson_json(const struct lesson_page *page)
 static const char *failure_verdict(const struct recording *recording)
 {
     uint64_t first = recording_first(recording), end = recording_end(recording);
-    if (recording_find(recording, first, false, STOP_UNSAFE) != end) return "Safety violated";
+    if (recording_find(recording, first, false, FIND_UNSAFE) != end) return "Safety violated";
     if (recording_failure(recording) == FAILURE_TEST_FAILED) return "Test failed";
     return recording_violation(recording)->reason != VIOLATION_NONE ? "Plan failed" : NULL;
 }
