@@ -7,16 +7,28 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+
+enum {
+    STORED_SLOTS = 2 * SAFETY_STORED_MAX,
+    SLOTS_BYTES = (SAFETY_APPLIED_MAX + STORED_SLOTS) * sizeof(struct trace_event)
+};
 
 struct safety *safety_new(void)
 {
     struct safety *safety = calloc(1, sizeof(struct safety));
     if (safety == NULL) return NULL;
-    safety->applied = calloc(SAFETY_APPLIED_MAX, sizeof(*safety->applied));
-    safety->stored = calloc(2 * SAFETY_STORED_MAX, sizeof(*safety->stored));
-    if (safety->applied != NULL && safety->stored != NULL) return safety;
-    safety_free(safety);
-    return NULL;
+
+    /* Most runs touch only a few of these pages, but calloc() would clear them all. */
+    safety->applied =
+        mmap(NULL, SLOTS_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (safety->applied == MAP_FAILED) {
+        free(safety);
+        return NULL;
+    }
+
+    safety->stored = safety->applied + SAFETY_APPLIED_MAX;
+    return safety;
 }
 
 static void forget_vote(struct safety *safety, struct vote *vote)
@@ -37,8 +49,7 @@ void safety_free(struct safety *safety)
         free(leadership);
     }
     free(safety->storms);
-    free(safety->applied);
-    free(safety->stored);
+    munmap(safety->applied, SLOTS_BYTES);
     free(safety);
 }
 
