@@ -78,7 +78,7 @@ run: all
 # CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
 JOBS    ?= $(shell expr 3 '*' $(CPUS))
 TESTS   ?= /
-LONGEST := endings lab2c lab2d lab2b node web_page fault_live learn virtual_nodes reports web_slides web_picture plans bug_run
+LONGEST := endings lab2c lab2d lab2b node web_page fault_live learn virtual_nodes node_reports web_slides web_picture plans bug_run
 TEST_SOURCES := $(sort $(shell find tests -name '*_test.c'))
 TEST_SCRIPTS := $(wildcard tests/host/*.sh tests/shm/*.sh)
 # The files of $(2) that are in the folders named in $(1). The folder / is all of tests/.

@@ -1,4 +1,4 @@
-/* tests/ctl/runner/failed_seed_test.c - what `ringside sim` reports and records after a seed has
+/* tests/ctl/modes/sim_mode_test.c - what `ringside sim` reports and records after a seed has
  * failed. */
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -151,5 +151,5 @@ int main(void)
     GROUP_TESTS(fixed);
 
     TESTS_IN(LONG_RUN, "shrunk_plan_names_the_seed_that_found_it");
-    return group_run("failed_seed");
+    return group_run("sim_mode");
 }

@@ -1,4 +1,4 @@
-/* tests/host/reports_test.c - nodes that are unlike examples/raft.py get the right verdict. */
+/* tests/host/node_reports_test.c - nodes that are unlike examples/raft.py get the right verdict. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -367,5 +367,5 @@ int main(void)
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
              "* raft retries", "own_messages_*", "evidence_*");
     TESTS_IN(LONG_RUN, "*");
-    return group_run("reports");
+    return group_run("node_reports");
 }

@@ -1,4 +1,4 @@
-/* tests/ctl/runner/failed_run_test.c - what a person sees first after a simulated plan has
+/* tests/ctl/modes/play_failure_test.c - what a person sees first after a simulated plan has
  * failed. */
 #include <string.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-/* tests/ctl/runner/failure_path_test.c - every failure in `sim` is shrunk, and all files describe
+/* tests/ctl/modes/sim_record_test.c - every failure in `sim` is shrunk, and all files describe
  * the run that is printed. */
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
@@ -122,5 +122,5 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, files_describe_the_printed_run, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
-    return group_run("failure_path");
+    return group_run("sim_record");
 }
