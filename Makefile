@@ -17,7 +17,7 @@ PKG_CONFIG ?= pkg-config
 CPUS := $(shell scripts/cpu_count.sh)
 # Use all CPUs, unless the user chooses -j. `make clean all` and `make format lint` must run serially.
 ifeq ($(MAKELEVEL)$(filter clean format,$(MAKECMDGOALS)),0)
-MAKEFLAGS += -j$(CPUS)
+MAKEFLAGS += -j$(CPUS) --no-builtin-rules
 endif
 
 WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Wstrict-prototypes \
