@@ -13,6 +13,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <threads.h>
 #include <time.h>
 #include <unistd.h>
@@ -960,7 +961,7 @@ void rs_fail(const char *format, ...)
 static void read_clock(const json_t *message)
 {
     struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
+    syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now); /* an adapter may replace the function */
     const json_t *ringside = json_object_get(json_object_get(message, "body"), "ringside");
     kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms")
                                 : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
