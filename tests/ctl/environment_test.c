@@ -5,6 +5,7 @@
 #include "tests/harness/sandbox.h"
 
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -111,7 +112,7 @@ static void version_matches_the_changelog(void **state)
     char line[256], wanted[64], err[64];
     FILE *file = fopen("CHANGELOG.md", "re");
     assert_non_null(file);
-    while (fgets(line, sizeof(line), file) != NULL && strncmp(line, "## ", 3) != 0) continue;
+    while (fgets(line, sizeof(line), file) != NULL && fnmatch("## [0-9]*", line, 0) != 0) continue;
     fclose(file);
     snprintf(wanted, sizeof(wanted), "## " RINGSIDE_VERSION);
     assert_memory_equal(line, wanted, strlen(wanted));
