@@ -622,6 +622,45 @@ static void trim_end(struct shrink *shrink)
     }
 }
 
+/* Add the lines that let a cluster elect a leader after `plan`. */
+static void add_recovery(struct out *out, const struct plan *plan)
+{
+    bool heals = false, restarts = false, resumes = false;
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command == NULL || !command_is_fault(command) || is_repaired(plan, i, UINT32_MAX))
+            continue;
+
+        if (command->verb == VERB_KILL || command->verb == VERB_POWER_CUT) restarts = true;
+        else if (command->verb == VERB_PAUSE) resumes = true;
+        else heals = true;
+    }
+
+    if (heals) out_add(out, "heal\n");
+    if (resumes) out_add(out, "resume all\n");
+    if (restarts) out_add(out, "restart all\n");
+    out_add(out, "wait leader\n");
+}
+
+/* A run without any election does not pass. So if a node breaks a rule before the first one, let
+ * the plan go on until the repaired node has a leader. */
+static void add_first_election(struct shrink *shrink)
+{
+    struct plan plan;
+    bool is_unsafe_node = shrink->config.nodes != NULL && shrink->failed->end == PLAN_UNSAFE;
+    if (!is_unsafe_node || has_reached_limit(shrink) || !parse_plan(shrink->text, &plan)) return;
+
+    struct run_result outcome;
+    runner_run(&shrink->config, &plan, NULL, &outcome);
+    if (outcome.counts[COUNT_ELECTIONS] == 0 && !waits_for_leader(&plan)) {
+        char ending[64], *text;
+        add_recovery(&(struct out){ ending, sizeof(ending), 0 }, &plan);
+        CHECK(asprintf(&text, "%s%s", shrink->text, ending) >= 0);
+        try_plan(shrink, text);
+    }
+    plan_free(&plan);
+}
+
 /* A peer or a fault often remains only because the seed's schedule depends on it. */
 static void shrink_with_other_seeds(struct shrink *shrink)
 {
@@ -655,6 +694,7 @@ static void shrink_all(struct shrink *shrink)
     simplify_cluster(shrink);
     remove_lines(shrink); /* with fewer peers, the failure may come earlier */
     trim_end(shrink);
+    add_first_election(shrink);
 }
 
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,

@@ -78,12 +78,27 @@ static void stall_loses_its_idle_waits(void **state)
     assert_null(strstr(smallest, "wait "));
 }
 
+static void repaired_node_passes_a_plan_that_failed_before_any_election(void **state)
+{
+    UNUSED(state);
+    const char *node = CHANGED("old = Raft.on_request_vote; "
+                               "Raft.on_request_vote = lambda s, *a, **k: "
+                               "setattr(s, \"voted_for\", None) or old(s, *a, **k)");
+    const char *plan = "cluster 2 seed 2\nat 308ms delay 841ms..1.121s on all > 2\nat 525ms\n";
+    RUN("sim", "--node", node, "--record", sandbox_path("bug.rec"), sandbox_file("a.plan", plan));
+
+    const char *smallest = sandbox_path("bug-smallest.plan");
+    assert_contains(RUN("sim", "--no-shrink", "--node", node, smallest).out, "one-vote");
+    assert_contains(RUN("sim", "--node", CHANGED("pass"), smallest).out, "\nok 1");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(debugger_stops_the_voter_and_not_the_winner),
         IN_SANDBOX_FAILED(missing_sync_is_traced_to_the_power_cut),
         IN_SANDBOX_FAILED(stall_loses_its_idle_waits),
+        IN_SANDBOX_FAILED(repaired_node_passes_a_plan_that_failed_before_any_election),
     };
     GROUP_ROWS_WITH(bug_rows, bug, each_output_names_the_mistake_once, sandbox_setup,
                     sandbox_teardown_failed);
