@@ -1,5 +1,5 @@
 /* base/events/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
- * Owns   the names in the templates of TRACE_LIST (base/events/trace_event.h): a field of the event,
+ * Owns   the names in the templates of TRACE_LIST (base/events/trace_event.h): an event's field,
  *        or a phrase such as {entries}. {s} and {is} agree with the number of peers in the subject.
  *        In trace_text.c, value_of, put_phrase and put_number list them. If a text marks no key
  *        words, its first word is one.

@@ -652,7 +652,8 @@ static void add_first_election(struct shrink *shrink)
 
     struct run_result outcome;
     runner_run(&shrink->config, &plan, NULL, &outcome);
-    if (outcome.counts[COUNT_ELECTIONS] == 0 && !waits_for_leader(&plan)) {
+    bool shows_elections = coverage_has(outcome.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    if (shows_elections && outcome.counts[COUNT_ELECTIONS] == 0 && !waits_for_leader(&plan)) {
         char ending[64], *text;
         add_recovery(&(struct out){ ending, sizeof(ending), 0 }, &plan);
         CHECK(asprintf(&text, "%s%s", shrink->text, ending) >= 0);
