@@ -380,8 +380,11 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_state_machine(&rows, model, id);
     if (!is_page(&rows)) paint_problems(&rows, model, id);
     rows.y += is_page(&rows);
-    if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id]);
-    paint_clients(&rows, model, &model->cluster.peer[id].page);
+    /* a recording counts writes and commands by the events of the log */
+    bool has_counts = !model->past || coverage_has(state_coverage(&model->cluster), STATE_BIT(LOG));
+    if (has_counts && model->output[id].path[0] == '\0')
+        paint_disk(&rows, &model->cluster.peer[id]);
+    if (has_counts) paint_clients(&rows, model, &model->cluster.peer[id].page);
     paint_unchecked(&rows, model);
     paint_process(&rows, model, id);
     rows.y += gap;
