@@ -10,6 +10,7 @@ static const struct row {
 } rows[] = {
     { "examples/1-election.plan", FLAWED "lacks-heartbeats" },
     { "examples/2-replication.plan", FLAWED "never-commits" },
+    { "examples/2-replication.plan", FLAWED "votes-for-any-log" },
     { "examples/3-restart.plan", FLAWED "never-saves" },
     { "examples/4-load.plan", FLAWED "lacks-sessions" },
     { "examples/4-load.plan", "tests/host/programs/variant.py raft retries" },

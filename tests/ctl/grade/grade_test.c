@@ -21,6 +21,8 @@ static const struct verdict_row {
     { "reads from memory fail", FLAWED "reads-memory", "b8-stale-reads", "failed",
       "<<WRONG_ANSWER>>" },
     { "a deadlock under load fails", FLAWED "deadlocks", "b1-agreement", "failed", "value 99" },
+    { "heartbeats that commit nothing fail", FLAWED "commits-with-entries", "b1-agreement",
+      "failed", "caught up" },
     { "state in memory fails", FLAWED "persists-in-memory", "c1-restart", "failed", "restart" },
     { "needless elections fail", FLAWED "ignores-heartbeats", "a1-first-election", "failed",
       "expect elections" },

@@ -65,7 +65,14 @@ class Raft(raft.Raft):
         elif "only-elects" not in sys.argv:
             super().on_request(client, operation, msg_id, **arguments)
 
+    def on_request_vote(self, *arguments, **more):
+        if "votes-for-any-log" in sys.argv:
+            more["last_log_term"] = float("inf")
+        super().on_request_vote(*arguments, **more)
+
     def on_append_entries(self, *arguments, **more):
+        if "commits-with-entries" in sys.argv and not more["entries"]:
+            more["leader_commit"] = 0
         timeout = self.timeout
         super().on_append_entries(*arguments, **more)
         if "ignores-heartbeats" in sys.argv:
