@@ -41,7 +41,11 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
     else violation.term = event->term;
     bool is_inferred = !subject_has(safety->subject, SHOWS_ALL_STATE) &&
                        reason != VIOLATION_TOO_FEW_PRE_VOTES; /* (Y6) */
-    if (is_inferred) violation_set_detail(&violation, "an upper bound from the peers' states");
+    bool lacks_own_copy =
+        event->kind == TRACE_COMMITTED && (event->extra & COMMIT_NOT_DURABLE) != 0;
+    if (is_inferred && lacks_own_copy)
+        violation_set_detail(&violation, "the leader has not persisted its own copy");
+    else if (is_inferred) violation_set_detail(&violation, "an upper bound from the peers' states");
     return report_violation(safety, first,
                             quorum_explain_commit(&violation, &configuration, set, half_suffices));
 }

@@ -172,6 +172,22 @@ static void add_last_error(struct diagnosis_text *text, const struct diagnosis *
     }
 }
 
+/* A client of a node gives up on a write whose reply is lost, although the plan has more time. */
+static void add_lack_of_retries(struct diagnosis_text *text, const struct diagnosis *diagnosis)
+{
+    struct coverage coverage = diagnosis->facts.coverage;
+    if (coverage.subject != SUBJECT_NODE || coverage_has(coverage, STATE_BIT(RETRIES))) return;
+
+    for (uint32_t i = 0; i < diagnosis->count; i++) {
+        if (diagnosis->findings[i].kind != FINDING_CLIENTS_CUT_OFF) continue;
+
+        struct out line = next_detail(text);
+        out_add(&line,
+                "a write is repeated only for nodes that have sessions and declare `retries`");
+        return;
+    }
+}
+
 /* `told` is the number of findings that the sentence tells in full. */
 static void add_details(struct diagnosis_text *text, const struct diagnosis *diagnosis,
                         uint32_t told)
@@ -189,6 +205,7 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
     for (uint32_t i = MAX_OF(told, (uint32_t)diagnosis->has_effect); i < diagnosis->count; i++)
         if (!is_assumed_tally(diagnosis, &findings[i])) add_finding(text, &findings[i]);
     add_last_error(text, diagnosis);
+    add_lack_of_retries(text, diagnosis);
 
     while (left != 0 && !diagnosis->has_obstacle)
         left &= ~add_peers(text, diagnosis, (uint32_t)__builtin_ctzll(left), left);

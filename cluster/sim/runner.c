@@ -167,7 +167,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
             workload_end(&run.backend.workload);
             collect_result(outcome);
             run_result_count_operations(outcome, history, interpreter_conditions(run.interpreter));
-            run_result_check_comeback(outcome, history);
+            run_result_check_comeback(outcome, history, interpreter_conditions(run.interpreter));
             if (tap != NULL) run_result_latency(outcome, history);
             if (config->times != NULL) run_times_add(config->times, outcome, history);
             if (config->each_history != NULL)

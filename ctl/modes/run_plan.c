@@ -105,7 +105,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         config->traits->lacks_cas = history.errors.of[OPERATION_CAS].code == CODE_NOT_SUPPORTED;
 
     run_result_count_operations(result, &history, conditions);
-    run_result_check_comeback(result, &history);
+    run_result_check_comeback(result, &history, conditions);
     run_result_latency(result, &history);
     if (subject_has(result->coverage.subject, SENDS_PACKETS) &&
         !run_result_knows_leaderless(result))
@@ -262,8 +262,8 @@ static bool keeps_files(const struct run_config *config, const struct job_outcom
 static err_t keep_logs_for_warnings(const struct live_backend *live, uint64_t seed,
                                     struct job_outcome *run)
 {
-    bool has_warning =
-        warning_list_first(&run->warnings) != NULL || run->result.comeback.lacks_success;
+    bool has_warning = warning_list_first(&run->warnings) != NULL ||
+                       run->result.comeback.lacks_success || run->result.comeback.outage_ns > 0;
     if (!has_warning || !subject_has(run->result.coverage.subject, SENDS_PACKETS)) return ERR_OK;
     return make_folder(live, seed, run);
 }

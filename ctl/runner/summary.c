@@ -81,6 +81,10 @@ static void add_warnings(struct totals *totals, const struct job *job,
         warn(totals, job->seed, WARNING, WARNING_UNRECOVERED,
              "no operation has succeeded since all peers came back in line %u (%llu started)",
              result->comeback.line, U(result->comeback.started));
+    else if (result->comeback.outage_ns > 0)
+        warn(totals, job->seed, WARNING, "outage",
+             "no operation has succeeded in the load's last %llu s, although a majority could work",
+             U(result->comeback.outage_ns / NS_PER_S));
     if (result->end == PLAN_DONE && result->unchecked_history[0] != '\0')
         warn(totals, job->seed, WARNING, "unchecked-history", "%s", result->unchecked_history);
     if (result->end == PLAN_DONE && outcome->folder[0] != '\0')

@@ -28,6 +28,7 @@ struct conditions {
     uint64_t since_ns;      /* when it last changed, or a stall was ended */
     bool had_time_to_elect; /* a majority could work for several election timeouts in a row */
 
+    uint64_t fault_ns;  /* of the last fault or repair */
     uint64_t leader_ns; /* the last time at which the plan was waiting for a leader */
     uint64_t end_ns;
     uint32_t election_ms;
@@ -53,5 +54,9 @@ bool conditions_expect_failure(const struct conditions *conditions,
                                const struct operation *operation);
 /* Return true if the run has ended too soon for the operation. */
 bool conditions_cut_off(const struct conditions *conditions, const struct operation *operation);
+/* Return for how long a load has failed at the end of the run, although a majority could work and
+ * no fault has changed. Return 0 if that is too short to mean anything. */
+uint64_t conditions_final_outage_ns(const struct conditions *conditions,
+                                    const struct history *history);
 
 #endif

@@ -158,6 +158,7 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
     const struct peer_facts *leader = &view->peer[id];
     if (!coverage_has(view->coverage, STATE_BIT(COMMIT))) return;
     if (id == 0 || leader->last_index <= leader->commit_index) return;
+    if (leader->last_term != leader->term) return; /* its copies do not count [R §5.4.2] */
 
     for (uint32_t other = 1; other <= view->slots; other++)
         copies += peer_in(view->live & voters, other) &&

@@ -1113,6 +1113,9 @@ static void run_steps(struct interpreter *run)
     run->phase = PHASE_HISTORY;
 }
 
+/* How long the news of a server's exit may take to pass its script and its bridge. */
+static const uint64_t EXIT_DELAY_NS = 300 * NS_PER_MS;
+
 /* Check the history at the end, even if the plan does not ask for it. */
 static void run_last_check(struct interpreter *run)
 {
@@ -1120,6 +1123,13 @@ static void run_last_check(struct interpreter *run)
         if (!run_check(run, NULL)) return;
     /* check once more, to cover the events of the last step (IN5) */
     run->phase = PHASE_LAST_EVENTS;
+
+    /* a client can see that a server has crashed before Ringside does */
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool lingers =
+        run->result.end == PLAN_RUNNING && subject_has(view.coverage.subject, SENDS_PACKETS);
+    run->last_events_ns = run->now_ns + (lingers ? EXIT_DELAY_NS : 0);
     wake_at(run, run->now_ns);
 }
 
@@ -1170,7 +1180,8 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     }
     if (run->phase == PHASE_HALTED) end_halted(run);
     else if (crash != NULL) end_crashed(run, crash);
-    if (run->phase == PHASE_LAST_EVENTS) run->phase = PHASE_END;
+    if (run->phase == PHASE_LAST_EVENTS && has_reached(run, run->last_events_ns))
+        run->phase = PHASE_END;
     if (run->phase == PHASE_STEPS) run_steps(run);
     if (run->phase == PHASE_HISTORY) run_last_check(run);
     if (run->phase != PHASE_END) return PLAN_RUNNING;

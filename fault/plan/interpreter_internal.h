@@ -35,6 +35,7 @@ struct interpreter {
     const struct plan *plan;
     struct tap *tap;
     struct run_result result;
+    uint64_t last_events_ns; /* when PHASE_LAST_EVENTS ends */
     enum phase phase;
     struct violation halt; /* in PHASE_HALTED, it is reported once the history is checked */
     size_t pc;

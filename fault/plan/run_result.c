@@ -104,12 +104,16 @@ void run_result_count_operations(struct run_result *result, const struct history
     }
 }
 
-void run_result_check_comeback(struct run_result *result, const struct history *history)
+void run_result_check_comeback(struct run_result *result, const struct history *history,
+                               const struct conditions *conditions)
 {
     struct comeback *comeback = &result->comeback;
     bool is_complete =
         result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
-    if (!is_complete || comeback->line == 0 || history->count == 0) return;
+    if (!is_complete || history->count == 0) return;
+
+    comeback->outage_ns = conditions_final_outage_ns(conditions, history);
+    if (comeback->line == 0) return;
 
     bool has_tried = false, has_succeeded = false;
     for (size_t i = 0; i < history->count; i++) {

@@ -28,6 +28,7 @@ struct comeback {
     uint64_t time_ns;   /* on the history's clock */
     uint64_t started;   /* number of operations since then */
     bool lacks_success; /* the run has passed, but each operation since then was in vain */
+    uint64_t outage_ns; /* if the run has passed, see conditions_final_outage_ns() */
 };
 
 /* A line of the plan that has never had an effect. */
@@ -113,7 +114,8 @@ void run_result_latency(struct run_result *result, const struct history *history
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions);
 /* Complete `comeback` from the history of a finished run. */
-void run_result_check_comeback(struct run_result *result, const struct history *history);
+void run_result_check_comeback(struct run_result *result, const struct history *history,
+                               const struct conditions *conditions);
 /* End the run at `violation`, which replaces any earlier failure unless it is ignored. Only a
  * safety rule replaces a wrong answer. */
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation);

@@ -16,7 +16,7 @@
     X(COMMIT, "commit", "last changed its commit index")                                           \
     X(ENTRY, "entry", "added entry")                                                               \
     X(DELETION, "deletion", "deleted entry")                                                       \
-    X(FAILURE, "failure", "caused this")
+    X(FAILURE, "failure", "showed this")
 #define NOTE_ENUM(subject, word, action) NOTE_##subject,
 enum note_subject { NOTE_LIST(NOTE_ENUM) NOTE_SUBJECT_COUNT };
 #undef NOTE_ENUM

@@ -264,6 +264,7 @@ held_locks() {
         ! ./ringside $command --course lab plan >out 2>&1 || fail "$command passes"
         says 'holds the lock from raft.go:242 during the Call at raft.go:243'
     done
+    fails sim --no-shrink --no-blame --part A "$root/plans/course/a2-new-election.plan"
 
     variant -f "$root/tests/course/flaws/lock-during-call.sed" \
         -e 's/if !\(rf.peers\[i\].Call(.*)\) {/done := make(chan bool); go func() { done <- \1 }(); if !<-done {/'
@@ -360,7 +361,7 @@ saves() {
         -e 's/^\treply.Index, reply.Success = args.Prev/reply.Commit = rf.commitIndex; &/'
     fails sim --no-shrink "$root/examples/2-replication.plan"
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
-    says 'caused this at raft.go:295, in AppendEntries'
+    says 'showed this at raft.go:295, in AppendEntries'
     never_says 'part B\|needs a preemption'
 
     # Neither does a field that looks like a saved index, if the leader ignores it.

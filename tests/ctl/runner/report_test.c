@@ -209,6 +209,17 @@ static void repair_without_later_operations_is_no_warning(void **state)
     assert_int_equal(RUN("sim", "--strict", plan).code, EXIT_OK);
 }
 
+static void final_outage_is_a_warning_only_with_a_majority(void **state)
+{
+    UNUSED(state);
+    const char *calm = sandbox_file("a.plan", "cluster 3\nload put+get 10/s\nwait 20s\n");
+    const char *harsh =
+        sandbox_file("b.plan", "cluster 3\nload put+get 10/s\nwait 2s\nkill 1 2\nwait 20s\n");
+    assert_contains(RUN("sim", "--node", "tests/host/programs/flawed.py deadlocks", calm).out,
+                    "although a majority could work");
+    assert_int_equal(RUN("sim", "--strict", calm, harsh).code, EXIT_OK);
+}
+
 static void shipped_plans_have_no_warning(void **state)
 {
     UNUSED(state);
@@ -277,6 +288,7 @@ int main(void)
         IN_SANDBOX(real_seeds_have_warnings_and_times),
         IN_SANDBOX(repair_without_later_operations_is_no_warning),
         IN_SANDBOX_FAILED(shipped_plans_have_no_warning),
+        IN_SANDBOX_FAILED(final_outage_is_a_warning_only_with_a_majority),
         IN_SANDBOX(interrupted_search_keeps_its_failures),
         IN_SANDBOX(signal_ends_a_probe),
     };
