@@ -220,8 +220,8 @@ static void plan_wakes_at_the_exact_time(void **state)
     assert_string_equal(fake.calls, "1.500 kill 1;2.000 pause 1;");
     assert_int_equal(fake.now_ns, 3602 * NS_PER_S);
     assert_true(polls < 8); /* the plan does not poll while it waits */
-    /* the plan reads the status at the start, four times for each fault, and at the end */
-    assert_int_equal(fake.observed, 10);
+    /* the plan reads the status at the start, four times for each fault, and twice at the end */
+    assert_int_equal(fake.observed, 11);
     assert_false(played.checked);
 }
 
