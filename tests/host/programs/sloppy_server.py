@@ -54,7 +54,8 @@ def sealed():
 
     def start(me, peers):
         threading.Thread(target=unseal, daemon=True).start()
-        return "touch data; exec sleep 1000"
+        pathlib.Path("data").touch()
+        return "exec sleep 1000"
 
     return {"start": start, "setup": lambda: secret.write_text("key"),
             "read": lambda key: store["unsealed"] and store.get(key)}
