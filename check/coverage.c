@@ -167,9 +167,9 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
     if (name_rules(&out, coverage, NOT_DECLARED))
         out_add(&out, is_course ? ": not visible in this run; " : ": not declared by the nodes; ");
     if (name_rules(&out, coverage, LACKS_INDEXES)) {
-        out_add(&out, is_course ? ": Ringside has not found " : ": no ");
+        out_add(&out, ": no ");
         coverage_name_members(&out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
-        out_add(&out, is_course ? "; " : " in the reports; ");
+        out_add(&out, is_course ? " recognized in your Raft; " : " in the reports; ");
     }
     name_rules(&out, coverage, IMPOSSIBLE);
     out_add(&out, ": not possible for nodes (docs/verdicts.md)");
