@@ -30,7 +30,10 @@ static const struct subject_case {
     { "node", NODE, { "--node", "examples/raft.py" }, "tests/host/programs/no-such-node" },
     { "course", COURSE, { "--course", "tests/course" }, "tests/course/labgob" },
     { "go", GO, { "--go", "tests/host/go-adapter", "--go-args", "method" }, "tests/course/labgob" },
-    { "server", SERVER, { "--server", "python3 -S tests/host/programs/server.py" }, "false" },
+    { "server",
+      SERVER,
+      { "--server", "python3 -S tests/host/programs/server.py steady" },
+      "false" },
 };
 
 enum style { TAP, MERGED, GRADED, COURSE_TESTS };

@@ -10,7 +10,7 @@ import ringside
 PROGRAM = os.path.abspath("tests/host/programs/tcp_store.py")
 STORE = "n1", 7000
 idle = socket.socket()
-rival_terms = iter([5, 4] * 5)
+rival_terms = iter([] if "steady" in sys.argv else [5, 4] * 5)
 
 
 def start(me, peers):
