@@ -307,20 +307,29 @@ bool support_is_unhindered(const struct diagnosis *diagnosis, uint32_t asker, ui
 
 /* ---- service ---- */
 
-static bool has_wild_clock(const struct cluster_facts *facts, uint32_t id)
+static bool has_slow_clock(const struct cluster_facts *facts, uint32_t id)
 {
     uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
-    return rate_ppm != 0 && (rate_ppm < PPM * 2 / 3 || rate_ppm > PPM * 3 / 2);
+    return rate_ppm != 0 && rate_ppm < PPM * 2 / 3;
+}
+
+static bool has_fast_clock(const struct cluster_facts *facts, uint32_t id)
+{
+    return facts->peer[id].clock_rate_ppm > PPM * 3 / 2;
 }
 
 static bool would_serve(const struct diagnosis *diagnosis, uint32_t leader)
 {
+    if (has_slow_clock(&diagnosis->facts, leader)) return false;
+    if (diagnosis->facts.holds_messages && !support_suffices(diagnosis, leader, peer_bit(leader)))
+        return false;
+
     return support_is_unhindered(diagnosis, LINK_CLIENTS, leader) &&
            support_has_majority(diagnosis, speed_obstacle, leader);
 }
 
 /* A leader that cannot serve still keeps the peers that hear it from electing another [T §6.2]. A
- * peer with a wild clock can keep deposing theirs. */
+ * peer with a fast clock can keep deposing theirs. */
 static bool is_disruptive(const struct diagnosis *diagnosis, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
@@ -328,15 +337,16 @@ static bool is_disruptive(const struct diagnosis *diagnosis, uint32_t id)
 
     bool may_lead =
         facts->peer[id].role == LEADER || !coverage_has(facts->coverage, STATE_BIT(ROLE));
-    return has_wild_clock(facts, id) || (may_lead && !would_serve(diagnosis, id));
+    return has_fast_clock(facts, id) || (may_lead && !would_serve(diagnosis, id));
 }
 
-/* Return the peers that hear no disruptive peer. */
+/* Return the peers that hear no disruptive peer, and that notice in time if a leader is gone. */
 static peer_set undisturbed_peers(const struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     peer_set peers = peers_up_to(facts->slots);
     for (uint32_t from = 1; from <= facts->slots; from++) {
+        if (has_slow_clock(facts, from)) peers &= ~peer_bit(from);
         if (!is_disruptive(diagnosis, from)) continue;
 
         for (uint32_t to = 1; to <= facts->slots; to++)
@@ -347,7 +357,7 @@ static peer_set undisturbed_peers(const struct diagnosis *diagnosis)
 
 bool support_can_serve(const struct diagnosis *diagnosis)
 {
-    if (!facts_has_timers(&diagnosis->facts) || diagnosis->facts.holds_messages) return false;
+    if (!facts_has_timers(&diagnosis->facts)) return false;
 
     peer_set undisturbed = undisturbed_peers(diagnosis);
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
@@ -358,4 +368,14 @@ bool support_can_serve(const struct diagnosis *diagnosis)
         if (support_suffices(diagnosis, id, votes)) return true;
     }
     return false;
+}
+
+bool support_can_any_voters_serve(const struct diagnosis *diagnosis)
+{
+    peer_set all = peers_up_to(diagnosis->facts.slots);
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (support_of(diagnosis, speed_obstacle, id) != all) return false;
+
+    bool is_calm = !diagnosis->facts.holds_messages && undisturbed_peers(diagnosis) == all;
+    return is_calm && support_can_serve(diagnosis);
 }

@@ -27,6 +27,8 @@ bool support_suffices(const struct diagnosis *diagnosis, uint32_t asker, peer_se
 bool support_has_majority(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker);
 /* Return true if any correct Raft would serve its clients. This also needs only the facts. */
 bool support_can_serve(const struct diagnosis *diagnosis);
+/* Return true if it would do so whichever peers are the voters. */
+bool support_can_any_voters_serve(const struct diagnosis *diagnosis);
 const struct configuration *support_configuration(const struct diagnosis *diagnosis,
                                                   uint32_t asker);
 peer_set support_voters(const struct diagnosis *diagnosis, uint32_t asker);

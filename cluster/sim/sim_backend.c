@@ -529,6 +529,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .diagnose = diagnose_world,
                                          .cluster_now = cluster_now,
                                          .history_now = cluster_now,
+                                         .is_virtual = true,
                                          .trace_step = trace,
                                          .record_failure = record_failure };
     backend->world = world;

@@ -47,6 +47,7 @@ struct backend {
     void *state;
     struct event_watch *watch;   /* the backend passes all events to it */
     struct ignore_list *ignored; /* shared with the checkers; may be NULL */
+    bool is_virtual;             /* the clients also run on the cluster clock */
     /* Return the time on the plan's clock, in ns. It is monotonic, and keeps running while the
      * cluster clock is stopped. Otherwise, `wait 1s` after `rate 0` would never finish. */
     uint64_t (*now)(void *state);

@@ -18,14 +18,21 @@ static bool is_repair(const struct command *command)
     return turns_fault_off || verb == VERB_RESTART || verb == VERB_RESUME || verb == VERB_HEAL;
 }
 
+/* Real clients do not follow the cluster clock, but simulated ones do while it runs. */
+static bool is_slow_for_clients(const struct conditions *conditions, uint64_t rate_ppm)
+{
+    return conditions->is_virtual ? rate_ppm == 0 : rate_ppm < PPM;
+}
+
 void conditions_observe(struct conditions *conditions, const struct expect_view *view,
                         uint64_t now_ns)
 {
     struct diagnosis diagnosis = { .facts = { .settings = conditions->settings,
                                               .holds_messages = conditions->holds_messages } };
     expect_view_get_facts(view, &diagnosis.facts);
-    bool is_harsh = conditions->has_slow_clock || conditions->has_unknown_voters ||
-                    !support_can_serve(&diagnosis);
+    bool can_serve = conditions->has_unknown_voters ? support_can_any_voters_serve(&diagnosis)
+                                                    : support_can_serve(&diagnosis);
+    bool is_harsh = conditions->has_slow_clock || !can_serve;
 
     /* A kill point or a failed disk takes effect at some time between two observations. */
     if (is_harsh != conditions->is_harsh) {
@@ -43,7 +50,8 @@ void conditions_add_command(struct conditions *conditions, const struct command 
                             const struct expect_view *view, uint64_t now_ns)
 {
     if (command->verb == VERB_HOLD) conditions->holds_messages = command->is_on;
-    if (command->verb == VERB_RATE) conditions->has_slow_clock = command->rate_ppm < PPM;
+    if (command->verb == VERB_RATE)
+        conditions->has_slow_clock = is_slow_for_clients(conditions, command->rate_ppm);
     if (verb_is_change(command->verb) && command->verb != VERB_TRANSFER)
         conditions->has_unknown_voters = !coverage_has(view->coverage, STATE_BIT(VOTERS));
 

@@ -13,9 +13,10 @@
 struct expected_stall {
     uint64_t start_ns, stop_ns; /* TIME_NEVER while it lasts */
 };
-/* At the start of a run, only `settings`, `observed_ns` and `since_ns` are set. */
+/* At the start of a run, only `settings`, `is_virtual`, `observed_ns` and `since_ns` are set. */
 struct conditions {
     struct settings settings;
+    bool is_virtual;
     struct expected_stall *stalls;
     size_t count;
     bool expects_stall; /* a step has expected one, with or without a majority */

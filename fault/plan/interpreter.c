@@ -1040,6 +1040,7 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     run->now_ns = run->wake_ns = run->next_watch_ns = backend->now(backend->state);
     run->cluster_start_ns = backend->cluster_now(backend->state);
     run->conditions.settings = plan->settings;
+    run->conditions.is_virtual = backend->is_virtual;
     run->conditions.observed_ns = run->conditions.since_ns = history_now(run);
     leader_gaps_begin(&run->leader_gaps, run->cluster_start_ns);
     begin_round(run, 1);
@@ -1149,8 +1150,9 @@ static void decide_result(struct interpreter *run)
     /* a leader may have term 0; without roles, `elections` only counts terms */
     bool has_elected = view.counts.term > 0 || (shows_elections && view.counts.elections > 0);
     bool may_lack_election =
-        run->has_asked_question || (run->expects_no_election && !run->conditions.had_time_to_elect);
-    run->result.needs_answer = !may_lack_election && !(is_judged && has_elected);
+        (run->has_asked_question || run->expects_no_election) && !run->conditions.had_time_to_elect;
+    run->result.needs_answer =
+        !run->has_asked_question && !may_lack_election && !(is_judged && has_elected);
 
     struct attempts plan = { ATTEMPT_EMPTY_PLAN, true, .tried = plan_is_empty(run->plan) };
     struct attempts election = { ATTEMPT_FIRST_ELECTION, true, .tried = shows_elections,

@@ -236,6 +236,16 @@ static void crash_quotes_only_the_server(void **state)
     sandbox_delete_node_logs();
 }
 
+static void crash_at_the_last_request_fails_the_run(void **state)
+{
+    UNUSED(state);
+    run(SLOPPY " dies", "cluster 1\nput a 1\nput b 1 expect any result\n", EXIT_OK);
+
+    const char *plan = "cluster 1\nput a 1\nput crash 1 expect any result\n";
+    assert_contains(run(SLOPPY " dies", plan, EXIT_UNSAFE).out, "n1 exited with code 3");
+    sandbox_delete_node_logs();
+}
+
 /* Otherwise, the power cut would undo the installation. */
 static void start_waits_until_a_request_is_served(void **state)
 {
@@ -429,6 +439,7 @@ static void sigkill_leaves_nothing_behind(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(crash_at_the_last_request_fails_the_run),
         IN_SANDBOX(servers_reach_each_other_and_nothing_else),
         IN_SANDBOX(kill_closes_and_refuses_connections),
         IN_SANDBOX(power_cut_leaves_connections_silent),

@@ -220,8 +220,8 @@ static const struct row {
 static void verdict_follows_the_attempts(void **state)
 {
     const struct row *row = *state;
-    struct output output = RUN("sim", sandbox_file("a.plan", row->plan), row->options[0],
-                               row->options[1], row->options[2]);
+    struct output output = RUN("sim", "--no-shrink", sandbox_file("a.plan", row->plan),
+                               row->options[0], row->options[1], row->options[2]);
 
     if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
     assert_contains(output.out, row->text);
@@ -260,7 +260,8 @@ static void stall_is_excused_only_without_a_majority(void **state)
 
     struct output output = RUN("sim", "--no-shrink", FLAWED, plan);
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
-    if (row->has_majority) assert_contains(RUN("sim", FLAWED "never-commits", plan).out, NO_WRITES);
+    if (row->has_majority)
+        assert_contains(RUN("sim", "--no-shrink", FLAWED "never-commits", plan).out, NO_WRITES);
 }
 
 static void minority_does_not_excuse_a_missing_election(void **state)
@@ -270,6 +271,70 @@ static void minority_does_not_excuse_a_missing_election(void **state)
         sandbox_file("a.plan", "cluster 3\nisolate 1\nexpect no leader on 1 for 5s\n");
     assert_int_equal(RUN("sim", FLAWED, plan).code, EXIT_OK);
     assert_contains(RUN("sim", FLAWED "never-elects", plan).out, NO_LEADER);
+}
+
+static void question_excuses_only_an_election_that_is_not_due(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3\nwait 10ms\nelectable\n");
+    assert_int_equal(RUN("sim", FLAWED, plan).code, EXIT_OK);
+
+    plan = sandbox_file("a.plan", "cluster 3\nwait 5s\nelectable\n");
+    assert_int_equal(RUN("sim", FLAWED, plan).code, EXIT_OK);
+    assert_contains(RUN("sim", FLAWED "never-elects", plan).out, NO_LEADER);
+}
+
+/* ---- excuses other than faults ---- */
+
+#define LED "cluster 3\nwait leader\n"
+#define SHRUNK "cluster 3\nremove 3 on 1\n"
+#define STALL "load put 5/s clients 1\nput a 1 expect no answer for 1s\nwait 1s\n"
+#define PRIMARY "--node=tests/host/programs/primary.py "
+#define STUCK FLAWED "never-commits"
+
+/* No write succeeds in any of these runs. */
+static const struct excuse_row {
+    const char *name, *subcommand, *node, *plan;
+    bool is_excused;
+} excuse_rows[] = {
+    { "held messages are an excuse", "run", FLAWED, LED "hold on\n" STALL, true },
+    { "released messages are none", "run", STUCK, LED "hold on\nhold off\n" STALL, false },
+    { "a single peer needs no messages", "run", STUCK, "cluster 1\nwait leader\nhold on\n" STALL,
+      false },
+
+    { "a stopped clock is an excuse", "sim", FLAWED, LED "kill leader\nrate 0\n" STALL, true },
+    { "a slow rate in real time is an excuse", "run", NULL,
+      "cluster 3 election 20s..30s\ntimeout 1\nwait leader\nkill 1\nrate 0.01\n"
+      "every 1s put b 1\nexpect commits < 1 for 15ms\n",
+      true },
+    { "a slow rate in virtual time is none", "sim", STUCK, LED "rate 0.01\n" STALL, false },
+    { "an earlier rate is none", "sim", STUCK, LED "rate 0\nrate 1\n" STALL, false },
+
+    { "slow clocks are an excuse", "sim", FLAWED, LED "skew -99%\nkill leader\n" STALL, true },
+    { "fast clocks are an excuse", "sim", FLAWED, "cluster 3\nskew +900%\ndelay 30ms\n" STALL,
+      true },
+    { "a follower's slow clock is none", "sim", STUCK, LED "skew -99% on follower\n" STALL, false },
+    { "an isolated fast clock is none", "sim", STUCK,
+      "cluster 3\nisolate 3\nskew +900% on 3\nwait leader\n" STALL, false },
+
+    { "unknown voters make any fault an excuse", "sim", PRIMARY, SHRUNK "kill 2\n" STALL, true },
+    { "unknown voters alone are none", "sim", PRIMARY "drops-write", SHRUNK STALL, false },
+
+    { "timers that never expire are an excuse", "sim", NULL, "cluster 3 preset hand\n" STALL,
+      true },
+    { "a preset that nodes ignore is none", "sim", STUCK,
+      "cluster 3 preset hand\nwait leader\n" STALL, false },
+};
+
+static void excuse_covers_only_what_it_explains(void **state)
+{
+    const struct excuse_row *row = *state;
+    struct output output = RUN(row->subcommand, sandbox_file("a.plan", row->plan), row->node);
+
+    int code = row->is_excused ? EXIT_OK : EXIT_UNMET;
+    if (output.code != code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
+    assert_null(strstr(output.out, "put_ok"));
+    if (!row->is_excused) assert_contains(output.out, NO_WRITES);
 }
 
 /* ---- commands ---- */
@@ -397,6 +462,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(minority_does_not_excuse_a_missing_election),
+        IN_SANDBOX(question_excuses_only_an_election_that_is_not_due),
         IN_SANDBOX(run_and_grade_need_a_write),
         IN_SANDBOX(short_ranges_of_correct_raft_have_no_warning),
         IN_SANDBOX(shards_add_up_their_attempts),
@@ -408,6 +474,8 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, verdict_follows_the_attempts, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(fault_rows, faults, stall_is_excused_only_without_a_majority, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_ROWS_WITH(excuse_rows, name, excuse_covers_only_what_it_explains, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
     return group_run("empty_pass");

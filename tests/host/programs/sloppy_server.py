@@ -28,6 +28,21 @@ def crashing(ending):
             "status": lambda: os.system("echo a line of its helper >&2") and None}
 
 
+def dying():
+    """A write of `crash` ends the server, and fails a moment before the server is gone."""
+    def write(key, value):
+        if key == "crash":
+            pathlib.Path("../request").write_text(key)
+            raise ConnectionResetError
+        store[key] = value
+
+    def start(me, peers):
+        os.mkfifo("../request")
+        return [sys.executable, "-S", "-c", "import os, time; open('../request').read(); time.sleep(0.03); os._exit(3)"]
+
+    return {"start": start, "write": write}
+
+
 def leader_only():
     """Peer 1 serves at once. The others always refuse, and have a status once they are installed."""
     def start(me, peers):
@@ -76,6 +91,7 @@ MISTAKES = {
     "refuses-at-first": {"start": lambda me, peers: INSTALL, "write": lambda key, value:
                          store.update({key: value}) if os.path.exists("installed")
                          else throw(ringside.Refused("booting"))},
+    "dies": dying(),
     "sealed": sealed(),
     "boots-slowly": leader_only(),
     "only-refuses": {**leader_only(), "status": None},
