@@ -186,11 +186,13 @@ static void checker_respects_its_limits(void **state)
 int main(void)
 {
     GROUP_ROWS(histories, name, verdict_is_correct);
-    if (is_long_run()) GROUP_ROWS(hard_histories, name, verdict_is_correct);
+    GROUP_ROWS(hard_histories, name, verdict_is_correct);
     GROUP_TEST(late_writes_are_explained);
     GROUP_ROWS(limit_rows, name, checker_respects_its_limits);
 
     TESTS_IN(LONG_RUN, "one stale read in 20000 operations, 10 clients, one key",
              "not enough memory to finish");
+    ROWS_IN(LONG_RUN, hard_histories, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("linearizable_large");
 }

@@ -202,5 +202,6 @@ int main(void)
     GROUP_ROWS(rows, name, input_causes_a_result_or_one_error);
 
     TESTS_IN(LONG_RUN, "*a million *", "run: an endless pipe");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("garbage");
 }

@@ -371,12 +371,14 @@ int main(void)
     GROUP_ROWS(depth_rows, bug, bug_is_found_at_the_expected_depth);
     GROUP_ROWS(wrong_rows, name, wrong_rule_is_detected);
     GROUP_ROWS(right_rows, name, correct_rules_pass);
-    if (is_long_run()) GROUP_ROWS(long_rows, name, correct_rules_pass);
+    GROUP_ROWS(long_rows, name, correct_rules_pass);
     GROUP_ROWS_WITH(command_rows, name, command_gives_the_expected_result, sandbox_setup,
                     sandbox_teardown);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(interrupted_search_prints_its_depth));
 
     TESTS_IN(LONG_RUN, "three peers*", "a bug is found with no-op *", "unverified entries *",
              "commit-goes-back", "snapshot-deletes-tail");
+    ROWS_IN(LONG_RUN, long_rows, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("explore");
 }

@@ -486,5 +486,6 @@ int main(void)
     GROUP_TEST(dash_is_standard_input);
 
     TESTS_IN(LONG_RUN, "plan_with_a_million_lines_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("fault_plan");
 }

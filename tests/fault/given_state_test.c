@@ -331,5 +331,8 @@ int main(void)
     };
     GROUP_ROWS(refusals, name, state_is_refused);
     GROUP_TESTS(tests);
+
+    TESTS_IN(BOTH_RUNS, "reached_states_*", "invented_states_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("given_state");
 }

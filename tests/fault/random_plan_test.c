@@ -282,8 +282,13 @@ int main(void)
 
     for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
         bool applies = bug != bug_find("skip-large-entry"); /* their loads have small values */
-        if (applies && (is_long_run() || bug == bug_find("old-leader-heard")))
-            group_add(bug->name, bug_is_found, (void *)(uintptr_t)bug);
+        if (applies) group_add(bug->name, bug_is_found, (void *)(uintptr_t)bug);
     }
+
+    TESTS_IN(BOTH_RUNS, "correct_raft_passes_with_any_features");
+    TESTS_IN(SHORT_RUN, "old-leader-heard");
+    ROWS_IN(SHORT_RUN, tests, name);
+    ROWS_IN(SHORT_RUN, draws, name);
+    TESTS_IN(LONG_RUN, "*");
     return group_run("random_plan");
 }

@@ -321,5 +321,8 @@ int main(void)
         cmocka_unit_test(unreported_situations_do_not_apply),
     };
     GROUP_TESTS(tests);
+
+    TESTS_IN(BOTH_RUNS, "events_agree_with_the_disks");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("situation");
 }

@@ -21,6 +21,9 @@ enum test_runs { SHORT_RUN = 1, LONG_RUN = 2, BOTH_RUNS = SHORT_RUN | LONG_RUN }
  * A pattern that matches no test fails the program. A test that uses SHORT_OR_LONG must not be
  * limited to SHORT_RUN. */
 #define TESTS_IN(runs, ...) group_assign(runs, (const char *const[]){ __VA_ARGS__, NULL })
+/* Do the same for the tests that are named after the `name` members of a table. */
+#define ROWS_IN(runs, rows, name)                                                                  \
+    for (size_t row = 0; row < COUNT(rows); row++) TESTS_IN(runs, (rows)[row].name)
 void group_assign(enum test_runs runs, const char *const *patterns);
 /* Return true if the test with this name belongs to the current run. */
 bool is_in_this_run(const char *name);

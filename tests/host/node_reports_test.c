@@ -362,10 +362,11 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(BOTH_RUNS, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
+    TESTS_IN(BOTH_RUNS, "* raft retries");
+    TESTS_IN(SHORT_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
-             "* raft retries", "own_messages_*", "evidence_*");
+             "own_messages_*", "evidence_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("node_reports");
 }

@@ -238,5 +238,6 @@ int main(void)
     GROUP_TEST(long_log_keeps_whole_lines_at_both_ends);
 
     TESTS_IN(LONG_RUN, "a slow exit keeps its reason", "endless work is a storm");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("node_session");
 }

@@ -262,9 +262,11 @@ int main(void)
         IN_SANDBOX(burst_does_not_overload_a_slow_node),
     };
     GROUP_TESTS(tests);
-    TESTS_IN(LONG_RUN, "burst_does_not_overload*", "leader_need_*", "dense_*");
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
-    if (is_long_run())
-        GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(LONG_RUN, "burst_does_not_overload*", "leader_need_*", "dense_*");
+    ROWS_IN(LONG_RUN, long_rows, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("server_plans");
 }

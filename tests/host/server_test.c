@@ -467,9 +467,12 @@ int main(void)
     const struct CMUnitTest long_tests[] = { IN_SANDBOX(script_may_restart_slowly) };
 
     GROUP_TESTS(tests);
-    if (is_long_run()) GROUP_TESTS(long_tests);
+    GROUP_TESTS(long_tests);
     GROUP_ROWS_WITH(crashes, name, crash_quotes_only_the_server, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(refusals, message, error_has_one_line, sandbox_setup, sandbox_teardown);
+
+    ROWS_IN(LONG_RUN, long_tests, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("server");
 }

@@ -642,5 +642,8 @@ int main(void)
     };
     model = mmap(NULL, sizeof(*model), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     GROUP_TESTS(tests);
+
+    TESTS_IN(BOTH_RUNS, "power_cut_leaves_exactly_*", "synced_records_survive_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("synced_files");
 }

@@ -537,6 +537,8 @@ int main(void)
              "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
              "*without roles", "*resign*", "exception_is_reported", "a node omits the newline",
              "a node never stops writing");
+    TESTS_IN(BOTH_RUNS, "example_node_passes");
+    TESTS_IN(SHORT_RUN, "*");
     int failed = group_run("virtual_nodes");
     globfree(&bugs);
     return failed;

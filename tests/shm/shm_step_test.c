@@ -524,7 +524,7 @@ int main(void)
     CHECK(latch_bytes(WORDS) == sizeof(world->latch));
     GROUP_ROWS(rows, name, kill_is_checked_at_every_instruction);
 
-    TESTS_IN(BOTH_RUNS, "write a record and ring the doorbell", "broken: the tail *",
+    TESTS_IN(SHORT_RUN, "write a record and ring the doorbell", "broken: the tail *",
              "write a latch", "read");
     TESTS_IN(LONG_RUN, "*");
     return group_run("shared memory after a kill at each instruction");

@@ -6,5 +6,6 @@
 int main(int argc, char **argv)
 {
     enum { QUICK_TESTS = 2 };
-    return lab_main("lab 2D", lab_2d, SHORT_OR_LONG(QUICK_TESTS, COUNT(lab_2d)), argc, argv);
+    size_t first = SHORT_OR_LONG(0, QUICK_TESTS), end = SHORT_OR_LONG(QUICK_TESTS, COUNT(lab_2d));
+    return lab_main("lab 2D", lab_2d + first, end - first, argc, argv);
 }

@@ -162,5 +162,7 @@ int main(void)
                  bug_rows[i].test);
         group_add(names[i], bug_is_caught, &bug_rows[i]);
     }
+
+    TESTS_IN(SHORT_RUN, "* is detected by *", "the same seed *");
     return group_run("lab 2A to 2D in virtual time");
 }

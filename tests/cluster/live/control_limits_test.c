@@ -387,5 +387,6 @@ int main(int argc, char **argv)
 
     TESTS_IN(LONG_RUN, "replies_behind_*", "pending_requests_*", "large_replies_*",
              "stream_of_requests_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("control limits");
 }

@@ -560,8 +560,9 @@ int main(int argc, char **argv)
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     GROUP_ROWS_WITH(rows, name, cluster_survives_the_fault, scene_open, scene_close);
 
-    TESTS_IN(BOTH_RUNS, "*killed at before-write");
+    TESTS_IN(SHORT_RUN, "*killed at before-write");
     TESTS_IN(LONG_RUN, "*killed at *", "kill -9 under load", "the lab's unreliable network",
              "a leader is paused and *");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("fault live");
 }

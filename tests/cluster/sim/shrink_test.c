@@ -292,7 +292,7 @@ int main(void)
 {
     GROUP_TEST(only_needless_settings_are_removed);
     GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
-    if (is_long_run()) GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
+    GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
     const struct CMUnitTest ends[] = {
         cmocka_unit_test(line_after_the_failure_is_removed),
@@ -305,5 +305,7 @@ int main(void)
     GROUP_TESTS(ends);
 
     TESTS_IN(LONG_RUN, "a value that cannot be read");
+    ROWS_IN(LONG_RUN, long_rows, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("shrink");
 }

@@ -544,5 +544,7 @@ int main(void)
     GROUP_TESTS(others);
 
     TESTS_IN(LONG_RUN, "random_plans_use_every_verb", "gnu_parallel_runs_shards", "votes_arrive_*");
+    TESTS_IN(BOTH_RUNS, "every_plan_passes", "same_seed_gives_the_same_run");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("sim");
 }

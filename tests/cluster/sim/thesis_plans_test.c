@@ -135,6 +135,8 @@ int main(void)
     GROUP_ROWS(unmet_rows, expectation, expectation_on_peers_can_fail);
     GROUP_ROWS(bug_rows, bug, scenario_reveals_its_bug);
 
+    TESTS_IN(BOTH_RUNS, "plans/*");
+    TESTS_IN(SHORT_RUN, "*");
     int failed = group_run("thesis_plans");
     globfree(&plans);
     return failed;

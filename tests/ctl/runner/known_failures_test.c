@@ -239,5 +239,6 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "ping-pong *", "steady traffic *", "a node can flood itself", "chunks *",
              "crashes_differ_*", "merged_shards_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("known_failures");
 }

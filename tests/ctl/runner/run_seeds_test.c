@@ -283,7 +283,10 @@ int main(void)
     };
 
     GROUP_TESTS(tests);
-    if (is_long_run()) GROUP_TESTS(long_tests);
+    GROUP_TESTS(long_tests);
     GROUP_ROWS_WITH(rows, name, wrong_answer_is_named, sandbox_setup, sandbox_teardown_failed);
+
+    ROWS_IN(LONG_RUN, long_tests, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("run_seeds");
 }

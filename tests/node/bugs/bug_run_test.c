@@ -323,7 +323,8 @@ int main(void)
         group_add(run->title, run_ends_as_expected, run);
     }
 
-    TESTS_IN(BOTH_RUNS, "vote-forgotten *");
+    TESTS_IN(SHORT_RUN, "vote-forgotten *");
     TESTS_IN(LONG_RUN, "* with bug", "* without bug", "printed_plans_reproduce_their_bugs");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run_with("museum", sandbox_setup, sandbox_teardown_failed);
 }

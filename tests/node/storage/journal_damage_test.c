@@ -247,12 +247,13 @@ int main(void)
 {
     static char names[4][64];
     group_add("every flipped bit is detected", every_flipped_bit_is_detected, NULL);
-    for (uintptr_t seed = 1; seed <= SHORT_OR_LONG(1, COUNT(names)); seed++) {
+    for (uintptr_t seed = 1; seed <= COUNT(names); seed++) {
         snprintf(names[seed - 1], sizeof(names[0]), "power cuts lose nothing (seed %d)", (int)seed);
         group_add(names[seed - 1], power_cuts_lose_nothing, (void *)seed);
     }
     group_add("damage never changes the log", damage_never_changes_the_log, NULL);
 
-    TESTS_IN(LONG_RUN, "every flipped bit is detected");
+    TESTS_IN(LONG_RUN, "every flipped bit is detected", "*(seed [!1])");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("journal damage");
 }

@@ -267,5 +267,7 @@ int main(void)
     GROUP_TESTS(tests);
 
     TESTS_IN(LONG_RUN, "damaged_structure_gives_no_wrong_answer");
+    TESTS_IN(BOTH_RUNS, "random_damage_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("snapshot_damage");
 }

@@ -454,5 +454,6 @@ int main(void)
     group_add("flipped bits are detected", flipped_bits_are_detected, NULL);
 
     TESTS_IN(LONG_RUN, "*(disk, unnamed file)", "*(process, directory)");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("snapshot store");
 }

@@ -634,5 +634,6 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "shrunk_run_starts_*", "steps_say_why_each_event_matters",
              "a follower ignores a snapshot");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("proof");
 }

@@ -411,6 +411,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
+        IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds),
         IN_SANDBOX_FAILED(probe_has_the_same_name_as_in_the_lanes),
         IN_SANDBOX_FAILED(lost_elections_are_one_step_and_no_leader_is_skipped),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
@@ -424,10 +425,8 @@ int main(void)
         IN_SANDBOX_FAILED(late_votes_are_not_explained_as_split_votes),
     };
     GROUP_TESTS(fixed);
-    if (is_long_run())
-        group_add_test(
-            &(struct CMUnitTest)IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
 
-    TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true");
+    TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true", "*_with_other_seeds");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("proof_truth");
 }

@@ -228,10 +228,13 @@ int main(void)
         add_test(recorded_rows[i].name, recording_quotes_the_verdict, &recorded_rows[i]);
     add_test("progress is not called a stall", progress_is_not_called_a_stall, NULL);
 
-    /* each client waits for 8 seconds */
-    for (size_t i = 0; i < SHORT_OR_LONG(1, COUNT(live_rows)); i++)
+    for (size_t i = 0; i < COUNT(live_rows); i++)
         add_test(live_rows[i].name, live_places_agree_with_the_client, &live_rows[i]);
     add_test("live: a removed peer", dashboard_sees_what_the_peers_have_done, NULL);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(narrow_headline_keeps_its_point));
+
+    TESTS_IN(SHORT_RUN, live_rows[0].name); /* each client waits for 8 seconds */
+    ROWS_IN(LONG_RUN, live_rows, name);
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("same sentence");
 }
