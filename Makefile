@@ -53,6 +53,7 @@ HARNESS := $(filter-out $(ENVIRONMENT),$(patsubst %.c,$(OUT)/%.o,$(wildcard test
 PROGRAM := $(OUT)/ringside
 BENCH   := $(OUT)/ringside-bench
 EXPLORE := $(OUT)/ringside-explore
+TEST_SOURCES    := $(sort $(shell find tests -name '*_test.c'))
 BENCH_SOURCES   := $(filter-out %_test.c,$(wildcard tests/bench/*.c))
 EXPLORE_SOURCES := $(filter-out %/main.c %_test.c,$(wildcard tests/explore/*.c))
 
@@ -75,34 +76,14 @@ run: all
 # Run the tests of VARIANT, JOBS programs at a time. TESTS="kv check/" runs only kv_test.c and the folder
 # tests/check, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
 # ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the time, so several run on each
-# CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
-JOBS    ?= $(shell expr 3 '*' $(CPUS))
-TESTS   ?= /
-LONGEST := endings lab2c lab2d lab2b node web_page fault_live learn virtual_nodes node_reports web_slides web_picture plans bug_run
-TEST_SOURCES := $(sort $(shell find tests -name '*_test.c'))
-TEST_SCRIPTS := $(wildcard tests/host/*.sh tests/shm/*.sh)
-# The files of $(2) that are in the folders named in $(1). The folder / is all of tests/.
-in_folders = $(filter $(subst //,/,$(patsubst %,tests/%%,$(filter %/,$(1)))),$(2))
-names_of = $(patsubst %_test.c,%,$(notdir $(1)))
-expand   = $(filter-out %/,$(1)) $(call names_of,$(call in_folders,$(1),$(TEST_SOURCES)))
-programs = $(patsubst %,$(OUT)/tests/%_test,$(filter $(1),$(LONGEST)) $(filter-out $(LONGEST),$(1)))
-CHOSEN  := $(filter-out $(call expand,$(SKIP)),$(call expand,$(TESTS)))
-# These spend all their time in Chromium or in hundreds of seeds, so `make test` runs them only if TESTS names them.
-ONLY_LONG := web_slides web_picture chrome_trace episode
-HAVE_LONG_RUNS := $(ONLY_LONG) $(call names_of,$(shell grep -l tests/harness/long.h $(TEST_SOURCES)))
-RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
+# CPU. They use the system's Python, because wrappers such as pyenv start slowly.
+JOBS ?= $(shell expr 3 '*' $(CPUS))
+RUN_TESTS = PATH="/usr/bin:$$PATH" scripts/run_tests.py --suite $@ --build $(OUT) $(SKIP:%=--skip %) $(TESTS)
 
-test: $(call programs,$(filter-out $(filter-out $(TESTS),$(ONLY_LONG)),$(CHOSEN))) | all
-	@$(if $(filter %san,$(VARIANT)),PATIENCE=400 $(RUN_TESTS) --timeout 600,$(RUN_TESTS)) $^
-
-# The shell scripts test the course, libraries, servers and memory orders. Each can also be run directly.
-scripts_in = $(call in_folders,$(1),$(TEST_SCRIPTS)) $(filter $(addprefix %/,$(1:=.sh)),$(TEST_SCRIPTS))
-test-long: $(filter-out $(call scripts_in,$(SKIP)),$(call scripts_in,$(TESTS))) \
-           $(call programs,$(filter $(HAVE_LONG_RUNS),$(CHOSEN))) | all
-	@LONG=1 PATIENCE=600 $(RUN_TESTS) --timeout 900 $^
-
-test-threads: $(call programs,$(call names_of,$(shell grep -l pthread_create $(TEST_SOURCES))))
-	@PATIENCE=400 $(RUN_TESTS) --timeout 600 $^
+test test-long: all
+test test-long test-threads:
+	+@programs=$$($(RUN_TESTS) --list) && $(MAKE) -s $$programs
+	@$(RUN_TESTS) --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
 
 test-arm64 test-slurm: test-%: all
 	+@scripts/$*.sh $(PROGRAM)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Run cmocka programs and shell scripts in parallel, and count the results in their TAP output.
+"""Select cmocka programs and shell scripts, run them in parallel, and count the results in their TAP output.
 
 Prints one line for each program, and the end of its output if it fails. The last line counts tests,
 not programs. Exits with 1 if a test failed, or if there were no tests. Run by `make test`.
@@ -14,6 +14,7 @@ import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 PLAN = re.compile(r"1\.\.(\d+)")
 # cmocka 1.1.5 reports a skipped test as "not ok", and 1.1.7 as "ok".
@@ -21,7 +22,62 @@ RESULT = re.compile(r"(ok|not ok) (\d+) (-|# SKIP) (.*)")
 NEEDS = re.compile(r"# needs (package|feature): (.*)")  # written by tests/harness/skip.h
 TAIL_LINES = 60
 
+SOURCES = "tests/host/*.sh", "tests/shm/*.sh", "tests/**/*_test.c"
+# These spend all their time in Chromium or in hundreds of seeds, so `make test` runs them only by name.
+ONLY_LONG = "web_slides web_picture chrome_trace episode".split()
+# These start first, so that no CPU is idle while the last programs sleep.
+LONGEST = """transcripts endings course server_plans course_grade libraries mutants virtual_nodes lab2c lab2d lab2b server
+    server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live
+    run_seeds same_sentence""".split()
+
 running = set()  # the programs to kill if this script is interrupted
+
+
+def name_of(source):
+    return source.stem.removesuffix("_test")
+
+
+def matches(source, word):
+    """A word is the name of a program, or a folder below tests/ with a final slash."""
+    return Path(f"tests/{word}") in source.parents if word.endswith("/") else name_of(source) == word
+
+
+def is_in_suite(source, suite, words):
+    if source.suffix == ".sh":
+        return suite == "test-long"
+    if suite == "test-threads":
+        return b"pthread_create" in source.read_bytes()
+    if name_of(source) in ONLY_LONG:
+        return suite == "test-long" or name_of(source) in words
+    return suite == "test" or b"tests/harness/long.h" in source.read_bytes()
+
+
+def select_programs(options):
+    """Return the paths of the chosen programs of a suite, in the order in which they should start."""
+    sources = [path for pattern in SOURCES for path in sorted(Path().glob(pattern))]
+    for word in options.programs + options.skip:
+        if not any(matches(source, word) for source in sources):
+            sys.exit(f"no test program or folder is named '{word}'")
+
+    def is_chosen(source):
+        is_wanted = any(matches(source, word) for word in options.programs or ["/"])
+        is_skipped = any(matches(source, word) for word in options.skip)
+        return is_wanted and not is_skipped and is_in_suite(source, options.suite, options.programs)
+
+    ranks = {name: rank for rank, name in enumerate(LONGEST)}
+    chosen = sorted(filter(is_chosen, sources), key=lambda source: ranks.get(name_of(source), len(ranks)))
+    return [str(source) if source.suffix == ".sh" else f"{options.build}/tests/{source.stem}" for source in chosen]
+
+
+def prepare_suite(options):
+    """Set the variables of tests/harness/. Return the seconds after which a test counts as hung."""
+    if options.suite == "test-long":
+        os.environ.update(LONG="1", PATIENCE="600")
+        return 900
+    if options.suite == "test-threads" or options.build.endswith(("asan", "tsan")):
+        os.environ.update(PATIENCE="400")
+        return 600
+    return 115
 
 
 @dataclasses.dataclass
@@ -158,12 +214,26 @@ def interrupt(number, _frame):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--jobs", type=int, default=1, help="programs to run at a time")
-    parser.add_argument("--timeout", type=int, default=115, help="seconds after which a test counts as hung")
+    parser.add_argument("--timeout", type=int, help="seconds after which a test counts as hung")
     parser.add_argument("--uptime", type=int, help="pretend that the machine booted this many seconds ago")
     parser.add_argument("--slow", type=float, default="inf", help="list tests that take this many seconds")
     parser.add_argument("--emulator", nargs=1, default=[], help="run each program with this one")
-    parser.add_argument("programs", nargs="+")
+    parser.add_argument("--suite", choices=["test", "test-long", "test-threads"], help="the goal of make")
+    parser.add_argument("--build", default="build/release", help="the folder in which the suite is built")
+    parser.add_argument("--skip", action="append", default=[], help="leave this name or folder out of the suite")
+    parser.add_argument("--list", action="store_true", help="only print the paths of the programs")
+    parser.add_argument("programs", nargs="*", help="paths; with --suite, names such as kv and folders such as check/")
     options = parser.parse_args()
+
+    programs = select_programs(options) if options.suite else options.programs
+    if not programs:
+        sys.exit("no test program is selected")
+    if options.list:
+        print(*programs)
+        return 0
+
+    usual_timeout = prepare_suite(options)
+    options.timeout = options.timeout or usual_timeout
 
     sys.stdout.reconfigure(line_buffering=True, errors="replace")
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
@@ -172,7 +242,7 @@ def main():
 
     runs = []
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        futures = [pool.submit(run_program, path, prefix, options) for path in options.programs]
+        futures = [pool.submit(run_program, path, prefix, options) for path in programs]
         for future in concurrent.futures.as_completed(futures):
             runs.append(future.result())
             print_run(runs[-1], f"[{len(runs):3}/{len(futures)}]", options.slow)

@@ -149,8 +149,35 @@ static void runner_reads_the_report(void **state)
     free(output);
 }
 
+static const struct selection {
+    const char *words, *output;
+} selections[] = {
+    { "test kv lab2c", "b/tests/lab2c_test b/tests/kv_test\n" },
+    { "test node/network/ --skip wire", "b/tests/link_test\n" },
+    { "test kv shm/ --skip shm/", "b/tests/kv_test\n" },
+    { "test episode go", "b/tests/episode_test b/tests/go_test\n" },
+    { "test-long kv episode go", "tests/host/go.sh b/tests/episode_test b/tests/go_test\n" },
+    { "test-threads shm/", "b/tests/shm_stress_test\n" },
+    { "test-long kv", "no test program is selected\n" },
+    { "test kv vk", "no test program or folder is named 'vk'\n" },
+};
+
+static void runner_selects_programs(void **state)
+{
+    const struct selection *selection = *state;
+    setenv("D", sandbox_path(""), 1);
+    setenv("WORDS", selection->words, 1);
+    int status = system("scripts/run_tests.py --list --build b --suite $WORDS >$D/output 2>&1");
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_string_equal(output, selection->output);
+    assert_int_equal(status == 0, count_matches(output, "tests/") > 0);
+    free(output);
+}
+
 int main(void)
 {
+    GROUP_ROWS_WITH(selections, words, runner_selects_programs, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
