@@ -5,10 +5,12 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define FLAGS " -Wall -Wextra -Wpedantic -Wshadow -Werror -Iexamples/c "
 #define KIT " examples/c/ringside.c "
@@ -34,9 +36,18 @@ static void shell(const char *commands)
     assert_int_equal(system(commands), 0);
 }
 
+/* Only the first test compiles. The others copy its program, which stays open. */
 static void build_as_c(void)
 {
-    shell("cc -g -std=c11" FLAGS KIT ADAPTER "-ljansson -o $D/node");
+    static int built = -1;
+    if (built < 0) {
+        shell("cc -g -std=c11" FLAGS KIT ADAPTER "-ljansson -o $D/built");
+        built = open(sandbox_path("built"), O_RDONLY | O_CLOEXEC);
+    }
+
+    char copy[64];
+    snprintf(copy, sizeof(copy), "cp /proc/%d/fd/%d $D/node", (int)getpid(), built);
+    shell(copy);
 }
 
 static struct output run_node(const char *subcommand, const char *mode, const char *text)
@@ -159,32 +170,11 @@ static void each_place_of_a_crash_has_its_own_id(void **state)
     }
 }
 
-/* `talk BODY...` starts node 1 of 3, and sends it these messages of a client. */
-#define TALK                                                                                       \
-    "talk() { for body in "                                                                        \
-    "'\"type\":\"init\",\"node_id\":\"n1\",\"node_ids\":[\"n1\",\"n2\",\"n3\"],"                   \
-    "\"ringside\":{\"dir\":\"'$D'\",\"clock\":\"virtual\"}' \"$@\"; do"                            \
-    " echo '{\"src\":\"c1\",\"body\":{\"msg_id\":1,'$body'}}'; done | $D/node $MODE 2>&1; };"
-
-static void journal_drops_a_torn_line_and_refuses_a_damaged_one(void **state)
+static void long_reports_fit_in_lines(void **state)
 {
     UNUSED(state);
     build_as_c();
 
-    shell(TALK "talk | grep -q '\"term\":1,' && printf 12ab >>$D/journal &&"
-               "talk | grep -q '\"term\":2,' && talk | grep -q '\"term\":3,'");
-    shell(TALK "sed -i 1s/disk/risk/ $D/journal &&"
-               "test \"$(talk)\" = 'fatal error: the journal is damaged'");
-}
-
-static void reports_have_every_member_and_fit_in_lines(void **state)
-{
-    UNUSED(state);
-    build_as_c();
-
-    shell(TALK "MODE=all-members talk | tr -d '\"' | grep -qF 'storing_snapshot:true,voters:[n1],"
-               "old_voters:[n1,n2],learners:[n3],configuration:[1,1],pre_votes:[n1,n2],"
-               "timeout_now:n2,match_index:{n3:0},next_index:{n3:2},entries:[[1,1,no-op]]'");
     assert_passes(run_node("sim", "",
                            "cluster 1\n"
                            "load put 100/s bytes 30000\n"
@@ -195,18 +185,21 @@ static void reports_have_every_member_and_fit_in_lines(void **state)
                            "put x 1\n"));
 }
 
-static void only_sensible_changes_reach_the_adapter(void **state)
+static const struct transcript {
+    const char *path;
+} transcripts[] = {
+    { "tests/host/kit/journal.md" },
+    { "tests/host/kit/members.md" },
+    { "tests/host/kit/changes.md" },
+};
+
+static void transcript_is_current(void **state)
 {
-    UNUSED(state);
+    const struct transcript *transcript = *state;
     build_as_c();
 
-    shell(TALK
-          "gets() { talk '\"type\":\"change\",\"op\":\"'$1'\",\"nodes\":[\"'$2'\"]' |"
-          " grep -q '\"dest\":\"c1\".*'$3; };"
-          "gets add n2 learner-silent && gets add n1 is-member && gets remove n2 not-member &&"
-          "gets remove n1 last-voter && gets demote n1 last-voter && gets demote n2 not-voter &&"
-          "gets promote n2 not-learner && gets transfer n2 bad-target &&"
-          "gets transfer n1 change_ok");
+    setenv("TRANSCRIPT", transcript->path, 1);
+    shell("tests/harness/transcript.py $D/node $TRANSCRIPT");
 }
 
 int main(void)
@@ -218,10 +211,9 @@ int main(void)
         IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),
         IN_SANDBOX(snapshot_may_lack_only_entries_without_a_command),
         IN_SANDBOX_FAILED(each_place_of_a_crash_has_its_own_id),
-        IN_SANDBOX(journal_drops_a_torn_line_and_refuses_a_damaged_one),
-        IN_SANDBOX(reports_have_every_member_and_fit_in_lines),
-        IN_SANDBOX(only_sensible_changes_reach_the_adapter),
+        IN_SANDBOX(long_reports_fit_in_lines),
     };
     GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(transcripts, path, transcript_is_current, sandbox_setup, sandbox_teardown);
     return group_run("kit");
 }
