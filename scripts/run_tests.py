@@ -28,7 +28,7 @@ ONLY_LONG = "web_slides web_picture chrome_trace episode".split()
 # These start first, so that no CPU is idle while the last programs sleep.
 LONGEST = """transcripts endings course server_plans course_grade libraries mutants virtual_nodes lab2c lab2d lab2b server
     server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live
-    run_seeds same_sentence""".split()
+    run_seeds stall_sentence""".split()
 
 running = set()  # the programs to kill if this script is interrupted
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A scripted node for known_failures_test.c. n1 leads, and the argument selects what goes wrong."""
+"""A scripted node for sim_distinct_failures_test.c. n1 leads, and the argument selects what goes wrong."""
 import json
 import os
 import signal

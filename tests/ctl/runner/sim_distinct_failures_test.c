@@ -1,5 +1,5 @@
-/* tests/ctl/runner/known_failures_test.c - distinct failures, --ignore, storms, refused plans, and
- * clusters that stop serving. */
+/* tests/ctl/runner/sim_distinct_failures_test.c - distinct failures, --ignore, storms, refused
+ * plans, and clusters that stop serving. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -240,5 +240,5 @@ int main(void)
     TESTS_IN(LONG_RUN, "ping-pong *", "steady traffic *", "a node can flood itself", "chunks *",
              "crashes_differ_*", "merged_shards_*");
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("known_failures");
+    return group_run("sim_distinct_failures");
 }

@@ -1,4 +1,4 @@
-/* tests/ctl/runner/other_programs_test.c - other programs can read the results. */
+/* tests/ctl/runner/result_formats_test.c - other programs can read the results. */
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
@@ -65,5 +65,5 @@ int main(void)
 {
     GROUP_ROWS_WITH(rows, name, command_succeeds, sandbox_setup, sandbox_teardown_failed);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(prove_reads_the_verdicts));
-    return group_run("other_programs");
+    return group_run("result_formats");
 }

@@ -1,4 +1,4 @@
-/* tests/viz/explain/viz_failure_test.c - the clock, the summary and the lanes of a failed
+/* tests/viz/explain/proof_screen_test.c - the clock, the summary and the lanes of a failed
  * recording. */
 #include <stdlib.h>
 #include <string.h>
@@ -227,7 +227,7 @@ int main(void)
     GROUP_TEST(lanes_show_microseconds_and_explain_the_roles);
     GROUP_TEST(dashboard_says_why_all_peers_are_paused);
     frames_open();
-    int failed = group_run("failed recordings");
+    int failed = group_run("proof_screen");
     frames_close();
     return failed;
 }

@@ -1,4 +1,4 @@
-/* tests/viz/explain/same_sentence_test.c - every place names the cause of a stall in the same
+/* tests/viz/explain/stall_sentence_test.c - every place names the cause of a stall in the same
  * sentence. The tests don't know the wording: they compare the places with each other. */
 #include "base/exit_code.h"
 #include "base/text.h"
@@ -236,5 +236,5 @@ int main(void)
     TESTS_IN(SHORT_RUN, live_rows[0].name); /* each client waits for 8 seconds */
     ROWS_IN(LONG_RUN, live_rows, name);
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("same sentence");
+    return group_run("stall_sentence");
 }

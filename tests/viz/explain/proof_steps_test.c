@@ -1,4 +1,4 @@
-/* tests/viz/explain/viz_explain_failure_test.c - how the dashboard explains a failed run. */
+/* tests/viz/explain/proof_steps_test.c - how the dashboard explains a failed run. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -121,7 +121,7 @@ int main(void)
         cmocka_unit_test(every_violation_is_saved_and_has_a_text),
     };
     frames_open();
-    int failed = cmocka_run_group_tests_name("explanations of failures", tests, NULL, NULL);
+    int failed = cmocka_run_group_tests_name("proof_steps", tests, NULL, NULL);
     frames_close();
     return failed;
 }

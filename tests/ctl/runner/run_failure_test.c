@@ -1,5 +1,5 @@
-/* tests/ctl/runner/verdict_test.c - verdicts of `ringside run` on real processes: what counts as a
- * violation, and how it is reported. For the rest of the command, see
+/* tests/ctl/runner/run_failure_test.c - verdicts of `ringside run` on real processes: what counts
+ * as a violation, and how it is reported. For the rest of the command, see
  * tests/ctl/runner/run_test.c. */
 #include "base/text.h"
 #include "cluster/live/control/status_json.h"
@@ -560,5 +560,5 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(message_rows, name, message_shows_both_sides, sandbox_setup,
                     sandbox_teardown_failed);
-    return group_run("verdicts");
+    return group_run("run_failure");
 }

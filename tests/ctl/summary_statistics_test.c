@@ -1,4 +1,5 @@
-/* tests/ctl/tuning_test.c - the results that users compare: `run` with `sim`, phases, and seeds. */
+/* tests/ctl/summary_statistics_test.c - the results that users compare: `run` with `sim`, phases,
+ * and seeds. */
 #include "base/exit_code.h"
 #include "base/histogram.h"
 #include "tests/harness/group.h"
@@ -121,5 +122,5 @@ int main(void)
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(rows, name, run_and_sim_agree, sandbox_setup, sandbox_teardown_failed);
-    return group_run("tuning");
+    return group_run("summary_statistics");
 }

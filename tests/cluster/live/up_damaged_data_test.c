@@ -1,5 +1,5 @@
-/* tests/cluster/live/damage_test.c - a peer with damaged, missing or outdated data names the file
- * and stops. The other peers continue, and lose nothing. */
+/* tests/cluster/live/up_damaged_data_test.c - a peer with damaged, missing or outdated data names
+ * the file and stops. The other peers continue, and lose nothing. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
 
@@ -286,5 +286,5 @@ int main(void)
     GROUP_ROWS_WITH(mishaps, name, intact_peers_start, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(uses, name, running_peer_stops, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(plans, name, both_worlds_agree, sandbox_setup, sandbox_teardown_failed);
-    return group_run("damage");
+    return group_run("up_damaged_data");
 }
