@@ -1,10 +1,9 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """register.py, but n2 misbehaves. The first argument names the function below that it calls."""
 import itertools
 import json
 import os
 import signal
-import subprocess
 import sys
 import time
 
@@ -108,6 +107,7 @@ def no_init_ok():
 
 def forks():
     """Start processes that outlive this one. The second one leaves the process group, and the third one is a daemon."""
+    import subprocess  # at the top, this would slow down every start
     subprocess.Popen(["sleep", "1000"])
     subprocess.Popen(["sleep", "1000"], start_new_session=True)
     subprocess.run("sleep 1000 <&- >&- 2>&- &", shell=True, env={}, start_new_session=True)

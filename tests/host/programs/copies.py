@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """A single node that declares `retries`: copies.py MODE. With `refuses`, it is correct: it refuses the first copy of a
 write, and executes the second. With `repeats`, it executes every copy. With `stutters`, it is correct: it executes
 the first copy silently, and rejects each other copy twice. With `echoes`, it is correct: it executes the second copy

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """examples/raft.py, but from its 12th report on, n2 replaces MEMBER with the JSON text VALUE: false_report.py MEMBER VALUE"""
 import json
 import os

@@ -1,10 +1,8 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/python3 -BS
 """The template with the flaws that the arguments name."""
 import functools
 import os
-import subprocess
 import sys
-import threading
 import types
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
@@ -21,7 +19,7 @@ class Raft(raft.Raft):
         elif self.role == raft.LEADER and now - self.elected > REIGN_MS and self.must_interrupt():
             self.elected = float("inf")
             if "is-stopped" in sys.argv:
-                subprocess.run("kill -STOP $PPID; sleep 0.8; kill -CONT $PPID", shell=True)
+                os.system("kill -STOP $PPID; sleep 0.8; kill -CONT $PPID")
             else:
                 self.start_election()
         else:
@@ -57,6 +55,7 @@ class Raft(raft.Raft):
 
     def on_request(self, client, operation, msg_id, **arguments):
         if "thread-panics" in sys.argv:
+            import threading  # at the top, this would slow down every start
             thread = threading.Thread(target=lambda: 1 / 0)
             thread.start()
             thread.join()

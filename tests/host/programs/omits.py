@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/python3 -BS
 """The template, whose state reports omit the members that the arguments name."""
 import os
 import sys

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """A node without Raft: n1 has all keys, and the others refuse to answer. With `forward`, they pass requests on.
 With `commit`, all nodes report a commit index, but no log. With `retries`, the first node that gets a request does not
 answer it, and the next one does. With `forgets`, n1 answers only the second copy of a read."""

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3 -BS
 """Rejects all requests for 3 s, and lists them as "TIME NODE" in the file that its first argument names.
 
 n2 campaigns at 2130 ms and wins at 2190 ms. With a second argument, the nodes report nothing.

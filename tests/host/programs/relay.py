@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """A single node that passes each request to itself first. With the argument `text`, it stores numbers as strings."""
 import json
 import sys

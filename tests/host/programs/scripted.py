@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """Nodes that only report their state: scripted.py SCRIPT [DECLARATION...]. A row of a script is (step, node, report).
 A step lasts 10 ms in virtual time. In real time, `get STEP on NODE` starts it. The plan restarts n1 before step 9."""
 import json

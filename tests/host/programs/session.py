@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3 -BS
 """A cluster of one node with one value, for tests/host/node_session_test.c. The arguments select its behavior."""
 import json
 import os

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """examples/raft.py with snapshots: nodes delete old entries, and send their whole state to nodes that need them."""
 import json
 import os

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3 -BS
 """A scripted node that answers every request with an error, and sends nothing to other nodes.
 With the argument `leads`, n1 claims to be the leader."""
 import json

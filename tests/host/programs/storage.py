@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3 -BS
 """A cluster of one node with one four-digit value. The argument names the way it stores the value."""
 import json
 import mmap

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3 -BS
 """A scripted node for sim_distinct_failures_test.c. n1 leads, and the argument selects what goes wrong."""
 import json
 import os

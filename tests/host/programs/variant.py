@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -BS
 """Run a node that leaves out or changes parts of the protocol: variant.py PROGRAM CHANGE...
 
 NAME         leaves out this member of init_ok or of all state reports; `state` leaves out the reports
