@@ -1,7 +1,6 @@
 /* base/tap_output.h - writes test results: as TAP version 13, or for a person at a terminal.
- * Owns   the format of test points, comments, YAML blocks and subtests, colors, escaping, and
- *        wrapping: in a terminal, prose wraps at words, and commands and plans stay whole.
- * Leaves the content to its callers. */
+ * Owns   the kinds of output: test points, comments, YAML blocks and subtests.
+ * Leaves their look to base/tap_output_internal.h, and the content to its callers. */
 #ifndef BASE_TAP_OUTPUT_H
 #define BASE_TAP_OUTPUT_H
 
@@ -9,12 +8,14 @@
 #include <stdint.h>
 #include <stdio.h>
 
+enum tap_style { TAP_PIPE, TAP_VERBOSE_TERMINAL, TAP_BRIEF_TERMINAL };
+
 /* With only `file` set, it writes TAP. A zeroed struct is silent. */
 struct tap {
     FILE *file;
     int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
-    bool is_terminal, has_color;
-    bool is_brief;         /* callers should omit steps and counters */
+    enum tap_style style;
+    bool has_color;
     int columns;           /* of the terminal */
     char unexplained[512]; /* the name of a failed test whose point waits for tap_cause(), or "" */
     uint64_t began_ns;
@@ -25,6 +26,8 @@ enum tap_color { TAP_BOLD, TAP_GREEN, TAP_YELLOW, TAP_RED };
 /* Choose the notation for `file`. A terminal is brief unless `is_verbose`, and has colors unless
  * NO_COLOR is set or TERM is dumb. */
 struct tap tap_open(FILE *file, bool is_verbose);
+/* Return the writer for comments that few readers need. In a brief terminal, it is silent. */
+struct tap *tap_detail(struct tap *tap);
 /* Write the version, and the number of test points to come. */
 void tap_begin(struct tap *tap, size_t points);
 /* Introduce a subtest, and return its writer. End it with tap_plan(). */

@@ -12,6 +12,16 @@
 
 enum { REMARKS_SIZE = WARNINGS_MAX * (WARNING_TEXT_SIZE + 16) };
 
+/* The parts in which the table for a pipe differs from the brief rows for a terminal. */
+struct grade_printer {
+    void (*begin)(const struct grade_report *report); /* may be NULL */
+    void (*row)(struct grade_report *report, const struct grade_test *test,
+                const struct grade_result *result);
+    void (*remarks)(struct grade_report *report, const struct summary *summary, const int *total);
+    void (*reason)(struct grade_report *report); /* below the row of a whole submission */
+};
+static const struct grade_printer *grade_printer_of(const struct grade_report *report);
+
 static const char *const verdict_names[] = {
     [GRADE_PASSED] = "passed", [GRADE_NOT_CHECKED] = "not checked", [GRADE_FAILED] = "failed"
 };
@@ -60,9 +70,8 @@ void grade_report_select(struct grade_report *report, const char *name)
     if (realpath(name, submission->folder) == NULL) submission->folder[0] = '\0';
 }
 
-void grade_report_begin(const struct grade_report *report)
+static void print_heading(const struct grade_report *report)
 {
-    if (report->is_json || report->is_summary || report->tap.is_brief) return;
     if (report->submission.name != NULL) print_folder("folder: ", &report->submission);
     if (report->jail == NULL) return;
 
@@ -70,6 +79,14 @@ void grade_report_begin(const struct grade_report *report)
     for (size_t i = 0; i < report->jail->readable_count; i++)
         print_path(", ", report->jail->readable[i]);
     printf(" (--allow adds more)\n\n");
+}
+
+void grade_report_begin(const struct grade_report *report)
+{
+    if (report->is_json || report->is_summary) return;
+
+    const struct grade_printer *printer = grade_printer_of(report);
+    if (printer->begin != NULL) printer->begin(report);
 }
 
 /* ---- rows ---- */
@@ -95,12 +112,12 @@ static void join_remarks(const struct totals *totals, struct warning_list *shown
     clean_text(text);
 }
 
-static void print_row(struct grade_submission *submission, const struct grade_test *test,
+static void print_row(struct grade_report *report, const struct grade_test *test,
                       const struct grade_result *result)
 {
     const struct artifacts *files = &result->artifacts;
     char remarks[REMARKS_SIZE];
-    join_remarks(result->totals, &submission->warnings, false, remarks);
+    join_remarks(result->totals, &report->submission.warnings, false, remarks);
 
     printf("%-11s %6.1f s  %s\n", verdict_names[result->verdict], result->totals->seconds,
            test->name);
@@ -192,8 +209,7 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
     clean_text(shown.reason);
     if (report->is_summary) keep_row(report, test, &shown);
     else if (report->is_json) print_json(row_json(test, &shown));
-    else if (report->tap.is_brief) print_brief_row(report, test, &shown);
-    else print_row(submission, test, &shown);
+    else grade_printer_of(report)->row(report, test, &shown);
     fflush(stdout);
 }
 
@@ -234,6 +250,47 @@ static void print_unchecked(struct coverage coverage)
         if (coverage.disk_gaps >> gap & 1) printf("unchecked: %s\n", disk_gap_rows[gap].text);
 }
 
+static void print_remarks(struct grade_report *report, const struct summary *summary,
+                          const int *total)
+{
+    UNUSED(total);
+    print_distinct_failures(summary);
+    print_unchecked(report->submission.coverage);
+}
+
+static void print_brief_remarks(struct grade_report *report, const struct summary *summary,
+                                const int *total)
+{
+    bool has_failed = total[GRADE_FAILED] > 0;
+    if (!has_failed && summary->stop == STOP_NONE)
+        report_unchecked(report->submission.coverage, report->subject, &report->tap);
+
+    bool may_lack_files = report->jail != NULL && !subject_has(report->subject->kind, HAS_PARTS);
+    if (has_failed && total[GRADE_PASSED] == 0 && may_lack_files)
+        printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
+
+    if (report->submission.name != NULL) print_folder("\nfolder: ", &report->submission);
+}
+
+static void print_reason(struct grade_report *report)
+{
+    if (report->submission.reason[0] != '\0') printf("    %s\n", report->submission.reason);
+}
+
+static void print_brief_reason(struct grade_report *report)
+{
+    tap_comment(&report->tap, "%s", report->submission.reason);
+}
+
+static const struct grade_printer *grade_printer_of(const struct grade_report *report)
+{
+    static const struct grade_printer table = { print_heading, print_row, print_remarks,
+                                                print_reason };
+    static const struct grade_printer brief = { NULL, print_brief_row, print_brief_remarks,
+                                                print_brief_reason };
+    return report->tap.style == TAP_BRIEF_TERMINAL ? &brief : &table;
+}
+
 static void print_totals(struct grade_report *report, const struct summary *summary,
                          const int *total)
 {
@@ -241,17 +298,8 @@ static void print_totals(struct grade_report *report, const struct summary *summ
     bool has_failed = total[GRADE_FAILED] > 0;
     if (is_course && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
-    if (!report->tap.is_brief) {
-        print_distinct_failures(summary);
-        print_unchecked(report->submission.coverage);
-    } else if (!has_failed && summary->stop == STOP_NONE) {
-        report_unchecked(report->submission.coverage, report->subject, &report->tap);
-    } else if (has_failed && report->jail != NULL && !is_course && total[GRADE_PASSED] == 0) {
-        printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
-    }
+    grade_printer_of(report)->remarks(report, summary, total);
 
-    if (report->tap.is_brief && report->submission.name != NULL)
-        print_folder("\nfolder: ", &report->submission);
     printf("\npart   passed  failed  not checked  verdict\n");
     for (int part = 0; part < GRADE_PARTS; part++)
         print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
@@ -277,9 +325,7 @@ static void print_summary(struct grade_report *report, const int *total)
         print_share((char[]){ (char)('A' + part), '\0' }, submission->counts[part]);
     print_share("total", total);
     print_folder("  ", submission);
-
-    if (report->tap.is_brief) tap_comment(&report->tap, "%s", submission->reason);
-    else if (submission->reason[0] != '\0') printf("    %s\n", submission->reason);
+    grade_printer_of(report)->reason(report);
 }
 
 static json_t *counts_json(const int *counts)

@@ -9,6 +9,7 @@
 #include "ctl/modes/course_feed.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
+#include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
 #include "viz/explain/proof/proof_steps.h"
@@ -380,7 +381,7 @@ static void print_cause(struct failed_seed failed, const struct test_run *run, s
         run->violation.peer != PEER_NONE && failure_id_equals(result.id, failed.id.text);
     if (is_stuck) snprintf(failed.failure, sizeof(failed.failure), "%s", result.failure);
 
-    failed_seed_print(&failed, tap);
+    printer_of(tap)->failed_seed(&failed, tap);
     if (is_stuck) result_print_evidence(&result, tap);
 }
 
@@ -474,7 +475,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     err_t err = ERR_OK;
     if (failed->kind != FAILURE_SIMULATOR_HUNG && !interrupt_has_arrived())
         err = repeat(suite, failure, &run, &files, tap);
-    else failed_seed_print(failed, tap);
+    else printer_of(tap)->failed_seed(failed, tap);
     if (err != ERR_OK) return err;
 
     if (has_broken_rule(&run)) {

@@ -6,6 +6,7 @@
 #include "base/progress_line.h"
 #include "cluster/sim/investigate/investigate.h"
 #include "ctl/modes/run_plan.h"
+#include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
 
@@ -16,9 +17,10 @@
 #define OUTPUT_FILE "output.tap"
 enum { START_RETRIES = 2 };
 
-static bool is_brief(const struct suite *suite)
+static bool hides_stderr(const struct suite *suite)
 {
-    return tap_open(stdout, suite->options->is_verbose).is_brief;
+    struct tap tap = tap_open(stdout, suite->options->is_verbose);
+    return !printer_of(&tap)->shows_steps;
 }
 
 /* ---- a single run ---- */
@@ -27,7 +29,7 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
                       struct job_outcome *outcome)
 {
     const char *const *name = suite->context;
-    struct run_config config = { *name, suite->options->shared, .hides_stderr = is_brief(suite),
+    struct run_config config = { *name, suite->options->shared, .hides_stderr = hides_stderr(suite),
                                  .times = job->times };
     return run_plan(&config, job->test->name, job->test->plan, steps, outcome);
 }
@@ -96,7 +98,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     struct run_config config = { .shared = *options,
                                  .keeps = KEEPS_FOLDER,
                                  .checks_machine = true,
-                                 .hides_stderr = is_brief(suite),
+                                 .hides_stderr = hides_stderr(suite),
                                  .times = is_random ? NULL : job->times };
 
     /* A plan of the user's keeps its own line numbers, which the warnings name. */
@@ -127,8 +129,8 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
     report_failure_remarks(failure->point, tap);
     if (folder[0] == '\0') return ERR_OK; /* the worker has died */
 
-    if (!tap->is_brief)
-        tap_comment(tap, "runs in real time are not reproducible, so this plan is not shrunk");
+    tap_comment(tap_detail(tap),
+                "runs in real time are not reproducible, so this plan is not shrunk");
     tap_comment(tap, "its steps, history and logs: %s", folder);
     tap_command(tap, "to try it again", "ringside run%s %s/" PLAN_FILE,
                 rerun_options_text(&suite->options->shared), folder);

@@ -7,6 +7,7 @@
 #include "ctl/modes/failure_search.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/modes/twice.h"
+#include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
 
@@ -217,7 +218,7 @@ static bool differs_from_written(const struct failure_case *failure, const struc
 static void print_smallest(const struct printed_run *run, struct tap *tap)
 {
     enum { PRINTED_LINES_MAX = 40 };
-    if (tap->is_terminal) tap_comment(tap, "the smallest plan:");
+    if (!printer_of(tap)->heads_plan_with_command) tap_comment(tap, "the smallest plan:");
     else tap_comment(tap, "the smallest plan that fails in the same way, for `%s`:", run->command);
 
     size_t lines = 0;
@@ -234,17 +235,17 @@ static void print_plan(const struct failure_case *failure, const struct printed_
         tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
                     run->early_stop);
     if (run->shrunk_from == NULL) {
-        if (failure->test->plan == NULL && !tap->is_brief) tap_listing(tap, plan_run->text);
+        if (failure->test->plan == NULL) tap_listing(tap_detail(tap), plan_run->text);
         return;
     }
 
     const char *before = failure->failed->failure;
-    if (!tap->is_brief && differs_from_written(failure, run))
-        tap_comment(tap, "before shrinking: %.*s", (int)strcspn(before, "\n"), before);
+    if (differs_from_written(failure, run))
+        tap_comment(tap_detail(tap), "before shrinking: %.*s", (int)strcspn(before, "\n"), before);
 
     print_smallest(run, tap);
-    if (!tap->is_brief && plan_run->plan.seed != run->shrunk_from->seed)
-        tap_comment(tap,
+    if (plan_run->plan.seed != run->shrunk_from->seed)
+        tap_comment(tap_detail(tap),
                     "shrunk from seed %llu; the plan has its own seed, %llu, which repeats the "
                     "failure only with this plan",
                     U(run->shrunk_from->seed), U(plan_run->plan.seed));
@@ -285,11 +286,11 @@ static void print_blame(const struct suite *suite, const struct plan *plan,
 }
 
 static void print_cause(const struct suite *suite, const struct failure_case *failure,
-                        const struct printed_run *run, struct tap *tap)
+                        const struct printed_run *run, bool is_as_written, struct tap *tap)
 {
     const struct plan_run *plan_run = &run->plan_run;
     if (failure_id_equals(plan_run->result.id, failure->failed->id.text)) {
-        if (tap->is_brief && differs_from_written(failure, run)) {
+        if (is_as_written && differs_from_written(failure, run)) {
             report_original_failure(failure->point, failure->failed, tap);
             tap_cause(tap, "after shrinking", violation_describe(&plan_run->result.violation).text);
         } else {
@@ -300,7 +301,7 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
         return;
     }
 
-    failed_seed_print(failure->failed, tap);
+    printer_of(tap)->failed_seed(failure->failed, tap);
     if (suite->nodes != NULL && !interrupt_has_arrived())
         tap_comment(tap,
                     "the seed %s with new processes. Either the node keeps state when it "
@@ -328,27 +329,33 @@ static void print_debug_command(const struct suite *suite, const struct printed_
     else debug_print_command(run->command, 1, 0, tap);
 }
 
-/* The complete output is long, so there the cause comes after the plan and the harm. */
 static void print_run(const struct suite *suite, const struct failure_case *failure,
                       const struct shared_options *files, const struct printed_run *run,
                       struct tap *tap)
 {
     const struct recorded_harm *harm = &run->harm;
-    if (tap->is_brief) print_cause(suite, failure, run, tap);
-    report_failure_remarks(failure->point, tap);
-    print_plan(failure, run, tap);
-    print_files(files, &run->files, tap);
-    if (!tap->is_brief) {
-        print_harm(files->bug, harm, tap);
-        print_cause(suite, failure, run, tap);
-    }
-
     bool is_as_typed = run->shrunk_from == NULL && !suite->options->has_seeds;
-    if (tap->is_terminal && !is_as_typed) tap_command(tap, "to run it again", "%s", run->command);
-    print_debug_command(suite, run, tap);
-    if (tap->is_brief && harm->state == HARM_FOUND)
-        tap_command(tap, "to see the harm", "ringside play %s", harm->files.recording);
-    result_print_recording(&run->files, tap);
+
+    for (const enum failure_section *section = printer_of(tap)->sections;; section++) {
+        switch (*section) {
+        case SECTION_CAUSE: print_cause(suite, failure, run, false, tap); break;
+        case SECTION_CAUSE_AS_WRITTEN: print_cause(suite, failure, run, true, tap); break;
+        case SECTION_REMARKS: report_failure_remarks(failure->point, tap); break;
+        case SECTION_PLAN: print_plan(failure, run, tap); break;
+        case SECTION_FILES: print_files(files, &run->files, tap); break;
+        case SECTION_HARM: print_harm(files->bug, harm, tap); break;
+        case SECTION_RERUN_COMMAND:
+            if (!is_as_typed) tap_command(tap, "to run it again", "%s", run->command);
+            break;
+        case SECTION_DEBUG_COMMAND: print_debug_command(suite, run, tap); break;
+        case SECTION_HARM_COMMAND:
+            if (harm->state == HARM_FOUND)
+                tap_command(tap, "to see the harm", "ringside play %s", harm->files.recording);
+            break;
+        case SECTION_PLAY_COMMAND: result_print_recording(&run->files, tap); break;
+        case SECTION_END: return;
+        }
+    }
 }
 
 /* ---- the path of a failure ---- */
@@ -380,7 +387,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     struct shared_options files = has_files ? options->shared : without_files(&options->shared);
 
     if (obstacle(failed->kind) != NULL) {
-        failed_seed_print(failed, tap);
+        printer_of(tap)->failed_seed(failed, tap);
         report_failure_remarks(failure->point, tap);
         if (options->has_seeds && output_option(&files) != NULL)
             tap_comment(tap, "%s: nothing was recorded, because %s", output_option(&files),
@@ -415,7 +422,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     if (err == ERR_OK) {
         print_run(suite, failure, &files, &run, tap);
     } else {
-        failed_seed_print(failed, tap);
+        printer_of(tap)->failed_seed(failed, tap);
         print_plan(failure, &run, tap);
     }
 

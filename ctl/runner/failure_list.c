@@ -27,25 +27,15 @@ void failed_seed_describe(struct out *out, const struct failed_seed *failed, boo
     out_add(out, "%s", failed->failure);
 }
 
-void failure_print_cause(struct tap *tap, const char *label, const char *mistake, const char *cause)
+struct seed_cause failed_seed_cause(const struct failed_seed *failed, bool has_name)
 {
-    bool has_mistake = mistake[0] != '\0';
-    if (has_mistake) tap_cause(tap, "mistake", mistake);
+    struct seed_cause cause;
+    snprintf(cause.label, sizeof(cause.label), "seed %llu", U(failed->seed));
 
-    if (has_mistake && tap->is_brief) tap_comment(tap, "%s", cause);
-    else tap_cause(tap, label, cause);
-}
-
-void failed_seed_print(const struct failed_seed *failed, struct tap *tap)
-{
-    char seed[32], cause[2 * VIOLATION_TEXT];
-    struct out out = { cause, sizeof(cause), 0 };
-    failure_add_label(&out, failed->kind,
-                      !tap->is_brief && !failure_is_found_by_plan(failed->kind));
+    struct out out = { cause.text, sizeof(cause.text), 0 };
+    failure_add_label(&out, failed->kind, has_name);
     out_add(&out, "%s", failed->failure);
-
-    snprintf(seed, sizeof(seed), "seed %llu", U(failed->seed));
-    failure_print_cause(tap, seed, failed->mistake, cause);
+    return cause;
 }
 
 static void replace_text(char **text, const char *value)

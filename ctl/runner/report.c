@@ -1,13 +1,12 @@
 /* ctl/runner/report.c - words the verdicts, the warnings and the tally. */
 #include "ctl/runner/report.h"
 
+#include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
 #include "fault/plan/expect.h"
 
 #include <string.h>
-
-enum { LINE_SIZE = 4 * VIOLATION_TEXT };
 
 static const char *plural(uint64_t count)
 {
@@ -21,24 +20,22 @@ static uint64_t runs_per_seed(const struct test_point *point)
     return is_total && point->summary->has_seeds ? point->summary->test_count : 1;
 }
 
-static bool is_single_run(const struct test_point *point)
+bool report_is_single_run(const struct test_point *point)
 {
     return !point->summary->has_seeds && point->outcome != NULL;
 }
 
 /* ---- the first line ---- */
 
-/* Append the title, and a comma if seeds follow. These are enough to name random plans. */
-static void add_title(struct out *out, const struct test_point *point, const struct tap *tap)
+void report_add_title(struct out *out, const struct test_point *point)
 {
-    bool is_random = point->test != NULL && point->test->plan == NULL;
-    if (is_random && tap->is_brief) return;
-
     out_add(out, "%s%s", point->title, point->summary->has_seeds ? ", " : "");
 }
 
-static void add_seeds(struct out *out, const struct test_point *point)
+void report_add_seeds(struct out *out, const struct test_point *point)
 {
+    if (!point->summary->has_seeds) return;
+
     const struct summary *summary = point->summary;
     const struct totals *totals = point->totals;
     uint64_t judged = totals->runs - totals_inconclusive(totals);
@@ -79,28 +76,11 @@ void report_add_work(struct out *out, const struct totals *totals)
     }
 }
 
-/* The course's tests count nothing but their time. */
-static void add_foreign_work(struct out *out, const struct totals *totals)
+bool report_skip(const struct test_point *point, const char *reason, struct tap *tap)
 {
-    out_add(out, ": %llu run%s, ", U(totals->runs), plural(totals->runs));
-    if (totals->skipped > 0) out_add(out, "%llu skipped, ", U(totals->skipped));
-    out_add(out, "%.1f s of virtual time", (double)totals->counts[COUNT_VIRTUAL_MS] / 1000);
-}
-
-static void print_verdict(const struct test_point *point, bool is_ok, const char *reason,
-                          struct tap *tap)
-{
-    char line[LINE_SIZE];
-    struct out out = { line, sizeof(line), 0 };
-    add_title(&out, point, tap);
-    if (point->summary->has_seeds) add_seeds(&out, point);
-
-    if (tap->is_brief) {
-        if (!is_ok) out_add(&out, ": %s", reason);
-        else if (point->summary->is_foreign) add_foreign_work(&out, point->totals);
-        else report_add_work(&out, point->totals);
-    }
-    tap_point(tap, is_ok, "%s", line);
+    enum test_verdict verdict = summary_verdict(point->summary, point->totals);
+    if (verdict == TEST_NOT_RUN) tap_skip(tap, point->title, reason);
+    return point->totals->runs == 0 && verdict != TEST_UNTESTED;
 }
 
 /* ---- fields ---- */
@@ -157,11 +137,11 @@ static void print_totals(const struct test_point *point, struct tap *tap)
     reach_tally_print(&totals->reach, tap);
 }
 
-static void print_fields(const struct test_point *point, const char *reason, struct tap *tap)
+void report_fields(const struct test_point *point, const char *reason, struct tap *tap)
 {
     tap_yaml_begin(tap);
     tap_yaml_optional(tap, "failure", reason);
-    if (!is_single_run(point)) print_totals(point, tap);
+    if (!report_is_single_run(point)) print_totals(point, tap);
     else
         result_print_fields(&(struct result_report){ .plan = point->test->plan,
                                                      .bug = point->options->shared.bug,
@@ -191,7 +171,7 @@ static void print_range_remarks(const struct test_point *point, struct tap *tap)
     const char *file_option = output_option(&point->options->shared);
     bool has_failed = point->totals->failures.seed_count > 0;
     bool is_incomplete = summary_verdict(point->summary, point->totals) == TEST_INCOMPLETE;
-    if (!is_incomplete && !tap->is_brief) print_early_stop(point, tap);
+    if (!is_incomplete) print_early_stop(point, tap_detail(tap));
 
     if (point->options->is_one_number && !has_failed)
         tap_comment(tap, "--seeds %llu runs only this one seed; for a range, write --seeds 1..%llu",
@@ -200,14 +180,13 @@ static void print_range_remarks(const struct test_point *point, struct tap *tap)
         tap_comment(tap, "%s: nothing was recorded, because no seed failed", file_option);
 }
 
-/* Print the answers to the plan's questions, unless its steps have shown them. */
-static void print_answers(const struct test_point *point, struct tap *tap)
+void report_answers(const struct test_point *point, struct tap *tap)
 {
     const struct failure_list *failures = &point->totals->failures;
     if (point->outcome == NULL || point->test->plan == NULL) return;
 
     const char *answers = point->outcome->result.answers;
-    if (answers[0] == '\0' || (is_single_run(point) && !tap->is_brief)) return;
+    if (answers[0] == '\0') return;
 
     uint64_t seed = failures->seed_count > 0 ? failures->seeds->seed : point->test->first_seed;
     if (point->summary->has_seeds) tap_comment(tap, "the answers in seed %llu:", U(seed));
@@ -218,17 +197,22 @@ void report_unchecked(struct coverage coverage, const struct subject *subject, s
 {
     state_set missing = coverage_missing_for_all_rules(coverage);
     bool can_show_more = subject_has(coverage.subject, REPORTS_EACH_CHANGE) && subject->part != 'A';
-    if (tap->is_brief && can_show_more && missing != 0) {
+    if (can_show_more && missing != 0) {
         char reason[COVERAGE_TEXT];
         expect_add_unreported(&(struct out){ reason, sizeof(reason), 0 }, coverage.subject,
                               missing);
         tap_comment(tap, "not checked: some rules, because %s", reason);
     }
+    report_disk_gaps(coverage, tap);
+}
 
+void report_disk_gaps(struct coverage coverage, struct tap *tap)
+{
     for (unsigned gap = 0; gap < GAP_NONE; gap++) {
         bool is_chance = gap == GAP_NO_SYNC;
-        if ((coverage.disk_gaps >> gap & 1) && !(tap->is_brief && is_chance))
-            tap_comment(tap, "not checked: %s", disk_gap_rows[gap].text);
+        if (coverage.disk_gaps >> gap & 1)
+            tap_comment(is_chance ? tap_detail(tap) : tap, "not checked: %s",
+                        disk_gap_rows[gap].text);
     }
 }
 
@@ -237,9 +221,8 @@ static void add_item(struct out *list, const char *item)
     out_add(list, "%s%s", list->length > 0 ? ", " : "", item);
 }
 
-/* Name the large things that random plans leave out until the program changes. Return the coverage
- * without the gap that this covers. A written plan, or the part of a lab, is the user's choice. */
-static struct coverage print_untested(const struct test_point *point, struct tap *tap)
+/* A written plan, or the part of a lab, is the user's choice. */
+struct coverage report_untested(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
     struct coverage coverage = totals->coverage;
@@ -263,85 +246,48 @@ static struct coverage print_untested(const struct test_point *point, struct tap
     return coverage;
 }
 
-static void print_remarks(const struct test_point *point, struct tap *tap)
+void report_warnings(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
-    enum test_verdict verdict = summary_verdict(point->summary, totals);
-    print_answers(point, tap);
-    if (is_single_run(point)) result_print_limits(&point->outcome->result, point->test->plan, tap);
+    result_print_warnings(&totals->warnings, report_is_single_run(point) ? 0 : totals->runs, tap);
+}
 
-    struct coverage coverage =
-        verdict == TEST_PASSED ? print_untested(point, tap) : totals->coverage;
-    if (!tap->is_brief || verdict == TEST_PASSED)
-        report_unchecked(coverage, &point->options->shared.subject, tap);
-
-    bool is_in_verdict = tap->is_brief && verdict == TEST_WARNED && totals->warnings.count == 1;
-    if (!is_in_verdict)
-        result_print_warnings(&totals->warnings, is_single_run(point) ? 0 : totals->runs, tap);
+void report_last_remarks(const struct test_point *point, struct tap *tap)
+{
+    const struct totals *totals = point->totals;
     result_print_ignored(&totals->ignored, totals->runs, tap);
     if (point->summary->has_seeds && !point->summary->is_merged) print_range_remarks(point, tap);
 
     bool is_course = subject_has(point->options->shared.subject.kind, HAS_PARTS);
     if (is_course && totals->failures.seed_count > 0) tap_comment(tap, COURSE_NUMBERS);
-    if (is_single_run(point)) result_print_logs(&point->outcome->artifacts, tap);
-}
-
-void report_test(const struct test_point *point, struct tap *tap)
-{
-    const struct totals *totals = point->totals;
-    enum test_verdict verdict = summary_verdict(point->summary, totals);
-    char reason[LINE_SIZE] = "";
-    if (verdict != TEST_FAILED || tap->is_brief)
-        summary_add_reason(&(struct out){ reason, sizeof(reason), 0 }, point->summary, totals);
-
-    if (verdict == TEST_NOT_RUN) tap_skip(tap, point->title, reason);
-    if (totals->runs == 0 && verdict != TEST_UNTESTED) return; /* the end says why */
-    if (verdict == TEST_FAILED && tap->is_brief && !point->summary->is_merged) return;
-
-    print_verdict(point, verdict == TEST_PASSED, reason, tap);
-    if (!tap->is_brief) print_fields(point, reason, tap);
-    print_remarks(point, tap);
-    if (!tap->is_brief) tap_comment(tap, "%s", reason);
+    if (report_is_single_run(point)) result_print_logs(&point->outcome->artifacts, tap);
 }
 
 /* ---- a failure ---- */
 
-void report_begin_failure(const struct test_point *point, size_t index, struct tap *tap)
-{
-    const struct failure_list *list = &point->totals->failures;
-    const struct distinct_failure *failure = &list->distinct[index];
-    if (tap->is_brief) {
-        struct out name = { tap->unexplained, sizeof(tap->unexplained), 0 };
-        if (!point->summary->is_foreign) add_title(&name, point, tap); /* the cause names a test */
-        if (point->summary->has_seeds) out_add(&name, "seed %llu", U(failure->first.seed));
-    } else if (test_options_explain_all(point->options)) {
-        tap_comment(tap, "---- failure %zu of %zu: %s, in %llu seed%s, first in seed %llu",
-                    index + 1, list->distinct_count, failure->first.id.text, U(failure->count),
-                    plural(failure->count), U(failure->first.seed));
-    }
-}
-
 void report_original_failure(const struct test_point *point, const struct failed_seed *failed,
                              struct tap *tap)
 {
-    failed_seed_print(failed, tap);
+    printer_of(tap)->failed_seed(failed, tap);
     if (point != NULL) result_print_evidence(&point->outcome->result, tap);
 }
 
 void report_failure_remarks(const struct test_point *point, struct tap *tap)
 {
-    if (point != NULL && tap->is_brief) print_remarks(point, tap);
+    const struct printer *printer = printer_of(tap);
+    if (point != NULL && printer->after_cause != NULL) printer->after_cause(point, tap);
 }
 
 /* ---- the end ---- */
 
-static void print_distinct_failures(const struct failure_list *list, bool has_commands,
-                                    struct tap *tap)
+void report_distinct_failures(const struct failure_list *list, bool has_commands, struct tap *tap)
 {
+    if (list->distinct_count == 0) return;
+
     tap_heading(tap, "%zu distinct failure%s:", list->distinct_count, plural(list->distinct_count));
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct distinct_failure *failure = &list->distinct[i];
-        char label[LINE_SIZE];
+        char label[REPORT_LINE_SIZE];
         snprintf(label, sizeof(label), "%s: %llu run%s%s", failure->first.id.text,
                  U(failure->count), plural(failure->count), has_commands ? "; to repeat one" : "");
         if (has_commands) tap_command(tap, label, "%s", failure->command);
@@ -354,8 +300,8 @@ static void add_count(struct out *out, uint64_t count, const char *words)
     if (count > 0) out_add(out, "%s%llu %s", out->length > 0 ? ", " : "", U(count), words);
 }
 
-static void print_tally(const struct summary *summary, const struct totals *total, bool has_error,
-                        struct tap *tap)
+void report_tally(const struct summary *summary, const struct totals *total, bool has_error,
+                  struct tap *tap)
 {
     uint64_t tests[TEST_VERDICT_COUNT] = { 0 }, warnings = 0;
     for (const struct totals *test = summary->tests; test < summary->tests + summary->test_count;
@@ -379,21 +325,9 @@ static void print_tally(const struct summary *summary, const struct totals *tota
     tap_tally(tap, !has_passed ? TAP_RED : warnings > 0 ? TAP_YELLOW : TAP_GREEN, text);
 }
 
-void report_end(const char *subcommand, const struct test_point *total, const char *error,
-                struct tap *tap)
+void report_error(const char *subcommand, const char *error, struct tap *tap)
 {
-    const struct summary *summary = total->summary;
-    const struct failure_list *failures = &total->totals->failures;
-    bool needs_commands = !tap->is_brief || summary->is_merged;
-    bool wants_list = needs_commands || test_options_explain_all(total->options);
-    bool has_many_points = summary->test_count > 1 && !summary->is_foreign;
-    if (failures->distinct_count > 0 && wants_list)
-        print_distinct_failures(failures, needs_commands, tap);
-
-    if (error != NULL) {
-        tap_bail_out(tap, error);
-        err_set(ERR_INPUT, "%s", error);
-        subcommand_fail(subcommand);
-    }
-    if (!tap->is_brief || has_many_points) print_tally(summary, total->totals, error != NULL, tap);
+    tap_bail_out(tap, error);
+    err_set(ERR_INPUT, "%s", error);
+    subcommand_fail(subcommand);
 }

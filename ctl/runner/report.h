@@ -1,14 +1,13 @@
-/* ctl/runner/report.h - prints a summary: a test point for each test, and then the end.
- * Owns   what a terminal omits. It gets one line for a pass. A failure begins with its cause, and
- *        goes on with evidence, remarks, the plan and the commands. A pipe, and a terminal with
- *        -v, get all fields and notes.
- * Leaves the two notations to base/tap_output.h, and the fields of a single run to
+/* ctl/runner/report.h - the parts of a summary: fields, remarks, distinct failures and the tally.
+ * Leaves their choice and order to ctl/runner/printer.h, and the fields of a single run to
  *        ctl/runner/result_print.h. */
 #ifndef CTL_RUNNER_REPORT_H
 #define CTL_RUNNER_REPORT_H
 
 #include "ctl/options/test_options.h"
 #include "ctl/runner/summary.h"
+
+enum { REPORT_LINE_SIZE = 4 * VIOLATION_TEXT };
 
 struct test_point {
     const char *title;
@@ -19,21 +18,41 @@ struct test_point {
     const struct job_outcome *outcome; /* stands for the test (job_loop.h), or is NULL */
 };
 
-/* Print the verdict, the fields and the remarks. A brief failure is left to its explanation. */
-void report_test(const struct test_point *point, struct tap *tap);
-/* Introduce the explanation of a distinct failure, which must begin with tap_cause(). */
-void report_begin_failure(const struct test_point *point, size_t index, struct tap *tap);
+bool report_is_single_run(const struct test_point *point);
+/* Append the title, and a comma if seeds follow. */
+void report_add_title(struct out *out, const struct test_point *point);
+/* Append the range of seeds, if there is one. */
+void report_add_seeds(struct out *out, const struct test_point *point);
+/* Print a test without runs as skipped, or leave it to the end. Return false for other tests. */
+bool report_skip(const struct test_point *point, const char *reason, struct tap *tap);
+/* Print the YAML block. `reason` may be "". */
+void report_fields(const struct test_point *point, const char *reason, struct tap *tap);
+
 /* Print the cause of a job as the loop has run it. Unless `point` is NULL, add its evidence. */
 void report_original_failure(const struct test_point *point, const struct failed_seed *failed,
                              struct tap *tap);
-/* Print the remarks that report_test() has left out, after the evidence. `point` may be NULL. */
+/* Print the remarks that the printer has held back, after the evidence. `point` may be NULL. */
 void report_failure_remarks(const struct test_point *point, struct tap *tap);
 /* Append what the runs have done, such as ": 41,200 operations, 612 kills, 890 elections". */
 void report_add_work(struct out *out, const struct totals *totals);
-/* Print the faults that were not injected. If brief, also the rules that the user can turn on. */
+
+/* Print the answers to the plan's questions. */
+void report_answers(const struct test_point *point, struct tap *tap);
+/* Name the large things that random plans leave out until the program changes. Return the coverage
+ * without the gap that this covers. */
+struct coverage report_untested(const struct test_point *point, struct tap *tap);
+/* Print the faults that were not injected. */
+void report_disk_gaps(struct coverage coverage, struct tap *tap);
+/* The same, after the rules that the user can turn on. */
 void report_unchecked(struct coverage coverage, const struct subject *subject, struct tap *tap);
-/* Print the distinct failures and the tally. Unless `error` is NULL, also print it on stderr. */
-void report_end(const char *subcommand, const struct test_point *total, const char *error,
-                struct tap *tap);
+void report_warnings(const struct test_point *point, struct tap *tap);
+/* Print the ignored failures, advice about the options, and the names of the logs. */
+void report_last_remarks(const struct test_point *point, struct tap *tap);
+
+void report_distinct_failures(const struct failure_list *list, bool has_commands, struct tap *tap);
+/* Say why the command ends early, also on stderr. */
+void report_error(const char *subcommand, const char *error, struct tap *tap);
+void report_tally(const struct summary *summary, const struct totals *total, bool has_error,
+                  struct tap *tap);
 
 #endif

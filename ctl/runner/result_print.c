@@ -1,6 +1,7 @@
 /* ctl/runner/result_print.c - prints the result of one run as TAP. */
 #include "ctl/runner/result_print.h"
 
+#include "ctl/runner/printer.h"
 #include "ctl/runner/summary.h"
 
 #include <string.h>
@@ -103,30 +104,31 @@ void result_print_warnings(const struct warning_list *list, uint64_t runs, struc
     for (const struct warning *item = list->items; item < list->items + list->count; item++) {
         bool is_routine = item->is_note && strcmp(item->id, WARNING_MISSED_EVENTS) != 0 &&
                           strcmp(item->id, WARNING_LOGS) != 0;
-        if (is_routine && tap->is_brief) continue;
 
         char share[96] = "";
         if (runs > 0 && item->runs > 0)
             snprintf(share, sizeof(share), "; in %llu of %llu run%s (first seed: %llu)",
                      U(item->runs), U(runs), runs == 1 ? "" : "s", U(item->first_seed));
-        tap_labeled(tap, item->is_note ? TAP_BOLD : TAP_YELLOW, warning_label(item), "%s%s",
-                    item->text, share);
+        tap_labeled(is_routine ? tap_detail(tap) : tap, item->is_note ? TAP_BOLD : TAP_YELLOW,
+                    warning_label(item), "%s%s", item->text, share);
     }
 }
 
 void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap)
 {
+    bool has_failed = result->end != PLAN_DONE;
+
     /* in a run that has passed, a fault without an effect is a warning */
     for (size_t i = 0; i < result->idle_count; i++) {
         const struct idle_line *idle = &result->idle_lines[i];
-        bool is_shown = idle->is_fault ? result->end != PLAN_DONE : !tap->is_brief;
-        if (is_shown) tap_comment(tap, "no effect: %s", idle->text);
+        if (idle->is_fault && !has_failed) continue;
+
+        tap_comment(idle->is_fault ? tap : tap_detail(tap), "no effect: %s", idle->text);
     }
 
-    bool may_matter = !tap->is_brief || result->end != PLAN_DONE;
-    if (may_matter && result->longest_starvation_ns >= plan->settings.election_min_ns)
+    if (result->longest_starvation_ns >= plan->settings.election_min_ns)
         tap_comment(
-            tap,
+            has_failed ? tap : tap_detail(tap),
             "the machine was busy: ringside did not run for %llu ms, and the peers probably "
             "did not run either",
             U(result->longest_starvation_ns / NS_PER_MS));
@@ -159,7 +161,7 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
 {
     const char *details = violation_stall_details(&result->violation);
     for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
-        tap_comment(tap, "%s%.*s", tap->is_terminal ? "" : "  ", (int)(end - details), details);
+        tap_comment(tap, "%s%.*s", printer_of(tap)->evidence_indent, (int)(end - details), details);
 
     const char *passed = result->ignored.first_passed.text;
     if (passed[0] != '\0')
@@ -177,14 +179,7 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
 
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap)
 {
-    enum failure_kind kind = violation_kind(&result->violation);
-    bool is_complete = !tap->is_brief;
-    if (is_complete && failure_is_rule(kind))
-        tap_comment(tap, "%s requires that %s", failure_name(kind), failure_text(kind));
-
-    char cause[2 * VIOLATION_TEXT];
-    result_add_cause(&(struct out){ cause, sizeof(cause), 0 }, result, is_complete);
-    failure_print_cause(tap, label, result->mistake.text, cause);
+    printer_of(tap)->failed_run(label, result, tap);
     result_print_evidence(result, tap);
 }
 
@@ -199,9 +194,9 @@ void result_print_size(enum subject_kind subject, const struct plan *plan, struc
 
 void result_print_logs(const struct artifacts *artifacts, struct tap *tap)
 {
-    bool recording_suffices = tap->is_brief && artifacts->recording[0] != '\0';
-    if (artifacts->trace[0] != '\0' && !recording_suffices)
-        tap_comment(tap, "trace: %s", artifacts->trace);
+    bool recording_suffices = artifacts->recording[0] != '\0';
+    if (artifacts->trace[0] != '\0')
+        tap_comment(recording_suffices ? tap_detail(tap) : tap, "trace: %s", artifacts->trace);
     if (artifacts->logs[0] != '\0') tap_comment(tap, "stderr of the nodes: %s", artifacts->logs);
 }
 
@@ -209,6 +204,6 @@ void result_print_recording(const struct artifacts *artifacts, struct tap *tap)
 {
     const char *path = artifacts->recording;
     if (access(path, R_OK) == 0)
-        tap_command(tap, tap->is_terminal ? "to see why" : "recording", "ringside play %s", path);
+        tap_command(tap, printer_of(tap)->play_label, "ringside play %s", path);
     else if (path[0] != '\0') tap_comment(tap, "recording: %s", path);
 }

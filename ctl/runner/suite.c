@@ -4,6 +4,7 @@
 #include "base/process/interrupt.h"
 #include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
+#include "ctl/runner/printer.h"
 #include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
@@ -141,7 +142,7 @@ static err_t explain_failures(struct suite_run *run, const struct test_point *po
         struct failure_case failure = { point->test != NULL ? point->test : test_of(run, failed),
                                         failed, list->distinct[i].command, i == 0 ? point : NULL,
                                         .is_first = !run->has_explained };
-        report_begin_failure(point, i, &run->tap);
+        printer_of(&run->tap)->begin_failure(point, i, &run->tap);
         err = run->suite->mode->explain(run->suite, &failure, &run->tap);
         failure_list_set_mistake(&run->summary.tests[failure.test - run->tests].failures, failed);
         run->has_explained = true;
@@ -162,7 +163,7 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
     if (is_last || (has_failed && !run->has_explained))
         write_results(options, &run->summary, false);
 
-    report_test(&point, &run->tap);
+    printer_of(&run->tap)->test(&point, &run->tap);
     bool has_passed = summary_verdict(&run->summary, totals) == TEST_PASSED;
     if (has_passed && test != NULL && test->plan != NULL)
         plan_files_explain_pass(test->name, test->plan, &options->shared, run->summary.is_real_time,
@@ -216,7 +217,7 @@ static int finish(const char *subcommand, const struct test_options *options,
     int code = MAX_OF(summary_exit_code(summary, total), out.length > 0 ? EXIT_INPUT : EXIT_OK);
 
     struct test_point point = { .summary = summary, .totals = total, .options = options };
-    report_end(subcommand, &point, out.length > 0 ? error : NULL, tap);
+    printer_of(tap)->end(subcommand, &point, out.length > 0 ? error : NULL, tap);
     totals_delete(total);
     summary_free(summary);
     return code;
@@ -226,7 +227,7 @@ static int finish(const char *subcommand, const struct test_options *options,
 
 static bool shows_steps(const struct suite_run *run)
 {
-    return !run->suite->options->has_seeds && !run->tap.is_brief;
+    return !run->suite->options->has_seeds && printer_of(&run->tap)->shows_steps;
 }
 
 static err_t run_job(void *context, const struct job *job, struct job_outcome *outcome)
@@ -359,7 +360,8 @@ int suite_merge(const struct test_options *options, char *const *paths, size_t c
     summary.is_strict |= options->is_strict;
 
     struct totals *total = summary_total(&summary);
-    report_test(&(struct test_point){ title, &summary, total, .options = options }, &tap);
+    printer_of(&tap)->test(&(struct test_point){ title, &summary, total, .options = options },
+                           &tap);
     totals_delete(total);
     return finish("sim", options, &summary, ERR_OK, &tap);
 }

@@ -1,0 +1,127 @@
+/* base/tap_terminal.c - the notation for people. Verdicts have colors, prose wraps at words, and
+ * commands and plans stay whole. */
+#include "base/tap_output_internal.h"
+
+#include "base/base.h"
+#include "base/control_character.h"
+#include "base/progress_line.h"
+
+#include <string.h>
+
+/* A verdict has four letters, and its details are indented by as much. */
+#define MARGIN "     "
+#define CONTINUATION MARGIN "  "
+
+static void put_colored(const struct tap *tap, enum tap_color color, const char *text)
+{
+    static const char *const codes[] = {
+        [TAP_BOLD] = "1", [TAP_GREEN] = "1;32", [TAP_YELLOW] = "1;33", [TAP_RED] = "1;31"
+    };
+    if (tap->has_color) tap_put(tap, "\033[%sm%s\033[m", codes[color], text);
+    else tap_put(tap, "%s", text);
+}
+
+/* Return the length of the next word, with the spaces before it. `Quoted code` is one word. */
+static int word_length(const char *text)
+{
+    const char *end = text + strspn(text, " ");
+    if (*end == '`' && strchr(end + 1, '`') != NULL) end = strchr(end + 1, '`');
+    return (int)(strchrnul(end, ' ') - text);
+}
+
+/* Continue a line that has `used` characters after its margin. */
+static void put_words(const struct tap *tap, size_t used, const char *text, bool is_one_word)
+{
+    int column = (int)(strlen(MARGIN) + used);
+    for (bool may_break = used > 0; *text != '\0'; may_break = true) {
+        const char *end = is_one_word ? strchr(text, '\0') : text + word_length(text);
+        bool overflows = tap->indent + column + (end - text) > tap->columns;
+        if (overflows && may_break) {
+            tap_put(tap, "\n%*s" CONTINUATION, tap->indent, "");
+            column = strlen(CONTINUATION);
+            text += strspn(text, " ");
+        }
+
+        tap_put(tap, "%.*s", (int)(end - text), text);
+        column += (int)(end - text);
+        text = end;
+    }
+}
+
+static void omit_marker(const struct tap *tap, const char *line)
+{
+    UNUSED(tap);
+    UNUSED(line);
+}
+
+static void put_verdict(const struct tap *tap, enum tap_color color, const char *word,
+                        const char *text)
+{
+    tap_put(tap, "%*s", tap->indent, "");
+    put_colored(tap, color, word);
+    tap_put(tap, "%s", &MARGIN[strlen(word)]);
+    put_words(tap, 0, text, false);
+    tap_end_line(tap);
+}
+
+static void put_point(const struct tap *tap, bool is_ok, const char *name)
+{
+    if (is_ok) put_verdict(tap, TAP_GREEN, "ok", name);
+    else put_verdict(tap, TAP_RED, "FAIL", name);
+}
+
+static void put_skip(const struct tap *tap, const char *name, const char *reason)
+{
+    char text[TAP_TEXT_SIZE];
+    snprintf(text, sizeof(text), "%s: %s", name, reason);
+    text_replace_controls(text);
+    put_verdict(tap, TAP_YELLOW, "skip", text);
+}
+
+static void put_comment(const struct tap *tap, struct comment comment, const char *line)
+{
+    static const struct {
+        const char *margin;
+        bool stays_whole;
+    } looks[] = {
+        [COMMENT_PROSE] = { MARGIN, false },
+        [COMMENT_HEADING] = { "", false },
+        [COMMENT_COMMAND] = { MARGIN, true },
+        [COMMENT_LISTING] = { CONTINUATION, true },
+    };
+    tap_put(tap, "%*s%s", tap->indent, "", looks[comment.kind].margin);
+
+    size_t used = 0;
+    if (comment.label != NULL) {
+        put_colored(tap, comment.color, comment.label);
+        tap_put(tap, ":");
+        used = strlen(comment.label) + 1;
+    }
+
+    put_words(tap, used, line, looks[comment.kind].stays_whole);
+    tap_end_line(tap);
+}
+
+static void put_progress(struct tap *tap, const char *text)
+{
+    UNUSED(tap);
+    progress_line_show(text != NULL ? text : "");
+}
+
+static void put_tally(const struct tap *tap, enum tap_color color, const char *text)
+{
+    put_colored(tap, color, text);
+    tap_put(tap, " in %.2f s", (double)(real_now_ns() - tap->began_ns) / NS_PER_S);
+    tap_end_line(tap);
+}
+
+const struct tap_notation tap_terminal_notation = {
+    .subtest_prefix = "",
+    .field_margin = MARGIN,
+    .marker = omit_marker,
+    .point = put_point,
+    .skip = put_skip,
+    .comment = put_comment,
+    .progress = put_progress,
+    .tally = put_tally,
+};

@@ -1,0 +1,61 @@
+/* ctl/runner/printer.h - decides what a reader sees of the results, and in which order. The runner
+ * says what has happened, and never asks who reads it.
+ * Owns   two printers. The brief one is for a terminal: a pass is one line, and a failure begins
+ *        with its cause. The full one is for a pipe and for -v, and has all fields and notes.
+ * Leaves the sentences that both use to ctl/runner/report.h, and margins, colors and escaping to
+ *        base/tap_output.h. */
+#ifndef CTL_RUNNER_PRINTER_H
+#define CTL_RUNNER_PRINTER_H
+
+#include "base/tap_output.h"
+
+struct failed_seed;
+struct run_result;
+struct test_point;
+
+/* What can be said about a failure in virtual time. */
+enum failure_section {
+    SECTION_END,
+    SECTION_CAUSE,            /* in the smallest plan */
+    SECTION_CAUSE_AS_WRITTEN, /* the same, after the cause in the user's plan if that differs */
+    SECTION_REMARKS,
+    SECTION_PLAN,
+    SECTION_FILES,
+    SECTION_HARM,
+    SECTION_RERUN_COMMAND,
+    SECTION_DEBUG_COMMAND,
+    SECTION_HARM_COMMAND,
+    SECTION_PLAY_COMMAND,
+};
+
+struct printer {
+    bool shows_steps;             /* of a single run, and what its peers write to stderr */
+    bool heads_plan_with_command; /* instead of SECTION_RERUN_COMMAND */
+    const char *play_label, *evidence_indent;
+    const enum failure_section *sections; /* in their order, up to SECTION_END */
+
+    /* A test has ended. If it has failed, an explanation follows, unless it was merged. */
+    void (*test)(const struct test_point *point, struct tap *tap);
+    /* The explanation of a distinct failure begins. It must include one of the next two calls. */
+    void (*begin_failure)(const struct test_point *point, size_t index, struct tap *tap);
+    void (*failed_seed)(const struct failed_seed *failed, struct tap *tap);
+    void (*failed_run)(const char *label, const struct run_result *result, struct tap *tap);
+    /* The cause and its evidence have been printed. May be NULL. */
+    void (*after_cause)(const struct test_point *point, struct tap *tap);
+    /* All tests have ended. Unless `error` is NULL, it also goes to stderr. */
+    void (*end)(const char *subcommand, const struct test_point *total, const char *error,
+                struct tap *tap);
+};
+extern const struct printer brief_printer, full_pipe_printer, full_terminal_printer;
+
+static inline const struct printer *printer_of(const struct tap *tap)
+{
+    static const struct printer *const printers[] = {
+        [TAP_PIPE] = &full_pipe_printer,
+        [TAP_VERBOSE_TERMINAL] = &full_terminal_printer,
+        [TAP_BRIEF_TERMINAL] = &brief_printer,
+    };
+    return printers[tap->style];
+}
+
+#endif

@@ -1,0 +1,127 @@
+/* ctl/runner/printer_brief.c - the results for a person: the verdict and what to do next. */
+#include "ctl/runner/printer.h"
+
+#include "ctl/runner/report.h"
+#include "ctl/runner/result_print.h"
+
+/* The seeds are enough to name random plans. */
+static void add_title(struct out *out, const struct test_point *point)
+{
+    bool is_random = point->test != NULL && point->test->plan == NULL;
+    if (!is_random) report_add_title(out, point);
+}
+
+/* The course's tests count nothing but their time. */
+static void add_foreign_work(struct out *out, const struct totals *totals)
+{
+    out_add(out, ": %llu run%s, ", U(totals->runs), totals->runs == 1 ? "" : "s");
+    if (totals->skipped > 0) out_add(out, "%llu skipped, ", U(totals->skipped));
+    out_add(out, "%.1f s of virtual time", (double)totals->counts[COUNT_VIRTUAL_MS] / 1000);
+}
+
+static void print_remarks(const struct test_point *point, struct tap *tap)
+{
+    enum test_verdict verdict = summary_verdict(point->summary, point->totals);
+    report_answers(point, tap);
+    if (report_is_single_run(point))
+        result_print_limits(&point->outcome->result, point->test->plan, tap);
+
+    if (verdict == TEST_PASSED) {
+        struct coverage rest = report_untested(point, tap);
+        report_unchecked(rest, &point->options->shared.subject, tap);
+    }
+
+    bool is_in_verdict = verdict == TEST_WARNED && point->totals->warnings.count == 1;
+    if (!is_in_verdict) report_warnings(point, tap);
+    report_last_remarks(point, tap);
+}
+
+static void print_test(const struct test_point *point, struct tap *tap)
+{
+    enum test_verdict verdict = summary_verdict(point->summary, point->totals);
+    char reason[REPORT_LINE_SIZE] = "";
+    summary_add_reason(&(struct out){ reason, sizeof(reason), 0 }, point->summary, point->totals);
+    if (report_skip(point, reason, tap)) return;
+
+    bool is_explained_soon = verdict == TEST_FAILED && !point->summary->is_merged;
+    if (is_explained_soon) return;
+
+    char line[REPORT_LINE_SIZE] = "";
+    struct out out = { line, sizeof(line), 0 };
+    add_title(&out, point);
+    report_add_seeds(&out, point);
+    if (verdict != TEST_PASSED) out_add(&out, ": %s", reason);
+    else if (point->summary->is_foreign) add_foreign_work(&out, point->totals);
+    else report_add_work(&out, point->totals);
+
+    tap_point(tap, verdict == TEST_PASSED, "%s", line);
+    print_remarks(point, tap);
+}
+
+/* The name waits for the cause, so that they share a line. */
+static void begin_failure(const struct test_point *point, size_t index, struct tap *tap)
+{
+    const struct distinct_failure *failure = &point->totals->failures.distinct[index];
+    struct out name = { tap->unexplained, sizeof(tap->unexplained), 0 };
+    if (!point->summary->is_foreign) add_title(&name, point); /* the cause names a test */
+    if (point->summary->has_seeds) out_add(&name, "seed %llu", U(failure->first.seed));
+}
+
+static void print_cause(const char *label, const char *mistake, const char *cause, struct tap *tap)
+{
+    if (mistake[0] == '\0') {
+        tap_cause(tap, label, cause);
+    } else {
+        tap_cause(tap, "mistake", mistake);
+        tap_comment(tap, "%s", cause);
+    }
+}
+
+static void print_failed_seed(const struct failed_seed *failed, struct tap *tap)
+{
+    struct seed_cause cause = failed_seed_cause(failed, false);
+    print_cause(cause.label, failed->mistake, cause.text, tap);
+}
+
+static void print_failed_run(const char *label, const struct run_result *result, struct tap *tap)
+{
+    char cause[2 * VIOLATION_TEXT];
+    result_add_cause(&(struct out){ cause, sizeof(cause), 0 }, result, false);
+    print_cause(label, result->mistake.text, cause, tap);
+}
+
+static void print_end(const char *subcommand, const struct test_point *total, const char *error,
+                      struct tap *tap)
+{
+    const struct summary *summary = total->summary;
+    if (summary->is_merged || test_options_explain_all(total->options))
+        report_distinct_failures(&total->totals->failures, summary->is_merged, tap);
+    if (error != NULL) report_error(subcommand, error, tap);
+
+    bool has_many_points = summary->test_count > 1 && !summary->is_foreign;
+    if (has_many_points) report_tally(summary, total->totals, error != NULL, tap);
+}
+
+static const enum failure_section sections[] = {
+    SECTION_CAUSE_AS_WRITTEN,
+    SECTION_REMARKS,
+    SECTION_PLAN,
+    SECTION_FILES,
+    SECTION_RERUN_COMMAND,
+    SECTION_DEBUG_COMMAND,
+    SECTION_HARM_COMMAND,
+    SECTION_PLAY_COMMAND,
+    SECTION_END,
+};
+
+const struct printer brief_printer = {
+    .play_label = "to see why",
+    .evidence_indent = "",
+    .sections = sections,
+    .test = print_test,
+    .begin_failure = begin_failure,
+    .failed_seed = print_failed_seed,
+    .failed_run = print_failed_run,
+    .after_cause = print_remarks,
+    .end = print_end,
+};
