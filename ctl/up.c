@@ -205,8 +205,8 @@ static void print_start(const struct up *up, uint32_t peers)
 static void print_warnings(const struct cluster *cluster)
 {
     struct warning_list list = { 0 };
-    node_warnings_read(cluster->node_files.root, true, &list);
-    node_warnings_read_counted(cluster->node_files.root, cluster->config.seed, &list);
+    node_warnings_read(cluster->node_files.warnings, true, &list);
+    node_warnings_read_counted(cluster->node_files.warnings, cluster->config.seed, &list);
     for (size_t i = 0; i < list.count; i++)
         fprintf(stderr, "%s: %s\n", warning_label(&list.items[i]), list.items[i].text);
 }

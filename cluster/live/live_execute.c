@@ -83,7 +83,7 @@ static err_t damage_node_disk(const struct node_files *files, enum disk_damage d
     node_files_paths(files, peer, &paths);
 
     if (damage == DAMAGE_WIPE) return node_disk_wipe(id, paths.files);
-    return node_disk_corrupt(id, paths.files, damage == DAMAGE_SNAPSHOT);
+    return node_disk_corrupt(id, paths.files, damage == DAMAGE_SNAPSHOT, files->warnings);
 }
 
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)

@@ -100,7 +100,7 @@ static void quote_open_change(const struct cluster *cluster, struct peer_error *
     peer_set changing = view.configuration.voters ^ view.configuration.old_voters;
     bool adds = (changing & view.configuration.voters) != 0;
     const char *function = adds ? "add_member" : "remove_member";
-    if (!node_warnings_read_error(cluster->node_files.root, function, text)) return;
+    if (!node_warnings_read_error(cluster->node_files.warnings, function, text)) return;
 
     *error =
         (struct peer_error){ .count = 1,

@@ -289,14 +289,15 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     run->is_inconclusive &= may_be_lateness(&run->result); /* a worse failure may have followed */
     if (config->traits != NULL)
         *config->traits = learn_traits(supervisor->cluster, run->result.coverage);
-    node_warnings_read_calls(supervisor->cluster->node_files.root, &run->result.attempts);
+    node_warnings_read_calls(supervisor->cluster->node_files.warnings, &run->result.attempts);
     err_t err =
         read_history(config, supervisor, &live, interpreter_conditions(interpreter), &run->result);
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 
     bool has_failed = run->result.end != PLAN_DONE;
-    node_warnings_read(supervisor->cluster->node_files.root, has_failed, &run->warnings);
-    node_warnings_read_counted(supervisor->cluster->node_files.root, plan->seed, &run->warnings);
+    node_warnings_read(supervisor->cluster->node_files.warnings, has_failed, &run->warnings);
+    node_warnings_read_counted(supervisor->cluster->node_files.warnings, plan->seed,
+                               &run->warnings);
 
     err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;
     if (err == ERR_OK && run->result.end != PLAN_DONE)

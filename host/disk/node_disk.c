@@ -146,7 +146,8 @@ void node_disk_cut_power(struct node_disk_id id)
     close(backup);
 }
 
-err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_snapshot)
+err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_snapshot,
+                        struct node_warnings *warnings)
 {
     struct file_damage damage;
     if (!file_damage_choose(directory, in_snapshot, &damage))
@@ -163,7 +164,7 @@ err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_s
     if (!file_damage_apply(open(damage.path, O_RDWR | O_NOFOLLOW | O_CLOEXEC), damage.offset))
         return err_set(ERR_STORAGE, "cannot change a file of node n%u: %s", id.peer,
                        strerror(errno));
-    node_warnings_note(id.root, "corrupt-disk has changed a byte in the middle of DIR%s",
+    node_warnings_note(warnings, "corrupt-disk has changed a byte in the middle of DIR%s",
                        damage.path + strlen(directory));
     return ERR_OK;
 }
@@ -402,7 +403,7 @@ static void warn_about_outside_data(struct node_disk *disk, char *path)
     disk->has_outside_data = true;
     text_make_printable(path);
     node_warnings_add(
-        disk->config.id.root,
+        disk->config.warnings,
         "disk faults do not reach a file that a node syncs outside its directory: %.160s", path);
 }
 

@@ -23,7 +23,8 @@ struct node_disk_id {
 };
 struct node_disk_config {
     struct node_disk_id id;
-    const char *directory; /* the node's files */
+    const char *directory;          /* the node's files */
+    struct node_warnings *warnings; /* host/node/node_warnings.h */
     uint64_t seed;
     bool is_temporary; /* true if syncs need not reach the machine's disk */
     /* Receives a description of each fault, such as "is killed before fsync of journal". */
@@ -65,7 +66,8 @@ bool node_disk_is_damaged(const struct node_disk *disk);
 
 /* Change a byte of the log or the snapshot in `directory`. Return ERR_DOWN if there is no such
  * file, or ERR_STORAGE. Any process may call this. */
-err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_snapshot);
+err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_snapshot,
+                        struct node_warnings *warnings);
 /* Erase the files of a node that was killed. Any process may call this. */
 err_t node_disk_wipe(struct node_disk_id id, const char *directory);
 /* Record a power cut for the next node_disk_open(). Any process may call this. */

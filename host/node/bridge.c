@@ -129,7 +129,7 @@ static void on_problem(void *context, const struct session_problem *problem)
     text_replace_controls(bridge->last_problem);
 
     if (count == 1)
-        node_warnings_add(bridge->config->files->root, "node n%u %s: %s", bridge->config->self,
+        node_warnings_add(bridge->config->files->warnings, "node n%u %s: %s", bridge->config->self,
                           text, problem->detail);
     if (count <= PROBLEMS_LOGGED)
         child_log(bridge->session.child, "ringside: the node %s: %s: %.*s", text, problem->detail,
@@ -338,7 +338,7 @@ static void warn_about_excused_crash(struct bridge *bridge)
     if (crash[0] == '\0' || bridge->has_excused_crash) return;
 
     bridge->has_excused_crash = true;
-    node_warnings_add(bridge->config->files->root,
+    node_warnings_add(bridge->config->files->warnings,
                       "a server that joins, leaves or has left has crashed %s", crash);
 }
 
@@ -382,6 +382,7 @@ static err_t start_program(struct bridge *bridge)
                    .stops_file_calls = true,
                    .keep = { lock_fd, config->files->janitor.fd } },
         .disk = { .id = { config->files->root, 0, config->self },
+                  .warnings = config->files->warnings,
                   .directory = config->paths.files,
                   .seed = config->seed + config->incarnation,
                   .is_temporary = config->files->is_temporary,

@@ -3,6 +3,7 @@
 #include "host/node/node_files.h"
 
 #include "base/base.h"
+#include "host/node/node_warnings.h"
 #include "host/node/request_set.h"
 #include "host/report/log_hashes.h"
 
@@ -173,6 +174,7 @@ static err_t open_root(const char *data, const char *default_temporary, struct n
     if (files->root == NULL) return err_set(ERR_STORAGE, "%s: %s", path, strerror(errno));
     files->hashes = log_hashes_new();
     files->requests = request_set_new();
+    files->warnings = node_warnings_new();
     if (strlen(files->root) > ROOT_BYTES_MAX)
         return err_set(ERR_STORAGE, "%.64s...: %s", files->root, strerror(ENAMETOOLONG));
     delete_backups(files);
@@ -284,6 +286,8 @@ void node_files_close(struct node_files *files)
     janitor_wait(&files->janitor, CLOSE_TIMEOUT_NS);
     log_hashes_free(files->hashes);
     request_set_free(files->requests);
+    node_warnings_free(files->warnings);
+    files->warnings = NULL;
     free(files->root);
     files->root = NULL;
 }

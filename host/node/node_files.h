@@ -15,16 +15,17 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* the directory in `root` for the files of node_disk.h and node_warnings.h; it is always deleted */
+/* the directory in `root` for Ringside's own files, as of node_disk.h; it is always deleted */
 #define NODE_DISK_FOLDER ".ringside-disks"
 
 struct node_files {
     char *root; /* absolute path of the directory, or NULL if there are no nodes */
     /* true if the directory is deleted at the end, unless node_files_keep() was called */
     bool is_temporary;
-    struct janitor janitor;       /* every reaper keeps its pipe open (NF1) */
-    struct log_hashes *hashes;    /* host/report/log_hashes.h */
-    struct request_set *requests; /* host/node/request_set.h */
+    struct janitor janitor;         /* every reaper keeps its pipe open (NF1) */
+    struct log_hashes *hashes;      /* host/report/log_hashes.h */
+    struct request_set *requests;   /* host/node/request_set.h */
+    struct node_warnings *warnings; /* host/node/node_warnings.h */
 };
 struct node_paths {
     char directory[PATH_MAX]; /* the node's directory, which contains `files` and `log` */

@@ -1,143 +1,195 @@
-/* host/node/node_warnings.c - stores each warning as the target of a symbolic link, which is
- * created atomically, so that processes need no lock. Its first character tells its kind.
- * Each occurrence of a counted warning appends one byte to a file. */
+/* host/node/node_warnings.c - a writer fills a record of its own, and then publishes it in the
+ * first empty slot with one compare-and-swap. */
 #include "host/node/node_warnings.h"
 
-#include "host/node/node_files.h"
-
+#include "base/raft/configuration.h"
 #include "base/text.h"
-#include <limits.h>
+#include "shm/latch.h"
+
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
+#include <sys/mman.h>
 #include <xxhash.h>
 
-enum { WARNING_MARK = 'w', NOTE_MARK = 'n', HINT_MARK = 'h' };
 enum { FIRST_COUNTED = NODE_WARNINGS_MAX, END_COUNTED = FIRST_COUNTED + NODE_COUNTED_MAX };
+/* Each slot needs a record, and so does each writer that has been stopped before publishing. */
+enum { RECORDS_MAX = 8 * END_COUNTED };
+enum { ERROR_WORDS = NODE_WARNING_SIZE / sizeof(uint64_t) };
 
 /* The history already shows whether read(), write() and cas() work. */
 static const char *const functions[] = { "status", "snapshot", "add_member", "remove_member",
                                          "transfer" };
 
-static const char *path_of(const char *root, const char *kind, int number, char path[PATH_MAX])
+enum remark_kind { REMARK_WARNING, REMARK_NOTE, REMARK_HINT };
+struct remark {
+    enum remark_kind kind;
+    size_t key_length; /* so much of the text tells one remark from another */
+    char text[NODE_WARNING_SIZE - 1];
+};
+struct record {
+    atomic_bool is_taken;
+    _Atomic uint64_t times; /* only for counted remarks */
+    struct remark remark;
+};
+struct calls {
+    _Atomic uint64_t worked, failed;
+    _Atomic uint32_t last_peer; /* its latch has the outcome of the last call */
+};
+struct node_warnings {
+    struct record *_Atomic slots[END_COUNTED]; /* fork() keeps the addresses */
+    struct record records[RECORDS_MAX];
+    struct calls calls[COUNT(functions)];
+    _Alignas(struct latch) char errors[]; /* a latch for each peer and function */
+};
+
+static size_t total_bytes(void)
 {
-    snprintf(path, PATH_MAX, "%s/" NODE_DISK_FOLDER "/%s-%d", root, kind, number);
-    return path;
+    size_t latches = (PEER_MAX + 1) * COUNT(functions);
+    return sizeof(struct node_warnings) + latches * latch_bytes(ERROR_WORDS);
 }
 
-static void add_to_tally(const char *path)
+struct node_warnings *node_warnings_new(void)
 {
-    FILE *tally = fopen(path, "ae");
-    if (tally == NULL) return;
-
-    fputc('.', tally);
-    fclose(tally);
+    void *memory =
+        mmap(NULL, total_bytes(), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(memory != MAP_FAILED);
+    return memory;
 }
 
-static uint64_t read_tally(const char *path)
+void node_warnings_free(struct node_warnings *warnings)
 {
-    struct stat tally;
-    return stat(path, &tally) == 0 ? (uint64_t)tally.st_size : 0;
+    if (warnings != NULL) munmap(warnings, total_bytes());
 }
 
-static bool read_warning(const char *path, char text[NODE_WARNING_SIZE])
+/* ---- records ---- */
+
+static struct remark make_remark(enum remark_kind kind, const char *text)
 {
-    ssize_t length = readlink(path, text, NODE_WARNING_SIZE - 1);
-    text[MAX_OF(length, 0)] = '\0';
-    text_make_printable(text);
-    return length > 0;
+    struct remark remark = { .kind = kind };
+    memcpy(remark.text, text, strnlen(text, sizeof(remark.text) - 1));
+    text_make_printable(remark.text);
+    remark.key_length = strlen(remark.text);
+    return remark;
 }
 
-/* Return the length of the part that tells one warning from another. */
-static size_t key_length(int number, const char *warning)
+static bool is_same(const struct remark *a, const struct remark *b)
 {
-    return strcspn(warning, number >= FIRST_COUNTED ? ":" : "");
+    if (a->kind != b->kind || a->key_length != b->key_length) return false;
+    return memcmp(a->text, b->text, a->key_length) == 0;
 }
 
-/* Use the first free number from `first` on. Return the warning's number, or -1 without room. */
-static int store_warning(const char *root, int first, char *warning)
+/* Put `remark` into a slot, unless another writer is faster (NW1). */
+static void publish(struct node_warnings *warnings, int slot, const struct remark *remark)
 {
-    char path[PATH_MAX], known[NODE_WARNING_SIZE];
-    text_make_printable(warning);
-    size_t length = key_length(first, warning);
+    for (size_t i = 0; i < RECORDS_MAX; i++) {
+        struct record *record = &warnings->records[i], *empty = NULL;
+        if (atomic_exchange(&record->is_taken, true)) continue;
 
-    int end = first < FIRST_COUNTED ? FIRST_COUNTED : END_COUNTED;
-    for (int number = first; number < end; number++) {
-        if (symlink(warning, path_of(root, "warning", number, path)) == 0) return number;
-        if (!read_warning(path, known)) break;
-        if (key_length(number, known) == length && memcmp(known, warning, length) == 0)
-            return number;
-    }
-    return -1;
-}
-
-__attribute__((format(printf, 3, 0))) static void add(const char *root, char mark,
-                                                      const char *format, va_list arguments)
-{
-    char warning[NODE_WARNING_SIZE] = { mark };
-    vsnprintf(warning + 1, sizeof(warning) - 1, format, arguments);
-    store_warning(root, 0, warning);
-}
-
-void node_warnings_add(const char *root, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    add(root, WARNING_MARK, format, arguments);
-    va_end(arguments);
-}
-
-void node_warnings_note(const char *root, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    add(root, NOTE_MARK, format, arguments);
-    va_end(arguments);
-}
-
-void node_warnings_quote(const char *root, bool is_hint, const char *text)
-{
-    char warning[NODE_WARNING_SIZE];
-    snprintf(warning, sizeof(warning), "%c%s", is_hint ? HINT_MARK : WARNING_MARK, text);
-    store_warning(root, NODE_WARNINGS_MAX / 2, warning);
-}
-
-void node_warnings_read(const char *root, bool has_failed, struct warning_list *list)
-{
-    char path[PATH_MAX], warning[NODE_WARNING_SIZE];
-    for (int number = 0; root != NULL && number < NODE_WARNINGS_MAX; number++) {
-        if (!read_warning(path_of(root, "warning", number, path), warning)) continue;
-        if (has_failed || warning[0] != HINT_MARK)
-            warning_list_quote(list, warning[0] == NOTE_MARK, warning + 1);
+        record->remark = *remark; /* (NW2) */
+        if (!atomic_compare_exchange_strong(&warnings->slots[slot], &empty, record))
+            atomic_store(&record->is_taken, false);
+        return;
     }
 }
 
-void node_warnings_count(const char *root, bool is_note, const char *text)
+/* Find or add `remark` in the slots from `first` to before `end`. Return NULL without room. */
+static struct record *store(struct node_warnings *warnings, int first, int end,
+                            struct remark remark)
 {
-    char path[PATH_MAX], warning[NODE_WARNING_SIZE];
-    snprintf(warning, sizeof(warning), "%c%s", is_note ? NOTE_MARK : WARNING_MARK, text);
-    int number = store_warning(root, FIRST_COUNTED + (is_note ? NODE_COUNTED_MAX / 4 : 0), warning);
-    if (number >= 0) add_to_tally(path_of(root, "tally", number, path));
+    for (int slot = first; slot < end; slot++) {
+        if (atomic_load(&warnings->slots[slot]) == NULL) publish(warnings, slot, &remark);
+
+        struct record *record = atomic_load(&warnings->slots[slot]);
+        if (record == NULL || is_same(&record->remark, &remark)) return record;
+    }
+    return NULL;
 }
 
-void node_warnings_read_counted(const char *root, uint64_t seed, struct warning_list *list)
+/* ---- warnings ---- */
+
+__attribute__((format(printf, 3, 0))) static void add(struct node_warnings *warnings,
+                                                      enum remark_kind kind, const char *format,
+                                                      va_list arguments)
 {
-    char path[PATH_MAX], text[NODE_WARNING_SIZE];
-    for (int number = FIRST_COUNTED; root != NULL && number < END_COUNTED; number++) {
-        if (!read_warning(path_of(root, "warning", number, path), text)) continue;
-        uint64_t times = read_tally(path_of(root, "tally", number, path));
+    char text[NODE_WARNING_SIZE];
+    vsnprintf(text, sizeof(text), format, arguments);
+    store(warnings, 0, NODE_WARNINGS_MAX, make_remark(kind, text));
+}
+
+void node_warnings_add(struct node_warnings *warnings, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add(warnings, REMARK_WARNING, format, arguments);
+    va_end(arguments);
+}
+
+void node_warnings_note(struct node_warnings *warnings, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add(warnings, REMARK_NOTE, format, arguments);
+    va_end(arguments);
+}
+
+void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text)
+{
+    struct remark remark = make_remark(is_hint ? REMARK_HINT : REMARK_WARNING, text);
+    store(warnings, NODE_WARNINGS_MAX / 2, NODE_WARNINGS_MAX, remark);
+}
+
+void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct warning_list *list)
+{
+    for (int slot = 0; warnings != NULL && slot < NODE_WARNINGS_MAX; slot++) {
+        const struct record *record = atomic_load(&warnings->slots[slot]);
+        if (record == NULL) continue;
+
+        const struct remark *remark = &record->remark;
+        if (has_failed || remark->kind != REMARK_HINT)
+            warning_list_quote(list, remark->kind == REMARK_NOTE, remark->text);
+    }
+}
+
+void node_warnings_count(struct node_warnings *warnings, bool is_note, const char *text)
+{
+    struct remark remark = make_remark(is_note ? REMARK_NOTE : REMARK_WARNING, text);
+    remark.key_length = strcspn(remark.text, ":");
+
+    int first = FIRST_COUNTED + (is_note ? NODE_COUNTED_MAX / 4 : 0);
+    struct record *record = store(warnings, first, END_COUNTED, remark);
+    if (record != NULL) atomic_fetch_add(&record->times, 1);
+}
+
+/* Results in JSON contain this hash, so it must not change. */
+static uint32_t hash_key(const struct remark *remark)
+{
+    char key[1 + sizeof(remark->text)] = { remark->kind == REMARK_NOTE ? 'n' : 'w' };
+    memcpy(key + 1, remark->text, remark->key_length);
+    return XXH32(key, 1 + remark->key_length, 0);
+}
+
+void node_warnings_read_counted(struct node_warnings *warnings, uint64_t seed,
+                                struct warning_list *list)
+{
+    for (int slot = FIRST_COUNTED; warnings != NULL && slot < END_COUNTED; slot++) {
+        struct record *record = atomic_load(&warnings->slots[slot]);
+        uint64_t times = record != NULL ? atomic_load(&record->times) : 0;
         if (times == 0) continue;
 
-        struct warning warning = { .is_note = text[0] == NOTE_MARK, .runs = 1, .first_seed = seed };
-        snprintf(warning.id, sizeof(warning.id), "counted/%08x",
-                 XXH32(text, key_length(number, text), 0));
-        snprintf(warning.text, sizeof(warning.text), "%s (%llu time%s)", text + 1, U(times),
+        const struct remark *remark = &record->remark;
+        struct warning warning = { .is_note = remark->kind == REMARK_NOTE,
+                                   .runs = 1,
+                                   .first_seed = seed };
+        snprintf(warning.id, sizeof(warning.id), "counted/%08x", hash_key(remark));
+        snprintf(warning.text, sizeof(warning.text), "%s (%llu time%s)", remark->text, U(times),
                  times == 1 ? "" : "s");
         warning_list_add(list, &warning);
     }
 }
+
+/* ---- calls in a server's script ---- */
 
 /* Return the function's index in `functions`, or -1. */
 static int function_number(const char *function)
@@ -147,35 +199,51 @@ static int function_number(const char *function)
     return number;
 }
 
-void node_warnings_count_call(const char *root, const char *function, const char *error)
+static struct latch *error_latch(struct node_warnings *warnings, uint32_t peer, int number)
+{
+    CHECK(peer <= PEER_MAX);
+    size_t index = peer * COUNT(functions) + (size_t)number;
+    return (struct latch *)(warnings->errors + index * latch_bytes(ERROR_WORDS));
+}
+
+void node_warnings_count_call(struct node_warnings *warnings, uint32_t peer, const char *function,
+                              const char *error)
 {
     int number = function_number(function);
     if (number < 0) return;
 
-    char path[PATH_MAX], text[NODE_WARNING_SIZE];
-    add_to_tally(path_of(root, error[0] == '\0' ? "worked" : "failed", number, path));
-
+    char text[NODE_WARNING_SIZE] = "";
     snprintf(text, sizeof(text), "%s", error);
-    unlink(path_of(root, "error", number, path));
-    if (symlink(text, path) != 0) return; /* another peer was faster, or the text is empty */
+    text_make_printable(text);
+    latch_write(error_latch(warnings, peer, number), text, ERROR_WORDS);
+
+    struct calls *calls = &warnings->calls[number];
+    atomic_store(&calls->last_peer, peer);
+    atomic_fetch_add(error[0] == '\0' ? &calls->worked : &calls->failed, 1);
 }
 
-bool node_warnings_read_error(const char *root, const char *function, char error[NODE_WARNING_SIZE])
+bool node_warnings_read_error(struct node_warnings *warnings, const char *function,
+                              char error[NODE_WARNING_SIZE])
 {
-    char path[PATH_MAX];
-    return read_warning(path_of(root, "error", function_number(function), path), error);
+    int number = function_number(function);
+    if (warnings == NULL || number < 0) return false;
+
+    uint32_t peer = atomic_load(&warnings->calls[number].last_peer);
+    uint64_t version;
+    bool is_whole = latch_read(error_latch(warnings, peer, number), error, ERROR_WORDS, &version);
+    return is_whole && error[0] != '\0';
 }
 
-void node_warnings_read_calls(const char *root, struct attempt_list *list)
+void node_warnings_read_calls(struct node_warnings *warnings, struct attempt_list *list)
 {
-    char path[PATH_MAX], error[NODE_WARNING_SIZE];
-    for (int number = 0; root != NULL && number < (int)COUNT(functions); number++) {
-        struct attempts calls = { .worked = read_tally(path_of(root, "worked", number, path)) };
-        calls.tried = calls.worked + read_tally(path_of(root, "failed", number, path));
-        snprintf(calls.name, sizeof(calls.name), "%s()", functions[number]);
+    for (size_t i = 0; warnings != NULL && i < COUNT(functions); i++) {
+        struct attempts calls = { .worked = atomic_load(&warnings->calls[i].worked) };
+        calls.tried = calls.worked + atomic_load(&warnings->calls[i].failed);
+        snprintf(calls.name, sizeof(calls.name), "%s()", functions[i]);
 
-        read_warning(path_of(root, "error", number, path), error);
-        out_add(&(struct out){ calls.error, sizeof(calls.error), 0 }, "%s", error);
+        char error[NODE_WARNING_SIZE];
+        if (node_warnings_read_error(warnings, functions[i], error))
+            out_add(&(struct out){ calls.error, sizeof(calls.error), 0 }, "%s", error);
         attempt_list_add(list, &calls);
     }
 }

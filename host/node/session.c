@@ -84,8 +84,9 @@ static void give_up(struct session *session, struct violation failure, const cha
     fail(session, failure, text);
     if (node_disk_is_damaged(session->disk)) {
         session->end = SESSION_DAMAGED;
-        node_warnings_note(session->config.files->root, "after its files were damaged, node n%u %s",
-                           self(session), session->failure.detail);
+        node_warnings_note(session->config.files->warnings,
+                           "after its files were damaged, node n%u %s", self(session),
+                           session->failure.detail);
     } else if (node_disk_failures(session->disk) > 0) {
         session->end = SESSION_KILLED;
     }
@@ -276,7 +277,7 @@ static void process_init_ok(struct session *session, const struct protocol_messa
     session->is_ready = session->end == SESSION_RUNNING;
 
     if (node_disk_is_damaged(session->disk))
-        node_warnings_add(session->config.files->root,
+        node_warnings_add(session->config.files->warnings,
                           "node n%u has started although its files were damaged or erased; the "
                           "rules expect it to have kept its term, vote and log",
                           self(session));
@@ -303,15 +304,15 @@ static void process_note(const struct session *session, struct node_note note)
 
 static void process_warning(const struct session *session, const struct protocol_message *message)
 {
-    const char *root = session->config.files->root;
-    if (message->function != NULL)
-        node_warnings_count_call(root, message->function, message->warning);
+    struct node_warnings *warnings = session->config.files->warnings;
+    if (message->function != NULL && !session->config.is_virtual)
+        node_warnings_count_call(warnings, self(session), message->function, message->warning);
     if (message->function != NULL && !message->is_counted) return;
 
     child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
     if (message->is_counted && !session->config.is_virtual)
-        node_warnings_count(root, message->is_note, message->warning);
-    else node_warnings_quote(root, message->is_hint, message->warning);
+        node_warnings_count(warnings, message->is_note, message->warning);
+    else node_warnings_quote(warnings, message->is_hint, message->warning);
 }
 
 /* The next functions return PROBLEM_NONE, or else leave the details in err_context(). */
@@ -392,7 +393,7 @@ static void warn_about_member(struct session *session, const struct protocol_mes
     if (session->has_ignored_member) return;
     session->has_ignored_member = message->kind == PROTOCOL_STATE;
 
-    node_warnings_add(session->config.files->root,
+    node_warnings_add(session->config.files->warnings,
                       "the member '%.64s' of `%s` is ignored: it is unknown, or has the wrong type "
                       "(docs/node-protocol.md)",
                       message->ignored, message->type);

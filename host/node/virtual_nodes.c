@@ -178,7 +178,7 @@ void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *tri
 void virtual_nodes_warnings(const struct virtual_nodes *nodes, bool has_failed,
                             struct warning_list *list)
 {
-    node_warnings_read(nodes->files.root, has_failed, list);
+    node_warnings_read(nodes->files.warnings, has_failed, list);
 }
 
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes)
@@ -317,7 +317,7 @@ err_t virtual_nodes_corrupt(struct virtual_nodes *nodes, uint32_t id, bool in_sn
 {
     char directory[NODE_PATH_SIZE];
     get_directory(nodes, id, directory);
-    return node_disk_corrupt(disk_id(nodes, id), directory, in_snapshot);
+    return node_disk_corrupt(disk_id(nodes, id), directory, in_snapshot, nodes->files.warnings);
 }
 
 err_t virtual_nodes_wipe(struct virtual_nodes *nodes, uint32_t id)
@@ -519,6 +519,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
                    .on_stderr = log_errors,
                    .context = node },
         .disk = { .id = disk_id(nodes, id),
+                  .warnings = nodes->files.warnings,
                   .directory = directory,
                   .seed = random,
                   .is_temporary = true,

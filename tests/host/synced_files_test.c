@@ -7,6 +7,7 @@
 #include "host/disk/file_calls.h"
 #include "host/disk/node_disk.h"
 #include "host/node/node_files.h"
+#include "host/node/node_warnings.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
@@ -348,9 +349,14 @@ static void ignore_log(void *context, const char *text)
 
 static struct node_disk *open_disk(void)
 {
-    struct node_disk_config config = {
-        .id = { root, 0, 1 }, .directory = directory, .is_temporary = true, .log = ignore_log
-    };
+    static struct node_warnings *warnings;
+    if (warnings == NULL) warnings = node_warnings_new();
+
+    struct node_disk_config config = { .id = { root, 0, 1 },
+                                       .warnings = warnings,
+                                       .directory = directory,
+                                       .is_temporary = true,
+                                       .log = ignore_log };
     struct node_disk *disk;
     CHECK(node_disk_open(&config, &disk) == ERR_OK);
     return disk;
