@@ -1,6 +1,7 @@
 /* base/base.c - reports failed CHECKs and reads the system's clocks. */
 #include "base/base.h"
 
+#include "base/last_error.h"
 #include "base/progress_line.h"
 
 #include <errno.h>
@@ -44,6 +45,7 @@ _Noreturn void check_abort(const struct failed_check *check)
     if (failure_handler != NULL) failure_handler(check);
 
     check_format(check, text, sizeof(text));
+    last_error_keep(text);
     progress_line_interrupt("ringside: %s%s\n", message_prefix, text);
     if (check->is_out_of_memory)
         fprintf(stderr, "ringside: check the available memory with: ulimit -v; free -m\n");

@@ -3,6 +3,7 @@
 #include "node/main_loop.h"
 
 #include "base/exit_code.h"
+#include "base/last_error.h"
 #include "base/rng.h"
 #include "node/network/ring_net.h"
 #include "node/preview.h"
@@ -248,7 +249,7 @@ static bool kill_at_point(void *context, enum kill_point point)
 /* Print the error, which the supervisor shows as the reason for the peer's death. */
 static int exit_code_for(const struct main_loop *loop, err_t err)
 {
-    fprintf(stderr, "ringside: peer %u: %s\n", loop->config->self, err_context());
+    last_error_report(loop->config->self, "%s", err_context());
     return err == ERR_STORAGE || err == ERR_CORRUPT ? PEER_EXIT_DAMAGED : MAIN_LOOP_FAILED;
 }
 

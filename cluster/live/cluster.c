@@ -259,7 +259,7 @@ static void quote_output(struct out *out, const struct node_files *files, uint32
 static err_t start_error(struct cluster *cluster, uint32_t id, const siginfo_t *info)
 {
     char reason[880], logs[PATH_MAX];
-    exit_reason_describe(cluster->stderr_fd, 0, id, info, reason, sizeof(reason));
+    exit_reason_describe(&cluster->last_errors[id], info, reason, sizeof(reason));
     quote_output(&(struct out){ reason, sizeof(reason), strlen(reason) }, &cluster->node_files, id);
 
     /* Discard the rest, because other peers may still be writing the same message. */
@@ -429,6 +429,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     cluster->switch_socket = -1;
     cluster->eventfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     cluster->stderr_fd = unnamed_file_open(NULL, O_APPEND);
+    cluster->last_errors = exit_errors_new();
     err_t err = open_data(cluster);
     if (err == ERR_OK) err = create_region(cluster);
     for (uint32_t id = 1; err == ERR_OK && config->given != NULL && id <= cluster->peers; id++)
@@ -517,5 +518,6 @@ void cluster_stop(struct cluster *cluster)
     if (cluster->eventfd >= 0) close(cluster->eventfd);
     if (cluster->region != NULL) region_close(cluster->region);
     node_files_close(&cluster->node_files);
+    exit_errors_free(cluster->last_errors);
     free(cluster);
 }

@@ -66,7 +66,6 @@ struct child {
     /* real time at which the process was started; a status page published earlier belongs to the
      * previous process */
     uint64_t started_ns;
-    off_t stderr_offset;           /* size of stderr_fd when the peer was started */
     char death_reason[DEATH_TEXT]; /* why the process died; see struct process_page */
 };
 
@@ -81,6 +80,7 @@ struct cluster {
     int eventfd;                /* wakes the supervisor */
     int stderr_fd;              /* unnamed file that receives the peers' stderr */
     off_t stderr_copied;
+    struct last_error *last_errors; /* by peer ID; see cluster/live/exit_reason.h */
     struct child children[PEER_MAX + 1];
     struct peer_stores stores;        /* not used for users' nodes */
     peer_set damaged_on_purpose;      /* the peers that corrupt-disk or wipe-disk has hit */

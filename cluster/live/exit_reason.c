@@ -1,5 +1,4 @@
-/* cluster/live/exit_reason.c - explains why a peer exited. It finds the last line of stderr that
- * begins with the peer's name. */
+/* cluster/live/exit_reason.c - explains why a peer exited. */
 #include "cluster/live/exit_reason.h"
 
 #include "base/base.h"
@@ -7,25 +6,21 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/mman.h>
 
-enum { TAIL_BYTES = 16384 };
+enum { ERRORS_BYTES = (PEER_MAX + 1) * sizeof(struct last_error) };
 
-/* Copy the peer's last message to `text`. Return false if there is none. */
-static bool last_message(int fd, off_t offset, uint32_t peer, char *text, size_t size)
+struct last_error *exit_errors_new(void)
 {
-    char tail[TAIL_BYTES + 1], name[32];
-    off_t end = lseek(fd, 0, SEEK_END);
-    offset = MAX_OF(offset, end - TAIL_BYTES);
-    ssize_t length = pread(fd, tail, TAIL_BYTES, offset);
-    tail[MAX_OF(length, 0)] = '\0';
-    snprintf(name, sizeof(name), "ringside: peer %u: ", peer);
-    const char *last = NULL;
-    for (const char *at = tail; (at = strstr(at, name)) != NULL; at += strlen(name)) last = at;
-    if (last == NULL) return false;
-    last += strlen(name);
-    snprintf(text, size, "%.*s", (int)strcspn(last, "\n"), last);
-    return true;
+    void *memory =
+        mmap(NULL, ERRORS_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(memory != MAP_FAILED);
+    return memory;
+}
+
+void exit_errors_free(struct last_error *errors)
+{
+    munmap(errors, ERRORS_BYTES);
 }
 
 void exit_status_describe(const siginfo_t *info, char *text, size_t size)
@@ -34,9 +29,10 @@ void exit_status_describe(const siginfo_t *info, char *text, size_t size)
     else snprintf(text, size, "signal %d (%s)", info->si_status, strsignal(info->si_status));
 }
 
-void exit_reason_describe(int stderr_fd, off_t offset, uint32_t peer, const siginfo_t *info,
-                          char *text, size_t size)
+void exit_reason_describe(const struct last_error *error, const siginfo_t *info, char *text,
+                          size_t size)
 {
-    if (!last_message(stderr_fd, offset, peer, text, size)) exit_status_describe(info, text, size);
+    if (error->text[0] == '\0') exit_status_describe(info, text, size);
+    else snprintf(text, size, "%.*s", (int)sizeof(error->text), error->text);
     protocol_clean_text(text); /* the text may come from a user's node */
 }

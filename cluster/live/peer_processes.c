@@ -4,6 +4,7 @@
 #include "cluster/live/cluster_internal.h"
 
 #include "base/exit_code.h"
+#include "base/last_error.h"
 #include "base/process/spawn.h"
 #include "base/progress_line.h"
 #include "cluster/live/exit_reason.h"
@@ -93,6 +94,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
     const struct cluster_config *config = &cluster->config;
     static char prefix[24];
     dup2(cluster->stderr_fd, STDERR_FILENO);
+    last_error_attach(&cluster->last_errors[peer]);
     const struct store_config *store = &cluster->stores.peer[peer];
     int janitor_fd = cluster->node_files.janitor.fd;
     int keep[4 + SNAPSHOT_FILES] = { cluster->eventfd, janitor_fd, cluster->switch_socket,
@@ -106,7 +108,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
     check_set_context(prefix, config->bug != NULL ? config->bug->name : NULL);
     if (subject_has(config->subject.kind, RUNS_PROGRAM)) return run_user_node(cluster, peer);
     if (peer_stores_check_ban(&cluster->stores, peer) != ERR_OK) {
-        fprintf(stderr, "ringside: peer %u: %s\n", peer, err_context());
+        last_error_report(peer, "%s", err_context());
         return PEER_EXIT_DAMAGED;
     }
 
@@ -134,7 +136,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
     CHECK(child->pid == 0); /* the previous process has been reaped (CU3) */
     child->incarnation++;
     child->started_ns = real_now_ns();
-    child->stderr_offset = lseek(cluster->stderr_fd, 0, SEEK_END);
+    cluster->last_errors[peer] = (struct last_error){ 0 };
     child->death_reason[0] = '\0';
     child->is_damaged = false;
     pid_t pid = process_fork();
@@ -202,8 +204,8 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
         cluster_publish_control_page(cluster, peer);
     }
     if (!by_signal || info->si_status != SIGKILL)
-        exit_reason_describe(cluster->stderr_fd, child->stderr_offset, peer, info,
-                             child->death_reason, sizeof(child->death_reason));
+        exit_reason_describe(&cluster->last_errors[peer], info, child->death_reason,
+                             sizeof(child->death_reason));
     cluster_add_event(cluster, TRACE_DIED, peer, by_signal ? (uint64_t)info->si_status : 0,
                       by_signal ? by_command : (uint64_t)info->si_status);
     publish_process_page(cluster, peer);

@@ -6,6 +6,7 @@
 #include "base/events/node_problem.h"
 #include "base/events/trace_text.h"
 #include "base/exit_code.h"
+#include "base/last_error.h"
 #include "host/disk/file_calls.h"
 #include "host/node/node_warnings.h"
 #include "host/node/session.h"
@@ -444,8 +445,7 @@ static int report_end(struct bridge *bridge)
 
     struct node_failure failure = { session->failure, session->last_words };
     save_file(bridge->config->paths.failure, &failure, sizeof(failure));
-    fprintf(stderr, "ringside: peer %u: the node %s\n", bridge->config->self,
-            session->failure.detail);
+    last_error_report(bridge->config->self, "the node %s", session->failure.detail);
     return session->end == SESSION_DAMAGED ? PEER_EXIT_DAMAGED : BRIDGE_EXIT;
 }
 
@@ -506,7 +506,7 @@ int bridge_run(const struct bridge_config *config)
 {
     struct bridge *bridge = xcalloc(1, sizeof(*bridge));
     if (bridge_open(bridge, config) != ERR_OK) {
-        fprintf(stderr, "ringside: peer %u: %s\n", config->self, err_context());
+        last_error_report(config->self, "%s", err_context());
         return BRIDGE_EXIT;
     }
     for (bool is_first = true;; is_first = false) {

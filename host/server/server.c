@@ -3,6 +3,7 @@
 
 #include "base/embed.h"
 #include "base/exit_code.h"
+#include "base/last_error.h"
 #include "base/text.h"
 #include "host/node/node_warnings.h"
 #include "host/server/packet_switch.h"
@@ -103,7 +104,7 @@ int server_run(const struct bridge_config *config, int switch_socket)
 {
     wait_for_previous_incarnation(&config->paths);
     if (packet_switch_join(switch_socket, config->self, config->incarnation) != ERR_OK) {
-        fprintf(stderr, "ringside: peer %u: %s\n", config->self, err_context());
+        last_error_report(config->self, "%s", err_context());
         return EXIT_INPUT;
     }
 
