@@ -173,44 +173,54 @@ static void print_json(const struct bug *bug)
 
 /* ---- the command ---- */
 
+struct command_line {
+    bool is_json, plays, prints_plan, prints_code;
+    struct dashboard_options dashboard;
+};
+
+static const struct option_row option_rows[] = {
+    { "json", 0, NULL, "print one JSON object per line", SETS_FLAG(command_line, is_json) },
+    { "play", 0, NULL, "simulate the bug's plan, and explain the failure in the dashboard",
+      SETS_FLAG(command_line, plays) },
+    { "plan", 0, NULL, "print the plan that reproduces the bug",
+      SETS_FLAG(command_line, prints_plan) },
+    { "code", 0, NULL, "print the correct and the wrong code",
+      SETS_FLAG(command_line, prints_code) },
+    { .heading = "Dashboard" },
+    { INCLUDES(command_line, dashboard, dashboard_options, dashboard_option_rows) },
+    { 0 },
+};
+
+const struct syntax bugs_syntax = {
+    "[NAME]",
+    "List published bugs in Raft implementations, or explain one. "
+    "To run all peers with a bug, use the "
+    "--bug option of up, run or sim.",
+    0,
+    1,
+    .examples = { "ringside bugs", "ringside bugs stale-vote-reply --code",
+                  "ringside bugs stale-vote-reply --play" },
+    .options = option_rows,
+    .offer = OFFER_BUGS,
+};
+
 int bugs_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[NAME]",
-        "List published bugs in Raft implementations, or explain one. "
-        "To run all peers with a bug, use the "
-        "--bug option of up, run or sim.",
-        0, 1,
-        .examples = { "ringside bugs", "ringside bugs stale-vote-reply --code",
-                      "ringside bugs stale-vote-reply --play" }
-    };
-    bool is_json = false, prints_plan = false, plays = false, prints_code = false;
-    struct dashboard_options dashboard = dashboard_defaults("bugs");
-    const struct option_rows display = dashboard_option_rows(&dashboard);
-    const struct option_row rows[] = {
-        { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },
-        { "play", 0, NULL, "simulate the bug's plan, and explain the failure in the dashboard",
-          .flag = &plays },
-        { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
-        { "code", 0, NULL, "print the correct and the wrong code", .flag = &prints_code },
-        { .heading = "Dashboard" },
-        { .table = display.row },
-        { 0 },
-    };
-    int first = options_parse(&syntax, rows, argc, argv);
+    struct command_line line = { .dashboard = dashboard_defaults("bugs") };
+    int first = options_parse(&bugs_syntax, &line, argc, argv);
     if (first < 0) return EXIT_INPUT;
     const struct bug *bug = first < argc ? bug_find(argv[first]) : NULL;
     if (first < argc && bug == NULL) return subcommand_fail("bugs");
-    if (plays || prints_plan || prints_code) {
-        const char *option = plays ? "--play" : prints_plan ? "--plan" : "--code";
-        if (check_option(bug, option, is_json) != ERR_OK) return subcommand_fail("bugs");
+    if (line.plays || line.prints_plan || line.prints_code) {
+        const char *option = line.plays ? "--play" : line.prints_plan ? "--plan" : "--code";
+        if (check_option(bug, option, line.is_json) != ERR_OK) return subcommand_fail("bugs");
         CHECK(bug != NULL);
-        if (plays) return play_plan(bug, &dashboard);
-        return prints_plan ? print_plan(bug) : print_both_versions(bug);
+        if (line.plays) return play_plan(bug, &line.dashboard);
+        return line.prints_plan ? print_plan(bug) : print_both_versions(bug);
     }
-    for (size_t i = 0; is_json && i < bug_count; i++)
+    for (size_t i = 0; line.is_json && i < bug_count; i++)
         if (bug == NULL || bug == &bugs[i]) print_json(&bugs[i]);
-    if (is_json) return EXIT_OK;
+    if (line.is_json) return EXIT_OK;
     if (bug != NULL) print_bug(bug);
     else print_table();
     return EXIT_OK;

@@ -23,27 +23,34 @@ static const char description[] =
     "numbers. Times are relative to the first call.\n\nExit codes: 0 linearizable, 1 bad input, 2 "
     "undecided (a limit was reached, or no read or no write succeeded), 3 not linearizable.";
 
+static const struct option_row option_rows[] = {
+    { "memory", 0, "SIZE",
+      "memory limit for the history and, separately, for the search (default: 1G)",
+      SETS_BYTES(linearizable_limits, memory_bytes) },
+    { "timeout", 0, "TIME", "CPU time limit for the search (default: 60s)",
+      SETS_TIME(linearizable_limits, timeout_ns) },
+    { 0 },
+};
+
+const struct syntax check_syntax = {
+    "HISTORY.jsonl",
+    description,
+    1,
+    1,
+    .examples = { "ringside check history.jsonl",
+                  "ringside check --timeout 5m --memory 4G history.edn" },
+    .options = option_rows,
+    .offer = OFFER_FILES,
+};
+
 int check_main(int argc, char **argv)
 {
     static const int codes[] = { [LINEARIZABLE_YES] = EXIT_OK,
                                  [LINEARIZABLE_NO] = EXIT_UNSAFE,
                                  [LINEARIZABLE_EMPTY] = EXIT_UNMET,
                                  [LINEARIZABLE_UNDECIDED] = EXIT_UNMET };
-    static const struct syntax syntax = {
-        "HISTORY.jsonl", description, 1, 1,
-        .examples = { "ringside check history.jsonl",
-                      "ringside check --timeout 5m --memory 4G history.edn" }
-    };
     struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES, LINEARIZABLE_TIMEOUT_NS };
-    const struct option_row rows[] = {
-        { "memory", 0, "SIZE",
-          "memory limit for the history and, separately, for the search (default: 1G)",
-          .bytes = &limits.memory_bytes },
-        { "timeout", 0, "TIME", "CPU time limit for the search (default: 60s)",
-          .time_ns = &limits.timeout_ns },
-        { 0 },
-    };
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&check_syntax, &limits, argc, argv);
     if (first < 0) return EXIT_INPUT;
     struct history history;
     int code = EXIT_INPUT;

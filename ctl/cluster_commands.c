@@ -30,21 +30,29 @@ struct cli {
     char **arguments;
 };
 
+static const struct option_row name_option_rows[] = {
+    { NAME_OPTION(cli, name, NAME_HELP) },
+    { 0 },
+};
+static const struct option_row get_option_rows[] = {
+    { .table = name_option_rows },
+    { "raw", 'r', NULL, "write the exact bytes of the value, without a newline",
+      SETS_FLAG(cli, is_raw) },
+    { 0 },
+};
+static const struct option_row status_option_rows[] = {
+    { .table = name_option_rows },
+    { "json", 'j', NULL, "print a JSON object; docs/control-socket.md describes it",
+      SETS_FLAG(cli, is_json) },
+    { 0 },
+};
+
 /* Parse the command line. Return false after printing an error. */
 static bool parse_options(struct cli *cli, const struct syntax *syntax, int argc, char **argv)
 {
-    struct option_row rows[3] = { name_option_row(NAME_HELP, &cli->name) };
-    if (strcmp(argv[0], "get") == 0)
-        rows[1] = (struct option_row){ "raw", 'r', NULL,
-                                       "write the exact bytes of the value, without a newline",
-                                       .flag = &cli->is_raw };
-    if (strcmp(argv[0], "status") == 0)
-        rows[1] = (struct option_row){ "json", 'j', NULL,
-                                       "print a JSON object; docs/control-socket.md describes it",
-                                       .flag = &cli->is_json };
     cli->command = argv[0];
     cli->name = NAME_DEFAULT;
-    int first = options_parse(syntax, rows, argc, argv);
+    int first = options_parse(syntax, cli, argc, argv);
     cli->count = argc - first;
     cli->arguments = argv + first;
     return first >= 0;
@@ -81,15 +89,23 @@ static err_t send_command(struct control_client *client, const struct cli *cli, 
 
 /* ---- the subcommands that take the name of a cluster ---- */
 
+const struct syntax down_syntax = {
+    "[NAME]",
+    "Stop a running cluster.",
+    0,
+    1,
+    .examples = { "ringside down", "ringside down second" },
+    .options = name_option_rows,
+    .offer = OFFER_CLUSTERS,
+};
+
 int down_main(int argc, char **argv)
 {
-    static const struct syntax syntax = { "[NAME]", "Stop a running cluster.", 0, 1,
-                                          .examples = { "ringside down", "ringside down second" } };
     struct cli cli = { 0 };
     struct control_client client;
     json_t *reply;
     char rest;
-    if (!parse_cluster_name(&cli, &syntax, argc, argv)) return EXIT_INPUT;
+    if (!parse_cluster_name(&cli, &down_syntax, argc, argv)) return EXIT_INPUT;
     err_t err = send_command(&client, &cli, "down", &reply);
     json_decref(reply);
     /* wait for the supervisor to close the socket, which it does after all processes have exited */
@@ -111,19 +127,23 @@ static err_t print_file(const char *path)
     return err;
 }
 
+const struct syntax history_syntax = {
+    "[NAME]",
+    "Print the operations of the load clients as JSON lines, for ringside check. "
+    "Stop the load first: ringside do load off.",
+    0,
+    1,
+    .examples = { "ringside history >history.jsonl", "ringside history | ringside check -" },
+    .options = name_option_rows,
+    .offer = OFFER_CLUSTERS,
+};
+
 int history_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[NAME]",
-        "Print the operations of the load clients as JSON lines, for ringside check. "
-        "Stop the load first: ringside do load off.",
-        0, 1,
-        .examples = { "ringside history >history.jsonl", "ringside history | ringside check -" }
-    };
     struct cli cli = { 0 };
     struct control_client client;
     json_t *reply;
-    if (!parse_cluster_name(&cli, &syntax, argc, argv)) return EXIT_INPUT;
+    if (!parse_cluster_name(&cli, &history_syntax, argc, argv)) return EXIT_INPUT;
     err_t err = send_command(&client, &cli, "history", &reply);
     if (err == ERR_OK) err = print_file(json_string_value(json_object_get(reply, "path")));
 
@@ -264,30 +284,40 @@ static int run_words(const struct cli *cli, const char *verb, int count, char **
     return code;
 }
 
+const struct syntax status_syntax = {
+    "[NAME]",
+    "Show each peer's role, term, vote and log.",
+    0,
+    1,
+    .examples = { "ringside status", "ringside status second --json" },
+    .options = status_option_rows,
+    .offer = OFFER_CLUSTERS,
+};
+
 int status_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[NAME]", "Show each peer's role, term, vote and log.", 0, 1,
-        .examples = { "ringside status", "ringside status second --json" }
-    };
     struct cli cli = { 0 };
-    if (!parse_cluster_name(&cli, &syntax, argc, argv)) return EXIT_INPUT;
+    if (!parse_cluster_name(&cli, &status_syntax, argc, argv)) return EXIT_INPUT;
     return run_command(&cli, "status");
 }
 
+const struct syntax do_syntax = {
+    "VERB...",
+    "Execute one verb on a running cluster and print the result. To list the verbs: ringside "
+    "do help. The other commands of the "
+    "control socket also work: status, state, start, applied and subscribe.",
+    0,
+    INT_MAX,
+    .examples = { "ringside do kill leader", "ringside do partition leader \\| rest",
+                  "ringside do heal" },
+    .options = name_option_rows,
+    .offer = OFFER_VERBS,
+};
+
 int do_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "VERB...",
-        "Execute one verb on a running cluster and print the result. To list the verbs: ringside "
-        "do help. The other commands of the "
-        "control socket also work: status, state, start, applied and subscribe.",
-        0, INT_MAX,
-        .examples = { "ringside do kill leader", "ringside do partition leader \\| rest",
-                      "ringside do heal" }
-    };
     struct cli cli = { 0 };
-    if (!parse_options(&cli, &syntax, argc, argv)) return EXIT_INPUT;
+    if (!parse_options(&cli, &do_syntax, argc, argv)) return EXIT_INPUT;
     if (cli.count == 0) {
         err_set(ERR_INPUT, "expected a verb; to list the verbs: ringside do help");
         return subcommand_fail("do");
@@ -300,30 +330,53 @@ int do_main(int argc, char **argv)
     return run_words(&cli, cli.arguments[0], cli.count - 1, cli.arguments + 1, 0);
 }
 
+static const char key_description[] =
+    "Execute one operation on the cluster's key-value store. Every operation is "
+    "linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
+    "is 2 if no leader replies in time, if `get` does not find the key, or if `cas` finds "
+    "another value.";
+const struct syntax put_syntax = { "KEY VALUE [on PEER]",
+                                   key_description,
+                                   1,
+                                   4,
+                                   .examples = { "ringside put color red",
+                                                 "ringside put color red on 2" },
+                                   .options = name_option_rows };
+const struct syntax get_syntax = { "KEY [on PEER]",
+                                   key_description,
+                                   1,
+                                   3,
+                                   .examples = { "ringside get color",
+                                                 "ringside get color on follower" },
+                                   .options = get_option_rows };
+const struct syntax del_syntax = { "KEY [on PEER]",
+                                   key_description,
+                                   1,
+                                   3,
+                                   .examples = { "ringside del color",
+                                                 "ringside del color --name second" },
+                                   .options = name_option_rows };
+const struct syntax append_syntax = { "KEY VALUE [on PEER]",
+                                      key_description,
+                                      1,
+                                      4,
+                                      .examples = { "ringside append list a",
+                                                    "ringside append list b on leader" },
+                                      .options = name_option_rows };
+const struct syntax cas_syntax = { "KEY EXPECTED VALUE [on PEER]",
+                                   key_description,
+                                   3,
+                                   5,
+                                   .examples = { "ringside cas color red blue",
+                                                 "ringside cas lock free mine on leader" },
+                                   .options = name_option_rows };
+
 int key_main(int argc, char **argv)
 {
-    static const int argument_counts[OPERATION_COUNT] = { 2, 1, 1, 2, 3 };
-    static const char *const examples[OPERATION_COUNT][2] = {
-        { "ringside put color red", "ringside put color red on 2" },
-        { "ringside get color", "ringside get color on follower" },
-        { "ringside del color", "ringside del color --name second" },
-        { "ringside append list a", "ringside append list b on leader" },
-        { "ringside cas color red blue", "ringside cas lock free mine on leader" },
-    };
-    uint32_t operation = 0;
-    while (strcmp(operation_names[operation], argv[0]) != 0) operation++;
-    int count = argument_counts[operation];
-    const struct syntax syntax = {
-        verb_rows[VERB_PUT + operation].arguments,
-        "Execute one operation on the cluster's key-value store. Every operation is "
-        "linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
-        "is 2 if no leader replies in time, if `get` does not find the key, or if `cas` finds "
-        "another value.",
-        count == 2 ? 1 : count, count + 2,
-        .examples = { examples[operation][0], examples[operation][1] }
-    };
+    const struct syntax *syntax = subcommand_find(argv[0])->syntax;
+    int count = syntax->max_arguments - 2; /* without "on PEER" */
     struct cli cli = { 0 };
-    if (!parse_options(&cli, &syntax, argc, argv)) return EXIT_INPUT;
+    if (!parse_options(&cli, syntax, argc, argv)) return EXIT_INPUT;
 
     bool lacks_value = count == 2 && cli.count % 2 == 1;
     char *words[4], *equals = lacks_value ? strchr(cli.arguments[0], '=') : NULL;
@@ -338,7 +391,7 @@ int key_main(int argc, char **argv)
 
     bool has_peer = cli.count == count + 2 && strcmp(cli.arguments[count], "on") == 0;
     if (cli.count != count && !has_peer) {
-        err_set(ERR_INPUT, "usage: ringside %s %s", argv[0], syntax.arguments);
+        err_set(ERR_INPUT, "usage: ringside %s %s", argv[0], syntax->arguments);
         return subcommand_fail(argv[0]);
     }
     return run_words(&cli, argv[0], cli.count, cli.arguments, count);

@@ -4,15 +4,16 @@
 #include "ctl/subcommands.h"
 
 #include "base/embed.h"
+#include "base/events/trace_line.h"
 #include "base/raft/preset.h"
 #include "base/suggestion.h"
 #include "cluster/live/control/control_request.h"
 #include "cluster/live/control/control_socket.h"
 #include "ctl/learn/lessons.h"
 #include "ctl/options/options.h"
+#include "fault/plan/pane.h"
 #include "node/bugs/bug.h"
 #include "viz/export/chart.h"
-#include "viz/viz.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -44,15 +45,15 @@ static void offer(const struct prefix *prefix, const char *word, const char *hel
     printf("%s%s\t%s\n", prefix->option, word, help);
 }
 
-/* Offer the literal keywords in a usage string. For "PEERS [before-write|off]", these are
+/* Offer the keywords of a grammar. For "PEERS [before-write|off]", these are
  * "before-write" and "off". */
 static void offer_literals(const struct prefix *prefix, const char *text)
 {
     char copy[512], *save = NULL;
     snprintf(copy, sizeof(copy), "%s", text);
-    for (char *word = strtok_r(copy, " ,|[]", &save); word != NULL;
-         word = strtok_r(NULL, " ,|[]", &save)) {
-        bool is_literal = strcmp(word, "or") != 0;
+    for (char *word = strtok_r(copy, " |[]", &save); word != NULL;
+         word = strtok_r(NULL, " |[]", &save)) {
+        bool is_literal = true;
         for (const char *at = word; *at != '\0' && is_literal; at++)
             is_literal = islower((unsigned char)*at) || isdigit((unsigned char)*at) || *at == '-';
         if (is_literal) offer(prefix, word, "");
@@ -68,51 +69,53 @@ static void offer_lessons(const struct prefix *prefix)
     }
 }
 
-/* Return true if `word` is in `list`. Each word in `list` must be surrounded by spaces. */
-static bool is_one_of(const char *word, const char *list)
-{
-    char spaced[64];
-    snprintf(spaced, sizeof(spaced), " %s ", word);
-    return strstr(list, spaced) != NULL;
-}
-
-/* Offer the values that the option or subcommand `word` accepts. `arguments` is the placeholder for
- * these values in the help text, such as "FILE". */
-static void offer_values(const struct prefix *prefix, const char *word, const char *arguments)
-{
-#define OFFER_ROWS(rows, count, help)                                                              \
-    for (size_t i = 0; i < (count); i++) offer(prefix, (rows)[i].name, (rows)[i].help)
-#define TOPIC_WORD(name, word) word " "
-    char names[4096];
-    if (is_one_of(word, " --name watch down status history ")) {
-        control_socket_list(names, sizeof(names));
-        offer_literals(prefix, names);
-    } else if (is_one_of(word, " --dump --svg ")) {
-        viz_pane_names(names, sizeof(names));
-        offer_literals(prefix, names);
-    } else if (is_one_of(word, " help ")) {
-        offer_literals(prefix, "verbs plans");
-        OFFER_ROWS(subcommands, subcommand_count, help);
-    } else if (is_one_of(word, " --bug bugs ")) OFFER_ROWS(bugs, bug_count, title);
-    else if (is_one_of(word, " --preset ")) OFFER_ROWS(presets, PRESET_COUNT, help);
-    else if (is_one_of(word, " learn ")) offer_lessons(prefix);
-    else if (is_one_of(word, " completion --pre-vote --check-quorum --reads "))
-        offer_literals(prefix, arguments);
-    else if (is_one_of(word, " --format ")) offer_literals(prefix, CHART_FORMATS);
-    else if (is_one_of(word, " --topics "))
-        offer_literals(prefix, "all default " TOPIC_LIST(TOPIC_WORD));
-    else if (strstr(arguments, "FILE") != NULL || strstr(arguments, "DIR") != NULL ||
-             strstr(arguments, "PLAN") != NULL || strstr(arguments, "HISTORY") != NULL)
-        printf("FILE\n");
-#undef TOPIC_WORD
-#undef OFFER_ROWS
-}
-
 static void offer_verbs(const struct prefix *prefix)
 {
     for (size_t i = 0; i < VERB_COUNT; i++) offer(prefix, verb_rows[i].word, verb_rows[i].help);
     for (size_t i = 0; i < control_command_count; i++)
         offer(prefix, control_commands[i].word, control_commands[i].help);
+}
+
+static void offer_cluster(const char *name, void *prefix)
+{
+    offer(prefix, name, "");
+}
+
+static void offer_values(struct prefix *prefix, enum offer kind, const char *grammar)
+{
+    switch (kind) {
+    case OFFER_NOTHING: break;
+    case OFFER_FILES: printf("FILE\n"); break; /* the script asks its shell */
+    case OFFER_KEYWORDS: offer_literals(prefix, grammar); break;
+    case OFFER_CLUSTERS: control_socket_each(offer_cluster, prefix); break;
+    case OFFER_LESSONS: offer_lessons(prefix); break;
+    case OFFER_VERBS: offer_verbs(prefix); break;
+    case OFFER_PANES:
+        for (size_t i = 0; i < PANE_COUNT; i++) offer(prefix, pane_titles[i], "");
+        break;
+    case OFFER_BUGS:
+        for (size_t i = 0; i < bug_count; i++) offer(prefix, bugs[i].name, bugs[i].title);
+        break;
+    case OFFER_PRESETS:
+        for (size_t i = 0; i < PRESET_COUNT; i++) offer(prefix, presets[i].name, presets[i].help);
+        break;
+    case OFFER_FORMATS:
+        for (size_t i = 0; chart_format_name(i) != NULL; i++)
+            offer(prefix, chart_format_name(i), "");
+        break;
+    case OFFER_HELP_TOPICS:
+        offer(prefix, "verbs", "");
+        offer(prefix, "plans", "");
+        for (size_t i = 0; i < subcommand_count; i++)
+            offer(prefix, subcommands[i].name, subcommands[i].help);
+        break;
+    case OFFER_LOG_TOPICS:
+        offer(prefix, "all", "");
+        offer(prefix, "default", "");
+        for (enum topic topic = 0; topic < TOPIC_COUNT; topic++)
+            offer(prefix, topic_name(topic), "");
+        break;
+    }
 }
 
 static void offer_verb_arguments(const struct prefix *prefix, const char *verb)
@@ -123,7 +126,7 @@ static void offer_verb_arguments(const struct prefix *prefix, const char *verb)
 
         uint32_t accepted = verb_selector_words((enum verb)i);
 #define SELECTOR_WORD(name, word)                                                                  \
-    if (accepted & SELECT_BIT(name)) offer_literals(prefix, word);
+    if (accepted & SELECT_BIT(name)) offer(prefix, word, "");
         SELECT_LIST(SELECTOR_WORD)
 #undef SELECTOR_WORD
     }
@@ -134,7 +137,7 @@ static void offer_verb_arguments(const struct prefix *prefix, const char *verb)
 static void offer_options(const struct prefix *prefix, const struct option_row *options)
 {
     char name[64];
-    for (const struct option_row *option = options; option != NULL && option->name; option++) {
+    for (const struct option_row *option = options; option->name != NULL; option++) {
         snprintf(name, sizeof(name), "--%s", option->name);
         offer(prefix, name, option->help);
     }
@@ -144,7 +147,7 @@ static void offer_options(const struct prefix *prefix, const struct option_row *
 /* Return the option that `word` names, or NULL. */
 static const struct option_row *find_option(const struct option_row *options, const char *word)
 {
-    for (const struct option_row *option = options; option != NULL && option->name; option++) {
+    for (const struct option_row *option = options; option->name != NULL; option++) {
         bool is_short =
             option->letter != 0 && word[0] == '-' && word[1] == option->letter && word[2] == '\0';
         if (is_short || (strncmp(word, "--", 2) == 0 && strcmp(word + 2, option->name) == 0))
@@ -153,17 +156,14 @@ static const struct option_row *find_option(const struct option_row *options, co
     return NULL;
 }
 
-static void offer_option_value(const struct prefix *prefix, const struct option_row *option)
-{
-    char name[64];
-    snprintf(name, sizeof(name), "--%s", option->name);
-    offer_values(prefix, name, option->value);
-}
-
 /* Complete the last word. `words` are the arguments after the name of `command`. */
 static void complete_command(const struct subcommand *command, int count, char **words)
 {
-    const struct option_row *options = options_list(command->run, command->name), *option = NULL;
+    const struct syntax *syntax = command->syntax;
+    struct option_list list;
+    options_list(syntax, &list);
+
+    const struct option_row *options = list.rows, *option = NULL;
     struct prefix prefix = { .text = words[count - 1] };
     const char *verb = NULL, *equals = strchr(prefix.text, '=');
     for (int i = 0; i + 1 < count; i++) {
@@ -180,12 +180,10 @@ static void complete_command(const struct subcommand *command, int count, char *
         prefix.text = equals + 1;
         if (option == NULL || option->value == NULL) return;
     }
-    if (option != NULL) offer_option_value(&prefix, option);
+    if (option != NULL) offer_values(&prefix, option->offer, option->value);
     else if (prefix.text[0] == '-') offer_options(&prefix, options);
-    else if (strcmp(command->name, "do") != 0)
-        offer_values(&prefix, command->name, command->arguments);
-    else if (verb == NULL) offer_verbs(&prefix);
-    else offer_verb_arguments(&prefix, verb);
+    else if (syntax->offer == OFFER_VERBS && verb != NULL) offer_verb_arguments(&prefix, verb);
+    else offer_values(&prefix, syntax->offer, syntax->arguments);
 }
 
 /* Complete the last word. `words` are the arguments after `ringside`. */
@@ -216,22 +214,25 @@ static int remove_equals(int count, char **words)
 
 /* ---- the subcommand ---- */
 
+const struct syntax completion_syntax = {
+    "bash|zsh|fish",
+    "Print a script that completes ringside's commands, options and verbs, and the names of "
+    "presets, bugs and running clusters.\v"
+    "`make install` installs the scripts. The examples load one without installing it.",
+    1,
+    1,
+    .examples = { "source <(ringside completion bash)", "source <(ringside completion zsh)",
+                  "ringside completion fish | source" },
+    .offer = OFFER_KEYWORDS,
+};
+
 int completion_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "bash|zsh|fish",
-        "Print a script that completes ringside's commands, options and verbs, and the names of "
-        "presets, bugs and running clusters.\v"
-        "`make install` installs the scripts. The examples load one without installing it.",
-        1, 1,
-        .examples = { "source <(ringside completion bash)", "source <(ringside completion zsh)",
-                      "ringside completion fish | source" }
-    };
     if (argc > 2 && strcmp(argv[1], "words") == 0) {
         complete(remove_equals(argc - 2, argv + 2), argv + 2);
         return EXIT_OK;
     }
-    int first = options_parse(&syntax, NULL, argc, argv);
+    int first = options_parse(&completion_syntax, NULL, argc, argv);
     if (first < 0) return EXIT_INPUT;
 
     struct suggestion suggestion = suggestion_for(argv[first]);

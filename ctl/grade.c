@@ -206,21 +206,6 @@ static err_t add_path(const char *path, void *context)
     return ERR_OK;
 }
 
-/* Return the options that select a node, changed so that --course and --go can be repeated. */
-static struct option_rows submission_option_rows(struct grade *grade)
-{
-    struct option_rows rows = node_option_rows(&grade->options.shared);
-    for (struct option_row *row = rows.row; row < rows.row + COUNT(rows.row); row++) {
-        if (row->name == NULL) break;
-        bool is_lab = strcmp(row->name, "course") == 0;
-        if (!is_lab && strcmp(row->name, "go") != 0) continue;
-
-        row->context = is_lab ? &grade->labs : &grade->adapters;
-        row->parse = add_path;
-    }
-    return rows;
-}
-
 /* A broken link counts as a folder, because one student's mistake must not end the grading. */
 static bool is_folder(const char *path)
 {
@@ -305,51 +290,55 @@ static int run(struct grade *grade, char **arguments, size_t count)
     return code;
 }
 
+static const struct option_row option_rows[] = {
+    { .heading = "What to test" },
+    { INCLUDES(grade, options.shared, shared_options, node_option_rows) },
+    /* here, these two can be repeated */
+    { "course", PARSES(grade, labs, add_path) },
+    { "go", PARSES(grade, adapters, add_path) },
+    { .heading = "Output" },
+    { "json", 'j', NULL, "print one JSON object per line", SETS_FLAG(grade, report.is_json) },
+    { .heading = "Which runs" },
+    { JOBS_OPTION(grade, options.workers,
+                  "number of tests that run at once (default: one per allowed CPU)") },
+    { INCLUDES(grade, options, test_options, test_option_rows) },
+    { .heading = "Sandbox" },
+    { "allow", 0, "PATH", "let nodes read PATH, besides the files that COMMAND names; repeatable",
+      PARSES(grade, jail, parse_allow) },
+    { "memory", 0, "SIZE", "memory limit for each node in the sandbox (default: 1G)",
+      SETS_BYTES(grade, jail.memory_bytes) },
+    { "no-sandbox", 0, NULL,
+      "run the compiler and the nodes with all your permissions, and without limits",
+      SETS_FLAG(grade, no_sandbox) },
+    { 0 },
+};
+
+const struct syntax grade_syntax = {
+    "[DIR...] [PLAN...]",
+    "Grade a Raft implementation in a sandbox: elections (part A), the log (B), persistence "
+    "(C) and snapshots (D). PLAN replaces the built-in plans and seeds; with --node, a folder "
+    "stands for its plans.\v"
+    "With --course or --go, each further DIR is another submission, and each submission gets "
+    "one row. "
+    "A test is \"not checked\" if the node does not report the state that the test needs. The "
+    "exit code is 0 only if all tests pass. If a test fails, a recording and the stderr of all "
+    "nodes are kept in $TMPDIR or /tmp." EXIT_CODES_HELP,
+    0,
+    INT_MAX,
+    .examples = { "ringside grade --node ./my-raft.py", "ringside grade --course src/raft --part B",
+                  "ringside grade --json --course submissions/*" },
+    .options = option_rows,
+    .offer = OFFER_FILES,
+};
+
 int grade_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[DIR...] [PLAN...]",
-        "Grade a Raft implementation in a sandbox: elections (part A), the log (B), persistence "
-        "(C) and snapshots (D). PLAN replaces the built-in plans and seeds; with --node, a folder "
-        "stands for its plans.\v"
-        "With --course or --go, each further DIR is another submission, and each submission gets "
-        "one row. "
-        "A test is \"not checked\" if the node does not report the state that the test needs. The "
-        "exit code is 0 only if all tests pass. If a test fails, a recording and the stderr of all "
-        "nodes are kept in $TMPDIR or /tmp." EXIT_CODES_HELP,
-        0, INT_MAX,
-        .examples = { "ringside grade --node ./my-raft.py",
-                      "ringside grade --course src/raft --part B",
-                      "ringside grade --json --course submissions/*" }
-    };
     struct grade grade = { test_options_default(), .jail.memory_bytes = MEMORY_BYTES };
     struct path_list *lists[] = { &grade.labs, &grade.adapters };
     for (size_t i = 0; i < COUNT(lists); i++)
         lists[i]->paths = xcalloc((size_t)argc, sizeof(char *));
 
-    const struct option_rows node = submission_option_rows(&grade),
-                             tests = test_option_rows(
-                                 &grade.options,
-                                 "number of tests that run at once (default: one per allowed CPU)");
-    const struct option_row rows[] = {
-        { .heading = "What to test" },
-        { .table = node.row },
-        { .heading = "Output" },
-        { "json", 'j', NULL, "print one JSON object per line", .flag = &grade.report.is_json },
-        { .table = tests.row },
-        { .heading = "Sandbox" },
-        { "allow", 0, "PATH",
-          "let nodes read PATH, besides the files that COMMAND names; repeatable",
-          .parse = parse_allow, .context = &grade.jail },
-        { "memory", 0, "SIZE", "memory limit for each node in the sandbox (default: 1G)",
-          .bytes = &grade.jail.memory_bytes },
-        { "no-sandbox", 0, NULL,
-          "run the compiler and the nodes with all your permissions, and without limits",
-          .flag = &grade.no_sandbox },
-        { 0 },
-    };
-
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&grade_syntax, &grade, argc, argv);
     int code = first < 0 ? suite_refuse(&grade.options)
                          : run(&grade, argv + first, (size_t)(argc - first));
     for (size_t i = 0; i < COUNT(lists); i++) free(lists[i]->paths);

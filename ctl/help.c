@@ -103,25 +103,27 @@ static int refuse_topic(const char *topic)
     return subcommand_fail("help");
 }
 
+const struct syntax help_syntax = {
+    "[verbs|plans|COMMAND|VERB]",
+    "List the commands, the verbs, or the statements and "
+    "expectations of plans, or describe a command or a verb.",
+    0,
+    1,
+    .examples = { "ringside help verbs", "ringside help partition", "ringside help sim" },
+    .offer = OFFER_HELP_TOPICS,
+};
+
 int help_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[verbs|plans|COMMAND|VERB]",
-        "List the commands, the verbs, or the statements and "
-        "expectations of plans, or describe a command or a verb.",
-        0, 1, .examples = { "ringside help verbs", "ringside help partition", "ringside help sim" }
-    };
-    static char option[] = "--help";
-    int first = options_parse(&syntax, NULL, argc, argv);
+    int first = options_parse(&help_syntax, NULL, argc, argv);
     if (first < 0) return EXIT_INPUT;
     char *topic = argv[first]; /* NULL if there are no arguments */
     if (topic == NULL) help_commands(stdout);
     else if (strcmp(topic, "verbs") == 0) help_verbs(stdout);
     else if (strcmp(topic, "plans") == 0) help_plans(stdout);
+    else if (subcommand_find(topic) != NULL)
+        options_print_help(subcommand_find(topic)->syntax, topic);
     else {
-        char *command[] = { topic, option, NULL };
-        for (size_t i = 0; i < subcommand_count; i++)
-            if (strcmp(topic, subcommands[i].name) == 0) return subcommands[i].run(2, command);
         for (size_t i = 0; i < VERB_COUNT; i++) {
             if (strcmp(topic, verb_rows[i].word) != 0) continue;
             printf("%s %s\n%s\n", topic, verb_rows[i].arguments, verb_rows[i].help);

@@ -13,7 +13,7 @@
 struct learn {
     struct dashboard_options dashboard;
     uint64_t number; /* 0 selects all lessons */
-    bool is_headless;
+    bool is_headless, list_only;
     struct export_options exports;
 };
 
@@ -261,61 +261,61 @@ static int run_guided(struct learn *learn)
     return code;
 }
 
+static const struct option_row option_rows[] = {
+    { .heading = "Lessons" },
+    { "list", 0, NULL, "list the lessons", SETS_FLAG(learn, list_only) },
+    { "headless", 0, NULL,
+      "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
+      "them as tests (TAP 13)",
+      SETS_FLAG(learn, is_headless) },
+    { NAME_OPTION(learn, dashboard.name,
+                  "name of the cluster (default: learn, or learn-N if that is running)") },
+    { .heading = "Output" },
+    { INCLUDES(learn, exports, export_options, export_player_option_rows) },
+    { INCLUDES(learn, exports, export_options, export_range_option_rows) },
+    { .heading = "Dashboard" },
+    { INCLUDES(learn, dashboard, dashboard_options, dashboard_option_rows) },
+    { INCLUDES(learn, dashboard, dashboard_options, dashboard_live_option_rows) },
+    { 0 },
+};
+
+const struct syntax learn_syntax = {
+    "[N]",
+    "Take guided lessons on a real cluster: an election, a split vote, the synchronous RPC "
+    "trap, and more. Start with lesson N, or choose from a menu. "
+    "The cluster's clock is stopped while "
+    "you read. Enter or Right continues, and speeds up a running lesson. Left returns to the "
+    "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
+    "so a presentation clicker works. The comma and period keys step through single events. "
+    "If a page asks for a prediction, Up and Down choose "
+    "an answer, and Enter or PageDown reveals the right one. "
+    "The a key switches between an exercise and its answer. "
+    ":lesson opens the menu, :lesson N jumps to lesson N, and :page N to page N. "
+    "All other dashboard keys work as usual, also on an earlier page. "
+    "If you change the cluster, Enter undoes your changes and returns to your "
+    "page. For a projector, enlarge the terminal's font, because every lesson fits in "
+    "80x24. The b key fills the screen with the diagram or the logs, with large roles and "
+    "cells.",
+    0,
+    1,
+    .examples = { "ringside learn", "ringside learn 3",
+                  "ringside learn 3 --headless --html lesson.html" },
+    .options = option_rows,
+    .offer = OFFER_LESSONS,
+};
+
 int learn_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[N]",
-        "Take guided lessons on a real cluster: an election, a split vote, the synchronous RPC "
-        "trap, and more. Start with lesson N, or choose from a menu. "
-        "The cluster's clock is stopped while "
-        "you read. Enter or Right continues, and speeds up a running lesson. Left returns to the "
-        "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
-        "so a presentation clicker works. The comma and period keys step through single events. "
-        "If a page asks for a prediction, Up and Down choose "
-        "an answer, and Enter or PageDown reveals the right one. "
-        "The a key switches between an exercise and its answer. "
-        ":lesson opens the menu, :lesson N jumps to lesson N, and :page N to page N. "
-        "All other dashboard keys work as usual, also on an earlier page. "
-        "If you change the cluster, Enter undoes your changes and returns to your "
-        "page. For a projector, enlarge the terminal's font, because every lesson fits in "
-        "80x24. The b key fills the screen with the diagram or the logs, with large roles and "
-        "cells.",
-        0, 1,
-        .examples = { "ringside learn", "ringside learn 3",
-                      "ringside learn 3 --headless --html lesson.html" }
-    };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };
-    bool list_only = false;
     char name[NAME_LENGTH_MAX + 1];
     learn.dashboard.name = NULL;
-    const struct option_rows display = dashboard_option_rows(&learn.dashboard),
-                             live = dashboard_live_option_rows(&learn.dashboard);
-    const struct option_row rows[] = {
-        { .heading = "Lessons" },
-        { "list", 0, NULL, "list the lessons", .flag = &list_only },
-        { "headless", 0, NULL,
-          "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
-          "them as tests (TAP 13)",
-          .flag = &learn.is_headless },
-        name_option_row("name of the cluster (default: learn, or learn-N if that is running)",
-                        &learn.dashboard.name),
-        { .heading = "Output" },
-        html_option_row(&learn.exports),
-        cast_option_row(&learn.exports),
-        from_option_row(&learn.exports),
-        to_option_row(&learn.exports),
-        { .heading = "Dashboard" },
-        { .table = display.row },
-        { .table = live.row },
-        { 0 },
-    };
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&learn_syntax, &learn, argc, argv);
     if (first < 0) return EXIT_INPUT;
     if (first < argc &&
         number_parse("lesson", argv[first], 1, lesson_count, &learn.number) != ERR_OK)
         return subcommand_fail("learn");
     if (check_exports(&learn.exports) != ERR_OK) return subcommand_fail("learn");
-    if (list_only) return list_lessons();
+    if (learn.list_only) return list_lessons();
     if (learn.dashboard.name == NULL) learn.dashboard.name = find_free_name(name, sizeof(name));
     bool runs_tests = learn.is_headless && export_option_name(&learn.exports) == NULL;
     return runs_tests ? run_tests(&learn) : run_guided(&learn);

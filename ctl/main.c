@@ -49,10 +49,9 @@ static int run(int argc, char **argv)
         argv[0] = up; /* `ringside -n 3` is short for `ringside up -n 3` */
         return up_main(argc, argv);
     }
-    for (size_t i = 0; i < subcommand_count; i++)
-        if (strcmp(argv[1], subcommands[i].name) == 0)
-            return subcommands[i].run(argc - 1, argv + 1);
-    return refuse_command(argv[1]);
+
+    const struct subcommand *command = subcommand_find(argv[1]);
+    return command != NULL ? command->run(argc - 1, argv + 1) : refuse_command(argv[1]);
 }
 
 /* Open /dev/null on any of stdin, stdout and stderr that is closed. Otherwise, the next file that

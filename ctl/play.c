@@ -62,36 +62,38 @@ int play_recording(const struct dashboard_options *options, const char *path)
     return show(&(struct play){ .dashboard = *options, .path = path });
 }
 
+static const struct option_row option_rows[] = {
+    { .heading = "Position" },
+    { "at", 'a', "WHEN",
+      "start at an event number, at a time such as 1.5s or 00:01.500, or at `end` (default: at "
+      "the failure, or at the end if there was none)",
+      SETS_TEXT(play, at) },
+    { .heading = "Output" },
+    { INCLUDES(play, exports, export_options, export_option_rows) },
+    { .heading = "Dashboard" },
+    { INCLUDES(play, dashboard, dashboard_options, dashboard_option_rows) },
+    { .heading = "Single frame" },
+    { INCLUDES(play, dashboard, dashboard_options, dashboard_dump_option_rows) },
+    { 0 },
+};
+
+const struct syntax play_syntax = {
+    "FILE",
+    "Open a recording in the dashboard. Recordings are saved by R in the dashboard, by the "
+    "--record option of up, run and sim, and by plans that fail. Space plays the recording, + "
+    "and - change the speed, and ? shows all keys.",
+    1,
+    2,
+    .examples = { "ringside play run.rec --at 1.5s", "ringside play run.rec --html run.html",
+                  "ringside play run.rec --dump cluster" },
+    .options = option_rows,
+    .offer = OFFER_FILES,
+};
+
 int play_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "FILE",
-        "Open a recording in the dashboard. Recordings are saved by R in the dashboard, by the "
-        "--record option of up, run and sim, and by plans that fail. Space plays the recording, + "
-        "and - change the speed, and ? shows all keys.",
-        1, 2,
-        .examples = { "ringside play run.rec --at 1.5s", "ringside play run.rec --html run.html",
-                      "ringside play run.rec --dump cluster" }
-    };
     struct play play = { .dashboard = dashboard_defaults("play") };
-    const struct option_rows display = dashboard_option_rows(&play.dashboard),
-                             dump = dashboard_dump_option_rows(&play.dashboard),
-                             exports = export_option_rows(&play.exports);
-    const struct option_row rows[] = {
-        { .heading = "Position" },
-        { "at", 'a', "WHEN",
-          "start at an event number, at a time such as 1.5s or 00:01.500, or at `end` (default: at "
-          "the failure, or at the end if there was none)",
-          .text = &play.at },
-        { .heading = "Output" },
-        { .table = exports.row },
-        { .heading = "Dashboard" },
-        { .table = display.row },
-        { .heading = "Single frame" },
-        { .table = dump.row },
-        { 0 },
-    };
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&play_syntax, &play, argc, argv);
     if (first < 0) return EXIT_INPUT;
     err_t err = dashboard_parse_view(&play.dashboard, argc - first, argv + first, &play.path);
     if (err == ERR_OK) err = export_options_check(&play.exports);

@@ -40,40 +40,47 @@ static int run(struct test_options *options, const char *name, char **arguments,
     return event_log_close(shared->log, "run", code);
 }
 
+struct command_line {
+    struct test_options options;
+    const char *name; /* of the cluster, or NULL */
+};
+
+static const struct option_row option_rows[] = {
+    { INCLUDES(command_line, options, test_options, seed_option_rows) },
+    { .heading = "Which runs" },
+    { JOBS_OPTION(command_line, options.workers, "number of seeds that run at once (default: 1)") },
+    { INCLUDES(command_line, options, test_options, test_option_rows) },
+    { INCLUDES(command_line, options.shared, shared_options, shared_option_rows) },
+    { INCLUDES(command_line, options.shared, shared_options, server_option_rows) },
+    { NAME_OPTION(command_line, name,
+                  "name the cluster, so that other commands can connect to it") },
+    { .heading = "Output" },
+    { INCLUDES(command_line, options.shared.exports, export_options, export_option_rows) },
+    { 0 },
+};
+
+const struct syntax run_syntax = {
+    "PLAN...\n--seeds A..B [PLAN...]",
+    "Run plans on real processes and print a verdict for each. A pipe gets TAP 13.\v"
+    "All plans are read before the first one runs; - is standard input, and a folder stands "
+    "for its plans. If a plan fails, a "
+    "trace and a recording are kept in $TMPDIR or /tmp, and their names are "
+    "printed. With --seeds, each failure keeps a folder there. Runs in real time are not "
+    "reproducible, so their plans are not shrunk." EXIT_CODES_HELP,
+    0,
+    INT_MAX,
+    .examples = { "ringside run my.plan", "ringside run --node ./my-raft.py my.plan",
+                  "ringside run --server ./server.py --seeds 1..20" },
+    .options = option_rows,
+    .offer = OFFER_FILES,
+};
+
 int run_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "PLAN...\n--seeds A..B [PLAN...]",
-        "Run plans on real processes and print a verdict for each. A pipe gets TAP 13.\v"
-        "All plans are read before the first one runs; - is standard input, and a folder stands "
-        "for its plans. If a plan fails, a "
-        "trace and a recording are kept in $TMPDIR or /tmp, and their names are "
-        "printed. With --seeds, each failure keeps a folder there. Runs in real time are not "
-        "reproducible, so their plans are not shrunk." EXIT_CODES_HELP,
-        0, INT_MAX,
-        .examples = { "ringside run my.plan", "ringside run --node ./my-raft.py my.plan",
-                      "ringside run --server ./server.py --seeds 1..20" }
-    };
-    struct test_options options = test_options_default();
-    options.workers = 1;
-    const char *name = NULL;
-    const struct option_rows seeds = seed_option_rows(&options),
-                             tests = test_option_rows(
-                                 &options, "number of seeds that run at once (default: 1)"),
-                             shared = shared_option_rows(&options.shared),
-                             exports = export_option_rows(&options.shared.exports);
-    const struct option_row rows[] = {
-        { .table = seeds.row },
-        { .table = tests.row },
-        { .table = shared.row },
-        server_option_row(&options.shared),
-        name_option_row("name the cluster, so that other commands can connect to it", &name),
-        { .heading = "Output" },
-        { .table = exports.row },
-        { 0 },
-    };
+    struct command_line line = { .options = test_options_default() };
+    line.options.workers = 1;
 
-    int first = options_parse(&syntax, rows, argc, argv);
-    return first < 0 ? suite_refuse(&options)
-                     : run(&options, name, argv + first, (size_t)(argc - first));
+    int first = options_parse(&run_syntax, &line, argc, argv);
+    return first < 0 ? suite_refuse(&line.options)
+                     : run(&line.options, line.name, argv + first, (size_t)(argc - first));
 }

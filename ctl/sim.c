@@ -176,7 +176,37 @@ static int run_plans(struct command_line *line)
     return event_log_close(shared->log, "sim", code);
 }
 
-static const struct syntax syntax = {
+static const struct option_row option_rows[] = {
+    { INCLUDES(command_line, options, test_options, seed_option_rows) },
+    { .heading = "Which runs" },
+    { JOBS_OPTION(command_line, options.workers,
+                  "number of processes that run seeds (default: one per allowed CPU)") },
+    { INCLUDES(command_line, options, test_options, test_option_rows) },
+    { .heading = "Which runs" },
+    { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
+      SETS_FLAG(command_line, options.runs_twice) },
+    { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
+      SETS_FLAG(command_line, should_merge) },
+    { .heading = "Failures" },
+    { "no-shrink", 0, NULL, "report and record a failed plan as it is",
+      SETS_FLAG(command_line, options.no_shrink) },
+    { "no-blame", 0, NULL, "do not search a lab for the lines that lead to a failure",
+      SETS_FLAG(command_line, options.skips_blame) },
+    { "debug", 0, "[PEER@]TIME",
+      "run once without time limits, and attach delve or gdb to a node, or to one of the "
+      "course's tests, at TIME",
+      PARSES(command_line, options.debugger, debug_parse) },
+    { INCLUDES(command_line, options.shared, shared_options, shared_option_rows) },
+    { "tests", 0, "PATTERN",
+      "with --course and --seeds, run the course's own tests that match PATTERN, such as 3B or "
+      "kvraft/",
+      SETS_TEXT(command_line, tests) },
+    { .heading = "Output" },
+    { INCLUDES(command_line, options.shared.exports, export_options, export_option_rows) },
+    { 0 },
+};
+
+const struct syntax sim_syntax = {
     "PLAN...\n--seeds A..B [PLAN...]\n--merge FILE...",
     "Run plans in virtual time and print a verdict for each. A pipe gets TAP 13. The peers run the "
     "same "
@@ -186,49 +216,20 @@ static const struct syntax syntax = {
     "fails, the smallest plan that fails for the same reason is kept with its trace and its "
     "recording, in $TMPDIR or /tmp, or next to the file of --record. Options such as --record and "
     "--log then save the run of that plan." EXIT_CODES_HELP,
-    0, INT_MAX,
+    0,
+    INT_MAX,
     .examples = { "ringside sim my.plan", "ringside sim --seeds 1..1000",
-                  "ringside sim --node ./my-raft.py --seeds 1..100 --all" }
+                  "ringside sim --node ./my-raft.py --seeds 1..100 --all" },
+    .options = option_rows,
+    .offer = OFFER_FILES,
 };
 
 int sim_main(int argc, char **argv)
 {
     struct command_line line = { .options = test_options_default() };
     struct test_options *options = &line.options;
-    const struct option_rows
-        seeds = seed_option_rows(options),
-        tests = test_option_rows(
-            options, "number of processes that run seeds (default: one per allowed CPU)"),
-        shared = shared_option_rows(&options->shared),
-        exports = export_option_rows(&options->shared.exports);
-    const struct option_row rows[] = {
-        { .table = seeds.row },
-        { .table = tests.row },
-        { .heading = "Which runs" },
-        { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
-          .flag = &options->runs_twice },
-        { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
-          .flag = &line.should_merge },
-        { .heading = "Failures" },
-        { "no-shrink", 0, NULL, "report and record a failed plan as it is",
-          .flag = &options->no_shrink },
-        { "no-blame", 0, NULL, "do not search a lab for the lines that lead to a failure",
-          .flag = &options->skips_blame },
-        { "debug", 0, "[PEER@]TIME",
-          "run once without time limits, and attach delve or gdb to a node, or to one of the "
-          "course's tests, at TIME",
-          .parse = debug_parse, .context = &options->debugger },
-        { .table = shared.row },
-        { "tests", 0, "PATTERN",
-          "with --course and --seeds, run the course's own tests that match PATTERN, such as 3B or "
-          "kvraft/",
-          .text = &line.tests },
-        { .heading = "Output" },
-        { .table = exports.row },
-        { 0 },
-    };
 
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&sim_syntax, &line, argc, argv);
     if (first < 0 && line.should_merge) options->json_path = NULL; /* it may be a shard */
     if (first < 0) return suite_refuse(options);
     line.arguments = argv + first;

@@ -17,10 +17,13 @@
 struct subcommand {
     const char *name, *arguments, *help;
     int (*run)(int argc, char **argv); /* argv[0] is the subcommand's name; returns an exit code */
+    const struct syntax *syntax;       /* its options and its help (ctl/options/options.h) */
     const char *heading;               /* of the group that this row begins in the help, or NULL */
 };
 extern const struct subcommand subcommands[];
 extern const size_t subcommand_count;
+/* Return NULL if there is no such subcommand. */
+const struct subcommand *subcommand_find(const char *name);
 /* Return "ringside NAME", until the next call. A program without subcommands passes NULL for
  * `name`, here and below, and gets its own name. */
 const char *subcommand_title(const char *name);
@@ -43,5 +46,11 @@ int check_main(int argc, char **argv);      /* ctl/check.c */
 int bugs_main(int argc, char **argv);       /* ctl/bugs.c */
 int completion_main(int argc, char **argv); /* ctl/completion.c */
 int help_main(int argc, char **argv);       /* ctl/help.c */
+
+/* Each is defined next to its function. */
+extern const struct syntax up_syntax, watch_syntax, play_syntax, learn_syntax, bugs_syntax,
+    status_syntax, do_syntax, put_syntax, get_syntax, del_syntax, append_syntax, cas_syntax,
+    history_syntax, down_syntax, run_syntax, sim_syntax, grade_syntax, check_syntax,
+    completion_syntax, help_syntax;
 
 #endif

@@ -44,18 +44,6 @@ static err_t parse_preset(const char *name, void *context)
     return ERR_OK;
 }
 
-static struct option_rows setting_option_rows(struct up *up)
-{
-    struct option_rows rows = { 0 };
-    _Static_assert(SETTING_COUNT < COUNT(rows.row), "the last row ends the table");
-    for (size_t i = 0; i < SETTING_COUNT; i++) {
-        const struct setting_row *row = &setting_rows[i];
-        rows.row[i] =
-            (struct option_row){ row->word, 0, row->value, row->help, .text = &up->overrides[i] };
-    }
-    return rows;
-}
-
 /* Apply the settings after all options are known, so that --preset can come last. */
 static err_t override_preset(struct up *up)
 {
@@ -239,16 +227,66 @@ static int run(struct up *up)
     return close_recorder(up, code);
 }
 
+#define SETTING_OPTION(name, word, value, help)                                                    \
+    { word, 0, value, help, SETS_TEXT(up, overrides[SETTING_##name]), .offer = OFFER_KEYWORDS },
+static const struct option_row setting_option_rows[SETTING_COUNT + 1] = { SETTING_LIST(
+    SETTING_OPTION) };
+#undef SETTING_OPTION
+
+static const struct option_row option_rows[] = {
+    { .heading = "Cluster" },
+    { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5, or as many as --data DIR has)",
+      SETS_FLAG(up, has_size), SETS_NUMBER(up, config.cluster.slots, 1, PEER_MAX) },
+    { NAME_OPTION(up, config.cluster.name, NAME_HELP) },
+    { "data", 0, "DIR",
+      "keep the peers' data in DIR and sync every write to disk; without this option, the "
+      "data is lost when the cluster ends",
+      .is_input = true, PARSES(up, config.cluster.data_dir, parse_data), .offer = OFFER_FILES },
+    { "force-new-cluster", 0, "PEER",
+      "if a majority in --data DIR is lost for good, make PEER the only voter; writes may be "
+      "lost, and the other peers cannot rejoin",
+      SETS_NUMBER(up, config.cluster.survivor, 1, PEER_MAX) },
+    { "accept-data-loss", 0, NULL,
+      "start even if --force-new-cluster drops a better peer, or if DIR/cluster is lost",
+      SETS_FLAG(up, config.cluster.accepts_data_loss) },
+    { .heading = "Raft settings" },
+    { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
+      PARSES(up, config.cluster.settings, parse_preset), .offer = OFFER_PRESETS },
+    { .table = setting_option_rows },
+    { "log-limit", 0, "BYTES",
+      "take a snapshot after BYTES of log entries, such as 1M (default: 64M, or "
+      "half the size of the last snapshot if that is more)",
+      SETS_BYTES(up, config.cluster.log_limit) },
+    { .heading = "Cluster" },
+    { "headless", 0, NULL,
+      "start without a dashboard; stop the cluster with Ctrl-C or: ringside down",
+      SETS_FLAG(up, is_headless) },
+    { "for", 0, "TIME", "stop the cluster after TIME", SETS_TIME(up, duration_ns) },
+    { "seed", 0, "S", "seed for random timeouts and link faults (default: the current time)",
+      SETS_NUMBER(up, config.cluster.seed, 0, UINT64_MAX) },
+    { INCLUDES(up, shared, shared_options, shared_option_rows) },
+    { INCLUDES(up, shared, shared_options, server_option_rows) },
+    { .heading = "Output" },
+    { INCLUDES(up, shared.exports, export_options, export_option_rows) },
+    { .heading = "Dashboard" },
+    { INCLUDES(up, dashboard, dashboard_options, dashboard_option_rows) },
+    { INCLUDES(up, dashboard, dashboard_options, dashboard_live_option_rows) },
+    { 0 },
+};
+
+const struct syntax up_syntax = {
+    NULL,
+    "Start a Raft cluster and open the dashboard. Each peer "
+    "is a process. The cluster stops when this command ends.",
+    0,
+    0,
+    .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",
+                  "ringside up --node ./my-raft.py" },
+    .options = option_rows,
+};
+
 int up_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        NULL,
-        "Start a Raft cluster and open the dashboard. Each peer "
-        "is a process. The cluster stops when this command ends.",
-        0, 0,
-        .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",
-                      "ringside up --node ./my-raft.py" }
-    };
     struct up up = { .config = { .cluster = { .name = NAME_DEFAULT,
                                               .settings = preset_settings("watch"),
                                               .slots = 5,
@@ -260,53 +298,7 @@ int up_main(int argc, char **argv)
                      .shared.topics = TOPICS_DEFAULT,
                      .dashboard = dashboard_defaults("up"),
                      .duration_ns = TIME_NEVER };
-    struct cluster_config *cluster = &up.config.cluster;
-    const struct option_rows shared = shared_option_rows(&up.shared),
-                             settings = setting_option_rows(&up),
-                             exports = export_option_rows(&up.shared.exports),
-                             display = dashboard_option_rows(&up.dashboard),
-                             live = dashboard_live_option_rows(&up.dashboard);
-    const struct option_row rows[] = {
-        { .heading = "Cluster" },
-        { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5, or as many as --data DIR has)",
-          .flag = &up.has_size, .number32 = &cluster->slots, .low = 1, .high = PEER_MAX },
-        name_option_row(NAME_HELP, &cluster->name),
-        { "data", 0, "DIR",
-          "keep the peers' data in DIR and sync every write to disk; without this option, the "
-          "data is lost when the cluster ends",
-          .is_input = true, .parse = parse_data, .context = &cluster->data_dir },
-        { "force-new-cluster", 0, "PEER",
-          "if a majority in --data DIR is lost for good, make PEER the only voter; writes may be "
-          "lost, and the other peers cannot rejoin",
-          .number32 = &cluster->survivor, .low = 1, .high = PEER_MAX },
-        { "accept-data-loss", 0, NULL,
-          "start even if --force-new-cluster drops a better peer, or if DIR/cluster is lost",
-          .flag = &cluster->accepts_data_loss },
-        { .heading = "Raft settings" },
-        { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
-          .parse = parse_preset, .context = &cluster->settings },
-        { .table = settings.row },
-        { "log-limit", 0, "BYTES",
-          "take a snapshot after BYTES of log entries, such as 1M (default: 64M, or "
-          "half the size of the last snapshot if that is more)",
-          .bytes = &cluster->log_limit },
-        { .heading = "Cluster" },
-        { "headless", 0, NULL,
-          "start without a dashboard; stop the cluster with Ctrl-C or: ringside down",
-          .flag = &up.is_headless },
-        { "for", 0, "TIME", "stop the cluster after TIME", .time_ns = &up.duration_ns },
-        { "seed", 0, "S", "seed for random timeouts and link faults (default: the current time)",
-          .number = &cluster->seed, .high = UINT64_MAX },
-        { .table = shared.row },
-        server_option_row(&up.shared),
-        { .heading = "Output" },
-        { .table = exports.row },
-        { .heading = "Dashboard" },
-        { .table = display.row },
-        { .table = live.row },
-        { 0 },
-    };
-    if (options_parse(&syntax, rows, argc, argv) < 0) return EXIT_INPUT;
+    if (options_parse(&up_syntax, &up, argc, argv) < 0) return EXIT_INPUT;
     int code = run(&up);
     return event_log_close(up.config.log, "up", code);
 }

@@ -12,27 +12,34 @@ static err_t check_cluster(const char *name)
     return err;
 }
 
+static const struct option_row option_rows[] = {
+    { .heading = "Cluster" },
+    { NAME_OPTION(dashboard_options, name, NAME_HELP) },
+    { .heading = "Dashboard" },
+    { .table = dashboard_option_rows },
+    { .table = dashboard_live_option_rows },
+    { .heading = "Single frame" },
+    { .table = dashboard_dump_option_rows },
+    { 0 },
+};
+
+const struct syntax watch_syntax = {
+    "[NAME]",
+    "Open the dashboard on a running cluster.",
+    0,
+    2,
+    .examples = { "ringside watch", "ringside watch main --dump cluster" },
+    .options = option_rows,
+    .offer = OFFER_CLUSTERS,
+};
+
 int watch_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[NAME]", "Open the dashboard on a running cluster.", 0, 2,
-        .examples = { "ringside watch", "ringside watch main --dump cluster" }
-    };
     struct dashboard_options options = dashboard_defaults("watch");
-    const char *name = NULL;
-    const struct option_rows display = dashboard_option_rows(&options),
-                             live = dashboard_live_option_rows(&options),
-                             dump = dashboard_dump_option_rows(&options);
-    const struct option_row rows[] = {
-        { .heading = "Cluster" },   name_option_row(NAME_HELP, &name),
-        { .heading = "Dashboard" }, { .table = display.row },
-        { .table = live.row },      { .heading = "Single frame" },
-        { .table = dump.row },      { 0 },
-    };
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&watch_syntax, &options, argc, argv);
     if (first < 0) return EXIT_INPUT;
-    err_t err = dashboard_parse_view(&options, argc - first, argv + first, &name);
-    options.name = name != NULL ? name : NAME_DEFAULT;
+    err_t err = dashboard_parse_view(&options, argc - first, argv + first, &options.name);
+    if (options.name == NULL) options.name = NAME_DEFAULT;
     /* report a missing cluster before the dashboard takes over the terminal */
     if (err == ERR_OK) err = check_cluster(options.name);
     if (err != ERR_OK) return subcommand_fail("watch");

@@ -394,39 +394,33 @@ struct dashboard_options dashboard_defaults(const char *command)
                                        .recording_mib = RECORDING_MIB };
 }
 
-struct option_rows dashboard_option_rows(struct dashboard_options *options)
-{
-    return (struct option_rows){ {
-        { "colors", 0, "SCHEME", "auto (default), dark, light, 256, 8 or mono",
-          .parse = parse_scheme, .context = &options->scheme },
-        { "ascii", 0, NULL, "use only ASCII characters", .flag = &options->ascii },
-        { "fps", 0, "N", "frames per second, 1 to 60 (default: 20)",
-          .number32 = &options->frames_per_second, .low = 1, .high = 60 },
-    } };
-}
+const struct option_row dashboard_option_rows[] = {
+    { "colors", 0, "SCHEME", "auto (default), dark, light, 256, 8 or mono",
+      PARSES(dashboard_options, scheme, parse_scheme) },
+    { "ascii", 0, NULL, "use only ASCII characters", SETS_FLAG(dashboard_options, ascii) },
+    { "fps", 0, "N", "frames per second, 1 to 60 (default: 20)",
+      SETS_NUMBER(dashboard_options, frames_per_second, 1, 60) },
+    { 0 },
+};
 
-struct option_rows dashboard_live_option_rows(struct dashboard_options *options)
-{
-    return (struct option_rows){ {
-        { "record-minutes", 0, "N",
-          "keep the last N minutes so that you can go back in time, 1 to 1440 (default: 10)",
-          .number = &options->recording_minutes, .low = 1, .high = 1440 },
-        { "record-mib", 0, "M", "memory limit for the recording in MiB, 1 to 65536 (default: 64)",
-          .number = &options->recording_mib, .low = 1, .high = 65536 },
-    } };
-}
+const struct option_row dashboard_live_option_rows[] = {
+    { "record-minutes", 0, "N",
+      "keep the last N minutes so that you can go back in time, 1 to 1440 (default: 10)",
+      SETS_NUMBER(dashboard_options, recording_minutes, 1, 1440) },
+    { "record-mib", 0, "M", "memory limit for the recording in MiB, 1 to 65536 (default: 64)",
+      SETS_NUMBER(dashboard_options, recording_mib, 1, 65536) },
+    { 0 },
+};
 
-struct option_rows dashboard_dump_option_rows(struct dashboard_options *options)
-{
-    return (struct option_rows){ {
-        { "dump", 0, "VIEW",
-          "print one frame as text and exit; VIEW is a pane, for example cluster",
-          .parse = parse_view, .context = options, .is_value_optional = true },
-        { "svg", 0, "VIEW", "print one frame as an SVG image and exit", .flag = &options->frame.svg,
-          .parse = parse_view, .context = options, .is_value_optional = true },
-        { "keys", 0, "KEYS", "press KEYS before printing the frame, for example 2z",
-          .text = &options->frame.keys },
-        { "size", 0, "CxR", "columns and rows of the printed frame (default: 80x24)",
-          .parse = parse_size, .context = &options->frame },
-    } };
-}
+const struct option_row dashboard_dump_option_rows[] = {
+    { "dump", 0, "VIEW", "print one frame as text and exit; VIEW is a pane, for example cluster",
+      .parse = parse_view, .is_value_optional = true, .offer = OFFER_PANES },
+    { "svg", 0, "VIEW", "print one frame as an SVG image and exit",
+      SETS_FLAG(dashboard_options, frame.svg), .parse = parse_view, .is_value_optional = true,
+      .offer = OFFER_PANES },
+    { "keys", 0, "KEYS", "press KEYS before printing the frame, for example 2z",
+      SETS_TEXT(dashboard_options, frame.keys) },
+    { "size", 0, "CxR", "columns and rows of the printed frame (default: 80x24)",
+      PARSES(dashboard_options, frame, parse_size) },
+    { 0 },
+};

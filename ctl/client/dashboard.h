@@ -32,9 +32,9 @@ struct dashboard_options {
 struct dashboard_options dashboard_defaults(const char *command);
 /* Option tables, in order: common dashboard options, options for live clusters only, and options
  * for printing a single frame. */
-struct option_rows dashboard_option_rows(struct dashboard_options *options);
-struct option_rows dashboard_live_option_rows(struct dashboard_options *options);
-struct option_rows dashboard_dump_option_rows(struct dashboard_options *options);
+extern const struct option_row dashboard_option_rows[];
+extern const struct option_row dashboard_live_option_rows[];
+extern const struct option_row dashboard_dump_option_rows[];
 /* Fork a dashboard for the cluster `options->name`. If the dashboard crashes, the parent restores
  * the terminal. Return -1 if fork fails. */
 pid_t dashboard_fork(const struct dashboard_options *options);

@@ -17,29 +17,28 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { OPTIONS_MAX = 64, HEADINGS_MAX = 12, KEY_FIRST = 1000 };
+enum { KEY_ARGUMENT = 1 /* getopt's key for a positional argument */, KEY_FIRST = 1000 };
 
-/* The options of the current subcommand, followed by an empty row. */
-static struct option_row options[OPTIONS_MAX + 1];
-static size_t option_count;
-/* The headings of the help. Group N, starting at 1, has headings[N - 1]. */
-static const char *headings[HEADINGS_MAX];
-static int groups[OPTIONS_MAX]; /* the group of each option */
-static int heading_count, current_group;
-static const struct syntax *current_syntax;
-/* the last value of each option, or NULL */
-static const char *values[OPTIONS_MAX];
-/* if true, options_parse fills these tables and returns without parsing */
-static bool is_listing_only;
+struct parser {
+    struct option_list list;
+    char *target;
+    const char *values[OPTIONS_MAX]; /* the last value of each option, or NULL */
+    char **arguments;                /* the positional ones */
+    int argument_count;
+    bool wants_help;
+};
 
-static void start_group(const char *heading)
+/* ---- tables ---- */
+
+/* Return the list's own pointer to this heading, so that groups can be compared with ==. */
+static const char *add_heading(struct option_list *list, const char *heading)
 {
-    int index = 0;
-    while (index < heading_count && strcmp(headings[index], heading) != 0) index++;
+    for (size_t i = 0; i < list->heading_count; i++)
+        if (strcmp(list->headings[i], heading) == 0) return list->headings[i];
 
-    CHECK(index < HEADINGS_MAX);
-    if (index == heading_count) headings[heading_count++] = heading;
-    current_group = index + 1;
+    CHECK(list->heading_count < OPTION_HEADINGS_MAX);
+    list->headings[list->heading_count++] = heading;
+    return heading;
 }
 
 static bool ends_table(const struct option_row *row)
@@ -47,52 +46,44 @@ static bool ends_table(const struct option_row *row)
     return row == NULL || (row->name == NULL && row->table == NULL && row->heading == NULL);
 }
 
-static void list_options(const struct option_row *row)
+static void add_option(struct option_list *list, struct option_row option)
+{
+    for (struct option_row *known = list->rows; known->name != NULL; known++) {
+        if (strcmp(known->name, option.name) != 0) continue;
+
+        CHECK(known->parse != NULL);
+        CHECK(option.help == NULL);
+        known->parse = option.parse;
+        known->offset = option.offset;
+        return;
+    }
+
+    CHECK(list->count < OPTIONS_MAX);
+    list->rows[list->count++] = option;
+}
+
+/* The table's struct begins at the offset `base`. *heading is that of the current group. */
+static void add_table(struct option_list *list, const struct option_row *row, size_t base,
+                      const char **heading)
 {
     for (; !ends_table(row); row++) {
-        if (row->heading != NULL) start_group(row->heading);
-        if (row->table != NULL) list_options(row->table);
+        if (row->heading != NULL) *heading = add_heading(list, row->heading);
+        if (row->table != NULL) add_table(list, row->table, base + row->offset, heading);
         if (row->name == NULL) continue;
 
-        if (heading_count == 0) start_group("Options");
-        CHECK(option_count < OPTIONS_MAX);
-        values[option_count] = NULL;
-        groups[option_count] = current_group;
-        options[option_count++] = *row;
+        struct option_row option = *row;
+        option.heading = add_heading(list, *heading);
+        option.offset += base;
+        option.flag_offset += base;
+        add_option(list, option);
     }
-    options[option_count] = (struct option_row){ 0 };
 }
 
-const struct option_row *options_list(int (*run)(int argc, char **argv), const char *name)
+void options_list(const struct syntax *syntax, struct option_list *list)
 {
-    char copy[32], *argv[] = { copy, NULL };
-    snprintf(copy, sizeof(copy), "%s", name);
-    is_listing_only = true;
-    run(1, argv);
-    is_listing_only = false;
-    return options;
-}
-
-/* ---- values that look like options: "skew -5%", "put balance -5" ---- */
-
-/* replaces a value's leading minus sign, so that getopt does not take it for an option */
-enum { MASK = '\001' };
-/* The arguments whose minus sign was replaced with MASK. They are tracked here because an argument
- * may already contain MASK. */
-static char **masked;
-static int masked_count;
-
-static void mask(char *argument)
-{
-    if (argument[0] != '-' || !isdigit((unsigned char)argument[1])) return;
-    argument[0] = MASK;
-    masked[masked_count++] = argument;
-}
-
-static void unmask(char *argument)
-{
-    for (int i = 0; i < masked_count; i++)
-        if (masked[i] == argument) argument[0] = '-';
+    const char *heading = "Options";
+    *list = (struct option_list){ 0 };
+    add_table(list, syntax->options, 0, &heading);
 }
 
 /* ---- values ---- */
@@ -154,33 +145,43 @@ err_t output_write(const char *option, const char *path, const char *text)
     return ok ? ERR_OK : err_set(ERR_SYSTEM, "%s %s: %s", option, path, strerror(errno));
 }
 
-static err_t set_option(const struct option_row *row, const char *value)
+static err_t set_output(const char *name, const char *value, const char **path)
 {
-    char name[32];
-    uint64_t number = 0;
-    err_t err = ERR_OK;
-    snprintf(name, sizeof(name), "--%s", row->name);
-    if (row->flag != NULL) *row->flag = true;
-    if (value == NULL) return row->parse != NULL ? row->parse(NULL, row->context) : ERR_OK;
-    if (row->output != NULL && value[0] == '-' && value[1] != '\0')
+    if (value[0] == '-' && value[1] != '\0')
         return err_set(ERR_INPUT, "invalid %s '%.64s' (expected a file name, such as ./%.64s)",
                        name, value, value);
 
-    if (row->text != NULL) *row->text = value;
-    if (row->output != NULL) {
-        *row->output = value;
-        err = check_output(name, value);
+    *path = value;
+    return check_output(name, value);
+}
+
+static err_t set_variable(const struct option_row *row, const char *value, void *variable)
+{
+    if (row->parse != NULL) return row->parse(value, variable);
+    if (value == NULL) return ERR_OK;
+
+    char name[32];
+    uint64_t number;
+    snprintf(name, sizeof(name), "--%s", row->name);
+
+    switch (row->type) {
+    case OPTION_UNTYPED: break;
+    case OPTION_TEXT: *(const char **)variable = value; break;
+    case OPTION_OUTPUT: return set_output(name, value, variable);
+    case OPTION_TIME:
+        if (time_parse(value, variable) == ERR_OK) break;
+        return err_set(ERR_INPUT, "invalid %s '%.64s' (expected a time such as 300ms, 1.5s or 2m)",
+                       name, value);
+    case OPTION_BYTES:
+        if (size_parse(value, variable) == ERR_OK) break;
+        return err_prefix(ERR_INPUT, "%s", name);
+    case OPTION_UINT32:
+        if (number_parse(name, value, row->low, row->high, &number) != ERR_OK) return ERR_INPUT;
+        *(uint32_t *)variable = (uint32_t)number;
+        break;
+    case OPTION_UINT64: return number_parse(name, value, row->low, row->high, variable);
     }
-    if (row->number != NULL || row->number32 != NULL)
-        err = number_parse(name, value, row->low, row->high, &number);
-    if (row->number != NULL) *row->number = number;
-    if (row->number32 != NULL) *row->number32 = (uint32_t)number;
-    if (row->bytes != NULL && (err = size_parse(value, row->bytes)) != ERR_OK)
-        err_prefix(err, "%s", name);
-    if (row->time_ns != NULL && time_parse(value, row->time_ns) != ERR_OK)
-        err = err_set(ERR_INPUT, "invalid %s '%.64s' (expected a time such as 300ms, 1.5s or 2m)",
-                      name, value);
-    return err == ERR_OK && row->parse != NULL ? row->parse(value, row->context) : err;
+    return ERR_OK;
 }
 
 /* ---- help ---- */
@@ -229,18 +230,21 @@ static void print_usage(const char *title, const char *arguments)
     } while (*arguments++ != '\0');
 }
 
-static _Noreturn void print_help(const char *title)
+void options_print_help(const struct syntax *syntax, const char *name)
 {
-    const struct syntax *syntax = current_syntax;
-    print_usage(title, syntax->arguments != NULL ? syntax->arguments : "");
+    print_usage(subcommand_title(name), syntax->arguments != NULL ? syntax->arguments : "");
     print_wrapped(syntax->description, 0);
 
-    start_group(heading_count <= 1 ? "Options" : "Other options");
-    for (int group = 1; group <= heading_count; group++) {
-        printf("\n%s:\n", headings[group - 1]);
-        for (size_t i = 0; i < option_count; i++)
-            if (groups[i] == group) print_option(&options[i]);
-        if (group == current_group)
+    struct option_list list;
+    options_list(syntax, &list);
+    const char *help_heading =
+        add_heading(&list, list.heading_count <= 1 ? "Options" : "Other options");
+    for (size_t group = 0; group < list.heading_count; group++) {
+        const char *heading = list.headings[group];
+        printf("\n%s:\n", heading);
+        for (size_t i = 0; i < list.count; i++)
+            if (list.rows[i].heading == heading) print_option(&list.rows[i]);
+        if (heading == help_heading)
             print_option(&(struct option_row){ "help", 'h', .help = "print this help" });
     }
 
@@ -253,86 +257,98 @@ static _Noreturn void print_help(const char *title)
     printf("\nExamples:\n");
     for (size_t i = 0; i < COUNT(syntax->examples) && syntax->examples[i] != NULL; i++)
         printf("  %s\n", syntax->examples[i]);
-    exit(output_finish(EXIT_OK));
 }
 
 /* ---- parsing ---- */
 
 /* An option without a letter has the key KEY_FIRST plus its index. */
-static int key_of(size_t index)
+static int key_of(const struct option_list *list, size_t index)
 {
-    return options[index].letter != 0 ? options[index].letter : KEY_FIRST + (int)index;
+    return list->rows[index].letter != 0 ? list->rows[index].letter : KEY_FIRST + (int)index;
 }
 
-static int next_key(int argc, char **argv)
+static bool is_negative_number(const char *word)
 {
-    struct option names[OPTIONS_MAX + 1] = { 0 };
-    char letters[3 * OPTIONS_MAX + 2];
-    struct out out = { letters, sizeof(letters), 0 };
-    out_add(&out, "h");
+    return word[0] == '-' && isdigit((unsigned char)word[1]);
+}
 
-    for (size_t i = 0; i < option_count; i++) {
-        const struct option_row *row = &options[i];
+static int next_key(const struct option_list *list, int argc, char **argv)
+{
+    if (optind < argc && is_negative_number(argv[optind])) { /* as in "skew -5%" */
+        optarg = argv[optind++];
+        return KEY_ARGUMENT;
+    }
+
+    struct option names[OPTIONS_MAX + 1] = { 0 };
+    char letters[3 * OPTIONS_MAX + 3];
+    struct out out = { letters, sizeof(letters), 0 };
+    out_add(&out, "-h"); /* with "-", getopt reads all words in their order */
+
+    for (size_t i = 0; i < list->count; i++) {
+        const struct option_row *row = &list->rows[i];
         int has_value = row->value != NULL ? required_argument : no_argument;
         if (row->is_value_optional) has_value = optional_argument;
 
-        names[i] = (struct option){ row->name, has_value, NULL, key_of(i) };
+        names[i] = (struct option){ row->name, has_value, NULL, key_of(list, i) };
         if (row->letter != 0) out_add(&out, "%c%.*s", row->letter, has_value, "::");
     }
     return getopt_long(argc, argv, letters, names, NULL);
 }
 
 /* Return true if `word` is one of the long options, with or without a value. */
-static bool is_option(const char *word)
+static bool is_option(const struct option_list *list, const char *word)
 {
     if (strncmp(word, "--", 2) != 0) return false;
 
     const char *name = word + 2;
     size_t length = strcspn(name, "=");
-    for (const struct option_row *row = options; row->name != NULL; row++)
+    for (const struct option_row *row = list->rows; row->name != NULL; row++)
         if (strlen(row->name) == length && strncmp(row->name, name, length) == 0) return true;
     return false;
 }
 
 /* Set the option that getopt has just read. It takes any next word for the value. */
-static err_t take_option(size_t index, char **argv)
+static err_t take_option(struct parser *parser, size_t index, char **argv)
 {
-    const struct option_row *row = &options[index];
+    const struct option_row *row = &parser->list.rows[index];
     bool is_next_word = optarg != NULL && optarg == argv[optind - 1];
-    if (is_next_word && is_option(optarg)) {
+    if (is_next_word && is_option(&parser->list, optarg)) {
         optind--;
         return err_set(ERR_INPUT, "--%s lacks its value (expected %s before %.64s)", row->name,
                        row->value, optarg);
     }
 
-    err_t err = set_option(row, optarg);
-    values[index] = row->output != NULL ? *row->output : optarg;
+    if (row->has_flag) *(bool *)(parser->target + row->flag_offset) = true;
+    void *variable = parser->target + row->offset;
+    err_t err = set_variable(row, optarg, variable);
+    parser->values[index] = row->type == OPTION_OUTPUT ? *(const char **)variable : optarg;
     return err;
 }
 
 /* Report only the first mistake, but read on, so that all outputs and inputs are known. */
-static bool parse_options(const char *name, int argc, char **argv)
+static bool parse_options(struct parser *parser, const char *name, int argc, char **argv)
 {
-    bool is_valid = true, wants_help = false;
-    optind = 0; /* start over */
+    const struct option_list *list = &parser->list;
+    bool is_valid = true;
+    optind = 0;
+    getopt(1, argv, "-"); /* start over, without reading a word */
     opterr = true;
 
-    for (int key; (key = next_key(argc, argv)) != -1; opterr = is_valid) {
-        wants_help |= key == 'h';         /* it may be the start of a mistake, such as -html */
+    for (int key; (key = next_key(list, argc, argv)) != -1; opterr = is_valid) {
+        parser->wants_help |= key == 'h'; /* it may be the start of a mistake, such as -html */
         if (key == '?') is_valid = false; /* getopt has reported it */
-        if (optarg != NULL) unmask(optarg);
+        if (key == KEY_ARGUMENT) parser->arguments[parser->argument_count++] = optarg;
 
-        for (size_t i = 0; i < option_count; i++) {
-            if (key_of(i) != key || take_option(i, argv) == ERR_OK) continue;
+        for (size_t i = 0; i < list->count; i++) {
+            if (key_of(list, i) != key || take_option(parser, i, argv) == ERR_OK) continue;
 
             if (is_valid) subcommand_fail(name);
             is_valid = false;
         }
     }
 
-    if (wants_help && is_valid) print_help(argv[0]);
-
-    for (int i = optind; i < argc; i++) unmask(argv[i]);
+    /* the words after "--" */
+    while (optind < argc) parser->arguments[parser->argument_count++] = argv[optind++];
     return is_valid;
 }
 
@@ -350,20 +366,22 @@ static bool check_count(const struct syntax *syntax, const char *name, int count
 
 /* Return true if no output replaces a file that is needed. Unset only those that would, so that the
  * caller can still replace an old result. Any argument may name an input. */
-static bool check_outputs(int count, char **arguments)
+static bool check_outputs(const struct parser *parser)
 {
+    int count = parser->argument_count;
     struct named_file outputs[OPTIONS_MAX];
     const char **variables[OPTIONS_MAX];
     struct named_file *inputs = xcalloc(OPTIONS_MAX + (size_t)count, sizeof(*inputs));
     size_t output_count = 0, input_count = 0;
-    for (int i = 0; i < count; i++) inputs[input_count++].path = arguments[i];
+    for (int i = 0; i < count; i++) inputs[input_count++].path = parser->arguments[i];
 
-    for (size_t i = 0; i < option_count; i++) {
-        const struct named_file file = { options[i].name, values[i], options[i].signature };
-        if (file.path != NULL && options[i].is_input) inputs[input_count++] = file;
-        if (file.path == NULL || options[i].output == NULL) continue;
+    for (size_t i = 0; i < parser->list.count; i++) {
+        const struct option_row *row = &parser->list.rows[i];
+        const struct named_file file = { row->name, parser->values[i], row->signature };
+        if (file.path != NULL && row->is_input) inputs[input_count++] = file;
+        if (file.path == NULL || row->type != OPTION_OUTPUT) continue;
 
-        variables[output_count] = options[i].output;
+        variables[output_count] = (const char **)(parser->target + row->offset);
         outputs[output_count++] = file;
     }
 
@@ -380,34 +398,40 @@ static bool check_outputs(int count, char **arguments)
     return are_safe;
 }
 
-int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc, char **argv)
+static _Noreturn void exit_with_help(const struct syntax *syntax, const char *name)
 {
-    current_syntax = syntax;
-    option_count = 0;
-    heading_count = 0;
-    list_options(rows);
-    if (is_listing_only) return -1;
+    options_print_help(syntax, name);
+    exit(output_finish(EXIT_OK));
+}
 
-    char *name = argv[0], full[64];
-    snprintf(full, sizeof(full), "%s", subcommand_title(name));
-    masked = xcalloc((size_t)argc, sizeof(*masked));
-    masked_count = 0;
+int options_parse(const struct syntax *syntax, void *target, int argc, char **argv)
+{
+    char *name = argv[0];
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
-        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-?") == 0) print_help(full);
+        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-?") == 0)
+            exit_with_help(syntax, name);
         if (strcmp(argv[i], "--version") == 0) {
             printf("ringside " RINGSIDE_VERSION "\n");
             exit(output_finish(EXIT_OK));
         }
-        mask(argv[i]);
     }
-    argv[0] = full;
-    bool has_valid_options = parse_options(name, argc, argv);
-    argv[0] = name;
-    free(masked);
 
-    int first = optind;
-    bool has_safe_outputs = check_outputs(argc - first, argv + first);
+    struct parser parser = { .target = target, .arguments = xcalloc((size_t)argc, sizeof(*argv)) };
+    options_list(syntax, &parser.list);
+
+    char title[64];
+    snprintf(title, sizeof(title), "%s", subcommand_title(name));
+    argv[0] = title; /* getopt's errors begin with it */
+    bool has_valid_options = parse_options(&parser, name, argc, argv);
+    argv[0] = name;
+    bool has_safe_outputs = check_outputs(&parser);
+
+    int first = argc - parser.argument_count;
+    for (int i = first; i < argc; i++) argv[i] = parser.arguments[i - first];
+    free(parser.arguments);
+
     if (!has_valid_options) return -1;
+    if (parser.wants_help) exit_with_help(syntax, name);
     if (has_safe_outputs && check_count(syntax, name, argc - first, argv + first)) return first;
 
     subcommand_fail(name);

@@ -1,5 +1,6 @@
 /* ctl/options/options.h - parses the command line of a subcommand from a table of options.
  * Owns   the format of the table, --help, --version, and the one-line error message for bad input.
+ *        The tables are constant, so completion and the man page also read them.
  * Leaves options that several subcommands share to ctl/options/shared_options.h. */
 #ifndef CTL_OPTIONS_OPTIONS_H
 #define CTL_OPTIONS_OPTIONS_H
@@ -8,60 +9,121 @@
 #include "ctl/options/output_guard.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
-/* An option, a heading or a nested table. An empty row terminates a table of options. */
+enum { OPTIONS_MAX = 64, OPTION_HEADINGS_MAX = 12 };
+
+enum option_type {
+    OPTION_UNTYPED,
+    OPTION_TEXT,
+    OPTION_OUTPUT,
+    OPTION_TIME,
+    OPTION_BYTES,
+    OPTION_UINT32,
+    OPTION_UINT64,
+};
+/* What a shell offers for a value or an argument (ctl/completion.c). */
+enum offer {
+    OFFER_NOTHING,
+    OFFER_FILES,
+    OFFER_KEYWORDS, /* those in its grammar, such as on|off */
+    OFFER_CLUSTERS,
+    OFFER_PANES,
+    OFFER_HELP_TOPICS,
+    OFFER_BUGS,
+    OFFER_PRESETS,
+    OFFER_LESSONS,
+    OFFER_FORMATS,
+    OFFER_LOG_TOPICS,
+    OFFER_VERBS,
+};
+
+/* An option, a heading or a nested table. An empty row terminates a table of options. A row
+ * that repeats an earlier name only gives that option another parser. */
 struct option_row {
     const char *name;  /* the long name, without "--" */
     int letter;        /* the short option letter, or 0 */
     const char *value; /* name of the option's value in the help, or NULL if it has no value */
     const char *help;
-    /* Pointers to the variables that the option sets, or NULL. */
-    bool *flag;        /* set to true if the option is given */
-    const char **text; /* set to the option's value */
-    /* Set to the value, which must be a writable path, or - for standard output. It replaces only
-     * a file that begins with `signature` (ctl/options/output_guard.h). */
-    const char **output;
-    const char *signature;
-    uint64_t *time_ns; /* a time such as 300ms */
-    uint64_t *bytes;   /* a size such as 512M */
-    uint64_t *number;  /* a whole number from `low` to `high` */
-    uint32_t *number32;
-    uint64_t low, high;
-    /* custom parser for the value; on failure, it calls err_set() and returns the error */
-    err_t (*parse)(const char *value, void *context);
-    void *context;
+    enum offer offer;
     /* the value is optional; if it is omitted, `parse` gets NULL */
     bool is_value_optional;
     bool is_input; /* the value is a path or a shell command, whose files no output may replace */
-    /* Insert all rows of another table here. The other members of this row must be unset. */
-    const struct option_row *table;
     /* Start a group in the help. It lasts until the next heading, also across nested tables. Groups
      * with equal headings are merged. The other members of this row must be unset. */
     const char *heading;
+
+    /* The macros below set these. Offsets refer to the struct that the table fills. */
+    enum option_type type;
+    bool has_flag;
+    size_t offset, flag_offset;
+    const char *signature;
+    uint64_t low, high;
+    /* Gets the member of PARSES(), or else the whole struct. On failure, it calls err_set(). */
+    err_t (*parse)(const char *value, void *context);
+    const struct option_row *table;
 };
-/* A table of options, wrapped in a struct so that a function can return it. */
-struct option_rows {
-    struct option_row row[16];
-};
+
+/* Each macro names a member of `struct owner`. Except in PARSES(), the compiler checks its type. */
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
+#define OPTION_MEMBER(owner, member) (((struct owner *)0)->member)
+#define OPTION_OFFSET(owner, member, type)                                                         \
+    _Generic(OPTION_MEMBER(owner, member), type : offsetof(struct owner, member))
+
+/* Set a bool if the option is given. One of the other macros may follow. */
+#define SETS_FLAG(owner, member) .has_flag = true, .flag_offset = OPTION_OFFSET(owner, member, bool)
+#define SETS_TEXT(owner, member)                                                                   \
+    .type = OPTION_TEXT, .offset = OPTION_OFFSET(owner, member, const char *)
+/* A writable path, or - for standard output. It replaces only a file that begins with `start`
+ * (ctl/options/output_guard.h). */
+#define SETS_OUTPUT(owner, member, start)                                                          \
+    .type = OPTION_OUTPUT, .offset = OPTION_OFFSET(owner, member, const char *),                   \
+    .signature = (start), .offer = OFFER_FILES
+/* A time such as 300ms, in nanoseconds. */
+#define SETS_TIME(owner, member)                                                                   \
+    .type = OPTION_TIME, .offset = OPTION_OFFSET(owner, member, uint64_t)
+/* A size such as 512M. */
+#define SETS_BYTES(owner, member)                                                                  \
+    .type = OPTION_BYTES, .offset = OPTION_OFFSET(owner, member, uint64_t)
+#define SETS_NUMBER(owner, member, lowest, highest)                                                \
+    .type = _Generic(OPTION_MEMBER(owner, member), uint32_t                                        \
+                     : OPTION_UINT32, uint64_t                                                     \
+                     : OPTION_UINT64),                                                             \
+    .offset = offsetof(struct owner, member), .low = (lowest), .high = (highest)
+#define PARSES(owner, member, parser) .parse = (parser), .offset = offsetof(struct owner, member)
+/* Insert `rows`, which fill a `struct inner`. A table for the same struct needs only `.table`. */
+#define INCLUDES(owner, member, inner, rows)                                                       \
+    .table = (rows), .offset = OPTION_OFFSET(owner, member, struct inner)
+/* NOLINTEND(bugprone-macro-parentheses) */
+
 struct syntax {
     /* the arguments as shown in the help, such as "[NAME]", or NULL if there are none */
     const char *arguments;
     const char *description; /* text after \v appears at the end of the help */
     int min_arguments, max_arguments;
-    const char *examples[3]; /* two or three shell commands, for the end of the help */
+    const char *examples[3];          /* two or three shell commands, for the end of the help */
+    const struct option_row *options; /* or NULL */
+    enum offer offer;                 /* for the arguments */
 };
 
-/* Parse argv[1..]; argv[0] is the subcommand's name. `rows` is NULL if there are no options. Set
- * the options' variables, move the positional arguments to the end, and return the index of the
+/* The options of a table and of its nested tables. All offsets refer to the outermost struct. */
+struct option_list {
+    struct option_row rows[OPTIONS_MAX + 1]; /* each with its heading; an empty row follows */
+    size_t count;
+    const char *headings[OPTION_HEADINGS_MAX];
+    size_t heading_count;
+};
+void options_list(const struct syntax *syntax, struct option_list *list);
+
+/* Parse argv[1..]; argv[0] is the subcommand's name. Fill `target`, the struct that the
+ * table is for, copy the positional arguments to the end, and return the index of the
  * first one. `-h`, `--help` and `--version` print their text and exit. If the input is bad, print
  * one line to stderr and return -1. The variables of outputs are then set only if it is safe to
  * replace their files. */
-int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc,
-                  char **argv);
-/* Return the options of a subcommand as one flat table, without running it. Only their names,
- * letters, values and help are valid. The next call overwrites them. */
-const struct option_row *options_list(int (*run)(int argc, char **argv), const char *name);
+int options_parse(const struct syntax *syntax, void *target, int argc, char **argv);
+/* Print the help of the subcommand `name`. */
+void options_print_help(const struct syntax *syntax, const char *name);
 
 /* Keep standard output for output_write(). All other output then goes to standard error. */
 err_t output_reserve_stdout(void);

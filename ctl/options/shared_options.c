@@ -74,58 +74,39 @@ static err_t parse_part(const char *text, void *context)
     return err_set(ERR_INPUT, "invalid --part '%.64s' (expected A, B, C or D)", text);
 }
 
-static err_t parse_name(const char *text, void *context)
+err_t cluster_name_parse(const char *text, void *context)
 {
     const char **name = context;
     *name = text;
     return cluster_name_check(text);
 }
 
-static struct option_row node_option_row(struct shared_options *options)
-{
-    return (struct option_row){
-        "node",
-        0,
-        "COMMAND",
-        "run COMMAND as each peer: your own Raft, in any language (docs/node-protocol.md)",
-        .is_input = true,
-        .parse = parse_node,
-        .context = options
-    };
-}
+const struct option_row server_option_rows[] = {
+    { "server", 0, "COMMAND",
+      "run COMMAND in each peer's own network, to test an unmodified server (docs/servers.md)",
+      .is_input = true, .parse = parse_server },
+    { 0 },
+};
 
-struct option_row server_option_row(struct shared_options *options)
-{
-    return (struct option_row){
-        "server",
-        0,
-        "COMMAND",
-        "run COMMAND in each peer's own network, to test an unmodified server (docs/servers.md)",
-        .is_input = true,
-        .parse = parse_server,
-        .context = options
-    };
-}
-
-struct option_rows node_option_rows(struct shared_options *options)
-{
-    return (struct option_rows){ {
-        node_option_row(options),
-        { "course", 0, "DIR",
-          "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
-          .is_input = true, .parse = parse_course, .context = options },
-        { "part", 0, "PART",
-          "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
-          "default)",
-          .parse = parse_part, .context = &options->subject.part },
-        { "go", 0, "DIR",
-          "build the adapter for a Go library in DIR, and run it as each peer "
-          "(docs/testing-a-library.md)",
-          .is_input = true, .parse = parse_go, .context = options },
-        { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments", .is_input = true,
-          .text = &options->subject.arguments },
-    } };
-}
+const struct option_row node_option_rows[] = {
+    { "node", 0, "COMMAND",
+      "run COMMAND as each peer: your own Raft, in any language (docs/node-protocol.md)",
+      .is_input = true, .parse = parse_node },
+    { "course", 0, "DIR",
+      "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
+      .is_input = true, .parse = parse_course, .offer = OFFER_FILES },
+    { "part", 0, "PART",
+      "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
+      "default)",
+      PARSES(shared_options, subject.part, parse_part) },
+    { "go", 0, "DIR",
+      "build the adapter for a Go library in DIR, and run it as each peer "
+      "(docs/testing-a-library.md)",
+      .is_input = true, .parse = parse_go, .offer = OFFER_FILES },
+    { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments", .is_input = true,
+      SETS_TEXT(shared_options, subject.arguments) },
+    { 0 },
+};
 
 err_t shared_options_check_node(const struct shared_options *options)
 {
@@ -209,45 +190,20 @@ const char *rerun_options_text(const struct shared_options *options)
     return text;
 }
 
-static err_t parse_ignore(const char *name, void *ignored)
-{
-    if (failure_id_check(name) != ERR_OK) return err_prefix(ERR_INPUT, "--ignore");
-    if (ignore_list_add(ignored, name) != NULL) return ERR_OK;
-    return err_set(ERR_INPUT, "--ignore accepts at most %d names", IGNORED_MAX);
-}
-
-struct option_row ignore_option_row(struct ignore_list *ignored)
-{
-    return (struct option_row){
-        "ignore",
-        0,
-        "NAME",
-        "count a rule or a known failure's ID instead of failing; can be repeated",
-        .parse = parse_ignore,
-        .context = ignored
-    };
-}
-
-struct option_rows shared_option_rows(struct shared_options *options)
-{
-    const struct option_rows node = node_option_rows(options);
-    return (struct option_rows){ {
-        { .heading = "Output" },
-        { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
-          .output = &options->log_path, .signature = LOG_SIGNATURE },
-        { "topics", 0, "LIST", TOPICS_HELP, .parse = parse_topics, .context = &options->topics },
-        { "record", 0, "FILE", "save a recording to FILE at the end, for ringside play",
-          .output = &options->record_path, .signature = RECORDING_SIGNATURE },
-        { .heading = "What to test" },
-        { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
-          .parse = parse_bug, .context = &options->bug },
-        node.row[0],
-        node.row[1],
-        node.row[2],
-        node.row[3],
-        node.row[4],
-    } };
-}
+const struct option_row shared_option_rows[] = {
+    { .heading = "Output" },
+    { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
+      SETS_OUTPUT(shared_options, log_path, LOG_SIGNATURE) },
+    { "topics", 0, "LIST", TOPICS_HELP, PARSES(shared_options, topics, parse_topics),
+      .offer = OFFER_LOG_TOPICS },
+    { "record", 0, "FILE", "save a recording to FILE at the end, for ringside play",
+      SETS_OUTPUT(shared_options, record_path, RECORDING_SIGNATURE) },
+    { .heading = "What to test" },
+    { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
+      PARSES(shared_options, bug, parse_bug), .offer = OFFER_BUGS },
+    { .table = node_option_rows },
+    { 0 },
+};
 
 const char *single_plan_option(const struct shared_options *options)
 {
@@ -260,57 +216,35 @@ const char *output_option(const struct shared_options *options)
     return options->log_path != NULL ? "--log" : single_plan_option(options);
 }
 
-struct option_row html_option_row(struct export_options *exports)
-{
-    return (struct option_row){ "html",
-                                0,
-                                "FILE",
-                                "write a web page to FILE that plays the run in any browser",
-                                .output = &exports->html,
-                                .signature = HTML_SIGNATURE };
-}
+const struct option_row export_player_option_rows[] = {
+    { "html", 0, "FILE", "write a web page to FILE that plays the run in any browser",
+      SETS_OUTPUT(export_options, html, HTML_SIGNATURE) },
+    { "cast", 0, "FILE", "write an asciicast to FILE, for asciinema play",
+      SETS_OUTPUT(export_options, cast, CAST_SIGNATURE) },
+    { 0 },
+};
 
-struct option_row cast_option_row(struct export_options *exports)
-{
-    return (struct option_row){ "cast",
-                                0,
-                                "FILE",
-                                "write an asciicast to FILE, for asciinema play",
-                                .output = &exports->cast,
-                                .signature = CAST_SIGNATURE };
-}
+const struct option_row export_range_option_rows[] = {
+    { "from", 0, "TIME", "start the exported files at TIME", SETS_TIME(export_options, from_ns) },
+    { "to", 0, "TIME", "end the exported files at TIME", SETS_TIME(export_options, to_ns) },
+    { 0 },
+};
 
-struct option_row from_option_row(struct export_options *exports)
-{
-    return (struct option_row){ "from", 0, "TIME", "start the exported files at TIME",
-                                .time_ns = &exports->from_ns };
-}
-
-struct option_row to_option_row(struct export_options *exports)
-{
-    return (struct option_row){ "to", 0, "TIME", "end the exported files at TIME",
-                                .time_ns = &exports->to_ns };
-}
-
-struct option_rows export_option_rows(struct export_options *exports)
-{
-    return (struct option_rows){ {
-        html_option_row(exports),
-        cast_option_row(exports),
-        { "lanes", 0, "FILE",
-          "write a space-time diagram of all messages to FILE; - is standard output",
-          .output = &exports->lanes, .signature = LANES_SIGNATURE },
-        { "format", 0, "NAME",
-          "format of --lanes: " CHART_FORMATS
-          " (default: depends on FILE's suffix: .svg, .shiviz or .json; otherwise text)",
-          .text = &exports->format },
-        { "phases", 0, "FILE",
-          "write the commit rate and latency after each fault to FILE; - is standard output",
-          .output = &exports->phases, .signature = PHASES_SIGNATURE },
-        from_option_row(exports),
-        to_option_row(exports),
-    } };
-}
+const struct option_row export_option_rows[] = {
+    { .table = export_player_option_rows },
+    { "lanes", 0, "FILE",
+      "write a space-time diagram of all messages to FILE; - is standard output",
+      SETS_OUTPUT(export_options, lanes, LANES_SIGNATURE) },
+    { "format", 0, "NAME",
+      "format of --lanes: " CHART_FORMATS
+      " (default: depends on FILE's suffix: .svg, .shiviz or .json; otherwise text)",
+      SETS_TEXT(export_options, format), .offer = OFFER_FORMATS },
+    { "phases", 0, "FILE",
+      "write the commit rate and latency after each fault to FILE; - is standard output",
+      SETS_OUTPUT(export_options, phases, PHASES_SIGNATURE) },
+    { .table = export_range_option_rows },
+    { 0 },
+};
 
 err_t export_options_check(const struct export_options *exports)
 {
@@ -320,9 +254,4 @@ err_t export_options_check(const struct export_options *exports)
         return err_set(ERR_INPUT, "--to must be later than --from");
     if (exports->lanes != NULL) return chart_check(exports->lanes, exports->format);
     return exports->format == NULL ? ERR_OK : err_set(ERR_INPUT, "--format requires --lanes");
-}
-
-struct option_row name_option_row(const char *help, const char **name)
-{
-    return (struct option_row){ "name", 'N', "NAME", help, .parse = parse_name, .context = name };
 }

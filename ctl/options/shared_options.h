@@ -27,16 +27,15 @@ struct shared_options {
     unsigned chosen_kinds;      /* a bit for each enum subject_kind that an option has selected */
     struct ignore_list ignored; /* only for run and sim */
 };
-struct option_rows shared_option_rows(struct shared_options *options);
-struct option_row server_option_row(struct shared_options *options);
-struct option_row ignore_option_row(struct ignore_list *ignored);
+extern const struct option_row shared_option_rows[];
+extern const struct option_row server_option_rows[];
 /* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
 const char *single_plan_option(const struct shared_options *options);
 /* The same for every option that writes a run to a file, which also includes --log. */
 const char *output_option(const struct shared_options *options);
 
-/* Return the options that select a user's node. Call shared_options_build_node after parsing. */
-struct option_rows node_option_rows(struct shared_options *options);
+/* The options that select a user's node. Call shared_options_build_node after parsing. */
+extern const struct option_row node_option_rows[];
 /* Select the subject, as its option does. `source` must outlive the options. */
 void shared_options_choose(struct shared_options *options, enum subject_kind kind,
                            const char *source);
@@ -53,17 +52,17 @@ err_t shared_options_build_node(struct shared_options *options);
  * space. The next call overwrites the text. */
 const char *rerun_options_text(const struct shared_options *options);
 
-struct option_row html_option_row(struct export_options *exports);
-struct option_row cast_option_row(struct export_options *exports);
-struct option_row from_option_row(struct export_options *exports);
-struct option_row to_option_row(struct export_options *exports);
-/* Return the options that export a run to files for other programs. Call export_options_check after
+/* --html with --cast, and --from with --to. */
+extern const struct option_row export_player_option_rows[], export_range_option_rows[];
+/* All options that export a run to files for other programs. Call export_options_check after
  * parsing. */
-struct option_rows export_option_rows(struct export_options *exports);
+extern const struct option_row export_option_rows[];
 /* Return ERR_INPUT if the options cannot be combined. */
 err_t export_options_check(const struct export_options *exports);
 
 #define NAME_HELP "name of the cluster (default: " NAME_DEFAULT ")"
-struct option_row name_option_row(const char *help, const char **name);
+#define NAME_OPTION(owner, member, help)                                                           \
+    "name", 'N', "NAME", (help), PARSES(owner, member, cluster_name_parse), .offer = OFFER_CLUSTERS
+err_t cluster_name_parse(const char *text, void *context);
 
 #endif

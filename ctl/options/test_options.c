@@ -8,8 +8,6 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { WORKERS_MAX = 1024 };
-
 /* Parse the number at the start of `text` and set *rest to what follows it. */
 static bool parse_leading_number(const char *text, uint64_t *number, const char **rest)
 {
@@ -34,6 +32,13 @@ static err_t parse_seeds(const char *text, void *context)
     if (is_valid && *rest == '\0' && options->to <= INT64_MAX && options->from <= options->to)
         return ERR_OK;
     return err_set(ERR_INPUT, "invalid --seeds '%.64s' (expected a range such as 1..1000)", text);
+}
+
+static err_t parse_ignore(const char *name, void *ignored)
+{
+    if (failure_id_check(name) != ERR_OK) return err_prefix(ERR_INPUT, "--ignore");
+    if (ignore_list_add(ignored, name) != NULL) return ERR_OK;
+    return err_set(ERR_INPUT, "--ignore accepts at most %d names", IGNORED_MAX);
 }
 
 /* ---- shards ---- */
@@ -95,51 +100,47 @@ struct test_options test_options_default(void)
                                   .time_limit_ns = TIME_NEVER };
 }
 
-struct option_rows test_option_rows(struct test_options *options, const char *jobs_help)
-{
-    return (struct option_rows){ {
-        { .heading = "Which runs" },
-        { "jobs", 0, "N", jobs_help, .number32 = &options->workers, .low = 1, .high = WORKERS_MAX },
-        { .heading = "Failures" },
-        { "strict", 0, NULL, "fail at any warning, such as a fault that hits no peer",
-          .flag = &options->is_strict },
-        { .heading = "Output" },
-        { "junit", 0, "FILE", "write the results to FILE as JUnit XML, for CI systems",
-          .output = &options->junit_path, .signature = JUNIT_SIGNATURE },
-    } };
-}
+const struct option_row test_option_rows[] = {
+    { .heading = "Failures" },
+    { "strict", 0, NULL, "fail at any warning, such as a fault that hits no peer",
+      SETS_FLAG(test_options, is_strict) },
+    { .heading = "Output" },
+    { "junit", 0, "FILE", "write the results to FILE as JUnit XML, for CI systems",
+      SETS_OUTPUT(test_options, junit_path, JUNIT_SIGNATURE) },
+    { 0 },
+};
 
-struct option_rows seed_option_rows(struct test_options *options)
-{
-    return (struct option_rows){ {
-        { .heading = "Which runs" },
-        { "seeds", 0, "A..B",
-          "run PLAN with each of these seeds; without PLAN, run a random plan for each seed. A "
-          "single number is one seed",
-          .parse = parse_seeds, .context = options },
-        { "seed", 0, "S", "use seed S instead of the plans' own seeds", .flag = &options->has_seed,
-          .number = &options->seed, .high = UINT64_MAX },
-        { "all", 0, NULL, "run all seeds, and explain each distinct failure",
-          .flag = &options->continues_after_failure },
-        { "show", 0, NULL, "print the plans of the seeds without running them",
-          .flag = &options->shows_plans },
-        { "for", 0, "TIME", "after TIME, start no further seeds and stop shrinking plans",
-          .time_ns = &options->time_limit_ns },
-        { "shard", 0, "I/N",
-          "run only shard I of N of the seeds, or else of the tests; with /N, I is "
-          "SLURM_ARRAY_TASK_ID or JOB_COMPLETION_INDEX",
-          .text = &options->shard_text },
-        { .heading = "Failures" },
-        ignore_option_row(&options->shared.ignored),
-        { .heading = "Output" },
-        { "verbose", 'v', NULL, "in a terminal, also show the steps and the counters",
-          .flag = &options->is_verbose },
-        { "json", 0, "FILE", "write the results to FILE as JSON; - is standard output",
-          .output = &options->json_path, .signature = JSON_SIGNATURE },
-        { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
-          .output = &options->shared.history_path, .signature = HISTORY_SIGNATURE },
-    } };
-}
+const struct option_row seed_option_rows[] = {
+    { .heading = "Which runs" },
+    { "seeds", 0, "A..B",
+      "run PLAN with each of these seeds; without PLAN, run a random plan for each seed. A "
+      "single number is one seed",
+      .parse = parse_seeds },
+    { "seed", 0, "S", "use seed S instead of the plans' own seeds",
+      SETS_FLAG(test_options, has_seed), SETS_NUMBER(test_options, seed, 0, UINT64_MAX) },
+    { "all", 0, NULL, "run all seeds, and explain each distinct failure",
+      SETS_FLAG(test_options, continues_after_failure) },
+    { "show", 0, NULL, "print the plans of the seeds without running them",
+      SETS_FLAG(test_options, shows_plans) },
+    { "for", 0, "TIME", "after TIME, start no further seeds and stop shrinking plans",
+      SETS_TIME(test_options, time_limit_ns) },
+    { "shard", 0, "I/N",
+      "run only shard I of N of the seeds, or else of the tests; with /N, I is "
+      "SLURM_ARRAY_TASK_ID or JOB_COMPLETION_INDEX",
+      SETS_TEXT(test_options, shard_text) },
+    { .heading = "Failures" },
+    { "ignore", 0, "NAME",
+      "count a rule or a known failure's ID instead of failing; can be repeated",
+      PARSES(test_options, shared.ignored, parse_ignore) },
+    { .heading = "Output" },
+    { "verbose", 'v', NULL, "in a terminal, also show the steps and the counters",
+      SETS_FLAG(test_options, is_verbose) },
+    { "json", 0, "FILE", "write the results to FILE as JSON; - is standard output",
+      SETS_OUTPUT(test_options, json_path, JSON_SIGNATURE) },
+    { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
+      SETS_OUTPUT(test_options, shared.history_path, HISTORY_SIGNATURE) },
+    { 0 },
+};
 
 err_t test_options_check(struct test_options *options, size_t tests)
 {

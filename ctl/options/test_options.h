@@ -7,6 +7,8 @@
 #include "ctl/runner/job_loop.h"
 #include "host/process/debugger.h"
 
+enum { WORKERS_MAX = 1024 };
+
 struct test_options {
     struct shared_options shared;
 
@@ -33,10 +35,12 @@ struct test_options {
 
 /* Return the defaults, with one worker for each allowed CPU. */
 struct test_options test_options_default(void);
-/* Return the options of all three subcommands. `jobs_help` describes --jobs. */
-struct option_rows test_option_rows(struct test_options *options, const char *jobs_help);
-/* Return the further options of `run` and `sim`. */
-struct option_rows seed_option_rows(struct test_options *options);
+/* The options of all three subcommands. */
+#define JOBS_OPTION(owner, member, help)                                                           \
+    "jobs", 0, "N", (help), SETS_NUMBER(owner, member, 1, WORKERS_MAX)
+extern const struct option_row test_option_rows[];
+/* The further options of `run` and `sim`. */
+extern const struct option_row seed_option_rows[];
 /* Set the shard. Return ERR_INPUT if the options do not suit each other, or so many tests. */
 err_t test_options_check(struct test_options *options, size_t tests);
 

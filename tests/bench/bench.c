@@ -244,35 +244,45 @@ static err_t run(const struct bench *bench, size_t count, struct figures *result
     return ERR_OK;
 }
 
+struct command_line {
+    bool is_json;
+    uint32_t runs;
+};
+
+static const struct option_row option_rows[] = {
+    { "json", 'j', NULL, "print one JSON object per line", SETS_FLAG(command_line, is_json) },
+    { "runs", 'r', "N", "run each benchmark N times and print the median (default: 5)",
+      SETS_NUMBER(command_line, runs, 1, RUNS_MAX) },
+    { 0 },
+};
+
+static const struct syntax syntax = {
+    "[NAME...]",
+    "Measure performance, and compare it with lower bounds: the best that this machine can do "
+    "without Raft. The lower bounds are measured in the same run.",
+    0,
+    INT_MAX,
+    .examples = { "bench", "bench --runs 3 --json" },
+    .options = option_rows,
+};
+
 static int run_all(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[NAME...]",
-        "Measure performance, and compare it with lower bounds: the best that this machine can do "
-        "without Raft. The lower bounds are measured in the same run.",
-        0, INT_MAX, .examples = { "bench", "bench --runs 3 --json" }
-    };
-    bool is_json = false, wanted[COUNT(benches)] = { 0 };
-    uint32_t count = 5;
+    bool wanted[COUNT(benches)] = { 0 };
+    struct command_line line = { .runs = 5 };
     struct figures results[COUNT(benches)] = { 0 };
-    const struct option_row rows[] = {
-        { "json", 'j', NULL, "print one JSON object per line", .flag = &is_json },
-        { "runs", 'r', "N", "run each benchmark N times and print the median (default: 5)",
-          .number32 = &count, .low = 1, .high = RUNS_MAX },
-        { 0 },
-    };
     argv[0] = NULL; /* this program has no subcommands */
-    int first = options_parse(&syntax, rows, argc, argv);
+    int first = options_parse(&syntax, &line, argc, argv);
     if (first < 0) return EXIT_INPUT;
     for (int i = first; i < argc; i++)
         if (select_bench(argv[i], wanted) != ERR_OK) return subcommand_fail(NULL);
-    if (!is_json)
+    if (!line.is_json)
         printf("%-13s %11s %11s %11s %6s  %-22s %-19s\n", "bench", "per second", "p50 us", "p99 us",
                "ratio", "CPU, memory per peer", "goal");
     for (size_t i = 0; i < COUNT(benches); i++) {
         if (first < argc && !wanted[i]) continue;
-        if (run(&benches[i], count, results) != ERR_OK) return subcommand_fail(NULL);
-        if (is_json) print_json(&benches[i], &results[i], count);
+        if (run(&benches[i], line.runs, results) != ERR_OK) return subcommand_fail(NULL);
+        if (line.is_json) print_json(&benches[i], &results[i], line.runs);
         else print_row(&benches[i], &results[i]);
         fflush(stdout);
     }

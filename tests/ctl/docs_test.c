@@ -8,6 +8,8 @@
 #include "cluster/live/control/control_request.h"
 #include "cluster/live/control/control_server.h"
 #include "ctl/help.h"
+#include "ctl/options/options.h"
+#include "ctl/subcommands.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
 #include "tests/harness/sandbox.h"
@@ -75,6 +77,56 @@ static void documents_describe_the_plan_language(void **state)
     assert_generated("docs/plans.md", &markdown, "plans", text);
     assert_generated("docs/ringside.1", &man_page, "plans", text);
     free(text);
+}
+
+static void print_synopsis(FILE *file)
+{
+    enum { WIDTH = 72 };
+    for (size_t i = 0; i < subcommand_count; i++) {
+        struct option_list list;
+        options_list(subcommands[i].syntax, &list);
+        if (list.count == 0) continue;
+
+        int column = fprintf(file, "%-8s", subcommands[i].name);
+        for (const struct option_row *row = list.rows; row->name != NULL; row++) {
+            char word[64];
+            struct out out = { word, sizeof(word), 0 };
+            if (row->letter != 0) out_add(&out, "-%c|", row->letter);
+            out_add(&out, "--%s", row->name);
+            if (row->value != NULL)
+                out_add(&out, row->is_value_optional ? "[=%s]" : "=%s", row->value);
+
+            if (column + (int)out.length >= WIDTH) column = fprintf(file, "\n%8s", "") - 1;
+            column += fprintf(file, " %s", word);
+        }
+        fprintf(file, "\n");
+    }
+}
+
+static void man_page_lists_the_options_of_each_command(void **state)
+{
+    UNUSED(state);
+    char *text = help_text(print_synopsis);
+    assert_generated("docs/ringside.1", &man_page, "COMMAND", text);
+    free(text);
+}
+
+static void man_page_describes_every_option(void **state)
+{
+    UNUSED(state);
+    char *man = file_read_text("docs/ringside.1");
+    for (char *at = man; (at = strchr(at, '\n')) != NULL;) *at = ' ';
+
+    for (size_t i = 0; i < subcommand_count; i++) {
+        struct option_list list;
+        options_list(subcommands[i].syntax, &list);
+        for (const struct option_row *row = list.rows; row->name != NULL; row++) {
+            char markup[64];
+            snprintf(markup, sizeof(markup), "Fl -%s ", row->name);
+            if (strstr(man, markup) == NULL) fail_msg("docs/ringside.1 lacks --%s", row->name);
+        }
+    }
+    free(man);
 }
 
 /* docs/control-socket.md must contain everything needed to write a client. */
@@ -254,6 +306,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(documents_list_every_verb),
         cmocka_unit_test(documents_describe_the_plan_language),
+        cmocka_unit_test(man_page_lists_the_options_of_each_command),
+        cmocka_unit_test(man_page_describes_every_option),
         cmocka_unit_test(documents_name_every_preset_and_topic),
         cmocka_unit_test(documents_list_every_invariant_and_failure),
         cmocka_unit_test(links_between_documents_work),

@@ -21,6 +21,7 @@ struct command_line {
     struct explore_options options;
     const struct bug *bug;
     const char *plan; /* path of the plan to write, "-" for standard output, or NULL for no plan */
+    bool is_asymmetric;
 };
 
 static const char description[] =
@@ -208,13 +209,56 @@ static int run(struct command_line *line, bool is_terminal)
     return subcommand_fail(NULL);
 }
 
+static const struct option_row option_rows[] = {
+    { .heading = "Bounds" },
+    { "peers", 'n', "N", "number of peers, 1 to 5 (default: 3)",
+      SETS_NUMBER(command_line, options.bounds.peers, 1, STATE_PEERS) },
+#define BUDGET_ROW(kind, word, help)                                                               \
+    { word, 0, "N", help, SETS_NUMBER(command_line, options.bounds.budgets[BUDGET_##kind], 0, 15) },
+    BUDGET_LIST(BUDGET_ROW)
+#undef BUDGET_ROW
+        { "messages", 0, "N", "maximum number of messages in flight, 1 to 10 (default: 2)",
+          SETS_NUMBER(command_line, options.bounds.messages, 1, STATE_MESSAGES) },
+    { "depth", 0, "N", "maximum number of events (default: as many as the bounds allow)",
+      SETS_NUMBER(command_line, options.depth, 1, EXPLORE_DEPTH_MAX) },
+    { "voters", 0, "N", "only peers 1 to N are members at first (default: all)",
+      SETS_NUMBER(command_line, options.bounds.voters, 1, STATE_PEERS) },
+    { .heading = "Behavior of the peers" },
+    { "pre-vote", 0, NULL, "ask for pre-votes before an election [T §9.6]",
+      SETS_FLAG(command_line, options.bounds.pre_vote) },
+    { "noop", 0, NULL, "a new leader appends an empty entry [R §8]",
+      SETS_FLAG(command_line, options.bounds.noop) },
+    { "crash-before-save", 0, NULL,
+      "also crash peers that have sent messages but have not saved their state yet",
+      SETS_FLAG(command_line, options.bounds.torn) },
+    { .heading = "Search" },
+    { "no-symmetry", 0, NULL, "count states separately if they differ only in the peers' numbers",
+      SETS_FLAG(command_line, is_asymmetric) },
+    { "memory", 0, "SIZE",
+      "memory limit for the search (default: 4G, but at most half of the machine's memory)",
+      SETS_BYTES(command_line, options.memory_bytes) },
+    { .heading = "Behavior of the peers" },
+    { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
+      .parse = parse_bug },
+    { .heading = "Output" },
+    { "plan", 0, "FILE",
+      "write a violation as a plan to FILE, for ringside sim; - is standard output",
+      SETS_OUTPUT(command_line, plan, "# Shortest violation of ") },
+    { 0 },
+};
+
+static const struct syntax syntax = {
+    NULL,
+    description,
+    0,
+    0,
+    .examples = { "ringside-explore --peers 2",
+                  "ringside-explore --bug stale-vote-reply --plan found.plan" },
+    .options = option_rows,
+};
+
 static int parse_and_run(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        NULL, description, 0, 0,
-        .examples = { "ringside-explore --peers 2",
-                      "ringside-explore --bug stale-vote-reply --plan found.plan" }
-    };
     bool is_terminal = isatty(STDERR_FILENO);
     struct command_line line = { .options = { .bounds = { .peers = 3,
                                                           .messages = 2,
@@ -230,49 +274,9 @@ static int parse_and_run(int argc, char **argv)
                                                   is_terminal ? PROGRESS_TERMINAL_NS : PROGRESS_NS,
                                               .progress = print_progress,
                                               .context = &is_terminal } };
-    struct explore_options *options = &line.options;
-    struct bounds *bounds = &options->bounds;
-    bool is_asymmetric = false;
-    const struct option_row rows[] = {
-        { .heading = "Bounds" },
-        { "peers", 'n', "N", "number of peers, 1 to 5 (default: 3)", .number32 = &bounds->peers,
-          .low = 1, .high = STATE_PEERS },
-#define BUDGET_ROW(kind, word, help)                                                               \
-    { word, 0, "N", help, .number32 = &bounds->budgets[BUDGET_##kind], .high = 15 },
-        BUDGET_LIST(BUDGET_ROW)
-#undef BUDGET_ROW
-            { "messages", 0, "N", "maximum number of messages in flight, 1 to 10 (default: 2)",
-              .number32 = &bounds->messages, .low = 1, .high = STATE_MESSAGES },
-        { "depth", 0, "N", "maximum number of events (default: as many as the bounds allow)",
-          .number32 = &options->depth, .low = 1, .high = EXPLORE_DEPTH_MAX },
-        { "voters", 0, "N", "only peers 1 to N are members at first (default: all)",
-          .number32 = &bounds->voters, .low = 1, .high = STATE_PEERS },
-        { .heading = "Behavior of the peers" },
-        { "pre-vote", 0, NULL, "ask for pre-votes before an election [T §9.6]",
-          .flag = &bounds->pre_vote },
-        { "noop", 0, NULL, "a new leader appends an empty entry [R §8]", .flag = &bounds->noop },
-        { "crash-before-save", 0, NULL,
-          "also crash peers that have sent messages but have not saved their state yet",
-          .flag = &bounds->torn },
-        { .heading = "Search" },
-        { "no-symmetry", 0, NULL,
-          "count states separately if they differ only in the peers' numbers",
-          .flag = &is_asymmetric },
-        { "memory", 0, "SIZE",
-          "memory limit for the search (default: 4G, but at most half of the machine's memory)",
-          .bytes = &options->memory_bytes },
-        { .heading = "Behavior of the peers" },
-        { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
-          .parse = parse_bug, .context = &line },
-        { .heading = "Output" },
-        { "plan", 0, "FILE",
-          "write a violation as a plan to FILE, for ringside sim; - is standard output",
-          .output = &line.plan, .signature = "# Shortest violation of " },
-        { 0 },
-    };
     argv[0] = NULL; /* this program has no subcommands */
-    if (options_parse(&syntax, rows, argc, argv) < 0) return EXIT_INPUT;
-    options->symmetry = !is_asymmetric;
+    if (options_parse(&syntax, &line, argc, argv) < 0) return EXIT_INPUT;
+    line.options.symmetry = !line.is_asymmetric;
     return run(&line, is_terminal);
 }
 

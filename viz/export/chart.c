@@ -109,10 +109,16 @@ const struct space_time_row *chart_row(const struct chart *chart, uint64_t back)
 
 /* ---- creation ---- */
 
+static const struct chart_format *const formats[] = { &chart_text, &chart_svg, &chart_shiviz,
+                                                      &chart_chrome };
+
+const char *chart_format_name(size_t index)
+{
+    return index < COUNT(formats) ? formats[index]->name : NULL;
+}
+
 static err_t find_format(const char *path, const char *name, const struct chart_format **found)
 {
-    static const struct chart_format *const formats[] = { &chart_text, &chart_svg, &chart_shiviz,
-                                                          &chart_chrome };
     const char *suffix = strrchr(path, '.');
     *found = name == NULL ? &chart_text : NULL;
     for (size_t i = 0; i < COUNT(formats); i++)

@@ -13,6 +13,8 @@
 #define CHART_FORMATS "text, svg, shiviz or chrome"
 struct chart;
 
+/* Return the name of a format, or NULL after the last one. */
+const char *chart_format_name(size_t index);
 /* Check the format without creating a file. The arguments are the same as for chart_open. */
 err_t chart_check(const char *path, const char *format);
 /* Return true if the format is a drawing (SVG), which can be written only after the last event. The

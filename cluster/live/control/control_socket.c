@@ -4,6 +4,7 @@
 
 #include "base/base.h"
 #include "base/process/spawn.h"
+#include "base/text.h"
 
 #include <ctype.h>
 #include <dirent.h>
@@ -143,11 +144,9 @@ static err_t connect_by_name(const char *name, int *fd)
     return err;
 }
 
-void control_socket_list(char *text, size_t size)
+void control_socket_each(void (*visit)(const char *name, void *context), void *context)
 {
     char base[PATH_SIZE];
-    size_t used = 0;
-    text[0] = '\0';
     base_path(base, sizeof(base));
     DIR *directory = opendir(base);
     if (directory == NULL) return;
@@ -155,20 +154,24 @@ void control_socket_list(char *text, size_t size)
         int fd;
         if (connect_by_name(entry->d_name, &fd) != ERR_OK) continue;
         close(fd);
-        int length = snprintf(text + used, size - used, " %s", entry->d_name);
-        if (length > 0 && used + (size_t)length < size) used += (size_t)length;
+        visit(entry->d_name, context);
     }
     closedir(directory);
 }
 
+static void add_name(const char *name, void *out)
+{
+    out_add(out, " %s", name);
+}
+
 err_t control_socket_connect(const char *name, int *fd)
 {
-    char path[PATH_SIZE], running[PATH_SIZE];
+    char path[PATH_SIZE], running[PATH_SIZE] = "";
     err_t err = socket_path(name, path, sizeof(path));
     if (err != ERR_OK) return err;
     err = connect_by_name(name, fd);
     if (err != ERR_INPUT) return err; /* only ERR_INPUT means that the cluster is not running */
-    control_socket_list(running, sizeof(running));
+    control_socket_each(add_name, &(struct out){ running, sizeof(running), 0 });
     if (running[0] == '\0')
         return err_set(ERR_INPUT, "no cluster '%s' is running; start one with: ringside up", name);
     return err_set(ERR_INPUT, "no cluster '%s' is running (running clusters:%s)", name, running);

@@ -36,8 +36,8 @@ err_t control_socket_listen(const char *name, struct control_socket *control);
 bool control_socket_reserve(const char *name);
 /* Remove the socket and the directory and stop the janitor. */
 void control_socket_close(const char *name, struct control_socket *control);
-/* Write the names of this user's running clusters to `text`, with a space before each name. */
-void control_socket_list(char *text, size_t size);
+/* Call `visit` for each of this user's running clusters. */
+void control_socket_each(void (*visit)(const char *name, void *context), void *context);
 /* Connect to one of this user's running clusters. Return ERR_INPUT if none has that name;
  * err_context() then lists the running clusters. Return ERR_SYSTEM if the directory or the process
  * belongs to another user. */
