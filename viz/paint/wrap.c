@@ -20,12 +20,16 @@ static size_t keep_name(const char *text, size_t end)
     return end;
 }
 
-/* If a row that ends at `end` would split a phrase from `opening` to `closing`, return the position
- * of that phrase. Otherwise, return `end`. */
-static size_t keep_together(const char *row, size_t end, const char *opening, char closing)
+/* If a row that ends at `end` would split a phrase in these brackets, return the position of the
+ * space before it. Otherwise, or if the next row could not hold it either, return `end`. */
+static size_t keep_together(const char *row, size_t end, size_t columns, char opening, char closing)
 {
-    for (size_t start = end; start > 0 && row[start] != closing; start--)
-        if (strncmp(row + start, opening, strlen(opening)) == 0) return start;
+    for (size_t start = end; start > 0 && row[start] != closing; start--) {
+        if (row[start] != ' ' || row[start + 1] != opening) continue;
+
+        const char *last = strchr(row + start, closing);
+        return last != NULL && (size_t)(last - row) - start <= columns ? start : end;
+    }
     return end;
 }
 
@@ -40,9 +44,8 @@ const char *text_wrap_next(const char **text, size_t columns, int *length)
         for (end = fit; end > fit / 2 && row[end] != ' ';) end--;
         if (row[end] != ' ') end = fit; /* split a word that is longer than a row */
         end = keep_name(row, end);
-        end = keep_together(row, end, " [Raft ", ']');
-        end = keep_together(row, end, " [Thesis ", ']');
-        end = keep_together(row, end, " (prevLogIndex ", ')');
+        end = keep_together(row, end, columns, '[', ']');
+        end = keep_together(row, end, columns, '(', ')');
     }
     *length = (int)end;
     for (*text = row + end; **text == ' ';) ++*text;

@@ -288,6 +288,19 @@ static void citation_stays_in_one_row(void **state)
     assert_string_equal(text, "[Raft 5.3].");
 }
 
+static void parentheses_stay_in_one_row_if_they_fit(void **state)
+{
+    UNUSED(state);
+    const char *fitting = "it wins (with three votes)",
+               *longer = "it wins (with three of the five votes)";
+    int length;
+    text_wrap_next(&fitting, 20, &length);
+    assert_string_equal(fitting, "(with three votes)");
+
+    text_wrap_next(&longer, 20, &length);
+    assert_string_equal(longer, "of the five votes)");
+}
+
 static void name_stays_in_one_row(void **state)
 {
     UNUSED(state);
@@ -553,6 +566,7 @@ int main(void)
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
         cmocka_unit_test(citation_stays_in_one_row),
+        cmocka_unit_test(parentheses_stay_in_one_row_if_they_fit),
         cmocka_unit_test(name_stays_in_one_row),
         cmocka_unit_test(leader_counts_replies_and_labels_its_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
