@@ -331,7 +331,7 @@ static bool parse_options(struct parser *parser, const char *name, int argc, cha
     const struct option_list *list = &parser->list;
     bool is_valid = true;
     optind = 0;
-    getopt(1, argv, "-"); /* start over, without reading a word */
+    (void)getopt(1, argv, "-"); /* start over, without reading a word */
     opterr = true;
 
     for (int key; (key = next_key(list, argc, argv)) != -1; opterr = is_valid) {
