@@ -37,7 +37,7 @@ static const struct row {
       0,
       "\nok 1" },
     { "a match index that decreases gives 3",
-      { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "decrease.plan" },
+      { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "decrease.plan", "--no-shrink" },
       3,
       "match-index" },
     { "a plan has given logs", { "sim", SAMPLES_1_1 "logs.plan" }, 0, "\nok 1" },

@@ -45,7 +45,7 @@ static void run_and_sim_agree(void **state)
     const char *plan = sandbox_file("plan", row->plan);
 
     for (size_t i = 0; i < COUNT(modes); i++) {
-        struct output output = RUN(modes[i], plan);
+        struct output output = RUN(modes[i], plan, unshrunk(modes[i]));
         if (output.code != row->code) fail_msg("%s%s", output.out, output.err);
         assert_contains(output.out, row->output);
     }

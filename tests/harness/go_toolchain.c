@@ -1,6 +1,7 @@
 /* tests/harness/go_toolchain.c - asks Go for its cache. */
 #include "tests/harness/go_toolchain.h"
 
+#include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 
 #include <limits.h>
@@ -20,4 +21,11 @@ void require_go_with_cache(const char *cache)
     own[strcspn(own, "\n")] = '\0';
     if (own[0] == '/') setenv("GOCACHE", own, 1);
     setenv("XDG_CACHE_HOME", cache, 1);
+}
+
+void require_go_with_shared_cache(void)
+{
+    char cache[PATH_MAX];
+    snprintf(cache, sizeof(cache), "%s-cache", program_path());
+    require_go_with_cache(cache);
 }

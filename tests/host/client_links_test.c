@@ -68,8 +68,9 @@ static void plan_gets_its_verdict(void **state)
     const char *plan = sandbox_file("plan", row->plan);
 
     for (size_t i = 0; i < COUNT(modes); i++) {
-        struct output output =
-            row->node != NULL ? RUN(modes[i], "--node", row->node, plan) : RUN(modes[i], plan);
+        struct output output = row->node != NULL
+                                   ? RUN(modes[i], "--node", row->node, plan, unshrunk(modes[i]))
+                                   : RUN(modes[i], plan);
         if ((output.code == EXIT_OK) != (row->failure == NULL))
             fail_msg("%s%s", output.out, output.err);
         if (row->failure != NULL && strstr(output.err, row->failure) == NULL)

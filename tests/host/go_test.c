@@ -21,7 +21,7 @@ static void unit_tests_pass(void **state)
 static void course_solution_passes(void **state)
 {
     UNUSED(state);
-    require_go_with_cache(sandbox_path("cache"));
+    require_go_with_shared_cache();
 
     struct output output = RUN("sim", "--course", "tests/course", "examples/3-restart.plan");
     assert_contains(output.out, "safe: \"yes");

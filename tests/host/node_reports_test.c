@@ -185,7 +185,7 @@ static void leader_of_half_meets_expectations_if_declared(void **state)
     const char *plan = sandbox_file("plan", "cluster 2\nput x 1\nkill follower\nexpect leader "
                                             "within 10ms\nexpect one leader within 10ms\n");
     assert_verdict(RUN("sim", "--node", VARIANT "raft half_commits=true", plan), NULL);
-    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan),
+    assert_verdict(RUN("sim", "--no-shrink", "--node", VARIANT "raft", plan),
                    "1 of 2 voters follow and reach it (enough only with `half_commits`)");
 }
 

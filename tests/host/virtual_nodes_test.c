@@ -181,8 +181,9 @@ static void deadlines_follow_the_election_timeout(void **state)
         sandbox_file("plan", "cluster 3\nput x 1\nskew -60%\nkill leader\nwait leader\n");
     const char *declared =
         "tests/host/programs/variant.py flawed is-slow election_timeout_ms=30000";
-    assert_int_equal(RUN("sim", "--node", "tests/host/programs/flawed.py is-slow", plan).code,
-                     EXIT_UNMET);
+    assert_int_equal(
+        RUN("sim", "--no-shrink", "--node", "tests/host/programs/flawed.py is-slow", plan).code,
+        EXIT_UNMET);
     assert_int_equal(RUN("sim", "--node", declared, plan).code, EXIT_OK);
 
     struct output output =
@@ -341,7 +342,7 @@ static void exception_is_reported(void **state)
     UNUSED(state);
     char command[600];
     const char *node = changed_template("'s/self.votes.add(src)/1 \\/ 0/'");
-    struct output output = RUN("sim", "--node", node, "--seeds", "2..2");
+    struct output output = RUN("sim", "--no-shrink", "--node", node, "--seeds", "2..2");
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(
         output.out,

@@ -88,7 +88,7 @@ static const struct plan_row {
 static void plan_ends_as_expected(void **state)
 {
     const struct plan_row *row = *state;
-    struct output output = RUN("sim", sandbox_file("a.plan", row->plan));
+    struct output output = RUN("sim", "--no-shrink", sandbox_file("a.plan", row->plan));
     if (output.code != row->code) fail_msg("%s%s", output.out, output.err);
     assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->output);
 }

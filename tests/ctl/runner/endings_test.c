@@ -121,9 +121,7 @@ static void add(struct command_line *line, const char *word)
 
 static void require_subject(const struct cell *cell)
 {
-    char cache[PATH_MAX];
-    snprintf(cache, sizeof(cache), "%s-cache", program_path()); /* all cells share their builds */
-    if (cell->subject->bit & (COURSE | GO)) require_go_with_cache(cache);
+    if (cell->subject->bit & (COURSE | GO)) require_go_with_shared_cache();
     if (cell->subject->bit == SERVER && system("unshare -r -n -m -u true 2>/dev/null") != 0)
         skip_for_feature("user namespaces");
 }

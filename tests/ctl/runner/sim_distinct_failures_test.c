@@ -68,7 +68,7 @@ static void verdict_is_as_expected(void **state)
         if (row->only != NULL && strcmp(row->only, modes[i]) != 0) continue;
 
         struct output output = RUN(modes[i], "--node", row->node, "--ignore", row->ignored,
-                                   sandbox_file("plan", row->plan));
+                                   sandbox_file("plan", row->plan), unshrunk(modes[i]));
         if (output.code != row->code) fail_msg("%s%s", output.out, output.err);
         assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->text);
         if (strcmp(modes[i], "run") == 0 && row->code >= EXIT_UNMET) sandbox_delete_node_logs();
@@ -219,7 +219,8 @@ static void unknown_outcome_is_retried_if_nodes_deduplicate(void **state)
     assert_int_equal(RUN("sim", "--node", NODE "unsure", plan).code, EXIT_OK);
 
     plan = sandbox_file("plan", "cluster 1\nwait leader\nput a 1\n");
-    assert_contains(RUN("sim", "--node", NODE "unsure", plan).out, "may or may not take effect");
+    assert_contains(RUN("sim", "--no-shrink", "--node", NODE "unsure", plan).out,
+                    "may or may not take effect");
 }
 
 int main(void)

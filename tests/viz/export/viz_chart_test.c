@@ -272,7 +272,8 @@ static void svg_is_well_formed(void **state)
     for (char *at = text; (at = strchr(at, '<')) != NULL; at++) {
         char name[16] = "", *end = strchr(at, '>');
         assert_non_null(end);
-        sscanf(at, at[1] == '/' ? "</%15[a-z]" : "<%15[a-z]", name);
+        const char *word = at + (at[1] == '/' ? 2 : 1); /* sscanf would measure the whole text */
+        snprintf(name, sizeof(name), "%.*s", (int)strspn(word, "abcdefghijklmnopqrstuvwxyz"), word);
         assert_true(name[0] != '\0' && (size_t)(end - at) < (depth == 2 ? 2048 : 512));
         if (at[1] == '/') assert_string_equal(open[--depth], name);
         else if (end[-1] != '/') {

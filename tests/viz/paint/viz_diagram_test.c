@@ -1,5 +1,6 @@
 /* tests/viz/paint/viz_diagram_test.c - the geometry of the cluster diagram at every size: cards
  * don't touch, walls pass between them, and faults are drawn where they are. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -265,7 +266,8 @@ static void walls_separate_every_partition(void **state)
     for (uint32_t peers = 4; peers <= 7; peers++) {
         struct model *model = scene_led_by(1, peers);
         /* in base 3, each digit of `sides` is the side of a peer */
-        for (uint32_t sides = 0; sides < 729; sides++) {
+        uint32_t partitions = (uint32_t)lround(pow(3, MIN_OF(peers, 6u)));
+        for (uint32_t sides = 0; sides < partitions; sides++) {
             uint32_t side[PLACED_MAX + 1];
             for (uint32_t id = 1, rest = sides; id <= peers; id++, rest /= 3) side[id] = rest % 3;
             for (uint32_t a = 1; a <= peers; a++)
