@@ -2,6 +2,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
 
 #include <string.h>
@@ -411,7 +412,7 @@ static void isolated_candidate_deposes_no_leader(void **state)
     const char *node = "python3 -S -B -c 'from examples.raft import *; "
                        "Raft.send_batch = lambda *a: None; main()'";
 
-    for (int seed = 1; seed <= 12; seed++) {
+    for (int seed = 1; seed <= 12; seed += SHORT_OR_LONG(6, 1)) {
         char plan[128];
         int delay_ms = seed <= 4 ? 0 : 30;
         snprintf(plan, sizeof(plan),
@@ -514,5 +515,10 @@ int main(void)
         storm_names_its_exchange, sandbox_setup, sandbox_teardown_failed));
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         isolated_candidate_deposes_no_leader, sandbox_setup, sandbox_teardown_failed));
+
+    TESTS_IN(LONG_RUN, "a leader that only serves reads *", "a harmless delay does not hide rare *",
+             "short timeouts do not hide *");
+    TESTS_IN(BOTH_RUNS, "isolated_candidate_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("diagnosis");
 }

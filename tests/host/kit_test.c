@@ -2,6 +2,7 @@
  * tests/host/kit/single.c. tests/host/libraries.sh runs it with a real library. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 
@@ -215,5 +216,8 @@ int main(void)
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(transcripts, path, transcript_is_current, sandbox_setup, sandbox_teardown);
+
+    TESTS_IN(LONG_RUN, "cpp_node_*", "reply_before_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("kit");
 }

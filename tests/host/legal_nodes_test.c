@@ -2,6 +2,7 @@
  * not blamed for it. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <string.h>
@@ -64,9 +65,14 @@ static void pass_names_what_it_has_not_tested(void **state)
     assert_string_equal(value_after(RUN("sim", "--node", node, "--seeds=1").out, "not tested: "),
                         "restarts (the node stores nothing), snapshots (declare `snapshots`)");
 
-    node = WITHOUT "syncs";
-    assert_contains(RUN("sim", "--node", node, "--seeds=1..12").out, "not tested: power cuts");
     assert_null(strstr(RUN("sim", "--seeds=1").out, "not tested"));
+}
+
+static void range_without_power_cuts_says_so(void **state)
+{
+    UNUSED(state);
+    const char *node = WITHOUT "syncs";
+    assert_contains(RUN("sim", "--node", node, "--seeds=1..12").out, "not tested: power cuts");
 }
 
 int main(void)
@@ -74,8 +80,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(only_a_node_without_files_and_declarations_is_spared),
         IN_SANDBOX(pass_names_what_it_has_not_tested),
+        IN_SANDBOX(range_without_power_cuts_says_so),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(LONG_RUN, "range_without_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("legal_nodes");
 }

@@ -124,7 +124,8 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
 
-    TESTS_IN(LONG_RUN, "template_recovers_from_disk_faults");
+    TESTS_IN(LONG_RUN, "template_recovers_from_disk_faults", "stdout-*", "no-msync",
+             "rename-unsynced-file");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("node_disk");
 }

@@ -1,6 +1,7 @@
 /* tests/host/tutorial_test.c - each plan of docs/your-own-raft.md fails a node that lacks its step,
  * whatever the timing is. */
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #define FLAWED "tests/host/programs/flawed.py "
@@ -27,5 +28,8 @@ static void missing_step_is_found(void **state)
 int main(void)
 {
     GROUP_ROWS_WITH(rows, node, missing_step_is_found, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(SHORT_RUN, "* never-saves");
+    TESTS_IN(LONG_RUN, "*");
     return group_run("tutorial");
 }

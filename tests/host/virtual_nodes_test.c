@@ -200,9 +200,9 @@ static void example_node_passes(void **state)
 {
     UNUSED(state);
     struct output output =
-        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..5", "1..200"));
+        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..2", "1..200"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 5\n", "\n  seeds: 200\n"));
+    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 2\n", "\n  seeds: 200\n"));
 }
 
 /* The plans from docs/your-own-raft.md pass with the examples. */
@@ -537,7 +537,8 @@ int main(void)
     TESTS_IN(LONG_RUN, "*.sed", "course_plans_*", "deadlines_follow_the_election_timeout",
              "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
              "*without roles", "*resign*", "exception_is_reported", "a node omits the newline",
-             "a node never stops writing");
+             "a node never stops writing", "a bare majority *", "a follower never gets *",
+             "a failed cas *", "a leader counts replies *", "* in nanoseconds");
     TESTS_IN(BOTH_RUNS, "example_node_passes");
     TESTS_IN(SHORT_RUN, "*");
     int failed = group_run("virtual_nodes");

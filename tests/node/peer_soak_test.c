@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEEDS SHORT_OR_LONG(50u, 400u)
+#define SEEDS SHORT_OR_LONG(20u, 400u)
 #define CLIENTS 5
 #define RECOVERY_MAX_NS (20 * NS_PER_S)
 static const struct linearizable_limits limits = { 256u << 20, TIME_NEVER };

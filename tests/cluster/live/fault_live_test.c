@@ -562,7 +562,7 @@ int main(int argc, char **argv)
 
     TESTS_IN(SHORT_RUN, "*killed at before-write");
     TESTS_IN(LONG_RUN, "*killed at *", "kill -9 under load", "the lab's unreliable network",
-             "a leader is paused and *");
+             "a leader is paused and *", "a follower is paused and its ring is full");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("fault live");
 }

@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <jansson.h>
@@ -478,5 +479,10 @@ int main(void)
     GROUP_ROWS_WITH(excuse_rows, name, excuse_covers_only_what_it_explains, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "partition leader *", "* 9s on follower*", "drop 5%", "skew +5%",
+             "* on followers", "released messages *", "an earlier rate *", "a later fault *",
+             "a harmless fault *");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("empty_pass");
 }

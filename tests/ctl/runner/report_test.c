@@ -224,8 +224,9 @@ static void shipped_plans_have_no_warning(void **state)
 {
     UNUSED(state);
     struct output output =
-        RUN("sim", "--no-shrink", "--strict", "plans", "examples/1-election.plan",
-            "examples/2-replication.plan", "examples/3-restart.plan", "examples/4-load.plan");
+        RUN("sim", "--no-shrink", "--strict", SHORT_OR_LONG("plans/tour.plan", "plans"),
+            "examples/1-election.plan", "examples/2-replication.plan", "examples/3-restart.plan",
+            "examples/4-load.plan");
     assert_null(strstr(output.out, "# warning"));
     assert_null(strstr(output.out, "nothing was tested"));
     assert_int_equal(RUN("sim", "--strict", "--seeds", SHORT_OR_LONG("1..20", "1..300")).code,

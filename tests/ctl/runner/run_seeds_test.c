@@ -287,6 +287,8 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, wrong_answer_is_named, sandbox_setup, sandbox_teardown_failed);
 
     ROWS_IN(LONG_RUN, long_tests, name);
+    TESTS_IN(LONG_RUN, "a peer may lag just *", "a peer may lag behind *",
+             "an isolated peer knows *");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("run_seeds");
 }

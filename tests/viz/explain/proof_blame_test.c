@@ -2,6 +2,7 @@
  * (PF2). */
 #include "base/text.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/viz/stories.h"
 #include "viz/explain/proof/proof_cause.h"
@@ -35,7 +36,7 @@ static void correct_peers_are_never_blamed(void **state)
 {
     UNUSED(state);
     char plan[512];
-    for (int seed = 1; seed <= 20; seed++) {
+    for (int seed = 1; seed <= 20; seed += SHORT_OR_LONG(5, 1)) {
         const char *delay = seed % 2 == 1 ? "0s..30ms" : "0s..400ms";
         snprintf(plan, sizeof(plan),
                  "cluster %d seed %d%s\nload put 10/s\nrepeat 6\n"
@@ -130,5 +131,8 @@ int main(void)
     const struct CMUnitTest fixed[] = { IN_SANDBOX_FAILED(correct_peers_are_never_blamed) };
     GROUP_TESTS(fixed);
     GROUP_ROWS(turn_rows, name, any_message_of_a_turn_may_be_the_cause);
+
+    TESTS_IN(BOTH_RUNS, "correct_peers_*");
+    TESTS_IN(SHORT_RUN, "*");
     return group_run("proof_blame");
 }

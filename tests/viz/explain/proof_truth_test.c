@@ -259,7 +259,7 @@ static void steps_of_failing_seeds_are_true(void **state)
     static const char *const ranges[] = { "1..99", "101..199" };
     const char *path = sandbox_path("a.rec");
     for (size_t i = 0; i < COUNT(bugs); i++)
-        for (size_t j = 0; j < COUNT(ranges); j++) {
+        for (size_t j = 0; j < SHORT_OR_LONG(1, COUNT(ranges)); j++) {
             RUN("sim", "--bug", bugs[i], "--seeds", ranges[j], "--jobs", "1", "--no-shrink",
                 "--record", path);
             check_steps(path);
@@ -427,6 +427,7 @@ int main(void)
     GROUP_TESTS(fixed);
 
     TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true", "*_with_other_seeds");
+    TESTS_IN(BOTH_RUNS, "steps_of_failing_seeds_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("proof_truth");
 }

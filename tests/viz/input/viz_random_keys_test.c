@@ -87,7 +87,7 @@ static void random_keys_cause_no_crash(void **state)
     struct model *model = scene_many();
     struct view *view = new_view(model, false);
     int rows = 24, columns = 80;
-    for (int i = 0; i < SHORT_OR_LONG(80000, 1000000); i++) {
+    for (int i = 0; i < SHORT_OR_LONG(30000, 1000000); i++) {
         bool function = rng_chance(&rng, PPM / 5);
         wint_t key = function
                          ? (wint_t)named[rng_range(&rng, 0, COUNT(named) - 1)]

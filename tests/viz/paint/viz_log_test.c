@@ -6,6 +6,7 @@
 #include "tests/harness/control.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
@@ -90,7 +91,7 @@ static void page_keys_move_and_show_the_selected_entry(void **state)
                  { scene_steady, 200, 60, "\xf9" },
                  { scene_seven, 80, 24, "\xf9" } };
     UNUSED(state);
-    for (size_t i = 0; i < COUNT(rows); i++) {
+    for (size_t i = 0; i < SHORT_OR_LONG(1, COUNT(rows)); i++) {
         struct model *model = rows[i].build();
         struct view *view = new_view(model, true);
         for (uint32_t id = 1; id <= model->cluster.slots; id++)

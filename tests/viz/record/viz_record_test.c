@@ -8,6 +8,7 @@
 
 #include "base/rng.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/sample_recording.h"
@@ -63,7 +64,7 @@ static void moving_back_and_forth_restores_the_state(void **state)
     rng_seed(&rng, 1, 1, 1);
     for (uint64_t position = 0; position < end; position++) {
         recording_show(recording, position, steps);
-        if (!rng_chance(&rng, PPM / 200)) continue;
+        if (!rng_chance(&rng, PPM / SHORT_OR_LONG(1000, 200))) continue;
         struct model *jump = recording_model(recording);
         recording_show(recording, rng_range(&rng, 0, end - 1), jump);
         recording_advance(jump, jump->cluster.time_ns + rng_range(&rng, 0, NS_PER_S), PPM / 10);
@@ -352,7 +353,7 @@ static void contradictory_events_are_shown(void **state)
     struct recording_header head = { .slots = 5, .name = "lies" };
     struct rng rng;
     rng_seed(&rng, 9, 1, 1);
-    for (int round = 0; round < 200; round++) {
+    for (int round = 0; round < SHORT_OR_LONG(40, 200); round++) {
         struct recording *recording = recording_new(&head, 0, 0), *again;
         for (int i = 0; i < 100; i++) {
             struct trace_event event;
