@@ -83,7 +83,7 @@ static const struct ending {
       .verdict = "passed",
       .text = "ignored: " },
     { "empty",
-      "kill all\nput a 1\n",
+      "kill all\nexpect value a 1 within 100ms\n", /* a put would wait for up to a minute */
       "GoodSkip",
       { "--ignore=unmet-expectation" },
       .is_empty = true,
