@@ -12,6 +12,7 @@ struct snapshot {
     uint32_t count;
     /* each record owns one block of memory: its key, then its value */
     struct snapshot_record *records;
+    uint64_t capacity;
 };
 struct snapshot_stream { /* a snapshot that is being sent or received */
     struct snapshot_id id;
@@ -57,8 +58,8 @@ static void snapshot_free(struct snapshot *snapshot)
 static void snapshot_add(struct snapshot *snapshot, const struct snapshot_record *record)
 {
     uint8_t *copy = xmalloc(record->key_bytes + record->value_bytes + 1u);
-    snapshot->records =
-        xrealloc(snapshot->records, (snapshot->count + 1u) * sizeof(*snapshot->records));
+    snapshot->records = array_reserve(snapshot->records, &snapshot->capacity, snapshot->count,
+                                      sizeof(*snapshot->records));
     memcpy(copy, record->key, record->key_bytes);
     if (record->value_bytes > 0)
         memcpy(copy + record->key_bytes, record->value, record->value_bytes);

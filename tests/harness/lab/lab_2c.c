@@ -237,11 +237,12 @@ struct applied_value { /* a value that was applied and must not be lost */
 };
 static struct applied_value *applied_values;
 static size_t applied_count;
+static uint64_t applied_capacity;
 
 static void record_applied(const struct client *client)
 {
-    applied_values = reallocarray(applied_values, applied_count + 1, sizeof(*applied_values));
-    CHECK(applied_values != NULL);
+    applied_values =
+        array_reserve(applied_values, &applied_capacity, applied_count, sizeof(*applied_values));
     applied_values[applied_count].index = client->index;
     memcpy(applied_values[applied_count++].value, client->value, TEXT_BYTES);
 }
