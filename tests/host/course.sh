@@ -206,6 +206,26 @@ unfinished() {
     done
 }
 
+# A winner keeps asking the peers that have not answered. These requests are no heartbeats.
+retried_votes() {
+    variant 's/if !\(.*Call("Raft.RequestVote".*)\) {/for !\1 {}; if false {/'
+    passes sim --part A --seeds 1
+    never_says 'has not found `voted_for`'
+}
+
+# A follower overwrites entries, and keeps those behind them. That is legal only if it stores where its log ends.
+stale_tail() {
+    overwrite='rf.Log = append(rf.Log, args.Entries[i+copy(rf.Log[index:], args.Entries[i:]):]...)'
+    variant "s/rf.Log = append(rf.Log\[:index.*/$overwrite/"
+    fails sim --part B --seeds 1..20 --no-shrink --no-blame
+    never_says 'has not found'
+
+    variant -e 's/First int/First, Used int/; s/Log: \[\]Entry{{}}/Used: 1, &/; s/len(rf.Log)/rf.Used/' \
+        -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log = append(rf.Log[:rf.Used], \1); rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \
+        -e "s/rf.Log = append(rf.Log\[:index.*/$overwrite; rf.Used = index + len(args.Entries[i:])/"
+    passes sim --part B --seeds 1..5
+}
+
 allocated_log() {
     variant -e 's/First int/First, Used int/; s/Log: \[\]Entry{{}}/Used: 1, Log: make([]Entry, 2000)/; s/len(rf.Log)/rf.Used/' \
         -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log[rf.Used] = \1; rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \
@@ -400,6 +420,7 @@ races() {
 }
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
-    results_of_start dialects flaws unfinished allocated_log hidden_vote slow_service failed_rehearsal held_locks small_letters \
+    results_of_start dialects flaws unfinished retried_votes stale_tail allocated_log \
+    hidden_vote slow_service failed_rehearsal held_locks small_letters \
     errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

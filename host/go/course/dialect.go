@@ -95,7 +95,7 @@ func kindByName(method string) rpcKind {
 
 // An exchange is an RPC of the rehearsal, with the state of its sender.
 type exchange struct {
-	from           int
+	from, to       int
 	request, reply rpc // the reply has no data if the request was lost
 	applied        int
 
@@ -187,7 +187,7 @@ func (r *rehearsal) learnDialect() {
 
 func (r *rehearsal) study(method string) usage {
 	l := lesson{rehearsal: r, usage: usage{locations: map[member]location{}}, samples: map[member][]sample{}}
-	l.all = filter(r.exchanges, func(e *exchange) bool { return e.request.method == method })
+	l.all = withoutRetries(filter(r.exchanges, func(e *exchange) bool { return e.request.method == method }))
 	l.campaigns = filter(l.all, r.isCampaign)
 	l.orders = filter(l.all, func(e *exchange) bool { return e.isLeader })
 
@@ -209,6 +209,22 @@ func (r *rehearsal) study(method string) usage {
 		l.kind = otherRPC
 	}
 	return l.usage
+}
+
+// withoutRetries drops the copies of lost requests. Their sender may have another role or term by then.
+func withoutRetries(list []*exchange) []*exchange {
+	type message struct {
+		from, to int
+		data     string
+	}
+
+	isLost := map[message]bool{}
+	return filter(list, func(e *exchange) bool {
+		sent := message{e.from, e.to, string(e.request.data)}
+		isRetry := isLost[sent]
+		isLost[sent] = e.reply.data == nil
+		return !isRetry
+	})
 }
 
 // countTerms counts the terms in which these requests were sent.

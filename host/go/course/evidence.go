@@ -2,7 +2,10 @@ package course
 
 // This file compares the guesses with what a rehearsal shows, after each of its steps.
 
-import "bytes"
+import (
+	"bytes"
+	"reflect"
+)
 
 func (r *rehearsal) check() {
 	leader := fact{Peer: nobody}
@@ -23,6 +26,7 @@ func (r *rehearsal) check() {
 			r.checkVote(p)
 			r.checkLog(p)
 			r.checkCommit(p)
+			r.guesses.hasSaved = r.guesses.hasSaved || len(p.persister.ReadRaftState()) > 0
 			r.guesses.showsCommands = r.guesses.showsCommands || r.showsCommands(p.persister.ReadRaftState())
 		}
 	}
@@ -109,14 +113,34 @@ func (r *rehearsal) checkLog(p *peer) {
 	r.guesses.log.keep(p.raft, func(guess raftLog) bool {
 		log := guess.after(base)
 		hasGap := log.first > larger(base, p.applied)+1 && !r.hasRestarted // Raft may have lost its snapshot
-		return !hasGap && log.disorder() == 0 && p.hasAppliedFrom(log, r.checked[p]+1)
+		return !hasGap && (log.disorder() == 0 || p.hasStaleTail(guess, log.disorder())) && p.hasAppliedFrom(log, r.checked[p]+1)
 	})
 	r.guesses.log.doubt(p.raft, func(guess raftLog) bool {
 		log := guess.after(base)
 		reachesApplied := log.first <= larger(base, p.applied)+1 && log.last() >= p.applied
-		return reachesApplied && p.hasAppliedFrom(log, 1) && r.agreesWithStart(log) && guess.at(0).command == ""
+		isWellFormed := log.disorder() == 0 && guess.at(0).command == ""
+		return reachesApplied && isWellFormed && p.hasAppliedFrom(log, 1) && r.agreesWithStart(log)
 	})
 	r.checked[p] = p.applied
+}
+
+// hasStaleTail returns true if Raft has overwritten entries, and has failed to delete those from this index on. They
+// may be mere leftovers if some number says that the log ends there.
+func (p *peer) hasStaleTail(log raftLog, index int) bool {
+	if index <= p.applied || log.at(index).term < 1 {
+		return false
+	}
+
+	numbers := filter(guessNumber(reflect.ValueOf(p.raft), commitHint), func(g reader[int]) bool { return !g.isNamed && !g.isOther })
+	for _, number := range numbers {
+		end := number.read(p.raft)
+		mayBeIndex := end >= index-2 && end <= index
+		mayBeLength := end == index-log.first || end == index-log.first-1
+		if mayBeIndex || mayBeLength {
+			return false
+		}
+	}
+	return true
 }
 
 // hasAppliedFrom returns true if the log agrees with the applied commands, from an index on.

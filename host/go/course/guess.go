@@ -128,6 +128,7 @@ type guesses struct {
 	isLogTested       bool // the rehearsal has applied the entries after the first snapshot
 	showsVotes        bool // in the RPCs. The field only tells whether a peer votes for itself, and remembers its vote
 	onlyLeadersAppend bool // and only in terms in which they have asked for votes
+	hasSaved          bool // in the rehearsal
 	showsCommands     bool // the persisted state contains the text of each command
 }
 

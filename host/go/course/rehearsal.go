@@ -220,7 +220,7 @@ func (r *rehearsal) keepsLeader() bool {
 
 func (r *rehearsal) start(me int, state, snapshot []byte) {
 	r.peers[me] = r.lab.start(me, len(r.peers), state, snapshot, func(to int, request rpc) []byte {
-		e := &exchange{from: me, request: request, applied: r.peers[me].applied, term: nobody}
+		e := &exchange{from: me, to: to, request: request, applied: r.peers[me].applied, term: nobody}
 		if dialect.methods == nil { // it is studied later
 			e.request = request.clone()
 		}

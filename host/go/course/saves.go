@@ -102,7 +102,7 @@ func (n *node) checkAck(a ack) {
 	if len(n.saves) > 0 {
 		how = "although its last call of Save lacks this entry"
 	}
-	if len(state) == 0 {
+	if len(state) == 0 && !n.peer.guesses.hasSaved {
 		sched.Warn(partAdvice)
 		how += ". " + partAdvice
 	}
