@@ -13,6 +13,8 @@ static bool sends_requests(const struct cluster_facts *facts, uint32_t from, uin
 static struct finding clock_fault(const struct cluster_facts *facts, uint32_t id,
                                   enum finding_kind kind)
 {
+    CHECK(kind == FINDING_SLOW_CLOCK || kind == FINDING_FAST_CLOCK);
+
     struct finding clock = facts_clock(facts, id);
     bool is_far_off = clock.count <= 50 || clock.count >= 200;
     return clock.kind == kind && is_far_off ? clock : FINDING(NONE, id);
@@ -22,8 +24,8 @@ void causes_add_skew(struct diagnosis *diagnosis, uint32_t early, uint32_t late)
 {
     struct finding fast = facts_clock(&diagnosis->facts, early);
     struct finding slow = facts_clock(&diagnosis->facts, late);
-    if (3 * fast.count >= 4 * slow.count)
-        diagnosis_add(diagnosis, fast.kind == FINDING_FAST_CLOCK ? fast : slow);
+    bool is_third_faster = 3 * fast.count >= 4 * slow.count;
+    if (is_third_faster) diagnosis_add(diagnosis, fast.kind == FINDING_FAST_CLOCK ? fast : slow);
 }
 
 /* ---- leaders that change ---- */
@@ -80,6 +82,8 @@ static bool was_unheard(const struct cluster_facts *facts, uint32_t id, uint64_t
 static struct finding explain_end(const struct diagnosis *diagnosis, const struct reign *reign)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
+    CHECK(reign->ended_ns != 0);
+
     if (reign->end.kind != FINDING_NONE) return reign->end;
     if (reign->challenger == PEER_NONE || was_unheard(facts, reign->challenger, reign->ended_ns))
         return FINDING(NONE, reign->leader);
@@ -87,6 +91,8 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
     struct finding own = link_obstacle(diagnosis, reign->leader, reign->leader);
     if (own.kind == FINDING_FAILED_DISK) return own;
 
+    /* A peer that is cut off keeps raising its term. When its links return, that term deposes the
+     * leader, although no fault is left to see [T §9.6]. */
     bool follows_link_change =
         reign->links_ns != 0 && reign->ended_ns < reign->links_ns + facts_quiet_ns(facts);
     bool is_back = !finding_is_cut(facts_fault(facts, reign->leader, reign->challenger).kind) &&
@@ -97,7 +103,8 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
     struct finding fault = contact_fault(diagnosis, reign->leader, reign->challenger);
     if (fault.kind != FINDING_NONE) return fault;
 
-    if (reign->disk_ns > MAX_OF(facts_election_ns(facts) / 2, SHORTEST_TIMEOUT_NS))
+    uint64_t timeout_ns = MAX_OF(facts_election_ns(facts) / 2, SHORTEST_TIMEOUT_NS);
+    if (reign->disk_ns > timeout_ns)
         return FINDING(HAD_SLOW_DISK, reign->leader, .duration_ns = reign->disk_ns);
 
     /* the links have changed again since then, so they no longer show what has happened */
@@ -108,13 +115,17 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
 /* Add the most frequent reason why the last `count` leaders have lost their office. */
 static void add_ends(struct diagnosis *diagnosis, uint32_t count)
 {
+    CHECK(count <= REIGNS_MAX);
+
     struct finding ends[REIGNS_MAX], best = { .kind = FINDING_NONE };
     uint32_t times[FINDING_NONE + 1] = { 0 }, unexplained = 0;
     for (uint32_t age = 0; age < count; age++) {
         ends[age] = explain_end(diagnosis, evidence_ended_reign(diagnosis->facts.evidence, age));
-        unexplained += ends[age].kind == FINDING_NONE;
-        if (ends[age].kind != FINDING_NONE && ++times[ends[age].kind] > times[best.kind])
-            best = ends[age];
+
+        enum finding_kind kind = ends[age].kind;
+        if (kind == FINDING_NONE) unexplained++;
+        else times[kind]++;
+        if (times[kind] > times[best.kind]) best = ends[age];
     }
     if (best.kind == FINDING_NONE) return;
 
@@ -188,6 +199,8 @@ void cause_higher_term(struct diagnosis *diagnosis)
     diagnosis->stuck = evidence_ended_reign(facts->evidence, 0)->leader;
 }
 
+/* A peer that hears no leader, but is heard, deposes one leader after another [T §4.2.3]. Name it,
+ * and what keeps the leaders' heartbeats from it. */
 void cause_disruptions(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
@@ -253,6 +266,7 @@ static bool is_successor(const struct diagnosis *diagnosis, uint32_t id)
            coverage_has(facts->coverage, STATE_BIT(ROLE));
 }
 
+/* Return true if such a peer has had time to start an election, but has not. */
 static bool is_idle(const struct diagnosis *diagnosis, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
@@ -273,6 +287,7 @@ static uint32_t find_holder(const struct cluster_facts *facts, uint32_t id)
     return PEER_NONE;
 }
 
+/* The timer of an idle peer does not expire, although no request resets it. */
 void cause_idle_candidates(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
@@ -290,6 +305,7 @@ void cause_idle_candidates(struct diagnosis *diagnosis)
     }
 }
 
+/* An idle peer keeps getting requests from a peer that cannot lead the cluster. */
 void cause_held_back(struct diagnosis *diagnosis)
 {
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
@@ -332,6 +348,7 @@ void cause_lost_election(struct diagnosis *diagnosis)
     const struct peer_evidence *peers = facts->evidence->peer;
     if (diagnosis->can_commit || facts_has_timers(facts) || !diagnosis->question.has_failed) return;
 
+    /* find the last candidate, and then the reasons for which it was refused */
     uint32_t last = 1;
     for (uint32_t id = 2; id <= facts->slots; id++)
         if (peers[id].campaign_term != 0 && peers[id].campaign_ns >= peers[last].campaign_ns)
@@ -339,7 +356,9 @@ void cause_lost_election(struct diagnosis *diagnosis)
 
     for (uint32_t id = 1; id <= facts->slots; id++) {
         struct refusal refusal = evidence_refusal(facts->evidence, id, last);
-        if (refusal.times.count == 0 || refusal.times.last_ns < peers[last].campaign_ns) continue;
+        bool has_refused =
+            refusal.times.count > 0 && refusal.times.last_ns >= peers[last].campaign_ns;
+        if (!has_refused) continue;
 
         if (refusal.reason == FINDING_REFUSES_VOTED)
             diagnosis_add(diagnosis, FINDING(HAD_VOTED, id, .other = last, .count = refusal.term));

@@ -82,13 +82,15 @@ static void add_decisive(struct diagnosis *diagnosis, obstacle_finder *find, uin
 static void add_tally(struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker)
 {
     const struct configuration *configuration = support_configuration(diagnosis, asker);
-    peer_set counted = support_of(diagnosis, find, asker),
-             voters = support_voters(diagnosis, asker);
+    peer_set counted = support_of(diagnosis, find, asker);
+    peer_set voters = support_voters(diagnosis, asker);
     if (support_suffices(diagnosis, asker, counted)) return;
 
     struct finding tally = { FINDING_NO_QUORUM, asker != PEER_NONE ? peer_bit(asker) : 0,
                              .configuration = *configuration, .counted = counted & voters };
     peer_set missing = voters & ~counted;
+
+    /* the sentence has room only for the decisive obstacles, but the details list all */
     bool is_detail = diagnosis->has_cause;
     diagnosis_add_effect(diagnosis, tally);
     if (is_detail) add_obstacles(diagnosis, find, asker, missing);
@@ -99,6 +101,7 @@ static void add_tally(struct diagnosis *diagnosis, obstacle_finder *find, uint32
         diagnosis_add(diagnosis, (struct finding){ FINDING_LEARNER, .peers = learners });
 }
 
+/* A leader without a quorum lacks replies to its appends. Any other peer lacks votes. */
 static obstacle_finder *finder_for(const struct diagnosis *diagnosis, uint32_t asker)
 {
     if (asker == PEER_NONE) return timing_obstacle;
@@ -171,6 +174,8 @@ void cause_wanted_leader(struct diagnosis *diagnosis)
 
 static bool is_behind(const struct diagnosis *diagnosis, uint32_t id)
 {
+    CHECK(diagnosis->leader != PEER_NONE);
+
     const struct peer_facts *peer = &diagnosis->facts.peer[id];
     const struct peer_facts *leader = &diagnosis->facts.peer[diagnosis->leader];
     return peer->last_index != leader->last_index || peer->last_term != leader->last_term ||
@@ -180,6 +185,8 @@ static bool is_behind(const struct diagnosis *diagnosis, uint32_t id)
 /* Return the needed peers that the caller is still waiting for (DG1). */
 static peer_set awaited_peers(const struct diagnosis *diagnosis)
 {
+    CHECK(diagnosis->can_commit);
+
     const struct question *question = &diagnosis->question;
     peer_set awaited = support_needed(diagnosis);
     bool compares_logs = question->needs_all && question->wait.ns != 0 &&
@@ -207,6 +214,8 @@ static struct finding round_obstacle(const struct diagnosis *diagnosis, uint32_t
     return FINDING(SLOW_ROUNDS, id, .duration_ns = round_ns, .limit = limit);
 }
 
+/* Return what keeps a follower from doing what the caller waits for. Promotions and transfers have
+ * time limits of their own, which are known only for Ringside's Raft. */
 static struct finding follower_obstacle(const struct diagnosis *diagnosis, uint32_t leader,
                                         uint32_t id)
 {
@@ -266,6 +275,7 @@ void cause_old_entry(struct diagnosis *diagnosis)
 
 /* ---- clients ---- */
 
+/* Reword a fault on the link between the clients and peer `id`. */
 static struct finding client_obstacle(struct finding fault, uint32_t id, struct time_limit wait)
 {
     if (finding_is_cut(fault.kind)) return FINDING(CLIENTS_CUT_OFF, id);
@@ -345,16 +355,20 @@ void cause_refusal(struct diagnosis *diagnosis)
     const struct question *question = &diagnosis->question;
     const struct peer_error *error = &diagnosis->facts.error;
     bool is_from_leader = error->count > 0 && peer_in(error->peers, diagnosis->leader);
+    if (!diagnosis->can_commit || !is_from_leader) return;
+
+    /* an error is worth quoting if the caller has not seen it */
     bool refuses_change = question->promotes && change_is_refused(error->outcome);
     bool fails_operation = question->wait.kind == LIMIT_CLIENT && error->has_code &&
                            error->text[0] != '\0' && !error->is_redirection;
     bool is_news = !question->knows_outcome && (refuses_change || fails_operation);
+
+    /* the caller may know the outcome of a change, but not the node's words for it */
     bool is_own_reason = error->outcome == CHANGE_UNCONFIRMED || error->outcome == CHANGE_DECLINED;
     bool explains_change =
         (question->promotes || question->knows_outcome) && is_own_reason && error->text[0] != '\0';
 
-    if (diagnosis->can_commit && is_from_leader && (is_news || explains_change))
-        diagnosis->source = SOURCE_ERROR;
+    if (is_news || explains_change) diagnosis->source = SOURCE_ERROR;
 }
 
 /* ---- slow links and disks ---- */
@@ -419,6 +433,7 @@ static bool are_all_waiting(const struct diagnosis *diagnosis)
     return true;
 }
 
+/* Elections are possible, but every candidate depends on a slow link or disk. */
 void cause_slow_candidate(struct diagnosis *diagnosis)
 {
     if (diagnosis->can_commit || diagnosis->electable == 0) return;
@@ -440,6 +455,7 @@ void cause_slow_candidate(struct diagnosis *diagnosis)
     add_handicaps(diagnosis, diagnosis->focus, slow_peers(diagnosis, diagnosis->focus, 0), effect);
 }
 
+/* The leader has work to do, and each of its quorums has a slow link or disk. */
 void cause_slow_quorum(struct diagnosis *diagnosis)
 {
     const struct question *question = &diagnosis->question;
@@ -453,6 +469,7 @@ void cause_slow_quorum(struct diagnosis *diagnosis)
                                                : FINDING(SLOW_COMMITS, diagnosis->leader));
 }
 
+/* The leader can commit, but the caller also waits for followers that are slow. */
 void cause_slow_followers(struct diagnosis *diagnosis)
 {
     if (!diagnosis->can_commit) return;
@@ -515,8 +532,11 @@ void cause_same_timers(struct diagnosis *diagnosis)
     if (peer_count(rivals) < 2 || !subject_has(diagnosis->facts.coverage.subject, OBEYS_SETTINGS))
         return;
 
+    /* a candidate wins if its request arrives before its rival's timer expires */
     uint64_t spread_ns = settings->election_max_ns - settings->election_min_ns;
-    uint32_t first = (uint32_t)__builtin_ctzll(rivals), last = PEER_MAX - __builtin_clzll(rivals);
+    uint32_t first = (uint32_t)__builtin_ctzll(rivals);
+    uint32_t last = PEER_MAX - __builtin_clzll(rivals);
+    CHECK(first < last);
     if (spread_ns > facts_reply_ns(&diagnosis->facts, first, last) / 2) return;
 
     diagnosis_add_effect(diagnosis, CLUSTER_FINDING(NO_WINNER));
@@ -557,10 +577,11 @@ static void add_tallies(struct diagnosis *diagnosis)
         peer_set side = support_of(diagnosis, link_obstacle, best);
         add_tally(diagnosis, finder_for(diagnosis, best), best);
 
-        for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
-            if (peer_in(side, id) &&
-                support_voters(diagnosis, id) == support_voters(diagnosis, best))
-                left &= ~peer_bit(id);
+        /* the tallies of its neighbors would only repeat this one */
+        for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+            bool has_same_voters = support_voters(diagnosis, id) == support_voters(diagnosis, best);
+            if (peer_in(side, id) && has_same_voters) left &= ~peer_bit(id);
+        }
         best = support_best_candidate(diagnosis, left);
     }
     if (unaware != 0)

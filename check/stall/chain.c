@@ -21,6 +21,8 @@ struct pair {
     /* A step is overdue if the previous one had happened by `due_ns`, `patience_ns` ago. */
     uint64_t patience_ns, due_ns;
 };
+
+/* Return what shows that the step is overdue, or `nothing` if it has happened or is unknown. */
 typedef struct finding step_check(const struct pair *pair);
 
 static const struct finding nothing = { .kind = FINDING_NONE };
@@ -35,14 +37,20 @@ static bool is_recent(const struct pair *pair, uint64_t time_ns)
     return time_ns != 0 && facts_is_recent(pair->facts, time_ns);
 }
 
+/* Return true if a streak is long, began before the step was due, and still goes on. */
 static bool repeats(const struct pair *pair, const struct streak *streak, uint32_t count_min)
 {
     return streak->count >= count_min && streak->first_ns < pair->due_ns &&
            is_recent(pair, streak->last.time_ns);
 }
 
+/* Return the pair of the same actor and peer `id`. If a candidate has sent no vote request that
+ * Ringside recognizes, its other messages stand in. */
 static struct pair with_peer(struct pair pair, enum exchange_kind kind, uint32_t id)
 {
+    CHECK(peer_in(peers_up_to(pair.facts->slots), pair.actor));
+    CHECK(peer_in(peers_up_to(pair.facts->slots), id));
+
     pair.id = id;
     pair.exchange = exchanges_get(pair.past->exchanges, kind, pair.actor, id);
 
@@ -63,6 +71,8 @@ static bool is_always_skipped(const struct pair *pair)
     return true;
 }
 
+/* An actor that waits for each reply gets no further than the first absent peer. So look for a
+ * round of requests that has ended at such a peer, and has left this one out. */
 static struct finding sends_in_parallel(const struct pair *pair)
 {
     const struct broadcast *rounds =
@@ -86,27 +96,39 @@ static struct finding sends_in_parallel(const struct pair *pair)
     return nothing;
 }
 
-static struct finding peer_replies(const struct pair *pair)
+/* Return true if the peer has lately sent the actor a message that Ringside cannot tell from a
+ * reply, because it does not recognize either that message or the request. */
+static bool may_have_replied(const struct pair *pair)
 {
     const struct exchanges *exchanges = pair->past->exchanges;
-    const struct rpc_exchange *exchange = pair->exchange;
-    const struct message_event *request = &exchange->requests.last;
-    bool keeps_asking = is_recent(pair, request->time_ns) && exchange->asked_ns < pair->due_ns &&
-                        exchange->sent_ns[REPETITIONS_MIN - 1] > pair->past->fault_ns;
-    if (!keeps_asking || is_recent(pair, exchange->replies.last.time_ns)) return nothing;
-
-    /* an unrecognized request may get any kind of reply, and a leader's may need none */
-    bool is_known = request->kind != MESSAGE_NODE;
-    const struct message_event *candidates[] = {
+    const struct message_event *request = &pair->exchange->requests.last;
+    const struct message_event *messages[] = {
         &exchanges_get(exchanges, EXCHANGE_VOTES, pair->actor, pair->id)->replies.last,
         &exchanges_get(exchanges, EXCHANGE_OTHER, pair->actor, pair->id)->replies.last,
         &exchanges_get(exchanges, EXCHANGE_OTHER, pair->id, pair->actor)->requests.last,
     };
-    for (size_t i = 0; i < COUNT(candidates); i++) {
-        bool may_be_reply = !is_known || candidates[i]->kind == MESSAGE_NODE;
-        if (may_be_reply && is_recent(pair, candidates[i]->time_ns)) return nothing;
+
+    for (size_t i = 0; i < COUNT(messages); i++) {
+        bool may_be_reply = request->kind == MESSAGE_NODE || messages[i]->kind == MESSAGE_NODE;
+        if (may_be_reply && is_recent(pair, messages[i]->time_ns)) return true;
     }
-    if (!is_known && !role_is_campaigning(pair->facts->peer[pair->actor].role)) return nothing;
+    return false;
+}
+
+static struct finding peer_replies(const struct pair *pair)
+{
+    const struct rpc_exchange *exchange = pair->exchange;
+    const struct message_event *request = &exchange->requests.last;
+    bool is_overdue = exchange->asked_ns < pair->due_ns;
+    bool keeps_asking = is_recent(pair, request->time_ns) &&
+                        exchange->sent_ns[REPETITIONS_MIN - 1] > pair->past->fault_ns;
+    if (!is_overdue || !keeps_asking) return nothing;
+    if (is_recent(pair, exchange->replies.last.time_ns) || may_have_replied(pair)) return nothing;
+
+    /* a leader's unrecognized message may be a mere notification */
+    bool needs_reply =
+        request->kind != MESSAGE_NODE || role_is_campaigning(pair->facts->peer[pair->actor].role);
+    if (!needs_reply) return nothing;
 
     return FINDING(NO_REPLY, pair->id, .other = pair->actor, .request = *request);
 }
@@ -172,20 +194,26 @@ static struct finding pre_votes_suffice(const struct pair *pair)
     return FINDING(FEW_PRE_VOTES, pair->actor, .duration_ns = facts_quiet_ns(pair->facts));
 }
 
+/* Return true if the peer has voted in `term`, and the candidate has had time to count that. */
+static bool has_delivered_vote(const struct pair *pair, uint64_t term)
+{
+    struct refusal votes = last_votes(pair);
+    bool has_voted = votes.reason == FINDING_NONE && votes.times.count > 0 && votes.term == term;
+    if (!has_voted || !support_is_unhindered(pair->diagnosis, pair->actor, pair->id)) return false;
+
+    uint64_t arrival_ns = votes.times.last_ns + facts_reply_ns(pair->facts, pair->actor, pair->id);
+    return arrival_ns + REACTION_NS < pair->facts->now_ns;
+}
+
 static struct finding votes_are_counted(const struct pair *pair)
 {
+    CHECK(pair->id == pair->actor);
+
     peer_set voters = peer_bit(pair->actor);
     uint64_t term = pair->past->peer[pair->actor].campaign_term;
     for (uint32_t id = 1; id <= pair->facts->slots; id++) {
         struct pair voter = with_peer(*pair, EXCHANGE_VOTES, id);
-        struct refusal votes = last_votes(&voter);
-        bool has_voted =
-            votes.reason == FINDING_NONE && votes.times.count > 0 && votes.term == term;
-        bool has_arrived =
-            votes.times.last_ns + facts_reply_ns(pair->facts, pair->actor, id) + REACTION_NS <
-                pair->facts->now_ns &&
-            support_is_unhindered(pair->diagnosis, pair->actor, id);
-        if (has_voted && has_arrived) voters |= peer_bit(id);
+        if (has_delivered_vote(&voter, term)) voters |= peer_bit(id);
     }
 
     if (!knows(pair, STATE_BIT(ROLE)) || !support_suffices(pair->diagnosis, pair->actor, voters))
@@ -203,10 +231,19 @@ static struct finding heartbeat_is_sent(const struct pair *pair)
                    .duration_ns = facts_quiet_ns(pair->facts));
 }
 
+/* Return true if a follower has ended the reign, after a silence whose length is known. */
+static bool has_ended_by_timeout(const struct reign *reign)
+{
+    CHECK(reign != NULL);
+    return reign->rival != reign->leader && reign->silence_ns != TIME_NEVER;
+}
+
+/* If a follower times out without any fault, either its leader was silent for too long, or it did
+ * not wait long enough. This step takes the long silences, and leaves the rest to the next one. */
 static struct finding heartbeat_is_in_time(const struct pair *pair)
 {
     const struct reign *reign = pair->reign;
-    if (reign->rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
+    if (!has_ended_by_timeout(reign)) return nothing;
 
     /* a follower that has waited through several such pauses has a longer timeout */
     bool is_usual = reign->begun_ns + 2 * reign->silence_ns < reign->ended_ns;
@@ -225,7 +262,7 @@ static struct finding heartbeat_is_in_time(const struct pair *pair)
 static struct finding timer_is_reset(const struct pair *pair)
 {
     const struct reign *reign = pair->reign;
-    if (reign->rival == pair->actor || reign->silence_ns == TIME_NEVER) return nothing;
+    if (!has_ended_by_timeout(reign)) return nothing;
     return FINDING(IMPATIENT, reign->rival, .other = pair->actor,
                    .duration_ns = (reign->silence_ns / NS_PER_MS + 1) * NS_PER_MS);
 }
@@ -242,17 +279,21 @@ static struct finding leader_is_followed(const struct pair *pair)
                    (peer->leader == pair->actor || !knows(pair, STATE_BIT(LEADER)));
     bool has_just_left = pair->past->peer[pair->id].campaign_ns > pair->due_ns ||
                          pair->past->peer[pair->id].term_ns > pair->due_ns;
-    if (follows || has_just_left || pair->exchange->sent_ns[1] < pair->due_ns) return nothing;
+    bool gets_requests = pair->exchange->sent_ns[1] >= pair->due_ns;
+    if (follows || has_just_left || !gets_requests) return nothing;
+
     return FINDING(NOT_FOLLOWING, pair->id, .other = pair->actor);
 }
 
 /* ---- a write ---- */
 
+/* Return the last entry that the leader has had time to replicate. */
 static uint64_t due_entry(const struct pair *pair)
 {
     return gauge_at(&pair->past->peer[pair->actor].last, pair->due_ns);
 }
 
+/* Return the last commit that the leader has had time to announce and apply. */
 static uint64_t due_commit(const struct pair *pair)
 {
     return gauge_at(&pair->past->peer[pair->actor].commit, pair->due_ns);
@@ -268,7 +309,8 @@ static struct finding about_entry(const struct pair *pair, enum finding_kind kin
 static uint64_t call_ns(const struct pair *pair)
 {
     const struct question *question = &pair->diagnosis->question;
-    uint64_t now_ns = pair->facts->now_ns, latest_ns = now_ns - MIN_OF(question->wait.ns, now_ns);
+    uint64_t now_ns = pair->facts->now_ns;
+    uint64_t latest_ns = now_ns - MIN_OF(question->wait.ns, now_ns);
     uint64_t earliest_ns = latest_ns - MIN_OF(WAIT_PRECISION_NS, latest_ns);
 
     bool is_exact = earliest_ns <= question->since_ns && question->since_ns <= latest_ns;
@@ -281,9 +323,11 @@ static bool client_waits(const struct pair *pair)
     const struct question *question = &pair->diagnosis->question;
     bool has_waited = question->has_failed && question->wait.kind == LIMIT_CLIENT &&
                       !question->knows_outcome && call_ns(pair) < pair->due_ns;
-    if (!has_waited || (question->peers & ~peer_bit(pair->actor)) != 0) return false;
-    if (knows(pair, STATE_BIT(RETRIES)) && question->peers == 0)
-        return support_is_unhindered(pair->diagnosis, LINK_CLIENTS, pair->actor);
+    bool asks_other_peer = (question->peers & ~peer_bit(pair->actor)) != 0;
+    if (!has_waited || asks_other_peer) return false;
+
+    bool keeps_trying = knows(pair, STATE_BIT(RETRIES)) && question->peers == 0;
+    if (keeps_trying) return support_is_unhindered(pair->diagnosis, LINK_CLIENTS, pair->actor);
 
     /* any fault or any earlier leader may have swallowed the only request */
     for (uint32_t id = 1; id <= pair->facts->slots; id++)
@@ -301,7 +345,9 @@ static struct finding entry_is_appended(const struct pair *pair)
 
     uint64_t old_index = MAX_OF(gauge_at(&leader->last, call_ns(pair)), leader->inherited_index);
     bool has_grown = gauge_at(&leader->last, TIME_NEVER) > old_index;
-    if (has_grown || due_commit(pair) < due_entry(pair)) return nothing;
+    bool awaits_commit = due_commit(pair) < due_entry(pair); /* it may hold new commands back */
+    if (has_grown || awaits_commit) return nothing;
+
     if (knows(pair, STATE_BIT(LOG))) return FINDING(NOT_APPENDED, pair->actor);
     return is_recent(pair, leader->append_ns) ? FINDING(NOT_SENT, pair->actor) : nothing;
 }
@@ -367,11 +413,14 @@ static bool has_entry(const struct pair *pair, uint64_t index)
            request->prev_term == request->term;
 }
 
+/* A leader must commit an entry of its own term once a quorum has it. The entries that it has
+ * inherited may wait [R §5.4.2]. */
 static struct finding entry_is_committed(const struct pair *pair)
 {
     const struct peer_evidence *leader = &pair->past->peer[pair->actor];
-    uint64_t index = due_entry(pair), commit = MAX_OF(gauge_at(&leader->commit, TIME_NEVER),
-                                                      pair->facts->peer[pair->actor].commit_index);
+    uint64_t index = due_entry(pair);
+    uint64_t commit =
+        MAX_OF(gauge_at(&leader->commit, TIME_NEVER), pair->facts->peer[pair->actor].commit_index);
     bool is_known = knows(pair, STATE_BIT(COMMIT)) || is_recent(pair, leader->append_ns);
     if (!is_known || index <= MAX_OF(commit, leader->inherited_index)) return nothing;
 
@@ -474,6 +523,7 @@ static bool concerns(const struct chain_step *step, const struct pair *pair, pee
     if ((step->traits & QUORUM) != 0) peers |= support_voters(pair->diagnosis, pair->actor);
     if (!peer_in(peers, pair->id)) return false;
 
+    /* a robust step is judged by many messages, so a few late or lost ones do not matter */
     struct finding fault = timing_obstacle(pair->diagnosis, pair->actor, pair->id);
     bool is_delayed = fault.kind == FINDING_DELAYED && fault.duration_ns < pair->patience_ns;
     bool is_usual = subject_has(facts->coverage.subject, RUNS_PROGRAM) &&
@@ -520,6 +570,7 @@ static struct finding check_step(const struct chain_step *step, struct pair pair
 static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t actor,
                          unsigned stage)
 {
+    if (stage == WAS_DEPOSED) CHECK(pair.reign->leader == actor);
     if (diagnosis->stuck != PEER_NONE || !peer_in(diagnosis->connected, actor)) return;
     if (!support_is_unhindered(diagnosis, actor, actor)) return;
 
@@ -533,8 +584,10 @@ static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t
 
         struct finding missing = check_step(step, pair, kind, &supporters);
         if (missing.kind == FINDING_NONE) continue;
-        if (has_all_needed(supporters) && support_suffices(diagnosis, actor, supporters.left))
-            continue;
+
+        bool can_proceed =
+            has_all_needed(supporters) && support_suffices(diagnosis, actor, supporters.left);
+        if (can_proceed) continue;
 
         CHECK(missing.peers != 0);
         bool blames_actor = (step->traits & BLAMES_ACTOR) != 0;
@@ -558,6 +611,9 @@ static const struct reign *needless_end(const struct diagnosis *diagnosis)
     if (!matters) return NULL;
 
     const struct reign *reign = evidence_ended_reign(past, 0);
+    CHECK(reign->ended_ns != 0);
+
+    /* a timer that began to run under a fault may expire after the fault has ended */
     uint64_t changed_ns = MAX_OF(past->fault_ns, past->configured_ns);
     bool is_from_start = changed_ns < reign->begun_ns + REACTION_NS;
     uint64_t calm_ns = is_from_start ? SHORTEST_TIMEOUT_NS : facts_quiet_ns(facts) / 3;
@@ -576,17 +632,22 @@ static const struct reign *needless_end(const struct diagnosis *diagnosis)
     return had_contact ? reign : NULL;
 }
 
+/* Try three kinds of actors: a leader that was deposed for no reason, the current leader, and,
+ * if there is none, each candidate that could win. The first one that is stuck is the cause. */
 void cause_missing_step(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     const struct evidence *past = facts->evidence;
+    CHECK(past != NULL);
     if (!facts_has_timers(facts) || facts->holds_messages) return;
 
     struct pair pair = { diagnosis, facts, past, .reign = needless_end(diagnosis),
                          .patience_ns = facts_quiet_ns(facts) / 2 };
     pair.due_ns = facts->now_ns - MIN_OF(pair.patience_ns, facts->now_ns);
     if (pair.reign != NULL) follow_chain(diagnosis, pair, pair.reign->leader, WAS_DEPOSED);
-    if (MAX_OF(past->fault_ns, past->configured_ns) >= pair.due_ns) return;
+
+    bool has_had_time = MAX_OF(past->fault_ns, past->configured_ns) < pair.due_ns;
+    if (!has_had_time) return;
 
     /* if roles are unknown, the peer that sends appends leads */
     uint32_t leader = diagnosis->leader;
