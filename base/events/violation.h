@@ -16,7 +16,7 @@
 #define VIOLATION_LIST(X)                                                                          \
     X(TWO_WINNERS, ELECTION_SAFETY,                                                                \
       "peer {peer} and peer {other} both became leader of term {term}")                            \
-    X(TWO_LEADERS, ELECTION_SAFETY, "peer {peer} and peer {other} both lead term {term}")          \
+    X(TWO_LEADERS, ELECTION_SAFETY, "peer {peer} and peer {other} have both led term {term}")      \
     X(TOO_FEW_VOTES, ELECTION_SAFETY,                                                              \
       "peer {peer} became leader of term {term} with {count.votes}; {needed} of {total} are "      \
       "needed")                                                                                    \
@@ -39,7 +39,7 @@
     X(OLD_TERM_STORED, MONOTONIC_TERM,                                                             \
       "peer {peer} stores term {term}, but had stored term {other_term}")                          \
     X(LEADER_DELETES, LEADER_APPEND_ONLY,                                                          \
-      "peer {peer} leads term {term}, but deletes index {index}..{last_index} of its log")         \
+      "peer {peer} won term {term}, but deletes index {index}..{last_index} in that term")         \
     X(LOG_HASHES_DIFFER, LOG_MATCHING,                                                             \
       "the entries up to index {index} term {term} differ: peer {peer} had hash {hash.hex}, "      \
       "and peer {other} has {other_hash.hex}")                                                     \
@@ -67,7 +67,7 @@
       "peer {peer} became leader of term {term} without {entry}, which was committed in an "       \
       "earlier term")                                                                              \
     X(LEADER_LACKS_ENTRY, LEADER_COMPLETENESS,                                                     \
-      "peer {peer} commits {entry}, but peer {other} leads term {term} and has {other_entry}")     \
+      "peer {peer} commits {entry}, but peer {other} won term {term} and has {other_entry}")       \
     X(APPLIES_AGAIN, STATE_MACHINE_SAFETY,                                                         \
       "peer {peer} applies index {index}, but has already applied index {other_index}")            \
     X(APPLIES_UNCOMMITTED, STATE_MACHINE_SAFETY,                                                   \
@@ -232,8 +232,7 @@
       "peer {peer} installs a snapshot at index {index} of term {term}, but keeps entry "          \
       "{other_index} of term {other_term}, which follows a conflicting entry")                     \
     X(ENTRY_TERMS_DECREASE, LOG_MATCHING,                                                          \
-      "peer {peer} has entry {index} of term {term} after an entry of term {other_term}, so it "   \
-      "has mixed the logs of two leaders")                                                         \
+      "peer {peer} has entry {index} of term {term} after an entry of term {other_term}")          \
     X(COMMITS_PAST_END, COMMIT_QUORUM,                                                             \
       "peer {peer} treats index {index} as committed, but its log ends at {other_index}")          \
     X(COMPACTS_PAST_END, SNAPSHOT_MATCHING,                                                        \
@@ -244,8 +243,7 @@
     X(DURABLE_PAST_END, STORE_FIRST,                                                               \
       "peer {peer} counts index {index} as stored, but its log ends at {other_index}")             \
     X(TERM_BEHIND_LOG, MONOTONIC_TERM,                                                             \
-      "peer {peer} has entry {index} of term {other_term}, but is in term {term}: it has lost "    \
-      "its leader's term, or never adopted it")                                                    \
+      "peer {peer} has entry {index} of term {other_term}, but is in term {term}")                 \
     X(LEADER_FOLLOWS, ELECTION_SAFETY,                                                             \
       "peer {peer} accepts peer {other} as the leader of term {term}, but does not step down")     \
     X(CAMPAIGNS_AFTER_VOTE, ONE_VOTE,                                                              \

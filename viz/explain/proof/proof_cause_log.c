@@ -275,8 +275,10 @@ static const struct raft_rule *check_deletion(const struct suspect *now)
         put_deletion(now, event->first_index);
         out_add(now->out, ", although no leader has asked for that");
     } else if (term != 0 && term == now->old_term) {
+        bool still_leads = now->state->peer[event->other].page.role == LEADER;
         put_deletion(now, now->proof->index);
-        out_add(now->out, ", although leader %u has the same entry", event->other);
+        out_add(now->out, ", although %s %u has the same entry", still_leads ? "leader" : "peer",
+                event->other);
     } else return NULL;
     return &raft_rules[MUST_DELETE_CONFLICTS];
 }
