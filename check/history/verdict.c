@@ -208,6 +208,7 @@ static void write_reason(const struct report *report, const struct reason *reaso
         fprintf(file, " no write of that value had succeeded:");
         write_number(report, other);
         fprintf(file, " failed");
+        write_peer(report, other);
         break;
     case REASON_WRITTEN_LATER: fprintf(file, " no write of that value had begun"); break;
     case REASON_OVERWRITTEN:

@@ -8,7 +8,8 @@
 
 enum { MISTAKE_TEXT = 192 };
 
-/* It is zeroed if the mistake is unknown, or if the violation already says it. */
+/* It is zeroed if the mistake is unknown, or if the violation already says it. A wrong answer still
+ * has its `event`. */
 struct known_mistake {
     char text[MISTAKE_TEXT]; /* starts in lower case and has no final period */
     /* The culprit's own event. `self` is 0 if there is none, as for an omission. */

@@ -53,6 +53,29 @@ static void debugger_stops_the_voter_and_not_the_winner(void **state)
     assert_contains(tap, " --debug 1@");
 }
 
+static void debugger_stops_at_a_wrong_answer(void **state)
+{
+    UNUSED(state);
+    const char *node = CHANGED("old = Raft.send; Raft.send = lambda s, d, type, **k: "
+                               "old(s, d, type, **(k | {\"value\": 7} if \"value\" in k else k))");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nkill 1\nput a 1\nget a\n");
+    const char *tap = RUN("sim", "--no-shrink", "--node", node, plan).out;
+
+    char option[32];
+    snprintf(option, sizeof(option), " --debug %c@", value_after(tap, "read 7 on peer ")[0]);
+    assert_contains(tap, option);
+}
+
+static void old_vote_is_found_in_the_turn_of_the_candidacy(void **state)
+{
+    UNUSED(state);
+    const char *node = CHANGED("Raft.on_vote = lambda s, src, term, granted: "
+                               "s.start_election() or s.votes.add(src)");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nkill 3\nwait 2s\n");
+    const char *tap = RUN("sim", "--no-shrink", "--node", node, plan).out;
+    assert_contains(tap, "vote from term 1");
+}
+
 static void missing_sync_is_traced_to_the_power_cut(void **state)
 {
     UNUSED(state);
@@ -96,6 +119,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(debugger_stops_the_voter_and_not_the_winner),
+        IN_SANDBOX_FAILED(debugger_stops_at_a_wrong_answer),
+        IN_SANDBOX_FAILED(old_vote_is_found_in_the_turn_of_the_candidacy),
         IN_SANDBOX_FAILED(missing_sync_is_traced_to_the_power_cut),
         IN_SANDBOX_FAILED(stall_loses_its_idle_waits),
         IN_SANDBOX_FAILED(repaired_node_passes_a_plan_that_failed_before_any_election),

@@ -212,6 +212,31 @@ static bool is_vote_for_winner(const struct suspect *now, uint64_t at, struct me
            reply->kind == MESSAGE_VOTE_REPLY && reply->granted;
 }
 
+/* Many voters fill in their reply before they adopt the candidate's term. So a reply with an older
+ * term is stale only if its sender had not yet voted for the winner in the new one. */
+static bool is_stale_vote(const struct suspect *now, const struct message_event *reply)
+{
+    const struct trace_event *win = now->event;
+    struct trace_event vote;
+    if (reply->term >= win->term) return false;
+    if (suspect_find_last(now, TRACE_VOTE_GRANTED, reply->from, win->self, &vote) == 0) return true;
+
+    uint64_t sent_ns = reply->detail;
+    return vote.term < win->term || vote.time_ns > sent_ns;
+}
+
+/* Return the position at which the turn of the winner's candidacy begins. A node that wakes up may
+ * receive messages before it reports that its timer has expired. */
+static uint64_t find_campaign(const struct suspect *now)
+{
+    struct trace_event start, event;
+    uint64_t at = suspect_find_last(now, TRACE_BECAME_CANDIDATE, now->event->self, 0, &start);
+    while (at > 0 && recording_event(now->recording, at - 1, &event) &&
+           event.time_ns == start.time_ns)
+        at--;
+    return at;
+}
+
 /* Return true if a node has won without a majority. Of two winners, at least one has, unless a peer
  * has voted twice. The candidacy is at the position `begin`. */
 static bool has_too_few_votes(const struct suspect *now, uint64_t begin)
@@ -223,7 +248,7 @@ static bool has_too_few_votes(const struct suspect *now, uint64_t begin)
     peer_set votes = peer_bit(win->self);
     struct message_event reply;
     for (uint64_t at = begin; at < now->position; at++)
-        if (is_vote_for_winner(now, at, &reply) && reply.term >= win->term)
+        if (is_vote_for_winner(now, at, &reply) && !is_stale_vote(now, &reply))
             votes |= peer_bit(reply.from);
     return !state_has_quorum(now->state, win->self, votes);
 }
@@ -233,14 +258,12 @@ static bool has_too_few_votes(const struct suspect *now, uint64_t begin)
 static const struct raft_rule *check_node_win(const struct suspect *now)
 {
     const struct trace_event *win = now->event;
-    struct trace_event event;
     struct message_event reply;
-    uint64_t begin = suspect_find_last(now, TRACE_BECAME_CANDIDATE, win->self, 0, &event);
+    uint64_t begin = find_campaign(now);
     if (!has_too_few_votes(now, begin)) return NULL;
 
     for (uint64_t at = now->position; at > begin; at--) {
-        bool is_stale_vote = is_vote_for_winner(now, at - 1, &reply) && reply.term < win->term;
-        if (!is_stale_vote) continue;
+        if (!is_vote_for_winner(now, at - 1, &reply) || !is_stale_vote(now, &reply)) continue;
 
         explanation_clause(now->out, "peer", win);
         out_add(now->out, " without a majority, after it receives peer %u's vote from term %llu",

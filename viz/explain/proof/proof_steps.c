@@ -503,6 +503,22 @@ static bool is_said_by(const struct violation *violation, const struct raft_rule
     return rule == proof_violated_rule(violation);
 }
 
+/* Return the answer with which a proof ends, or a zeroed event. It has the time of its call,
+ * because the peer's work is over when the answer arrives. */
+static struct trace_event find_wrong_answer(const struct proof *proof)
+{
+    struct trace_event none = { 0 };
+    struct trace_event answer = proof->count > 0 ? proof->row[proof->count - 1].event : none;
+    if (answer.kind != TRACE_CONFLICTING) return none;
+
+    for (uint32_t row = 0; row < proof->count; row++) {
+        const struct trace_event *call = &proof->row[row].event;
+        if (call->kind == TRACE_CALLED && call->extra == answer.extra)
+            answer.time_ns = call->time_ns;
+    }
+    return answer;
+}
+
 struct known_mistake proof_known_mistake(const struct recording *recording)
 {
     struct known_mistake known = { 0 };
@@ -516,13 +532,16 @@ struct known_mistake proof_known_mistake(const struct recording *recording)
     while (row < proof.count && !proof_find_mistake(recording, &proof, row, model, &mistake)) row++;
     model_free(model);
 
+    /* if no step is known to be wrong, the search begins at the wrong answer */
+    known.event = find_wrong_answer(&proof);
+
     struct out action = { mistake.action, sizeof(mistake.action), 0 };
     if (row == proof.count) mistake.rule = proof_check_stop(recording, &proof, &action);
     if (mistake.rule == NULL || is_said_by(recording_violation(recording), mistake.rule))
         return known;
 
     snprintf(known.text, sizeof(known.text), "%s", mistake.action);
-    if (row == proof.count) return known;
+    if (row == proof.count || mistake.event.kind == TRACE_CONFLICTING) return known;
 
     /* a peer that receives a message or times out may only be the victim */
     const struct trace_event *event = &mistake.event;
