@@ -129,8 +129,10 @@ static void add_ends(struct diagnosis *diagnosis, uint32_t count)
     }
     if (best.kind == FINDING_NONE) return;
 
-    /* one fault does not explain why many other leaders have failed */
-    if (times[best.kind] == 1 && unexplained >= REPETITIONS_MIN) return;
+    /* one fault does not explain why many other leaders have failed, unless only commands can start
+     * elections */
+    bool is_exception = times[best.kind] == 1 && unexplained >= REPETITIONS_MIN;
+    if (is_exception && facts_has_timers(&diagnosis->facts)) return;
 
     bool goes_on = facts_count_recent_reigns(&diagnosis->facts, diagnosis->question.wait.ns) > 0;
     if (times[best.kind] >= REIGNS_MIN && goes_on)

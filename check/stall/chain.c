@@ -2,7 +2,10 @@
  * the cause of a stall is the first step that does not happen. The table is at the end.
  *
  * Each step is judged by the peers' reports, or else by their RPCs. If neither shows it, the step
- * is skipped. So a finding says only what was seen, and never that the earlier steps were right. */
+ * is skipped. So a finding says only what was seen, and never that the earlier steps were right.
+ *
+ * A refusal may be right. So a request is first compared with its sender's state, and then with its
+ * receiver's. The finding is about the peer whose message does not fit. */
 #include "check/stall/causes.h"
 
 enum { APPENDS_MIN = 8 };                           /* fewer repetitions are normal */
@@ -172,6 +175,23 @@ static struct refusal last_votes(const struct pair *pair)
     return votes;
 }
 
+/* Users' nodes give no reason for a refusal. Look for one that is not the voter's mistake. */
+static struct finding excuse_voter(const struct pair *pair)
+{
+    const struct message_event *request = &pair->exchange->requests.last;
+    uint64_t last_term = pair->facts->peer[pair->actor].last_term;
+    if (request->kind != MESSAGE_VOTE_REQUEST) return nothing;
+
+    bool seems_older = request->prev_term < pair->facts->peer[pair->id].last_term;
+    if (seems_older && request->prev_term < last_term)
+        return FINDING(WRONG_LAST_TERM, pair->actor, .count = last_term, .request = *request);
+
+    bool is_prompt = support_is_unhindered(pair->diagnosis, pair->actor, pair->id);
+    if (!is_prompt || pair->exchange->ties < REPETITIONS_MIN) return nothing;
+    return (struct finding){ FINDING_SPLIT_VOTES,
+                             .peers = peer_bit(pair->actor) | peer_bit(pair->id) };
+}
+
 static struct finding vote_is_granted(const struct pair *pair)
 {
     struct refusal votes = last_votes(pair);
@@ -179,6 +199,9 @@ static struct finding vote_is_granted(const struct pair *pair)
     if (votes.times.count == 0 && keeps_trying && knows(pair, STATE_BIT(VOTED_FOR)))
         return FINDING(NO_VOTE, pair->id, .other = pair->actor);
     if (votes.times.count < REPETITIONS_MIN) return nothing;
+
+    struct finding excuse = votes.reason == FINDING_REFUSES ? excuse_voter(pair) : nothing;
+    if (excuse.kind != FINDING_NONE) return excuse;
 
     bool is_newer = facts_has_newer_log(pair->facts, pair->id, pair->actor);
     if (votes.reason == FINDING_REFUSES_LOG && !is_newer) votes.reason = FINDING_REFUSES_GOOD_LOG;
@@ -352,11 +375,61 @@ static struct finding entry_is_appended(const struct pair *pair)
     return is_recent(pair, leader->append_ns) ? FINDING(NOT_SENT, pair->actor) : nothing;
 }
 
+/* Return true if the last request is an append that can be compared with the reported logs. A node
+ * may number its entries differently in its RPCs, which its last vote request would show. */
+static bool is_comparable(const struct pair *pair)
+{
+    const struct peer_facts *leader = &pair->facts->peer[pair->actor];
+    const struct message_event *append = &pair->exchange->requests.last;
+    const struct message_event *vote =
+        &exchanges_get(pair->past->exchanges, EXCHANGE_VOTES, pair->actor, pair->id)->requests.last;
+    if (append->kind != MESSAGE_APPEND_REQUEST || !knows(pair, STATE_BIT(LOG))) return false;
+
+    bool is_current = leader->role == LEADER && append->term == leader->term &&
+                      append->term == pair->facts->peer[pair->id].term;
+    bool counts_alike = vote->term == leader->term &&
+                        vote->prev_index == pair->past->peer[pair->actor].inherited_index;
+    return is_current && counts_alike;
+}
+
+static bool must_reject(const struct peer_facts *follower, const struct message_event *append)
+{
+    uint64_t term = facts_term_at(follower, append->prev_index);
+    return append->prev_index > follower->last_index || (term != 0 && term != append->prev_term);
+}
+
+/* Repeat the consistency check of a rejected append [R §5.3], first against the leader's own log.
+ * Return `nothing` if that does not show which of the two peers is wrong. */
+static struct finding judge_rejection(const struct pair *pair)
+{
+    const struct peer_facts *follower = &pair->facts->peer[pair->id];
+    struct message_event append = pair->exchange->requests.last;
+    uint64_t leader_term = facts_term_at(&pair->facts->peer[pair->actor], append.prev_index);
+    uint64_t follower_term = facts_term_at(follower, append.prev_index);
+    if (leader_term != 0 && leader_term != append.prev_term)
+        return FINDING(WRONG_PREV_TERM, pair->actor, .count = leader_term, .request = append);
+
+    /* a request that is not a repetition may still be on its way */
+    bool matches =
+        append.prev_index == 0 || (follower_term != 0 && follower_term == append.prev_term);
+    if (matches && !repeats(pair, &pair->exchange->requests, APPENDS_MIN)) return nothing;
+    if (matches) return FINDING(REJECTS_MATCH, pair->id, .other = pair->actor, .request = append);
+
+    /* a leader need not go back behind what the follower has acknowledged */
+    bool has_acknowledged = pair->exchange->accepted_term == append.term;
+    if (has_acknowledged || !must_reject(follower, &pair->exchange->lowest)) return nothing;
+    return FINDING(NO_BACKOFF, pair->actor, .other = pair->id,
+                   .count = pair->exchange->replies.count, .request = append);
+}
+
 static struct finding append_is_accepted(const struct pair *pair)
 {
     const struct streak *requests = &pair->exchange->requests, *replies = &pair->exchange->replies;
     bool is_rejected = replies->last.kind == MESSAGE_APPEND_REPLY && !replies->last.granted;
     if (!is_rejected || !repeats(pair, replies, APPENDS_MIN)) return nothing;
+
+    struct finding mistake = is_comparable(pair) ? judge_rejection(pair) : nothing;
+    if (mistake.kind != FINDING_NONE) return mistake;
 
     struct finding finding = FINDING(REJECTS, pair->id, .other = pair->actor,
                                      .count = replies->count, .request = requests->last);
@@ -367,14 +440,41 @@ static struct finding append_is_accepted(const struct pair *pair)
     return finding;
 }
 
+/* Return true if the leader still sends the entry, or has sent it and goes on behind it. */
+static bool is_offered(const struct pair *pair, uint64_t index)
+{
+    const struct message_event *batch = &pair->exchange->batch;
+    const struct message_event *request = &pair->exchange->requests.last;
+    if (pair->exchange->sent_index < index) return false;
+
+    bool goes_on = request->kind == MESSAGE_APPEND_REQUEST && request->prev_index >= index;
+    return goes_on || (is_recent(pair, batch->time_ns) && message_event_last_index(batch) >= index);
+}
+
+/* Return true if the leader repeats the request at which the peer has long installed a snapshot,
+ * although the peer answers, and Ringside would recognize an append. */
+static bool repeats_snapshot(const struct pair *pair)
+{
+    const struct streak *requests = &pair->exchange->requests;
+    uint64_t installed_ns = pair->past->peer[pair->id].installed_ns;
+    bool is_no_append =
+        requests->last.kind == MESSAGE_NODE && pair->past->peer[pair->actor].append_ns != 0;
+    bool has_worked = requests->first_ns <= installed_ns && installed_ns < pair->due_ns;
+    return is_no_append && has_worked && repeats(pair, requests, APPENDS_MIN) &&
+           may_have_replied(pair);
+}
+
 static struct finding entry_is_stored(const struct pair *pair)
 {
     uint64_t stored = pair->facts->peer[pair->id].durable_index;
     if (!knows(pair, STATE_BIT(LOG)) || stored >= due_entry(pair)) return nothing;
 
     uint64_t last = pair->facts->peer[pair->id].last_index;
-    if (last > stored || pair->exchange->sent_index > last)
+    if (last > stored || is_offered(pair, last + 1))
         return about_entry(pair, FINDING_NOT_STORED, stored + 1);
+    if (repeats_snapshot(pair))
+        return FINDING(IGNORES_INSTALL, pair->actor, .other = pair->id,
+                       .request = pair->exchange->requests.last);
     if (is_recent(pair, pair->exchange->opaque_ns))
         return about_entry(pair, FINDING_LACKS_ENTRY, last + 1);
     return FINDING(WITHHELD, pair->actor, .other = pair->id, .count = last + 1,
@@ -438,6 +538,10 @@ static struct finding commit_is_learned(const struct pair *pair)
 {
     uint64_t commit = pair->facts->peer[pair->id].commit_index;
     if (!knows(pair, STATE_BIT(COMMIT)) || commit >= due_commit(pair)) return nothing;
+
+    uint64_t leader_commit = pair->exchange->requests.last.detail;
+    if (is_comparable(pair) && leader_commit <= commit)
+        return FINDING(COMMIT_WITHHELD, pair->actor, .other = pair->id, .count = commit + 1);
     return about_entry(pair, FINDING_NOT_LEARNED, commit + 1);
 }
 

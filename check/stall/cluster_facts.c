@@ -6,6 +6,23 @@ enum { QUIET_TIMEOUTS = 3 };
 enum { REPLY_BYTES_PER_S = 4000 }; /* enough for the replies to a leader */
 static const uint64_t UNKNOWN_QUIET_NS = 4 * NS_PER_S;
 
+void facts_set_runs(struct peer_facts *peer, const struct term_run *runs, size_t count)
+{
+    size_t kept = MIN_OF(count, COUNT(peer->runs));
+    for (size_t i = 0; i < COUNT(peer->runs); i++)
+        peer->runs[i] = i < kept ? runs[count - kept + i] : (struct term_run){ 0 };
+}
+
+uint64_t facts_term_at(const struct peer_facts *peer, uint64_t index)
+{
+    if (index < peer->first_index || index > peer->last_index) return 0;
+
+    uint64_t term = 0;
+    for (const struct term_run *run = peer->runs; run < peer->runs + FACT_RUNS_MAX; run++)
+        if (run->first_index != 0 && run->first_index <= index) term = run->term;
+    return term;
+}
+
 uint64_t facts_election_ns(const struct cluster_facts *facts)
 {
     if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS))

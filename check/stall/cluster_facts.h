@@ -10,6 +10,8 @@
 #include "check/coverage.h"
 #include "check/stall/evidence.h"
 
+enum { FACT_RUNS_MAX = 8 };
+
 /* The state of one peer. Expectations (fault/plan/expect.h) read it too. */
 struct peer_facts {
     bool is_dead, is_paused, is_starting;
@@ -26,6 +28,7 @@ struct peer_facts {
     uint64_t claimed_ns; /* when a server began to lead, which orders equal terms; otherwise 0 */
     struct configuration configuration;
     uint64_t transfer_target;
+    struct term_run runs[FACT_RUNS_MAX]; /* the log's newest, oldest first; the rest is zeroed */
 };
 struct cluster_facts {
     uint32_t slots;
@@ -47,6 +50,11 @@ struct faults { /* the last one can be FINDING_NONE */
     uint32_t count;
     struct finding fault[3];
 };
+
+/* Keep the newest of a log's runs, which come oldest first. */
+void facts_set_runs(struct peer_facts *peer, const struct term_run *runs, size_t count);
+/* Return the term of an entry, or 0 if it is not in the peer's log, or older than its runs. */
+uint64_t facts_term_at(const struct peer_facts *peer, uint64_t index);
 
 /* Return the longest election timeout, or 0 if it is unknown. */
 uint64_t facts_election_ns(const struct cluster_facts *facts);

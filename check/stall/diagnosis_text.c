@@ -216,7 +216,9 @@ void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_
     struct out cause = { text->cause, sizeof(text->cause), 0 };
     uint32_t told = 0;
     switch (diagnosis->source) {
-    case SOURCE_NONE: out_add(&cause, "the cause is unknown"); break;
+    case SOURCE_NONE:
+        out_add(&cause, diagnosis->has_hint ? "see the warning" : "the cause is unknown");
+        break;
     case SOURCE_FINDINGS: told = write_causes(diagnosis, text->cause, sizeof(text->cause)); break;
     case SOURCE_ERROR: add_error(&cause, &diagnosis->facts.error); break;
     }

@@ -69,15 +69,29 @@ static enum exchange_kind kind_of(const struct message_event *message)
     }
 }
 
-static void track_sent_index(struct rpc_exchange *exchange, const struct message_event *request)
+static void add_append(struct rpc_exchange *exchange, const struct message_event *append)
 {
-    bool is_append = request->kind == MESSAGE_APPEND_REQUEST;
-    const struct message_event *last = &exchange->requests.last;
-    if (is_append && last->term != 0 && last->term < request->term) exchange->sent_index = 0;
+    bool is_new_term = append->term > exchange->lowest.term;
+    if (is_new_term) exchange->sent_index = 0;
+    if (is_new_term || append->prev_index < exchange->lowest.prev_index) exchange->lowest = *append;
+    if (append->count == 0) return;
 
-    if (!is_append) exchange->opaque_ns = request->time_ns;
-    else if (request->count > 0)
-        exchange->sent_index = MAX_OF(exchange->sent_index, message_event_last_index(request));
+    exchange->batch = *append;
+    exchange->sent_index = MAX_OF(exchange->sent_index, message_event_last_index(append));
+}
+
+static void add_reply(struct exchanges *exchanges, const struct message_event *reply)
+{
+    struct rpc_exchange *exchange =
+        &exchanges->links[link_of(exchanges, reply->to, reply->from)][kind_of(reply)];
+    extend_streak(&exchange->replies, reply);
+    if (reply->granted) exchange->accepted_term = exchange->requests.last.term;
+    if (reply->kind != MESSAGE_VOTE_REPLY) return;
+
+    const struct message_event *own =
+        &exchanges_get(exchanges, EXCHANGE_VOTES, reply->from, reply->to)->requests.last;
+    bool is_rival = own->kind == MESSAGE_VOTE_REQUEST && own->term == exchange->requests.last.term;
+    exchange->ties = is_rival && !reply->granted ? exchange->ties + 1 : 0;
 }
 
 void exchanges_add(struct exchanges *exchanges, const struct message_event *message)
@@ -85,12 +99,13 @@ void exchanges_add(struct exchanges *exchanges, const struct message_event *mess
     uint32_t from = message->from, to = message->to;
     enum exchange_kind kind = kind_of(message);
     if (!message_is_request(message->kind, message->granted)) {
-        extend_streak(&exchanges->links[link_of(exchanges, to, from)][kind].replies, message);
+        add_reply(exchanges, message);
         return;
     }
 
     struct rpc_exchange *exchange = &exchanges->links[link_of(exchanges, from, to)][kind];
-    track_sent_index(exchange, message);
+    if (message->kind == MESSAGE_APPEND_REQUEST) add_append(exchange, message);
+    else exchange->opaque_ns = message->time_ns;
     extend_streak(&exchange->requests, message);
     extend_round(exchanges->rounds[from], message);
 

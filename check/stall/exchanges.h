@@ -19,9 +19,13 @@ struct rpc_exchange { /* the requests of one peer to another, and their replies 
     uint64_t asked_ns;                 /* of the first request after a reply */
     uint64_t sent_index; /* the highest that an append of the latest term has carried */
     uint64_t opaque_ns;  /* of the last request that was not an append, and so may carry anything */
+    struct message_event batch;  /* the last append that had entries */
+    struct message_event lowest; /* the append of the latest term that went back furthest */
+    uint64_t accepted_term;      /* of the last request that was granted */
+    uint32_t ties; /* refusals in a row by a peer that has asked for votes in the same term */
 };
-struct
-    broadcast { /* the requests with which a peer begins a term, as a candidate or as its leader */
+/* The requests with which a peer begins a term, as a candidate or as its leader. */
+struct broadcast {
     struct message_event first;
     peer_set receivers;
     uint32_t last_receiver;

@@ -98,6 +98,7 @@ static void put_member(struct out *out, const void *subject, struct template_nam
     else if (name_is(name, "count")) out_add(out, "%llu", U(finding->count));
     else if (name_is(name, "duration")) out_time(out, finding->duration_ns);
     else if (name_is(name, "quorum")) add_quorum(out, finding);
+    else if (name_is(name, "prev_term")) out_add(out, "%llu", U(finding->request.prev_term));
     else if (name_is(name, "prev"))
         out_add(out, "prevLogIndex %llu, prevLogTerm %llu", U(finding->request.prev_index),
                 U(finding->request.prev_term));

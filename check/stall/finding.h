@@ -100,7 +100,8 @@
     X(NO_HEARTBEATS, "no-heartbeats", 0, "sends no heartbeats, because no timers run",             \
       " (use `heartbeat`)")                                                                        \
     X(FEW_PRE_VOTES, "few-pre-votes", 0,                                                           \
-      "could win an election, but [one?gets|get] too few pre-votes", " for over {duration}")       \
+      "could win an election, but [one?does|do] not get past the pre-vote",                        \
+      " for over {duration}")                                                                      \
     X(OLD_ENTRY, "old-entry", 0,                                                                   \
       "commits entry {count}, which is from an earlier term, only with an entry of its own term",  \
       " (section 5.4.2 of the Raft paper)")                                                        \
@@ -109,8 +110,7 @@
       " ({count} bytes per second)")                                                               \
     X(WAS_KILLED, "was-killed", 0, "died while [one?it|they] led", "")                             \
     X(WAS_PAUSED, "was-paused", 0,                                                                 \
-      "[one?was|were] paused for about {duration} while [one?it|they] led",                        \
-      ", longer than the followers wait")                                                          \
+      "[one?was|were] paused for about {duration} while [one?it|they] led", "")                    \
     X(LOST_LINKS, "lost-links", 0, "lost the leadership right after links were changed", "")       \
     X(REJOINED, "rejoined", 0,                                                                     \
       "[one?was|were] out of contact, and came back with a higher term that deposed peer {other}", \
@@ -126,6 +126,10 @@
     X(REFUSES_LEADER, "refuses-leader", 0, TEXT_REFUSES,                                           \
       " {count} times: [one?it believes|they believe] that a leader is alive")                     \
     X(REFUSES, "stuck", 0, TEXT_REFUSES, " {count} times in a row")                                \
+    X(SPLIT_VOTES, "stuck", 0, "keep starting elections in the same term, and refuse each other",  \
+      " (timeouts must be random)")                                                                \
+    X(WRONG_LAST_TERM, "stuck", 0,                                                                 \
+      "asks for votes with lastLogTerm {prev_term}, but its last entry has term {count}", "")      \
     X(SAME_TERM, "stuck", 0, "remains a candidate in term {count}, and begins no new term", "")    \
     X(SEQUENTIAL_VOTES, "stuck", 0,                                                                \
       "asks silent peer {other} for its vote, but not at once peer {count}",                       \
@@ -156,7 +160,17 @@
       " (the latest request: {request})")                                                          \
     X(REJECTS_SAME, "stuck", 0,                                                                    \
       "[one?has|have] rejected the same append from peer {other} {count} times", " ({prev})")      \
-    X(WITHHELD, "stuck", 0, "leads, but has not sent entry {count} to peer {other}",               \
+    X(REJECTS_MATCH, "stuck", 0,                                                                   \
+      "[one?rejects|reject] an append from peer {other} that matches [one?its log|their logs]",    \
+      " ({prev})")                                                                                 \
+    X(WRONG_PREV_TERM, "stuck", 0, "sends {prev}, but its own entry there has term {count}", "")   \
+    X(NO_BACKOFF, "stuck", 0,                                                                      \
+      "has not gone back to an entry that peer {other} has, after {count} rejections",             \
+      " ({prev})")                                                                                 \
+    X(IGNORES_INSTALL, "stuck", 0,                                                                 \
+      "leads, but sends no append to peer {other}, which has installed a snapshot",                \
+      " (it sends {request})")                                                                     \
+    X(WITHHELD, "stuck", 0, "leads, but does not send entry {count} to peer {other}",              \
       ", although it has had it for over {duration}")                                              \
     X(LACKS_ENTRY, "stuck", 0, "still [one?lacks|lack] entry {count}",                             \
       ", which leader {other} has had for over {duration}")                                        \
@@ -166,6 +180,8 @@
       " ({prev})")                                                                                 \
     X(NOT_COMMITTED, "stuck", 0,                                                                   \
       "leads, but does not commit entry {count}, which a majority has stored", "")                 \
+    X(COMMIT_WITHHELD, "stuck", 0,                                                                 \
+      "leads and has committed entry {count}, but sends peer {other} a lower leaderCommit", "")    \
     X(NOT_LEARNED, "stuck", 0, "[one?has|have] not learned that entry {count} is committed",       \
       ", which leader {other} has known for over {duration}")                                      \
     X(NOT_APPLIED, "stuck", 0, "[one?has|have] not applied entry {count}",                         \

@@ -44,7 +44,7 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
     bool is_failing_node =
         !subject_has(cluster->config.subject.kind, USES_STORE) && faults->fail_disk != 0;
 
-    return (struct peer_facts){ .is_dead = !cluster_peer_is_alive(cluster, id),
+    struct peer_facts facts = { .is_dead = !cluster_peer_is_alive(cluster, id),
                                 .is_paused = child->paused,
                                 .is_starting = !is_current,
                                 .has_failed_disk = page.disk_errno != 0 || is_failing_node,
@@ -65,6 +65,8 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
                                 .claimed_ns = is_server ? page.claimed_ns : 0,
                                 .configuration = page.configuration,
                                 .transfer_target = page.transfer_target };
+    facts_set_runs(&facts, page.term_runs, MIN_OF(page.term_run_count, COUNT(page.term_runs)));
+    return facts;
 }
 
 struct cluster_facts live_facts(const struct supervisor *supervisor)

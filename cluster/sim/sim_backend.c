@@ -372,6 +372,7 @@ void sim_backend_copy_status(struct peer_facts *peer, const struct peer_status *
     peer->state_hash = status->state_hash;
     peer->configuration = status->configuration;
     peer->transfer_target = status->transfer_target;
+    facts_set_runs(peer, status->log.runs, status->log.count);
 }
 
 static struct peer_facts machine_facts(const struct machine *machine)
@@ -419,6 +420,15 @@ static void observe(void *state, struct expect_view *view)
     expect_view_connect(view, &backend->table);
 }
 
+/* Hints are the warnings that only a failure shows. */
+static bool has_hints(const struct virtual_nodes *nodes)
+{
+    struct warning_list usual = { 0 }, all = { 0 };
+    virtual_nodes_warnings(nodes, false, &usual);
+    virtual_nodes_warnings(nodes, true, &all);
+    return all.count > usual.count;
+}
+
 static void diagnose_world(void *state, struct question question, struct diagnosis *diagnosis)
 {
     const struct sim_backend *backend = state;
@@ -439,6 +449,7 @@ static void diagnose_world(void *state, struct question question, struct diagnos
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         diagnosis->facts.peer[id] = machine_facts(&world->machines[id]);
     diagnose(diagnosis);
+    diagnosis->has_hint = question.has_failed && world->nodes != NULL && has_hints(world->nodes);
 
     if (world->observer.each_diagnosis != NULL)
         world->observer.each_diagnosis(world->observer.context, diagnosis, world);

@@ -325,7 +325,12 @@ static void liveness_bug_is_diagnosed(void **state)
     "python3 -S -B -c 'from examples import raft; from examples.raft import *; " statements        \
     "; main()'"
 #define SENDS(arguments)                                                                           \
-    CHANGED("old = Raft.send; Raft.send = lambda s, d, t, **k: old(s, d, t, **(" arguments "))")
+    CHANGED("old = Raft.send; Raft.send = lambda s, d, type, **k: "                                \
+            "old(s, d, type, **(" arguments "))")
+#define NO_BACKOFF                                                                                 \
+    "old = Raft.on_appended; "                                                                     \
+    "Raft.on_appended = lambda *a, **k: k[\"success\"] and old(*a, **k)"
+#define BEHIND_PLAN "cluster 3\nkill 3\nput a 1\nkill leader\nrestart 3\nwait 3s\nput a 2\n"
 
 static const struct node_row {
     const char *name, *command, *node, *plan, *said;
@@ -346,7 +351,7 @@ static const struct node_row {
       "peer 3 does not answer peer 2 (pre_vote" },
     { "pre-votes are refused", "sim", PUPPET " refuses",
       "cluster 3\nisolate 1\nexpect leader within 9s\n",
-      "peer 2 could win an election, but gets too few pre-votes" },
+      "peer 2 could win an election, but does not get past the pre-vote" },
     { "a harmless delay does not hide rare heartbeats", "sim",
       "python3 -S -B -c 'from examples import raft; raft.HEARTBEAT_MS = 1000; raft.main()'",
       "cluster 3\nwait leader\ndelay 5ms\nexpect elections < 1 for 9s\n",
@@ -366,9 +371,36 @@ static const struct node_row {
       CHANGED("Raft.send_batch = lambda s, n: s.send(n, \"append_entries\", term=s.current_term, "
               "prev_log_index=0, prev_log_term=0, leader_commit=0, entries=[]); "
               "Raft.on_appended = lambda *a, **k: 0"),
-      "cluster 3\nput a 1\n", "leads, but has not sent entry 1" },
+      "cluster 3\nput a 1\n", "leads, but does not send entry 1" },
+    { "a voter is not blamed for a wrong request", "sim",
+      SENDS("k | {\"last_log_term\": 0} if type == \"request_vote\" else k"),
+      "cluster 3\nput a 1\nwait 1s\nkill leader\nexpect leader within 9s\n",
+      "asks for votes with lastLogTerm 0, but its last entry has term 1" },
+    { "a voter is not blamed for equal timeouts", "sim", CHANGED("raft.ELECTION_MS = 300, 300"),
+      "cluster 3\ndelay 5ms\nexpect leader within 9s\n",
+      "peers 1 2 3 keep starting elections in the same term" },
+    { "a follower is not blamed for a wrong request", "sim",
+      CHANGED(
+          NO_BACKOFF
+          "; send = Raft.send; Raft.send = lambda s, d, type, **k: "
+          "send(s, d, type, **k | ({\"prev_log_term\": 7} if k.get(\"prev_log_index\") else {}))"),
+      "cluster 3\nwait 2s\nput a 1\nput a 2\n",
+      "prevLogTerm 7, but its own entry there has term 1" },
+    { "a follower is not blamed for a right rejection", "sim", CHANGED(NO_BACKOFF), BEHIND_PLAN,
+      "has not gone back to an entry that peer 3 has" },
+    { "indexes that differ from the reports are not judged", "sim",
+      CHANGED(NO_BACKOFF "; send = Raft.send; Raft.send = lambda s, d, type, **k: send(s, d, type, "
+                         "**{n: v + 1 if n == \"last_log_index\" else v for n, v in k.items()})"),
+      BEHIND_PLAN, "peer 3 has rejected" },
+    { "a follower cannot learn what it is not told", "sim",
+      SENDS("k | {\"leader_commit\": 0} if type == \"append_entries\" else k"),
+      "cluster 3\nput a 1\nexpect caught up within 9s\n", "a lower leaderCommit" },
+    { "a hint is better than an unknown cause", "sim",
+      CHANGED("Raft.start_election = lambda s: s.restart_timer() or "
+              "s.send(\"ringside\", \"warning\", text=\"a mistake\", hint=True)"),
+      "cluster 3\nexpect leader within 2s\n", "; see the warning" },
     { "votes with an old term count as votes", "sim",
-      SENDS("k | {\"term\": k[\"term\"] - 1} if t == \"vote\" else k"),
+      SENDS("k | {\"term\": k[\"term\"] - 1} if type == \"vote\" else k"),
       "cluster 3\nexpect leader within 9s\n", "got the votes of a majority" },
     { "a higher term that is not adopted deposes leaders", "sim",
       CHANGED("old = Raft.turn; Raft.turn = lambda s, n, f, type, term=0, **k: "
@@ -424,6 +456,17 @@ static void isolated_candidate_deposes_no_leader(void **state)
         assert_contains(out, delay_ms == 0 ? "led, but sent no heartbeat" : "running leaders");
         assert_null(strstr(out, "9s: peer 2 "));
     }
+}
+
+static void without_timers_commands_depose_leaders(void **state)
+{
+    UNUSED(state);
+    const char *plan = "cluster 3 seed 2005737 preset hand\ntimeout 1\nwait leader\nput a 1\n"
+                       "wait 60ms\nskew +10% on 3\ncut 3 > 2\ndelay 400ms on all\n"
+                       "every 200ms timeout follower\nevery 200ms timeout follower\n"
+                       "wait 100ms\nput b 2\n";
+    assert_contains(RUN("sim", "--no-shrink", sandbox_file("a.plan", plan)).out,
+                    "was forced to time out by a command");
 }
 
 static void storm_names_its_exchange(void **state)
@@ -515,6 +558,7 @@ int main(void)
         storm_names_its_exchange, sandbox_setup, sandbox_teardown_failed));
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         isolated_candidate_deposes_no_leader, sandbox_setup, sandbox_teardown_failed));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(without_timers_commands_depose_leaders));
 
     TESTS_IN(LONG_RUN, "a leader that only serves reads *", "a harmless delay does not hide rare *",
              "short timeouts do not hide *");

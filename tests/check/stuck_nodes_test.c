@@ -13,6 +13,7 @@ enum step {
     HEARTBEAT,
     APPEND,
     ACCEPTANCE,
+    INSTALLATION,
     STORE,
     REPLY,
     NEXT_INDEX,
@@ -44,7 +45,9 @@ static const struct row {
     { "a leader is silent", HEARTBEAT, 1, SAYS(SILENT_LEADER, SILENT_LEADER, SILENT_LEADER, NONE) },
     { "nothing is appended", APPEND, 1, SAYS(NOT_APPENDED, NOT_APPENDED, NOT_SENT, NOT_SENT) },
     { "an append is rejected", ACCEPTANCE, 3,
-      SAYS(REJECTS_SAME, LACKS_ENTRY, REJECTS_SAME, REJECTS_SAME) },
+      SAYS(REJECTS_MATCH, LACKS_ENTRY, REJECTS_SAME, REJECTS_SAME) },
+    { "a snapshot is sent again and again", INSTALLATION, 1,
+      SAYS(IGNORES_INSTALL, LACKS_ENTRY, NONE, NONE) },
     { "an entry is not stored", STORE, 3, SAYS(NOT_STORED, LACKS_ENTRY, NO_REPLY, NO_REPLY) },
     { "a follower is silent", REPLY, 3, SAYS(NO_REPLY, NOT_COMMITTED, NO_REPLY, NO_REPLY) },
     { "replies are ignored", NEXT_INDEX, 1,
@@ -109,6 +112,15 @@ static void campaign(struct scene *scene)
     report(scene, peer[1].role == LEADER, 1, (struct trace_event){ .kind = TRACE_BECAME_LEADER });
 }
 
+static void install(struct scene *scene)
+{
+    bool is_new = scene->evidence->peer[3].installed_ns == 0;
+    send_rpc(scene, 1, 3, (struct message_event){ .kind = MESSAGE_NODE });
+    send_rpc(scene, 3, 1, (struct message_event){ .kind = MESSAGE_NODE, .granted = true });
+    report(scene, scene->shows_all && is_new, 3,
+           (struct trace_event){ .kind = TRACE_SNAPSHOT_INSTALLED });
+}
+
 /* Send entry 1, or a heartbeat after it. */
 static void replicate(struct scene *scene, bool is_first)
 {
@@ -168,6 +180,7 @@ static struct diagnosis play(enum step broken, enum sight sight, int rounds, str
     scene.facts.now_ns = NS_PER_MS;
     for (int round = 0; round < rounds; round++, scene.facts.now_ns += ROUND_MS * NS_PER_MS) {
         if (round == 0 || broken <= COUNTING) campaign(&scene);
+        else if (broken == INSTALLATION && round > 1) install(&scene);
         else replicate(&scene, round == 1);
     }
 

@@ -77,7 +77,7 @@ func TestBehind(t *testing.T) {
 	c.commit(3)
 }
 END
-    cause='eer [1-3] has rejected the same append'
+    cause='eer [1-3] has not gone back to an entry'
     exits 2 tests Behind --seeds 1 --no-blame --record stall.rec
     says "^# seed 1: .*TestBehind: p$cause"
     says '^#   .*_test.go:'

@@ -16,17 +16,17 @@ from mutant import HERE, PROGRAMS, mutants_of
 
 PERCENT_MIN = 90
 STEPS = {  # in the order of check/stall/chain.c, with the words that name them
-    "timer": "but starts? none|begins no new term|started an election when",
-    "request": "no vote request|sequential vote",
+    "timer": "but starts? none|begins no new term|in the same term|started an election when",
+    "request": "no vote request|with lastLogTerm|sequential vote",
     "grant": r"refused to vote|not vote for|not answer .*\(vote",
     "count": "did not become the leader",
     "heartbeat": "no heartbeat|nothing from leader|sequential appends|stopped leading",
     "follow": "started an election when|not follow leader",
-    "append": "no entry for|has not sent entry|answered error 11",
-    "store": "rejected|not stored|lacks? entry|needs? a snapshot",
-    "acknowledge": r"not answer .*\((append|heartbeat)|has acknowledged",
+    "append": "no entry for|does not send entry|its own entry there|answered error 11",
+    "store": "reject|not stored|lacks? entry|needs? a snapshot",
+    "acknowledge": r"not answer .*\((append|heartbeat)|has acknowledged|sends no append",
     "commit": "does not commit",
-    "learn": "not learned",
+    "learn": "not learned|lower leaderCommit",
     "apply": "not applied",
     "answer": "gets no result",
 }

@@ -15,7 +15,7 @@ struct peer_facts state_peer_facts(const struct cluster_state *state, uint32_t i
     bool is_dead = !peer->process.alive && peer->process.starts > 0;
     bool is_failing_node = peer->unreported != 0 && peer->control_page.fail_disk != 0;
 
-    return (struct peer_facts){ .is_dead = is_dead,
+    struct peer_facts facts = { .is_dead = is_dead,
                                 .is_starting = !is_dead && !peer->published,
                                 .is_paused = peer->process.paused,
                                 .has_failed_disk = page->disk_errno != 0 || is_failing_node,
@@ -36,6 +36,8 @@ struct peer_facts state_peer_facts(const struct cluster_state *state, uint32_t i
                                 .claimed_ns = state->sends_packets ? page->claimed_ns : 0,
                                 .configuration = state_configuration(state, id),
                                 .transfer_target = page->transfer_target };
+    facts_set_runs(&facts, page->term_runs, MIN_OF(page->term_run_count, COUNT(page->term_runs)));
+    return facts;
 }
 
 struct cluster_facts state_facts(const struct cluster_state *state)
