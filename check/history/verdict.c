@@ -203,7 +203,7 @@ static void write_reason(const struct report *report, const struct reason *reaso
     fprintf(file, ", but");
     switch (reason->kind) {
     case REASON_NONE: break;
-    case REASON_NEVER_WRITTEN: fprintf(file, " no operation writes that value"); break;
+    case REASON_NEVER_WRITTEN: fprintf(file, " no operation writes that value to this key"); break;
     case REASON_WRITE_FAILED:
         fprintf(file, " no write of that value had succeeded:");
         write_number(report, other);

@@ -241,6 +241,8 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
     if (snapshots == 0 && !coverage_has(coverage, STATE_BIT(SNAPSHOTS)))
         add_item(&list, is_server ? "forced snapshots (pass `snapshot` to serve())"
                                   : "snapshots (declare `snapshots`)");
+    else if (snapshots == 0 && !is_server && coverage_has(coverage, STATE_BIT(ENTRIES)))
+        add_item(&list, "snapshots (the node reported none)");
 
     if (list.length > 0) tap_comment(tap, "not tested: %s", text);
     return coverage;

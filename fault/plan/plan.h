@@ -83,7 +83,7 @@ extern const struct statement_row statement_rows[STATEMENT_COUNT];
     X(VOTERS, "voters", "PEERS", true,                                                             \
       "the configuration is committed, is not joint and has exactly these voters")                 \
     X(LOGS_EQUAL, "logs equal", "", true,                                                          \
-      "all live members have the same last entry, have applied it and have the same state")        \
+      "all live members have the same last entry, and have applied the same commands")             \
     X(CAUGHT_UP, "caught up", "", true,                                                            \
       "all members that the leader reaches have applied what was committed when this line began")  \
     X(VALUE, "value", "KEY VALUE", true,                                                           \

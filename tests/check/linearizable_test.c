@@ -252,10 +252,12 @@ static const struct report_row {
     const char *name, *history, *report;
 } report_rows[] = {
     { "report: a value that was never written", "put 1 @1-2; get 7 @3-4",
-      "not linearizable: key k: operation 2 read 7, but no operation writes that value\n"
+      "not linearizable: key k: operation 2 read 7, but no operation writes that value to this "
+      "key\n"
       "  operation 2  client 2        2ns ..      3ns  get k: 7\n" },
     { "report: a cas that replaces a value that was never written", "put 1 @1-2; cas 7 8 yes @3-4",
-      "not linearizable: key k: operation 2 replaced 7, but no operation writes that value\n" },
+      "not linearizable: key k: operation 2 replaced 7, but no operation writes that value to this "
+      "key\n" },
     { "report: the only write failed", "put 1 @1-2; put 2 @3-4!; get 2 @5-6",
       "not linearizable: key k: operation 3 read 2, but no write of that value had succeeded: "
       "operation 2 failed\n" },
@@ -271,7 +273,8 @@ static const struct report_row {
       "not linearizable: key k: operation 4 read 1, but operation 2 had already replaced it with "
       "2\n" },
     { "report: values with punctuation are quoted", "put 1 @1-2; get 7, @3-4",
-      "not linearizable: key k: operation 2 read \"7,\", but no operation writes that value\n" },
+      "not linearizable: key k: operation 2 read \"7,\", but no operation writes that value to "
+      "this key\n" },
     { "report: deleted value", "put 1 @1-2; del @3-4; get 1 @5-6",
       "not linearizable: key k: operation 3 read 1, but operation 2 had already deleted it\n" },
     { "report: lost write", "put 1 @1-2; get - @3-4",
