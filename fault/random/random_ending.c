@@ -424,6 +424,42 @@ static void print_final_reads(struct plan_generator *plan)
     if (plan->burst_keys > 0) emit(plan, "load get burst %u", plan->burst_keys);
 }
 
+/* A peer gets its state from a snapshot, and then the first chance to lead. */
+static void print_installed_state(struct plan_generator *plan)
+{
+    uint32_t id = generator_choose_peer(plan, plan->voters);
+    emit(plan, "isolate %u", id);
+    generator_expect_progress(plan);
+    emit(plan, "wait 150ms\nsnapshot all\nwait 50ms\nheal");
+    expect_logs(plan, "caught up");
+
+    emit(plan, "skew +200%% on %u\nisolate leader\nawait election within 1s", id);
+    print_true_clocks(plan);
+    print_repair(plan);
+}
+
+/* Peers crash while they replace their state on disk, or just afterwards. */
+static void print_recovered_state(struct plan_generator *plan)
+{
+    emit(plan, "kill {all,random} before-write\nsnapshot all\nwait 100ms");
+    emit(plan, "{kill all off,power-cut all}");
+    print_repair(plan);
+}
+
+/* A load compares only with values that exist. */
+static void print_cas_of_absent_key(struct plan_generator *plan)
+{
+    if (!plan->lacks_cas) emit(plan, "cas %u 1 2 expect any result", generator_new_key(plan));
+}
+
+/* Of a user's state machine, Ringside sees only the answers. So some plans change it in an unusual
+ * way, and then read all keys. */
+static const struct move last_changes[] = {
+    { 2, THREE_VOTERS | SNAPSHOTS | LOGS | ANY_TIMING, .print = print_installed_state },
+    { 2, SNAPSHOTS | RESTARTS, .print = print_recovered_state },
+    { 1, 0, .print = print_cas_of_absent_key },
+};
+
 void generator_print_agreement(struct plan_generator *plan)
 {
     if (!has(plan, CLIENTS)) {
@@ -438,7 +474,14 @@ void generator_print_agreement(struct plan_generator *plan)
     if (subject_has(plan->kind, SHOWS_ALL_STATE)) emit(plan, "expect logs equal within 20s");
     else expect_logs(plan, "logs equal");
 
-    if (has(plan, REAL_TIME)) print_final_reads(plan);
+    bool hides_state = !subject_has(plan->kind, SHOWS_ALL_STATE) && !plan->is_graded;
+    if (has(plan, REAL_TIME)) {
+        print_final_reads(plan);
+    } else if (hides_state && has(plan, VIRTUAL_CLOCK) && chance(plan, 25)) {
+        emit_move(plan, last_changes, COUNT(last_changes), ALL_MOVES);
+        generator_expect_progress(plan);
+        print_final_reads(plan);
+    }
     emit(plan, "expect linearizable");
 }
 

@@ -93,27 +93,6 @@ static void print_late_cas(struct plan_generator *plan, bool has_two_sessions)
     emit(plan, "wait 300ms\nget %u expect any result", key);
 }
 
-/* A follower acknowledges entries that another leader then replaces. Its replies arrive after the
- * first leader has won again, and seem to complete a majority for a new entry. */
-static void print_late_acknowledgments(struct plan_generator *plan)
-{
-    uint32_t id = random_between(plan, 1, plan->peers);
-    emit_await_writing(plan, "commit"); /* from now on, the first leader is `actor` */
-
-    emit(plan, "repeat 1\ndelay 2500ms on %u > actor\npartition actor %u | rest", id, id);
-    emit_writes(plan, "actor", 30, 200);
-    emit(plan, "pause actor %u\nexpect leader within 15s", id);
-    emit_writes(plan, "leader", 1000, 150);
-
-    /* its timer has expired, so it may depose the second leader before it takes its entries */
-    emit(plan, "heal cuts\nresume actor\nwait 100ms\nexpect leader within 15s\nwait 200ms");
-    emit(plan, "skew +100%% on actor\nisolate leader\nexpect leader within 15s\nskew +0%%");
-
-    emit(plan, "at 2750ms pause follower");
-    emit_writes(plan, "actor", 1000, 150);
-    emit(plan, "end\nheal\nresume all");
-}
-
 void generator_print_opening(struct plan_generator *plan, uint64_t seed,
                              const struct node_traits *node)
 {
@@ -128,6 +107,4 @@ void generator_print_opening(struct plan_generator *plan, uint64_t seed,
         print_late_cas(plan, false);
         print_late_cas(plan, true);
     }
-    if (has(plan, FIVE_VOTERS | LOGS | VIRTUAL_CLOCK | ANY_TIMING))
-        print_late_acknowledgments(plan);
 }

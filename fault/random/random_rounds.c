@@ -82,6 +82,26 @@ static void print_late_votes(struct plan_generator *plan, peer_set voters)
     emit(plan, "cut all > all\ndelay 2ms on all\nwait 180ms");
 }
 
+/* The peer with the oldest log campaigns first. So a voter may know the term before it votes for
+ * the leader, and it crashes with nothing but that vote to store. */
+static void print_rival(struct plan_generator *plan, const struct rounds *rounds, peer_set voters)
+{
+    peer_set others = followers_of(plan, rounds->leader);
+    uint32_t rival = generator_choose_peer(plan, others);
+    for (uint32_t id = 1; id <= plan->peers; id++)
+        if (peer_in(others, id) && rounds->freshness[id] < rounds->freshness[rival]) rival = id;
+
+    emit(plan, "skew -95%%\nskew +300%% on %u", rival);
+    for (uint32_t id = 1; id <= plan->peers; id++)
+        if (peer_in(voters, id) && id != rival)
+            emit(plan, "heal cuts %u > %u\nheal cuts %u > %u", rival, id, id, rival);
+    emit(plan, "wait 160ms\nskew -95%%\nskew +300%% on @\ncut all > all");
+
+    /* without replies, the leader skips no term */
+    emit_peers(plan, "heal cuts @ >", voters, "\nawait vote within 300ms\nwait 5ms");
+    emit_peers(plan, "{kill,power-cut}", voters, "\nrestart all");
+}
+
 static void print_election(struct plan_generator *plan, const struct rounds *rounds)
 {
     /* some peers vote only after they have forgotten the last leader */
@@ -94,6 +114,8 @@ static void print_election(struct plan_generator *plan, const struct rounds *rou
     bool asks_all = rounds->request_share > 0 && chance(plan, 50);
     if (!asks_all) voters = generator_choose_several(plan, voters, followers_needed(plan));
     if (chance(plan, rounds->late_share / 5)) print_late_votes(plan, voters);
+    if (has(plan, VOTES) && rounds->crash_share > 0 && chance(plan, 50))
+        print_rival(plan, rounds, voters);
 
     connect_only(plan, voters);
     emit(plan, "await election within %ums", ELECTION_MS);

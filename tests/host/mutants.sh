@@ -41,6 +41,24 @@ old_reply_is_found_despite_a_clamp() {
         if self.role != LEADER:'
 }
 
+vote_that_is_saved_only_with_a_term_is_found() {
+    is_found 'one-vote' 's/if entries or vote != self.vote:/if entries or vote[0] != self.vote[0]:/'
+}
+
+cas_that_creates_its_key_is_found() {
+    is_found 'not linearizable' '/^    def execute/a\
+        if operation == "cas": self.store.setdefault(key, values["from"])'
+}
+
+snapshots_are_read_or_named() {
+    node=$root/tests/host/programs/background.py
+    ! "$root/build/release/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
+    says 'not linearizable'
+
+    "$root/build/release/ringside" sim --node "$node no-snapshots" --seeds 1..2 >out 2>&1
+    says 'not tested: .*snapshots (the node reported none)'
+}
+
 stalls_name_the_broken_step() {
     "$root/tests/mutants/stalls.py" "$root/build/release/ringside" raft.py
 
@@ -79,5 +97,6 @@ error_of_ringside_finds_nothing() {
 
 [ $# != 0 ] || set -- hardest_are_found stalls_name_the_broken_step \
     read_that_needs_a_write_is_found repeated_cas_is_found_despite_sessions old_reply_is_found_despite_a_clamp \
+    vote_that_is_saved_only_with_a_term_is_found cas_that_creates_its_key_is_found snapshots_are_read_or_named \
     found_and_listed_mutants_pass wrong_list_fails error_of_ringside_finds_nothing
 run_tests needs_go "$@"

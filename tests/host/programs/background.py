@@ -4,6 +4,8 @@
 current-term    a snapshot gets the current term, instead of the term of its last entry
 acks-memory     a follower acknowledges a snapshot whose entries it is still writing
 stale-write     a finished write expects its entries to be still in the log
+no-restore      an installed snapshot does not reach the state machine
+no-snapshots    requests for snapshots are ignored
 """
 import json
 import os
@@ -85,7 +87,7 @@ class Raft(Template):
         self.log.begin(state[0], [[term, None], *rest])
 
     def on_snapshot(self, src, term):
-        if self.last_applied > self.log.base:
+        if self.last_applied > self.log.base and "no-snapshots" not in sys.argv:
             self.compact(self.state(), self.log[self.last_applied][0], self.log[self.last_applied + 1:])
             if "current-term" in sys.argv:      # the reports stay right, so only the harm shows
                 self.log[self.log.base] = [self.current_term, None]
@@ -105,7 +107,7 @@ class Raft(Template):
         index = state[0]
         if index > self.log.base and (index >= len(self.log) or self.log[index][0] != last_term):
             self.compact(state, last_term, [])
-            self.load(state)
+            self.load([index, self.store, state[2]] if "no-restore" in sys.argv else state)
             self.changed_from = len(self.log)
             self.journal.store(self, index)
         send = super().send if "acks-memory" in sys.argv else self.send
