@@ -248,7 +248,9 @@ static void see_configuration(struct situation_watch *watch, struct watched_peer
     if (event->kind != TRACE_CONFIGURED || before.voters == 0) return;
     if (configuration_has_same_sets(&before, &now)) return;
 
-    note(watch, REACHED_LEADER_REMOVED, peer->is_leader && !peer_in(now.voters, event->self));
+    /* a node may step down in the report that removes it */
+    bool has_led = peer->is_leader || (peer->leader_term != 0 && peer->leader_term == event->term);
+    note(watch, REACHED_LEADER_REMOVED, has_led && !peer_in(now.voters, event->self));
     note(watch, REACHED_CHANGE_UNDONE, event->extra == CONFIGURATION_RESTORED);
     note(watch, REACHED_CHANGE_FROM_SNAPSHOT,
          peer->has_only_snapshot || event->extra == CONFIGURATION_INSTALLED);
