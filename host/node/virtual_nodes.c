@@ -203,8 +203,8 @@ static void log_line(const struct node *node, const char *verb, const char *line
 {
     const struct virtual_nodes *nodes = node->nodes;
     if (nodes->log == NULL) return;
-    fprintf(nodes->log, "at %llu ms, n%u %s%.*s\n", U(nodes->now_ms), node->id, verb, (int)length,
-            line);
+    fprintf(nodes->log, "at %llu ms, n%u %s%.*s\n", U(nodes->cluster_ns / NS_PER_MS), node->id,
+            verb, (int)length, line);
 }
 
 static void log_disk_fault(void *context, const char *text)

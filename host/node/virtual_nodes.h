@@ -42,7 +42,7 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);
 void virtual_nodes_log(struct virtual_nodes *nodes, FILE *file, bool errors);
 /* Attach `debugger` in the next run, which must be fresh, and give turns no time limit. */
 void virtual_nodes_set_debugger(struct virtual_nodes *nodes, struct debugger *debugger);
-/* Tell the debugger the cluster time, which may differ from the clocks of the nodes. */
+/* Set the cluster time for the log and the debugger. The clocks of the nodes may differ. */
 void virtual_nodes_set_time(struct virtual_nodes *nodes, uint64_t cluster_ns);
 /* Make the next run a trial. Pass NULL after that run. */
 void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *trial);

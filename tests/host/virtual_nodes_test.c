@@ -301,6 +301,16 @@ static void first_difference_is_named(void **state)
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 
+/* --twice quotes the log. The node's own clock shows 100 ms. */
+static void log_shows_cluster_time(void **state)
+{
+    UNUSED(state);
+    const char *node = "python3 -S tests/host/programs/puppet.py random";
+    const char *plan = sandbox_file("a.plan", "cluster 1\nskew +25%\nwait leader\n");
+    struct output output = RUN("sim", "--node", node, "--seeds=1..1", "--twice", plan);
+    assert_contains(output.out, "at 80 ms, n1 writes ");
+}
+
 /* A bug that `sed` injects into examples/raft.py, and the expected error message. */
 static struct mistake {
     const char *name, *sed, *plan, *message;
@@ -514,6 +524,7 @@ int main(void)
         IN_SANDBOX_FAILED(proposed_value_is_written),
         IN_SANDBOX_FAILED(example_node_is_deterministic),
         IN_SANDBOX_FAILED(first_difference_is_named),
+        IN_SANDBOX_FAILED(log_shows_cluster_time),
         IN_SANDBOX_FAILED(exception_is_reported),
         IN_SANDBOX_FAILED(missing_program_is_reported),
         IN_SANDBOX_FAILED(flood_on_stderr_is_truncated),
