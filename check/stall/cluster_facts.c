@@ -83,6 +83,13 @@ bool facts_is_recent(const struct cluster_facts *facts, uint64_t time_ns)
     return time_ns + facts_quiet_ns(facts) >= facts->now_ns;
 }
 
+bool facts_has_old_proposal(const struct cluster_facts *facts)
+{
+    const struct evidence *past = facts->evidence;
+    return past != NULL && past->proposal_ns > past->commit_ns &&
+           !facts_is_recent(facts, past->proposal_ns);
+}
+
 bool facts_is_settled(const struct cluster_facts *facts)
 {
     const struct evidence *past = facts->evidence;
@@ -167,12 +174,23 @@ struct finding facts_common_loss(const struct cluster_facts *facts)
                              .count = percent_of(loss_ppm) };
 }
 
-static struct finding own_fault(const struct peer_facts *peer, uint32_t id)
+/* A failed disk explains nothing about a node that is known not to have touched it. */
+static bool is_stopped_by_disk(const struct cluster_facts *facts, uint32_t id)
 {
+    const struct peer_facts *peer = &facts->peer[id];
+    bool sees_errors =
+        facts->evidence != NULL && subject_has(facts->coverage.subject, REPORTS_EACH_CHANGE);
+    if (!peer->has_failed_disk) return false;
+    return peer->awaits_disk || !sees_errors || facts->evidence->peer[id].has_disk_error;
+}
+
+static struct finding own_fault(const struct cluster_facts *facts, uint32_t id)
+{
+    const struct peer_facts *peer = &facts->peer[id];
     if (peer->is_dead) return FINDING(DEAD, id);
     if (peer->is_paused) return FINDING(PAUSED, id);
     if (peer->is_starting) return FINDING(STARTING, id);
-    if (peer->has_failed_disk) return FINDING(FAILED_DISK, id);
+    if (is_stopped_by_disk(facts, id)) return FINDING(FAILED_DISK, id);
     if (peer->slow_disk_ns > 0) return FINDING(SLOW_DISK, id, .duration_ns = peer->slow_disk_ns);
     if (peer->slow_work_ns > 0) return FINDING(SLOW_WORK, id, .duration_ns = peer->slow_work_ns);
     return peer->has_hanging_disk ? FINDING(HANGING_DISK, id) : FINDING(NONE, id);
@@ -203,7 +221,7 @@ static enum finding_kind blockage_of(const struct link_rule *out, const struct l
 
 struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
 {
-    struct finding own = own_fault(&facts->peer[id], id);
+    struct finding own = own_fault(facts, id);
     if (finding_blocks(own.kind) || id == asker) return only(own);
 
     const struct link_rule *out = facts->rule(facts->links, asker, id);

@@ -73,6 +73,8 @@ bool facts_has_timers(const struct cluster_facts *facts);
 uint64_t facts_quiet_ns(const struct cluster_facts *facts);
 /* Return true if a cluster time is at most facts_quiet_ns() ago. */
 bool facts_is_recent(const struct cluster_facts *facts, uint64_t time_ns);
+/* Return true if a leader has appended an entry longer ago, and none has committed since. */
+bool facts_has_old_proposal(const struct cluster_facts *facts);
 
 /* The next three need `evidence`. Return true if the peers have had time to react to the faults,
  * the leader and the members. */

@@ -68,9 +68,8 @@ static bool is_overdue(const struct diagnosis *diagnosis)
     if (past == NULL || facts_is_recent(facts, MAX_OF(past->commit_ns, past->fault_ns)))
         return false;
 
-    bool has_old_proposal =
-        past->proposal_ns > past->commit_ns && !facts_is_recent(facts, past->proposal_ns);
-    return !diagnosis->can_commit || has_old_proposal || facts_count_recent_reigns(facts, 0) > 0;
+    return !diagnosis->can_commit || facts_has_old_proposal(facts) ||
+           facts_count_recent_reigns(facts, 0) > 0;
 }
 
 static bool may_apply(const struct diagnosis *diagnosis, const struct cause *cause)

@@ -299,8 +299,11 @@ static void add_fault(struct evidence *evidence, const struct trace_event *event
         for (uint32_t id = 1; id <= evidence->slots; id++)
             if (peer_in(trace_others(event), id)) evidence->peer[id].disk_ns = event->a;
         break;
+    case TRACE_DISK_FAILED: evidence->peer[event->self].has_disk_error = true; break;
+    case TRACE_DISK_RESUMED: evidence->peer[event->self].has_disk_error = false; break;
     case TRACE_KILLED:
     case TRACE_DIED:
+        victim->has_disk_error = false;
         end_reign(evidence, event->other, FINDING(WAS_KILLED, event->other), event->time_ns);
         add_resumption(evidence, event);
         break;

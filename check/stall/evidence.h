@@ -41,6 +41,7 @@ struct peer_evidence {
     uint64_t forced_ns;             /* when a command last made it time out */
     uint64_t paused_ns, resumed_ns; /* when that last happened to it */
     bool is_paused;
+    bool has_disk_error; /* a write of this process has failed, and none has worked since */
     bool reports_log;
     bool hides_votes; /* it does not report them, so no event says that it is a candidate */
     uint64_t disk_ns; /* the delay of its writes */
