@@ -310,8 +310,8 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
                     plan_run->result.end == PLAN_DONE ? "passes" : "fails differently");
 }
 
-/* Stop a peer before its mistake, or before it breaks a rule. Other failures have no such
- * moment. */
+/* Stop a peer before its mistake, before it breaks a rule, or during its stall. Other failures have
+ * no such moment. */
 static void print_debug_command(const struct suite *suite, const struct printed_run *run,
                                 struct tap *tap)
 {
@@ -320,6 +320,8 @@ static void print_debug_command(const struct suite *suite, const struct printed_
 
     const struct violation *violation = &result->violation;
     uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
+    if (peer == PEER_NONE && result->end == PLAN_UNMET) peer = result->stalled_peer;
+
     uint64_t stop_ns =
         result->end == PLAN_UNSAFE ? result->end_ns : debug_time_of_stall(result->end_ns);
     const struct trace_event *mistake = &result->mistake.event;

@@ -343,6 +343,41 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
     else if (out.length == 0) out_add(&out, "no member is live");
 }
 
+/* Return true if two peers have other voters, and lag does not explain that, whether they switch
+ * when they append an entry or when they apply it. Learners may be known only to the leader. */
+static bool has_other_voters(const struct peer_facts *a, const struct peer_facts *b)
+{
+    const struct configuration *of_a = &a->configuration, *of_b = &b->configuration;
+    if (of_a->voters == 0 || of_b->voters == 0) return false; /* unknown */
+    if (of_a->voters == of_b->voters && of_a->old_voters == of_b->old_voters) return false;
+
+    uint64_t index = MAX_OF(of_a->index, of_b->index); /* 0 is unknown */
+    if (index != 0 && index <= MIN_OF(a->last_applied, b->last_applied)) return true;
+
+    bool have_applied_all = a->last_applied == a->last_index && b->last_applied == b->last_index;
+    return have_applied_all && a->last_index == b->last_index;
+}
+
+static bool agree_on_voters(const struct expect_view *view, peer_set live, char *observed,
+                            size_t size)
+{
+    if (!coverage_has(view->coverage, STATE_BIT(VOTERS))) return true;
+
+    for (uint32_t a = 1; a <= view->slots; a++) {
+        for (uint32_t b = a + 1; peer_in(live, a) && b <= view->slots; b++) {
+            if (!peer_in(live, b) || !has_other_voters(&view->peer[a], &view->peer[b])) continue;
+
+            struct out out = { observed, size, 0 };
+            out_add(&out, "after the same entries, peer %u uses ", a);
+            configuration_print(&out, &view->peer[a].configuration);
+            out_add(&out, ", but peer %u uses ", b);
+            configuration_print(&out, &view->peer[b].configuration);
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool has_equal_logs(const struct expect_view *view, char *observed, size_t size)
 {
     peer_set members = cluster_members(view);
@@ -371,6 +406,7 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
         if (peer->state_hash != 0 && peer->state_hash != hash) equal = false;
     }
 
+    if (!agree_on_voters(view, live, observed, size)) return false;
     if (!equal) describe_logs(view, observed, size);
     return equal;
 }
@@ -395,7 +431,7 @@ bool expect_keeps_up(const struct expect_view *view, uint64_t commits)
             if (peer_in(live, other) && has_other_state(&view->peer[id], &view->peer[other]))
                 return false;
     }
-    return true;
+    return agree_on_voters(view, live, NULL, 0);
 }
 
 static bool has_caught_up(const struct expect_view *view, uint64_t index, char *observed,

@@ -121,6 +121,7 @@ static void observe_conditions(struct interpreter *run)
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     conditions_observe(&run->conditions, &view, history_now(run));
+    transfer_watch_observe(&run->transfers, &view, run->backend->cluster_now(run->backend->state));
 }
 
 static void expect_stall(struct interpreter *run)
@@ -136,6 +137,16 @@ static void update_conditions(struct interpreter *run, const struct command *com
     conditions_add_command(&run->conditions, command, &view, history_now(run));
 }
 
+static void watch_transfer(struct interpreter *run, const struct command_effect *effect)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    uint64_t now_ns = run->backend->cluster_now(run->backend->state);
+    transfer_watch_add(&run->transfers, &view, effect->to, effect->peers,
+                       now_ns + patience_ns(run, TRANSFER_DUE_NS));
+}
+
 /* Count a command that has been executed. */
 static void count_attempt(struct interpreter *run, const struct command *command,
                           const struct command_effect *effect)
@@ -145,6 +156,11 @@ static void count_attempt(struct interpreter *run, const struct command *command
     bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
     run->result.excuses.is_disturbed |= is_fault || shifts_time;
     run->has_asked_question |= verb == VERB_ELECTABLE;
+
+    if (verb == VERB_TRANSFER) watch_transfer(run, effect);
+    else if (is_fault || shifts_time || verb_is_change(verb))
+        run->transfers.is_disturbed |= command_had_effect(command, effect);
+
     if (!is_fault || run->plan->peers == 1) return; /* a single peer has no links or followers */
 
     bool is_needless = verb == VERB_TIMEOUT_NOW && effect->leaders != 0;
@@ -396,6 +412,7 @@ static bool run_change(struct interpreter *run, const struct step *step)
 
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
     run->result.excuses.is_disturbed |= answer.outcome != CHANGE_DONE;
+    run->transfers.worked += step->command->verb == VERB_TRANSFER && answer.outcome == CHANGE_DONE;
     check_outcome(run, step, answer.outcome);
     return true;
 }
@@ -740,13 +757,18 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     return met;
 }
 
-/* Call this after a read has succeeded. */
-static bool are_writes_refused(const struct interpreter *run)
+/* Return true if writes are refused or stay uncommitted. Call this after a read has succeeded. */
+static bool are_writes_stalled(const struct interpreter *run)
 {
     if (run->backend->diagnose == NULL) return false;
 
     struct diagnosis diagnosis;
     run->backend->diagnose(run->backend->state, (struct question){ 0 }, &diagnosis);
+    const struct peer_facts *leader = &diagnosis.facts.peer[diagnosis.leader];
+    bool has_uncommitted = coverage_has(diagnosis.facts.coverage, STATE_BIT(COMMIT)) &&
+                           leader->last_index > leader->commit_index;
+    if (has_uncommitted && facts_has_old_proposal(&diagnosis.facts)) return true;
+
     const struct peer_error *error = &diagnosis.facts.error;
     return error->count > 0 && error->outcome == CHANGE_PENDING && !error->is_redirection;
 }
@@ -754,7 +776,7 @@ static bool are_writes_refused(const struct interpreter *run)
 static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
 {
     const char *seen = run->observed[0] != '\0' ? run->observed : "no peer has answered the get";
-    if (run->has_read_value && are_writes_refused(run)) {
+    if (run->has_read_value && are_writes_stalled(run)) {
         struct question question = { .has_failed = true, .wait.kind = LIMIT_CLIENT };
         interpreter_fail_stalled(run, step, question, seen);
         return;
@@ -1159,6 +1181,10 @@ static void decide_result(struct interpreter *run)
                                  .worked = has_elected, .excused = may_lack_election };
     attempt_list_add(&run->result.attempts, &plan);
     attempt_list_add(&run->result.attempts, &election);
+
+    transfer_watch_observe(&run->transfers, &view, run->backend->cluster_now(run->backend->state));
+    struct attempts transfers = transfer_watch_attempts(&run->transfers);
+    attempt_list_add(&run->result.attempts, &transfers);
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)

@@ -7,6 +7,7 @@
 #include "fault/plan/fault_log.h"
 #include "fault/plan/interpreter.h"
 #include "fault/plan/leader_gaps.h"
+#include "fault/plan/transfer_watch.h"
 
 enum { MESSAGE_SIZE = 768 };
 
@@ -78,6 +79,7 @@ struct interpreter {
     uint64_t command_ns, command_commits; /* the time and the commits at the last command's end */
     bool has_cut_links; /* true if links were cut since all peers last came back */
     struct fault_log faults;
+    struct transfer_watch transfers;
     struct conditions conditions;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;

@@ -223,6 +223,15 @@ static const char *hint_for(const struct interpreter *run, const struct step *st
     return NULL;
 }
 
+static uint32_t stalled_peer(const struct diagnosis *diagnosis)
+{
+    peer_set named = diagnosis->source == SOURCE_FINDINGS ? diagnosis->findings[0].peers : 0;
+    if ((named & diagnosis->working) == 0) named = peer_bit(diagnosis->focus);
+
+    named &= diagnosis->working;
+    return named != 0 ? (uint32_t)__builtin_ctzll(named) : PEER_NONE;
+}
+
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom)
 {
@@ -250,6 +259,7 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
 
     /* without a cause, the symptom and the states of the peers are all that the reader has */
     fail_step(run, step, reason, diagnosis.has_cause ? &words : NULL);
+    if (diagnosis.has_cause) run->result.stalled_peer = stalled_peer(&diagnosis);
 
     char *cause = run->result.last_words.cause;
     if (cause[0] == '\0') snprintf(cause, LAST_CAUSE_SIZE, "%s", diagnosis.facts.error.text);

@@ -65,6 +65,7 @@ struct run_result {
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;
     struct known_mistake mistake; /* only if the run was recorded */
+    uint32_t stalled_peer;        /* the working peer that a diagnosis is about, or 0 */
     struct last_words last_words;
     struct failure_id id;
     char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */

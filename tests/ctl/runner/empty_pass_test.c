@@ -17,6 +17,9 @@
 #define NO_MAJORITY "cluster 3\nwait leader\nkill followers\n"
 #define FEW_CLIENTS "get a\nload put+get 50/s clients 2\n"
 #define FEW_CAS "cluster 1\npause 1\nresume 1\nput a 1\nget a\nevery 1s cas a 1 2\nwait 5s\n"
+#define PUPPET "--node=python3 -S tests/host/programs/puppet.py "
+#define TRANSFER "cluster 3\nwait leader\ntransfer 2 nowait\n"
+#define SAME_VOTERS "cluster 4\nwait 1s\nexpect logs equal within 2s\n"
 #define NO_WRITES "nothing was tested: writes never worked (tried "
 #define NO_LEADER "nothing was tested: no leader was ever elected"
 #define NO_TABLE " times); the last error was code 13: no table"
@@ -91,6 +94,23 @@ static const struct row {
       { "--strict" },
       EXIT_OK,
       "" },
+    { "a transfer never works",
+      TRANSFER "wait 1s\n",
+      { PUPPET "busy" },
+      EXIT_OK,
+      "# warning: transfer never worked" },
+    { "a transfer works", TRANSFER "wait 1s\n", { PUPPET "hands-over", "--strict" }, EXIT_OK, "" },
+    { "the end of the plan cuts off a transfer",
+      TRANSFER,
+      { PUPPET "busy", "--strict" },
+      EXIT_OK,
+      "" },
+    { "equal logs need equal voters",
+      SAME_VOTERS,
+      { PUPPET "disagrees" },
+      EXIT_UNMET,
+      "peer 1 uses voters 1 2 3, but peer 3 uses voters 1 2 3 4" },
+    { "voters may be reported late", SAME_VOTERS, { PUPPET "late" }, EXIT_OK, "" },
     { "a fault never hits",
       "cluster 3\nput a 1\nevery 10ms kill candidate\nwait 1s\n",
       { NULL },
