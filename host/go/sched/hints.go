@@ -27,7 +27,7 @@ func BeginCall() { current.hintAtLocks() }
 // EndCall finds a goroutine that has started the call in the background, but waits for it.
 func EndCall() {
 	parent := goroutines[current.parent]
-	if parent == nil || parent.since != current.born || parent.since == now {
+	if parent == nil || !parent.isBlocked || parent.since != current.born || parent.since == now {
 		return
 	}
 	if parent.waitsFor == forGroup || parent.waitsFor == forChannel {

@@ -24,10 +24,11 @@ type goroutine struct {
 	body   func()
 	resume chan *goroutine // of its worker, or nil before it first runs
 
-	waitsFor reason
-	wanted   *RWMutex      // if it waits for a lock
-	site     site          // where it last blocked
-	since    time.Duration // when it last blocked
+	isBlocked bool // otherwise, the next fields describe a wait that has ended
+	waitsFor  reason
+	wanted    *RWMutex      // if it waits for a lock
+	site      site          // where it last blocked
+	since     time.Duration // when it last blocked
 
 	locks      []*RWMutex // those that it holds
 	iterations int        // of all loops, since it last blocked
@@ -170,10 +171,11 @@ func block(why reason) {
 	if len(g.locks) > 0 || why == forLock { // reading the stack is slow
 		g.site = here()
 	}
-	g.waitsFor, g.since = why, now
+	g.isBlocked, g.waitsFor, g.since = true, why, now
 	g.iterations, g.pauses = 0, 0
 	switches++
 	suspend()
+	g.isBlocked = false
 
 	switch {
 	case now != g.since:

@@ -415,3 +415,28 @@ func TestRememberedSitesEqualTheRealStack(t *testing.T) {
 		})
 	}
 }
+
+func TestParentThatHasWokenDoesNotWaitForCall(t *testing.T) {
+	defer func(old func(string)) { Hint = old }(Hint)
+	program(func(output *string) {
+		Hint = func(text string) { *output += text }
+		var lock Mutex
+		var tick WaitGroup
+		Serve()
+		tick.Add(1)
+		spawn(func() {
+			Sleep(time.Second)
+			tick.Done()
+			current.wake()
+			suspend()
+			EndCall()
+		})
+
+		tick.Wait()
+		lock.Lock()
+		current.wake() // as in a preemption
+		suspend()
+		lock.Unlock()
+		*output += "done"
+	}).expect(t, "^done$")
+}
