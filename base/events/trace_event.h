@@ -144,8 +144,8 @@ enum trait {
       "[commands?[single?: {commands}|[why?: {commands}]]]]")                                      \
     X(TRUNCATED, APPEND, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
       "delete{s} {entries}[commands?[story? ({commands})|[why? ({commands})]]]"                    \
-      "[why?[long?: [own?no other peer asked for this|conflict[other?[more? with leader "          \
-      "{other}]]]]]")                                                                              \
+      "[why?[long?[own?: no other peer asked for this|[extra?|: conflict[other?[more? with "       \
+      "leader {other}]]]]]]")                                                                      \
     X(APPEND_REJECTED_TERM, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR | IS_CHORUS,               \
       TEXT_REJECTS_APPEND TEXT_STALE_TERM)                                                         \
     X(APPEND_REJECTED_SHORT, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR,                          \
@@ -161,7 +161,8 @@ enum trait {
     X(APPLIED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                                   \
       "[many?apply|applies] [range?{range}|entries up to {a}][trace?[b? (state {b.hex})]]")        \
     X(SNAPSHOT_TAKEN, SNAPSHOT, CONTEXT, OWN, 0,                                                   \
-      "take{s} a snapshot up to entry {a}[b?[more? (term {b}[c?, hash {c.hex}])]]")                \
+      "[extra?[many?have|has] a new|take{s} a] snapshot up to entry {a}"                           \
+      "[b?[more? (term {b}[c?, hash {c.hex}])]]")                                                  \
     X(COMPACTED, SNAPSHOT, CONTEXT, OWN, 0,                                                        \
       "delete{s} log entries up to {a}[why?, which are in its snapshot]")                          \
     X(SNAPSHOT_SENDING, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
@@ -300,7 +301,8 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *   STEPPED_DOWN   other: 0 if the leader stays in its term, because it has lost its quorum or is
  *                  no longer a voter
  *   CHANGE         extra: enum change_outcome (base/raft/change.h), CHANGE_PENDING if it is
- *   accepted CONFIGURED     follows the event that has changed the log; see trace_configuration()
+ *                  accepted
+ *   CONFIGURED     follows the event that has changed the log; see trace_configuration()
  *   TRAFFIC        a user's node has sent `a` messages to `other`, of which `b` differed from its
  *                  recent ones. If `other` is 0, it has received `a` requests from clients
  *   CONFIGURING    a user's node switches to this configuration at an unknown moment before the
@@ -312,7 +314,9 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *   RULE           see base/events/link_rule.h
  *   TIMER_RESET    cluster times of the next timeout and of the reset
  *   TRUNCATED      entry_term: term of the first deleted entry, or 0 if that is unknown. other: the
- *                  leader that asked for the deletion, or the peer itself
+ *                  leader that asked for the deletion, or the peer itself. extra: 1 if a user's
+ *                  node reports no entries that replace them, so the reason is unknown
+ *   SNAPSHOT_TAKEN  extra: 1 if a user's node may have received the snapshot instead
  *   SNAPSHOT_INSTALLED  extra: 1 if the peer has also deleted entries that follow the snapshot.
  *                  Users' nodes report TRUNCATED instead
  *   COMMITTED      holders: peers that are known to have the entry; index_term: its term

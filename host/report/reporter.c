@@ -344,6 +344,7 @@ static void emit_log(struct reporter *reporter, const struct node_log_change *ch
     if (change->deleted_from != 0)
         emit(reporter, (struct trace_event){ .kind = TRACE_TRUNCATED,
                                              .other = (uint8_t)reporter->now.leader,
+                                             .extra = change->added_from == 0,
                                              .first_index = change->deleted_from,
                                              .last_index = change->deleted_to });
     for (size_t i = 0; i < log->run_count && change->added_from != 0; i++) {
@@ -418,14 +419,17 @@ static void emit_progress(struct reporter *reporter, const struct node_state *be
                                    .state_hash = node_log_hash(log, reporter->now.applied) });
 }
 
-/* A newer snapshot counts as the node's own, unless it has replaced the log. */
+/* A newer snapshot counts as the node's own, unless it has replaced the log. If it covers entries
+ * that a follower had not applied before, it may also be the leader's. */
 static void emit_snapshot(struct reporter *reporter, const struct node_state *before,
                           const struct node_log_change *change)
 {
     uint64_t index = reporter->now.snapshot;
     if (index <= before->snapshot || change->snapshot.index != 0) return;
 
+    uint64_t applied = knows_any(reporter, STATE_BIT(APPLIED)) ? before->applied : before->commit;
     emit(reporter, (struct trace_event){ .kind = TRACE_SNAPSHOT_TAKEN,
+                                         .extra = reporter->now.role != LEADER && index > applied,
                                          .snapshot_index = index,
                                          .snapshot_term = node_log_term(&reporter->log, index) });
 }
