@@ -112,6 +112,8 @@ bool coverage_is_partial(struct coverage coverage)
 
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
+    if (subject_has(other.subject, HAS_PARTS))
+        sum->only_elects = other.only_elects && (sum->only_elects || sum->subject != other.subject);
     sum->subject = MAX_OF(sum->subject, other.subject); /* the one that shows less */
     sum->reported |= other.reported;
     sum->problems |= other.problems;
@@ -157,6 +159,13 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++)
         if ((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)
             out_add(&out, "dropped lines: a node %s; ", node_problem_text(problem));
+
+    if (coverage.only_elects) {
+        if (!coverage_has(coverage, STATE_BIT(VOTED_FOR)))
+            out_add(&out, "the rules for votes: Ringside has not found `voted_for`; ");
+        out_add(&out, "the rules for logs and restarts: part A has neither");
+        return text;
+    }
 
     bool is_course = subject_has(coverage.subject, HAS_PARTS);
     if (name_rules(&out, coverage, LACKS_MEMBERS)) {

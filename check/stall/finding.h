@@ -103,7 +103,8 @@
       "could win an election, but [one?does|do] not get past the pre-vote",                        \
       " for over {duration}")                                                                      \
     X(OLD_ENTRY, "old-entry", 0,                                                                   \
-      "commits entry {count}, which is from an earlier term, only with an entry of its own term",  \
+      "can commit entry {count}, which is from an earlier term, only with an entry of its own "    \
+      "term",                                                                                      \
       " (section 5.4.2 of the Raft paper)")                                                        \
     X(OVERLOADED, "overloaded", 0,                                                                 \
       "cannot catch up, because the load exceeds [one?its link|their links] to peer {other}",      \

@@ -7,6 +7,7 @@
 struct coverage status_coverage(const struct cluster *cluster)
 {
     struct coverage coverage = { .subject = cluster->config.subject.kind,
+                                 .only_elects = cluster->config.subject.part == 'A',
                                  .problems = (uint32_t)cluster->page.node_problems };
     struct status_page page;
     for (uint32_t id = 1; id <= cluster->peers && !subject_has(coverage.subject, SHOWS_ALL_STATE);

@@ -340,9 +340,13 @@ static uint64_t record_failure(void *state, const struct violation *violation)
 struct coverage sim_backend_coverage(const struct world *world)
 {
     if (subject_has(world->subject, SHOWS_ALL_STATE)) return (struct coverage){ 0 };
+
+    const struct node_traits *traits = virtual_nodes_traits(world->nodes);
+    bool is_course = subject_has(world->subject, HAS_PARTS);
     return (struct coverage){ .subject = world->subject,
                               .problems = safety_node_problems(world->oracle.safety),
-                              .election_ms = virtual_nodes_traits(world->nodes)->election_ms,
+                              .election_ms = traits->election_ms,
+                              .only_elects = is_course && traits->only_elects,
                               .reported = virtual_nodes_members(world->nodes) };
 }
 

@@ -263,7 +263,7 @@ static void print_brief_remarks(struct grade_report *report, const struct summar
 {
     bool has_failed = total[GRADE_FAILED] > 0;
     if (!has_failed && summary->stop == STOP_NONE)
-        report_unchecked(report->submission.coverage, report->subject, &report->tap);
+        report_unchecked(report->submission.coverage, &report->tap);
 
     bool may_lack_files = report->jail != NULL && !subject_has(report->subject->kind, HAS_PARTS);
     if (has_failed && total[GRADE_PASSED] == 0 && may_lack_files)

@@ -60,6 +60,7 @@ struct test_run {
     struct course_findings findings;
     uint64_t hash, virtual_ms;
     bool is_skipped;
+    bool only_elects;      /* see struct coverage */
     bool may_have_stalled; /* the tester has complained, and no deadlock explains that */
 };
 
@@ -206,6 +207,7 @@ static bool unpack_result(struct test_run *run, json_t *result)
     run->hash = (uint64_t)hash;
     run->virtual_ms = (uint64_t)virtual_ms;
     run->is_skipped = is_skipped;
+    run->only_elects = json_is_true(json_object_get(result, "only_elects"));
     if (run->trial != NULL && run->suspect == NULL)
         unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
     if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
@@ -337,6 +339,7 @@ static struct run_result result_of(const struct test_run *run)
                                  .coverage = run->findings.coverage,
                                  .reach = run->findings.reach,
                                  .ignored = *run->ignored };
+    result.coverage.only_elects = run->only_elects;
     result.counts[COUNT_VIRTUAL_MS] = run->virtual_ms;
     if (run->violation.reason != VIOLATION_NONE) run_result_set_unsafe(&result, &run->violation);
 

@@ -28,7 +28,7 @@ static void print_remarks(const struct test_point *point, struct tap *tap)
 
     if (verdict == TEST_PASSED) {
         struct coverage rest = report_untested(point, tap);
-        report_unchecked(rest, &point->options->shared.subject, tap);
+        report_unchecked(rest, tap);
     }
 
     bool is_in_verdict = verdict == TEST_WARNED && point->totals->warnings.count == 1;

@@ -193,10 +193,11 @@ void report_answers(const struct test_point *point, struct tap *tap)
     tap_comment(tap, "%s", answers);
 }
 
-void report_unchecked(struct coverage coverage, const struct subject *subject, struct tap *tap)
+void report_unchecked(struct coverage coverage, struct tap *tap)
 {
     state_set missing = coverage_missing_for_all_rules(coverage);
-    bool can_show_more = subject_has(coverage.subject, REPORTS_EACH_CHANGE) && subject->part != 'A';
+    bool can_show_more =
+        subject_has(coverage.subject, REPORTS_EACH_CHANGE) && !coverage.only_elects;
     if (can_show_more && missing != 0) {
         char reason[COVERAGE_TEXT];
         expect_add_unreported(&(struct out){ reason, sizeof(reason), 0 }, coverage.subject,

@@ -44,7 +44,7 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 /* Print the faults that were not injected. */
 void report_disk_gaps(struct coverage coverage, struct tap *tap);
 /* The same, after the rules that the user can turn on. */
-void report_unchecked(struct coverage coverage, const struct subject *subject, struct tap *tap);
+void report_unchecked(struct coverage coverage, struct tap *tap);
 void report_warnings(const struct test_point *point, struct tap *tap);
 /* Print the ignored failures, advice about the options, and the names of the logs. */
 void report_last_remarks(const struct test_point *point, struct tap *tap);

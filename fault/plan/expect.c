@@ -185,6 +185,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
 
     bool can_declare = !subject_has(view->coverage.subject, OBEYS_SETTINGS) &&
+                       !subject_has(view->coverage.subject, HAS_PARTS) &&
                        subject_has(view->coverage.subject, REPORTS_EACH_CHANGE);
     bool half_would_do =
         can_declare && !is_followed &&

@@ -106,6 +106,8 @@ END
 parts() {
     variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
     passes sim --part A --seeds 1..8
+    says 'part A has neither'
+    never_says 'has not found'
     variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
     passes sim --part B --seeds 1..5
     is_fully_checked
@@ -297,6 +299,34 @@ held_locks() {
     never_says 'holds the lock'
 }
 
+# A vote belongs to the term of its request, whatever the reply says.
+dated_votes() {
+    variant 's/rf.VotedFor, reply.VoteGranted = .*/&; reply.Term = 1/'
+    printf 'cluster 3\nwait leader\nisolate leader\nwait 3s\n' >plan
+    passes sim --part A --lanes - plan
+    says '[^o] vote, term [2-9]'
+}
+
+no_declarations() {
+    variant 's/rf.role == leader && !rf.reachesMajority()/false/'
+    printf 'cluster 2\nwait leader\nisolate leader\nexpect leader within 1s\n' >plan
+    fails sim --part A --no-shrink --no-blame plan
+    says '1 of 2 voters'
+    never_says half_commits
+}
+
+# Followers learn of commits only from snapshots, and then drop their whole log. The rehearsal has fewer peers.
+matching_snapshot() {
+    variant -e 's/if args.LeaderCommit < reply.Index/if len(rf.peers) == 7 { return }; &/' \
+        -e 's/prev < rf.First {/prev < rf.First || len(rf.peers) == 7 \&\& rf.First > 0 \&\& prev > rf.First {/' \
+        -e 's/if index < rf.last() &&/& (len(rf.peers) != 7 || rf.role == leader) \&\&/'
+    printf 'cluster 7\nload put 50/s\nwait 3s\nexpect no leader\n' >plan
+    fails sim --no-shrink --no-blame plan
+    cp "$(sed -n 's/^# trace: //p' out)" out
+    for text in 'takes a snapshot' 'has a new snapshot' 'deletes entr'; do says "$text"; done
+    never_says 'conflict with'
+}
+
 small_letters() {
     calm_plan
     variant 's/LeaderCommit/leaderCommit/g; s/VotedFor/votedFor/g; s/^\tSuccess  *bool/&; why string; At time.Time; done chan int/'
@@ -421,6 +451,6 @@ races() {
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail allocated_log \
-    hidden_vote slow_service failed_rehearsal held_locks small_letters \
+    hidden_vote slow_service failed_rehearsal held_locks dated_votes no_declarations matching_snapshot small_letters \
     errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

@@ -237,6 +237,14 @@ hints() {
     says 'the field AppendEntriesReply.why is'
 }
 
+part_a() {
+    echo 'func TestElection3A(t *testing.T) { newCluster(t); time.Sleep(2 * time.Second) }' >>lab/raft/test_test.go
+    sed -i 's/"testing"/&; "time"/' lab/raft/test_test.go
+    exits 0 tests 3A --seeds 1
+    says 'part A has neither'
+    never_says 'has not found'
+}
+
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
     never_says 'has not found\|note:'
@@ -316,5 +324,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures stall replay layout selection processes used_folder busy_loop hints rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures stall replay layout selection processes used_folder busy_loop hints part_a rules recording late_links numbers errors
 run_tests new_lab "$@"

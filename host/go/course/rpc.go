@@ -171,7 +171,9 @@ func (r rpc) requestBody(id int64) body {
 
 func (r rpc) replyBody(id int64, requestTerm int) body {
 	b := body{"type": r.method + "Reply", "in_reply_to": id, "term": r.number(replyTerm), "data": r.data}
-	if b["term"] == 0 { // many solutions set the term only if it is higher
+
+	// Many solutions set the term only if it is higher, or before they adopt the request's. A vote is for the request's term.
+	if b["term"] == 0 || r.kind == voteRPC && r.isGranted() {
 		b["term"] = requestTerm
 	}
 

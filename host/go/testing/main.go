@@ -44,6 +44,7 @@ var result struct {
 	Warnings  []string `json:"warnings"`
 	Notes     []string `json:"notes"`
 
+	OnlyElects  bool     `json:"only_elects"` // the test belongs to part A
 	Preemptions [][2]any `json:"preemptions"` // the place and the time, in a trial without a limit
 }
 
@@ -167,6 +168,7 @@ func (m *M) rehearse() {
 	if match := partName.FindStringSubmatch(request.Test); match != nil && m.IsRaftLab {
 		part = match[1]
 	}
+	result.OnlyElects = part == "A"
 	Onlooker.Rehearse(*m.Lab, part)
 	saves, savedBytes = 0, 0
 }
