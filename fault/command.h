@@ -85,7 +85,7 @@
       NULL,                                                                                        \
       "change a byte of the log (default) or snapshot; a peer stops when it reads the damage")     \
     X(WIPE_DISK, "wipe-disk", peers, FAULT | ON_PEERS, "PEERS", 0, NULL,                           \
-      "kill peers and erase their data; they refuse to restart")                                   \
+      "kill peers and erase their data; Ringside's refuse to restart")                             \
     X(SKEW, "skew", skew, ON_PEERS, "PERCENT [on PEERS]", 0, NULL,                                 \
       "make a peer's clock run fast (+5%) or slow (-5%)")                                          \
     X(RATE, "rate", rate, NO_PEERS, "FACTOR", 0, NULL,                                             \

@@ -22,8 +22,9 @@ void progress_add_job(struct progress *progress, const struct job *job,
     progress->failed += job_has_failed(outcome);
 
     bool is_explained_soon = progress->is_terminal && ends_test;
+    const char *reason = outcome->result.id.text[0] != '\0' ? outcome->result.id.text : "a warning";
     if (outcome->folder[0] != '\0' && !is_explained_soon)
-        progress_line_interrupt("seed %llu: %s%s, see %s\n", U(job->seed), outcome->result.id.text,
+        progress_line_interrupt("seed %llu: %s%s, see %s\n", U(job->seed), reason,
                                 outcome->is_inconclusive ? " (inconclusive)" : "", outcome->folder);
 }
 

@@ -92,4 +92,9 @@ void fault_log_describe(struct out *out, const struct fault_log *log,
         describe_fault(out, &since.faults[i]);
     }
     if (shown < since.count) out_add(out, " and %zu more", since.count - shown);
+
+    if (since.count == 0 && since.faults != log->faults) { /* it may still be in force */
+        out_add(out, "; the last before it: ");
+        describe_fault(out, since.faults - 1);
+    }
 }

@@ -21,6 +21,8 @@
 
 /* A pending kill takes effect before each operation with this probability. */
 static const uint32_t KILL_PPM = PPM / 3;
+/* A node that shuts down after an error may use its repaired disk for this long. */
+static const uint64_t SHUTDOWN_NS = 10 * NS_PER_S;
 
 #define MARK_POWER_CUT "power-cut"
 #define MARK_DAMAGED "damaged"
@@ -48,7 +50,7 @@ struct node_disk {
     uint64_t failures;
     int error; /* the injected errno value, until an operation succeeds without the fault */
     bool is_error_traced, is_writing;
-    uint64_t now_ns, failed_ns;
+    uint64_t now_ns, failed_ns, recovered_ns;
     struct slow_sync *slow_syncs; /* the oldest comes first */
     enum disk_gap gap, reported_gap;
     bool has_begun, has_seen_call, has_synced, was_slow, has_delayed, has_outside_data;
@@ -275,6 +277,12 @@ uint64_t node_disk_failures(const struct node_disk *disk)
     return disk->failures;
 }
 
+bool node_disk_excuses_exit(const struct node_disk *disk, uint64_t now_ns)
+{
+    if (disk->failures == 0) return false;
+    return disk->error != 0 || now_ns < disk->recovered_ns + SHUTDOWN_NS;
+}
+
 void node_disk_trace(struct node_disk *disk, const struct reporter *reporter)
 {
     bool is_failing = disk->error != 0;
@@ -431,7 +439,11 @@ bool node_disk_serve(struct node_disk *disk, int listener)
         return true;
     }
 
-    if (disk->faults.error == 0) disk->error = 0;
+    if (disk->faults.error == 0 && disk->error != 0) {
+        disk->error = 0;
+        disk->recovered_ns = disk->now_ns;
+    }
+
     bool syncs = call.kind == FILE_CALL_SYNC || call.kind == FILE_CALL_SYNC_ALL ||
                  call.kind == FILE_CALL_SYNC_WRITE;
     disk->has_synced |= syncs && disk->has_begun;

@@ -59,8 +59,10 @@ void node_disk_note_delay(struct node_disk *disk);
 bool node_disk_serve(struct node_disk *disk, int listener);
 /* Emit an event if the node's operations have begun or ceased to fail since the last call. */
 void node_disk_trace(struct node_disk *disk, const struct reporter *reporter);
-/* Return the number of injected errors. A node may exit after such an error. */
+/* Return the number of injected errors. */
 uint64_t node_disk_failures(const struct node_disk *disk);
+/* Return true after such an error, until the node has long been using its disk again. */
+bool node_disk_excuses_exit(const struct node_disk *disk, uint64_t now_ns);
 /* Return true if the node's files have ever been corrupted or wiped. */
 bool node_disk_is_damaged(const struct node_disk *disk);
 

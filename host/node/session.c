@@ -87,7 +87,7 @@ static void give_up(struct session *session, struct violation failure, const cha
         node_warnings_note(session->config.files->warnings,
                            "after its files were damaged, node n%u %s", self(session),
                            session->failure.detail);
-    } else if (node_disk_failures(session->disk) > 0) {
+    } else if (node_disk_excuses_exit(session->disk, session->now_ns)) {
         session->end = SESSION_KILLED;
     }
 }
@@ -278,8 +278,8 @@ static void process_init_ok(struct session *session, const struct protocol_messa
 
     if (node_disk_is_damaged(session->disk))
         node_warnings_add(session->config.files->warnings,
-                          "node n%u has started although its files were damaged or erased; the "
-                          "rules expect it to have kept its term, vote and log",
+                          "node n%u has started although its files were damaged or erased; Raft "
+                          "needs it to have kept its term, vote and log",
                           self(session));
 }
 

@@ -20,7 +20,7 @@ enum { TRAILER_LINES = 8, USAGE_LINES = 100 };
 #define CPP_MARK "what():  "
 #define FIELD_MARK "] [\""      /* some logs put each field in brackets, also the message */
 #define SCRIPT_MARK "[script] " /* see host/server/ringside.py */
-#define EXIT_MARK SCRIPT_MARK "excuses the exit code "
+#define EXIT_MARK SCRIPT_MARK "sees a join or a removal end with code "
 
 /* ---- kinds of lines ---- */
 

@@ -8,6 +8,7 @@ import ctypes
 import json
 import os
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -30,6 +31,7 @@ _REQUESTS_MAX = 256
 _PROBE_KEY, _ABSENT_KEY = "ringside-probe", "ringside-absent"
 _UNSUPPORTED, _REFUSED, _UNKNOWN, _DIFFERS = 10, 11, 13, 22
 _PR_SET_CHILD_SUBREAPER = 36
+_CRASH_SIGNALS = signal.SIGSEGV, signal.SIGABRT, signal.SIGBUS, signal.SIGILL, signal.SIGFPE
 _ROLES = "leader", "follower", "candidate", "pre-candidate"
 _SCRIPT_MARK = b"[script] "  # see host/process/panic_scanner.c
 
@@ -126,10 +128,14 @@ def _start_server(command, log, excuses_exit):
         os.write(log, text.encode())
         os._exit(1)  # in a thread, sys.exit() would give 0
 
+    # While the command runs, an adopted process is a helper, which may fail but not crash.
+    has_only_daemons = False
     with contextlib.suppress(ChildProcessError):
         while True:
             pid, status = os.wait()
-            if pid == server.pid and status != 0:
+            has_only_daemons |= pid == server.pid
+            has_crashed = os.WIFSIGNALED(status) and os.WTERMSIG(status) in _CRASH_SIGNALS
+            if has_crashed or has_only_daemons and status != 0:
                 break
     os._exit(_exit_code(status))
 
@@ -400,7 +406,7 @@ class _Admin:
         return _start_server(self.functions["start"](me, members), self.log, excuses_exit)
 
     def count_exit(self, code):
-        os.write(self.log, b"\n%sexcuses the exit code %d\n" % (_SCRIPT_MARK, code))
+        os.write(self.log, b"\n%ssees a join or a removal end with code %d\n" % (_SCRIPT_MARK, code))
         self.node.count(f"a server that joins, leaves or has left exits with code {code}", True)
 
     def follow_roster(self):

@@ -21,6 +21,7 @@
 #define UNTIL_FAILURE "put k 2222\nwait 60s\n"
 #define SLOW_WRITE "slow-disk 1h\nput k 2222\n"
 #define RESTART "kill all\nrestart 1\n"
+#define RECOVERY "fail-disk eio\nput k 1111 expect any result\nfail-disk off\nput k 2222\n"
 #define STAYS_DEAD "expect dead 1 within 60s\n"
 
 enum { SIM = 1, REAL = 2, BOTH = SIM | REAL };
@@ -58,6 +59,10 @@ static const struct row {
       "dropped lines: a node writes a line that is not JSON" },
 
     { "a slow sync blocks the node", SIM, "", SLOW_WRITE, EXIT_UNMET, "no answer in time" },
+    { "a recent disk error excuses an exit", SIM, "outlives-errors",
+      RECOVERY "put k 9999 expect any result\n" STAYS_DEAD, EXIT_OK, "" },
+    { "an old disk error excuses no exit", SIM, "outlives-errors",
+      RECOVERY "wait 11s\nput k 9999 expect any result\n", EXIT_UNSAFE, "the bug" },
     { "a slow sync ends", BOTH, "", "slow-disk 50ms\nput k 2222\n", EXIT_OK, "" },
     { "a slow sync has saved nothing yet", BOTH, "replies-early",
       SLOW_WRITE "wait 200ms\npower-cut 1\nrestart 1\nexpect value k 1000 within 60s\n",

@@ -64,10 +64,11 @@ static void assertion_outlasts_a_slow_dump(void **state)
 static void leaving_server_may_end_with_an_error_but_not_a_panic(void **state)
 {
     UNUSED(state);
-    struct panic_scanner scanner = scan("FATAL removed\n[script] excuses the exit code 1\n");
+    struct panic_scanner scanner =
+        scan("FATAL removed\n[script] sees a join or a removal end with code 1\n");
     assert_string_equal(scanner.excused_crash, "");
 
-    scanner = scan("PANIC gap\nbye\n[script] excuses the exit code 1\n");
+    scanner = scan("PANIC gap\nbye\n[script] sees a join or a removal end with code 1\n");
     assert_string_equal(scanner.excused_crash, "(panic): PANIC gap");
 }
 

@@ -222,6 +222,9 @@ static const struct crash {
       "(Segmentation fault): fatal: no entry\"" },
     { "a shell hides neither signal nor last words", "true; " SLOPPY " aborts-in-shell; exit $?",
       false, "signal 6 (Aborted): last words\"" },
+    { "a daemon's crash counts beside a live process", SLOPPY " daemon-segfaults", true,
+      "signal 11 (Segmentation fault)\"" },
+    { "a helper may fail", SLOPPY " helper-fails", true, "exited with code 3\"" },
     { "a silent crash quotes nothing", SLOPPY " exits-silently", true, "exited with code 3\"" },
 };
 

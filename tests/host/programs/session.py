@@ -73,6 +73,12 @@ def write(request):
         return send("ringside", type="idle", failure="the bug")
     if "replies-early" in MODES:
         reply(request)
+    if "outlives-errors" in MODES:
+        assert request["body"]["value"] != 9999, "the bug"
+        try:
+            save("log", 1000)
+        except OSError:
+            return reply(request, type="error", code=14, text="no disk")
     save("log", request["body"]["value"])
     if "reports-writes" in MODES:
         send("ringside", type="state", term=request["body"]["value"])

@@ -79,6 +79,8 @@ def sealed():
 LAST_WORDS = "ulimit -c 0; echo last words; sleep 0.5; "
 CRASHES = {"segfaults": LAST_WORDS + "kill -SEGV $$", "exits-silently": "exit 3",
            "reports": "echo 'fatal: no entry'; seq -f 'region %g' 30; " + LAST_WORDS + "kill -SEGV $$",
+           "daemon-segfaults": "setsid -f sh -c 'sleep 0.1; kill -SEGV $$'; exec sleep 1000",
+           "helper-fails": "setsid -f sh -c 'sleep 0.1; exit 4'; sleep 0.3; exit 3",
            "aborts-in-shell": LAST_WORDS + "sh -c 'kill -ABRT $$'; exit $?"}
 CORRECT = {"start": lambda me, peers: ["sleep", 1000], "read": store.get, "write": store.__setitem__}
 MISTAKES = {
