@@ -151,6 +151,9 @@ void remember_quorum(struct safety *safety, const struct trace_event *event);
 /* Turn on the optional rules that a user's node declares. */
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event);
 void remember_power_cuts(struct safety *safety, const struct trace_event *event);
+/* Return true if a quorum may have a later entry of the leader's own term. A node may then raise
+ * its commit index in steps, through entries of older terms (Y6). */
+bool is_step_of_commit(const struct safety *safety, const struct trace_event *event);
 /* Return the nodes that may have voted for the winner of a BECAME_LEADER event (Y6). */
 peer_set infer_votes(const struct safety *safety, const struct trace_event *event);
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined

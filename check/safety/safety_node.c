@@ -173,6 +173,19 @@ peer_set infer_votes(const struct safety *safety, const struct trace_event *even
     return is_configuration_outdated(safety, event->self) ? peers_up_to(PEER_MAX) : votes;
 }
 
+bool is_step_of_commit(const struct safety *safety, const struct trace_event *event)
+{
+    if (!(event->extra & COMMIT_HOLDERS_GUESSED)) return false;
+
+    peer_set holders = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (may_have_entry(safety, id, event->index + 1, event->term)) holders |= peer_bit(id);
+
+    struct configuration configuration = configuration_of(safety, event->self, event->peers);
+    return quorum_can_commit(&configuration, holders, safety->has_half_commits) ||
+           quorum_can_commit(&safety->quorums[event->self].next, holders, safety->has_half_commits);
+}
+
 static void complete_commit(const struct safety *safety, struct trace_event *event)
 {
     event->extra |= COMMIT_HOLDERS_GUESSED;

@@ -49,6 +49,12 @@ static void write_state(struct machine *machine, const struct mirror *mirror, ui
                               .count = count };
     machine_publish_entries(machine, &save);
     oracle_write(oracle, machine->id, &save);
+
+    bool has_lost_entry =
+        oracle->violated && oracle->violation.reason == VIOLATION_DELETES_COMMITTED;
+    if (has_lost_entry && source == ENTRIES_LOADED)
+        violation_set_detail(&oracle->violation, "it has restarted with another log");
+
     knowledge_add_entries(oracle->knowledge, machine->id, &save, source);
     free(entries);
 }

@@ -156,6 +156,7 @@ static void count_attempt(struct interpreter *run, const struct command *command
     bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
     run->result.excuses.is_disturbed |= is_fault || shifts_time;
     run->has_asked_question |= verb == VERB_ELECTABLE;
+    run->has_unawaited_changes |= verb_is_change(verb);
 
     if (verb == VERB_TRANSFER) watch_transfer(run, effect);
     else if (is_fault || shifts_time || verb_is_change(verb))
@@ -397,9 +398,53 @@ static void check_outcome(struct interpreter *run, const struct step *step,
     }
 }
 
+/* Return true if all peers report voters without the effect of this change. Only peers that the
+ * command names by number are known here. */
+static bool is_change_denied(const struct interpreter *run, const struct command *command)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    bool is_visible =
+        coverage_has(view.coverage, STATE_BIT(VOTERS)) && view.live == peers_up_to(view.slots);
+    bool moves_voters = command->verb != VERB_TRANSFER && !command->as_learner;
+    if (!is_visible || !moves_voters || run->has_unawaited_changes) return false;
+
+    peer_set named = command->group[0].peers;
+    bool must_leave = command->verb == VERB_REMOVE || command->verb == VERB_DEMOTE;
+    for (uint32_t id = 1; id <= view.slots; id++) {
+        /* a peer outside the cluster may only be assumed to have these voters */
+        if (!must_leave && view.peer[id].term == 0 && view.counts.term > 0) continue;
+
+        peer_set voters = view.peer[id].configuration.voters;
+        if (voters != 0 && (voters & named) == (must_leave ? 0 : named)) return false;
+    }
+    return true;
+}
+
+/* A node may report its voters some time after its reply. Return true when the step is done. */
+static bool confirm_change(struct interpreter *run, const struct step *step)
+{
+    if (run->report_due_ns == 0)
+        run->report_due_ns = run->now_ns + patience_ns(run, WAIT_WITHIN_NS);
+
+    if (!is_change_denied(run, step->command)) {
+        check_outcome(run, step, CHANGE_DONE);
+    } else if (has_reached(run, run->report_due_ns)) {
+        interpreter_fail_step(run, step,
+                              "the answer was `change_ok`, but no node reports such voters");
+    } else {
+        poll_again_soon(run);
+        return false;
+    }
+    return true;
+}
+
 /* Run a change or a transfer. Return true when the step is done, whether it passed or failed. */
 static bool run_change(struct interpreter *run, const struct step *step)
 {
+    if (run->report_due_ns != 0) return confirm_change(run, step);
+
     struct answer answer = { .outcome = CHANGE_PENDING };
     bool is_over = step->for_ns > 0 && has_reached(run, run->step_start_ns + step->for_ns);
     bool is_answered = run->pending != NULL && get_answer(run, &answer);
@@ -413,6 +458,8 @@ static bool run_change(struct interpreter *run, const struct step *step)
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
     run->result.excuses.is_disturbed |= answer.outcome != CHANGE_DONE;
     run->transfers.worked += step->command->verb == VERB_TRANSFER && answer.outcome == CHANGE_DONE;
+    if (answer.outcome == CHANGE_DONE) return confirm_change(run, step);
+
     check_outcome(run, step, answer.outcome);
     return true;
 }
@@ -1005,7 +1052,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
         run->step_start_ns = run->lag_start_ns = run->now_ns;
         run->allows_lag = compares_growing_logs(run, step);
         run->pending = NULL;
-        run->next_call_ns = 0;
+        run->next_call_ns = run->report_due_ns = 0;
         run->failed_attempts = 0;
         run->has_read_value = false;
         run->observed[0] = '\0';

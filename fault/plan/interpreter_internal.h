@@ -60,6 +60,7 @@ struct interpreter {
     /* true if, since the last poll, the expectation has held, or with `for` has failed */
     bool is_decided;
     bool restarting;
+    uint64_t report_due_ns;  /* a change is done, and the voters must show it by then; or 0 */
     uint64_t burst_left;     /* its operations that had not succeeded at the last poll, or 0 */
     uint64_t burst_moved_ns; /* when that number last changed */
     struct pending_operation *pending;
@@ -78,6 +79,7 @@ struct interpreter {
     bool has_load; /* true from `load` until `load off` or a check of the history */
     uint64_t command_ns, command_commits; /* the time and the commits at the last command's end */
     bool has_cut_links; /* true if links were cut since all peers last came back */
+    bool has_unawaited_changes;
     struct fault_log faults;
     struct transfer_watch transfers;
     struct conditions conditions;

@@ -28,6 +28,12 @@ static const struct row {
       "cluster 3\nput x 1\nexpect logs equal within 2s\nexpect logs equal for 2s\n", EXIT_OK },
     { "they must all grow", "sim", FLAWED "appends-heartbeats",
       "cluster 3\nput x 1\nwait 1s\nisolate follower\nexpect logs equal within 3s\n", EXIT_UNMET },
+    { "a leader may commit old entries in steps", "sim", FLAWED "commits-in-steps",
+      "cluster 3\nput x 1\nput x 2\nkill all\nrestart all\nput x 3\n", EXIT_OK },
+    { "voters may be reported after the reply", "sim", "tests/host/programs/primary.py reports",
+      "cluster 3\nevery 1s get x\nwait 500ms\nremove 3 on 1\n", EXIT_OK },
+    { "they must show a change that is done", "sim", "tests/host/programs/primary.py reports lies",
+      "cluster 3\nevery 1s get x\nwait 500ms\nremove 3 on 1\n", EXIT_UNMET },
 };
 
 static void plan_has_result(void **state)

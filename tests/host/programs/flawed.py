@@ -33,8 +33,11 @@ class Raft(raft.Raft):
         self.restart_timer() if "never-elects" in sys.argv else super().start_election()
 
     def commit_majority(self):
+        before = self.commit_index
         if "never-commits" not in sys.argv:
             super().commit_majority()
+        if "commits-in-steps" in sys.argv:  # this is legal
+            self.commit_index = min(self.commit_index, before + 1)
 
     def send_entries(self):
         if "appends-heartbeats" in sys.argv:  # this is legal
