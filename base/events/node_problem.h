@@ -13,7 +13,7 @@
     X(TOO_LONG, "writes a line longer than 1 MiB")                                                 \
     X(NOT_A_MESSAGE, "writes an invalid message")                                                  \
     X(NO_SUCH_DEST, "sends to a node or client that does not exist")                               \
-    X(NO_SUCH_REQUEST, "answers a request that does not exist")                                    \
+    X(NO_SUCH_REQUEST, "sends a reply that fits no request")                                       \
     X(BAD_REPORT, "writes an invalid state report")                                                \
     X(TOO_EARLY, "writes a message before init_ok")                                                \
     X(TOO_FAST, "writes faster than other nodes read")                                             \

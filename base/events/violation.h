@@ -229,8 +229,8 @@
       "peer {peer} commits index {index} with half of the new {configuration}, but peers "         \
       "{peers.set} lack it and can still elect a leader of the {other_configuration}")             \
     X(KEEPS_CONFLICTING_TAIL, LOG_MATCHING,                                                        \
-      "peer {peer} installs a snapshot at index {index} of term {term}, but keeps entry "          \
-      "{other_index} of term {other_term}, which follows a conflicting entry")                     \
+      "peer {peer} has a snapshot at index {index} of term {term}, which does not match its log, " \
+      "but keeps entry {other_index} of term {other_term}")                                        \
     X(ENTRY_TERMS_DECREASE, LOG_MATCHING,                                                          \
       "peer {peer} has entry {index} of term {term} after an entry of term {other_term}")          \
     X(COMMITS_PAST_END, COMMIT_QUORUM,                                                             \

@@ -395,8 +395,10 @@ static enum node_problem decode_reply(uint64_t name, json_t *body, struct protoc
     message->kind = PROTOCOL_REPLY;
     if (is_error) message->error_text = text != NULL ? text : "";
 
-    if (id <= 0 || (!is_error && strcmp(message->type, op_replies[op]) != 0))
-        return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "in_reply_to %lld", id);
+    if (id <= 0) return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "in_reply_to %lld", id);
+    if (!is_error && strcmp(message->type, op_replies[op]) != 0)
+        return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "in_reply_to %lld needs %s, not %.20s", id,
+                                op_replies[op], message->type);
     decode_request_id(name, (uint64_t)id, message);
 
     if (op == OP_CHANGE) {

@@ -194,7 +194,7 @@ static struct bad {
     { "not_json", "2 writes a line that is not JSON: Traceback (most recent call last" },
     { "not_a_message", "2 writes an invalid message: 'src' or 'dest' is missing" },
     { "unknown_node", "2 sends to a node or client that does not exist: n77" },
-    { "wrong_reply", "2 answers a request that does not exist: in_reply_to" },
+    { "wrong_reply", "2 sends a reply that fits no request: in_reply_to" },
     { "bad_report", "2 writes an invalid state report: invalid member 'term'" },
     { "long_line", "2 writes a line longer than 1 MiB: xxxx" },
     { "endless_line", "2 writes a line longer than 1 MiB: xxxx" },

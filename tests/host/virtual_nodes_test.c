@@ -331,7 +331,7 @@ static struct mistake {
     { "a node replies to an unknown client",
       "'s/self.send(client, in_reply_to/self.send(\"c77\", in_reply_to/'",
       "examples/2-replication.plan",
-      "answers a request that does not exist (c77 has not sent this msg_id)" },
+      "sends a reply that fits no request (c77 has not sent this msg_id)" },
 };
 
 static void mistake_is_explained(void **state)
