@@ -73,8 +73,10 @@ static void put_plan(const struct tap *tap, size_t points)
 
 void tap_begin(struct tap *tap, size_t points)
 {
-    notation(tap)->marker(tap, "TAP version 13");
-    put_plan(tap, points);
+    /* in one write, so that a reader of the first line cannot end the run with SIGPIPE */
+    char lines[48];
+    snprintf(lines, sizeof(lines), "TAP version 13\n1..%zu", points);
+    notation(tap)->marker(tap, lines);
 }
 
 struct tap tap_subtest(struct tap *tap, const char *name)
