@@ -1,4 +1,4 @@
-/* host/server/namespaces.h - gives a server its own network and host name, without root.
+/* host/server/namespaces.h - gives a server its own network, IPC and host name, without root.
  * Owns   the peers' addresses, and the interfaces in each namespace.
  * Leaves carrying packets to host/server/packet_switch.h.
  * Always (NZ1) the only way out of the network is one packet socket

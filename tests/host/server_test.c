@@ -276,6 +276,18 @@ static void shared_secret_outlives_a_power_cut(void **state)
     assert_null(strstr(run(SLOPPY " sealed", plan, EXIT_OK).out, "warning"));
 }
 
+/* Otherwise, the segments of a killed server would stay on the machine. */
+static void server_has_its_own_system_v_memory(void **state)
+{
+    UNUSED(state);
+    char ours[64] = "", server[256];
+    assert_true(readlink("/proc/self/ns/ipc", ours, sizeof(ours) - 1) > 0);
+
+    snprintf(server, sizeof(server),
+             "readlink /proc/self/ns/ipc | grep -qvF '%s' && " SLOPPY " none", ours);
+    run(server, "cluster 1\nput a 1\n", EXIT_OK);
+}
+
 static void web_page_does_not_call_servers_safe(void **state)
 {
     UNUSED(state);
@@ -458,6 +470,7 @@ int main(void)
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
         IN_SANDBOX(shared_secret_outlives_a_power_cut),
+        IN_SANDBOX(server_has_its_own_system_v_memory),
         IN_SANDBOX(web_page_does_not_call_servers_safe),
         IN_SANDBOX(numbers_come_from_the_clients),
         IN_SANDBOX(unknown_term_is_not_shown_as_0),
