@@ -78,6 +78,17 @@ static bool shows_voters(const struct mirror *mirror)
     return (members & STATE_BIT(VOTERS)) != 0 || (members & STATE_ANY_CHANGES) == 0;
 }
 
+/* Return the followers that have no entry of this term, according to their leader's reports. */
+static peer_set find_unmatched(const struct reporter *reporter, uint32_t leader)
+{
+    const struct reported_indexes *match = &reporter->followers.match;
+    peer_set unmatched = match->named & ~peer_bit(leader);
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (node_log_term(&reporter->log, match->of[id]) == reporter->now.term)
+            unmatched &= ~peer_bit(id);
+    return unmatched;
+}
+
 static void check_report(void *context, const struct mirror *mirror,
                          const struct report_effect *effect)
 {
@@ -107,7 +118,8 @@ static void check_report(void *context, const struct mirror *mirror,
 
     bool is_first_to_commit = status.commit_index > oracle->committed.count;
     oracle_check_commits(oracle, &status, machine->commit_seen);
-    if (is_first_to_commit && shows_voters(mirror)) oracle_check_knowledge(oracle, &status);
+    if (is_first_to_commit && shows_voters(mirror))
+        oracle_check_knowledge(oracle, &status, find_unmatched(&mirror->reporter, machine->id));
     oracle_note_configuration(oracle, machine->id, &status.configuration);
     machine->commit_seen = status.commit_index;
 }

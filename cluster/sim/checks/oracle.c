@@ -671,13 +671,40 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
     }
 }
 
-void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer)
+/* A leader may commit old entries in steps, but only once it can know that a quorum has an entry of
+ * its own term. If no quorum has one, check/safety/safety.h reports that. */
+static void check_step_of_commit(struct oracle *oracle, const struct peer_status *peer,
+                                 peer_set unmatched)
+{
+    struct entry_id own = { peer->term, peer->commit_index + 1 };
+    const struct disk_contents *disk = &oracle->disks[peer->self];
+    while (own.index < disk->count && stored_term(disk, own.index) < own.term) own.index++;
+
+    peer_set holders = 0;
+    for (uint32_t id = 1; id <= oracle->slots; id++)
+        if (stored_term(&oracle->disks[id], own.index) == own.term) holders |= peer_bit(id);
+    if (!can_commit(oracle, &peer->configuration, holders)) return;
+
+    peer_set known = knowledge_holders(oracle->knowledge, peer->self, own) & ~unmatched;
+    if (!can_commit(oracle, &peer->configuration, known))
+        ORACLE_REPORT(oracle, COMMITS_OLD_TERM, .peer = peer->self, .term = peer->term,
+                      .index = peer->commit_index,
+                      .other_term = stored_term(&oracle->committed, peer->commit_index));
+}
+
+void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer,
+                            peer_set unmatched)
 {
     /* otherwise, the quorum may belong to a configuration that this report does not show */
     uint64_t index = peer->commit_index, term = stored_term(&oracle->committed, index);
-    bool has_counted = peer->role == LEADER && term == peer->term && !is_bootstrapping(oracle);
+    bool has_counted = peer->role == LEADER && !is_bootstrapping(oracle);
     if (!has_counted || !is_same_configuration(&oracle->in_use[peer->self], &peer->configuration))
         return;
+
+    if (term != peer->term) {
+        check_step_of_commit(oracle, peer, unmatched);
+        return;
+    }
 
     peer_set known =
         knowledge_holders(oracle->knowledge, peer->self, (struct entry_id){ term, index });

@@ -108,8 +108,10 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event);
  * index. */
 void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer, uint64_t before);
 /* Check that a user's node, which is the first to reach its commit index, can know of a quorum.
+ * `unmatched` are the followers whose reported match index is below its first own entry.
  * Call this before oracle_note_configuration(). */
-void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer);
+void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer,
+                            peer_set unmatched);
 /* Record the configuration with which peer `id` may commit, even before it is on disk. */
 void oracle_note_configuration(struct oracle *oracle, uint32_t id,
                                const struct configuration *configuration);
