@@ -157,8 +157,8 @@ static const struct opening_row {
       "'s/if request not in self.answers: /if \"code\" in self.answers.get(request, \"code\"): /'",
       "5", "<<WRONG_ANSWER>>" },
     { "a leader counts replies from its earlier term", NULL,
-      "'s/if self.role != LEADER or term < self.current_term:/if self.role != LEADER:/'", "45",
-      "IndexError" },
+      "'s/if self.role != LEADER or term < self.current_term:/if self.role != LEADER:/'", "7",
+      "early commit" },
 };
 
 static void opening_gives_verdict(void **state)

@@ -194,6 +194,8 @@ for line in sys.stdin:
     for step, node, report in SCRIPTS[sys.argv[1]]:
         if (step, f"n{node}") == (now, message["dest"]) and body["type"] != "hello":
             send(**dict(dest="ringside", type="state") | report)
+    if body["type"] == "change" and body["op"] == "add" and body["nodes"][0] not in voters:
+        send("ringside", type="state", voters=voters + body["nodes"])
     if body["type"] == "read":
         send(message["src"], type="read_ok", in_reply_to=body["msg_id"], value=None)
     if body["type"] != "hello":
