@@ -45,7 +45,7 @@ LINK    = $(CC) $(FLAGS.$(VARIANT)) $(CFLAGS) $(LDFLAGS)
 LIBS    = $(shell $(PKG_CONFIG) --libs $(LIBRARIES)) -lm $(LDLIBS)
 TEST_LIBS = $(shell $(PKG_CONFIG) --libs cmocka) $(LIBS)
 
-FOLDERS := base shm node host check fault cluster viz ctl
+FOLDERS := base shm node host check fault cluster replay viz ctl
 SOURCES := $(filter-out ctl/main.c,$(sort $(shell find $(FOLDERS) -name '*.c')))
 OBJECTS := $(SOURCES:%.c=$(OUT)/%.o)
 ENVIRONMENT := $(OUT)/tests/harness/environment.o

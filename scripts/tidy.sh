@@ -5,7 +5,7 @@ cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C.UTF-8
 found=$(mktemp) || exit 1
 trap 'rm -f "$found"' EXIT
-product='base shm node host check fault cluster viz ctl'
+product='base shm node host check fault cluster replay viz ctl'
 files=$(find $product tests -name '*.[ch]') || exit 1
 
 # Lines have at most 100 characters, and functions at most 70 lines of code. A function is the text between a `{` and
@@ -37,10 +37,14 @@ may_include node/storage    'base/|node/core/log\.h|node/storage/'
 may_include check           'base/|check/'
 may_include fault           'base/|check/|fault/'
 may_include cluster/sim     'base/|node/|host/|check/|fault/|cluster/sim/'
-may_include viz             'base/|shm/|check/|fault/|viz/'
-may_include viz/record      'base/|shm/|check/|fault/|viz/record/'
-may_include viz/model       'base/|shm/|check/|fault/|viz/(record|model)/'
-may_include viz/paint       'base/|fault/|viz/(record|model|explain|view|paint)/'
+may_include replay          'base/|shm/|check/|fault/|replay/'
+may_include replay/record   'base/|shm/|check/|fault/|replay/record/'
+may_include replay/model    'base/|shm/|check/|fault/|replay/(record|model)/'
+may_include viz             'base/|shm/|check/|fault/|replay/|viz/'
+may_include viz/model       'base/|shm/|check/|fault/|replay/(record|model)/|viz/model/'
+may_include viz/paint       'base/|fault/|replay/|viz/(model|view|paint)/'
+# A verdict never depends on the dashboard: the code that runs tests needs viz/ only to export pictures and pages.
+may_include 'ctl/runner ctl/modes ctl/grade' 'base/|shm/|node/|host/|check/|fault/|cluster/|replay/|viz/export/|ctl/'
 grep -rnE '^#include "node/bugs/' node host | grep -v '^node/bugs/' | sed 's|^|a peer knows no bugs: |' >>"$found"
 # Modules must not include each other in a cycle. A header named *_internal.h belongs to its module. tests/
 # and the files of node/core, which call each other, are not checked.
@@ -70,7 +74,7 @@ grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|
 # Mark other arithmetic of the same shape with the comment "not a quorum".
 size='(slots|peers|voters|peers\.length)\b'
 grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_>.()-]+|\* 2) [<>]=? [a-z_>.(-]*$size" \
-    $(echo "$files" | grep -E '^(viz|cluster|fault|check)/' | grep -vE '^(check/history/search|check/safety/quorum)') \
+    $(echo "$files" | grep -E '^(viz|replay|cluster|fault|check)/' | grep -vE '^(check/history/search|check/safety/quorum)') \
     viz/export/web/*.js | grep -v 'not a quorum' |
     sed 's|^|use base/raft/configuration.h for majorities: |' >>"$found"
 # Only the core assigns to the members of struct raft.
@@ -82,13 +86,13 @@ grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|c
 # numbers in a text. Not even they look into a reply or a message.
 search='\b(str(case)?str|wcsstr|memmem|sw?scanf|(str|wcs)n(case)?cmp|(str|wcs)to[a-z_]+|ato[il]|regexec|text_begins_with_word)\('
 readers='^viz/(input/|terminal_input|view/(filter|prompt|past|log_selection)\.c|paint/wrap\.c)'
-screens=$(echo "$files" | grep -E '^(viz/|fault/command_event|base/(raft/preview_entry|events/[a-z]+_event)\.)')
+screens=$(echo "$files" | grep -E '^(viz/|replay/|fault/command_event|base/(raft/preview_entry|events/[a-z]+_event)\.)')
 { grep -nE "$search" $(echo "$screens" | grep -vE "$readers"); grep -nE "${search}[^,]*(reply|message|err)" $screens; } |
     sed 's|^|use a typed value instead of searching text: |' >>"$found"
 grep -nE '\b(str(case)?str|wcsstr|memmem)\(' $(echo "$screens" | grep -E "$readers" | grep -v viz/view/filter.c) |
     sed 's|^|only the filter searches for a phrase: |' >>"$found"
 # The name of a bug is only shown, in the header and in the titles of exports.
-{ grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(viz/record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
+{ grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(replay/record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
   grep -nE 'cmp\(.*[>.]bug\b' $screens; } | sed 's|^|explain what has happened, not which bug is on: |' >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"

@@ -1,14 +1,14 @@
 /* viz/loop.c - the dashboard's main loop: terminal, frames, keys and signals. It draws a frame at
  * regular intervals and after each key, and sleeps in poll in between. */
-#include "viz/explain/proof/proof_search.h"
+#include "replay/explain/proof/proof_search.h"
+#include "replay/model/entries.h"
+#include "replay/model/replay.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
 #include "viz/input/prompt_keys.h"
 #include "viz/input/split_vote.h"
-#include "viz/model/entries.h"
 #include "viz/model/live.h"
-#include "viz/model/replay.h"
 #include "viz/page_saver.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/panes.h"

@@ -330,7 +330,7 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *   UNSAFE         marks the time of a violation, whose facts are stored outside the trace
  *   CALLED, ANSWERED  the supervisor writes them for its own operations. `other` is the peer that
  *                  the client tries first (0 if unknown), or the peer that has answered.
- *                  Recordings have the latter in `self` (viz/record/reader.c). Recordings of
+ *                  Recordings have the latter in `self` (replay/record/reader.c). Recordings of
  *                  plans get all operations from the history instead (ctl/runner/recorder.h).
  *                  The peer of an answer is 0 if and only if the answer is an error
  *   STOPPED_WAITING  a call of the load has no definite answer after `a` ns; b: 1 if the client

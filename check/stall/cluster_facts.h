@@ -1,6 +1,6 @@
 /* check/stall/cluster_facts.h - the state and the faults of a cluster, as the input of a diagnosis.
  * Owns   what stands between two peers.
- * Leaves filling in the facts to the simulator, the supervisor and viz/record/state.h. */
+ * Leaves filling in the facts to the simulator, the supervisor and replay/record/state.h. */
 #ifndef CHECK_STALL_CLUSTER_FACTS_H
 #define CHECK_STALL_CLUSTER_FACTS_H
 

@@ -4,7 +4,7 @@
 #define CTL_CLIENT_DASHBOARD_H
 
 #include "ctl/options/options.h"
-#include "viz/record/recording.h"
+#include "replay/record/recording.h"
 #include "viz/terminal_restore.h"
 #include "viz/viz.h"
 #include <sys/types.h>

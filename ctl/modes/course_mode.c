@@ -12,7 +12,7 @@
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
-#include "viz/explain/proof/proof_steps.h"
+#include "replay/explain/proof/proof_steps.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -15,7 +15,7 @@
 #include "fault/plan/interpreter.h"
 #include "host/disk/node_disk.h"
 #include "host/node/node_warnings.h"
-#include "viz/explain/proof/proof_steps.h"
+#include "replay/explain/proof/proof_steps.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -8,7 +8,7 @@
 #include "base/process/interrupt.h"
 #include "ctl/runner/recorder.h"
 #include "node/bugs/bug_story.h"
-#include "viz/explain/proof/proof_steps.h"
+#include "replay/explain/proof/proof_steps.h"
 
 #include <string.h>
 #include <unistd.h>

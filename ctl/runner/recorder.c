@@ -5,7 +5,7 @@
 #include "base/progress_line.h"
 #include "check/history/history_event.h"
 #include "node/entry_text.h"
-#include "viz/record/entry_texts.h"
+#include "replay/record/entry_texts.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* ctl/runner/recorder.h - records a run without a dashboard, and exports it to files.
  * Owns   the recording and the diagram. Both get events in causal order (shm/trace_merge.h).
- * Leaves the file formats to viz/record/recording.h and viz/export/export.h. */
+ * Leaves the file formats to replay/record/recording.h and viz/export/export.h. */
 #ifndef CTL_RUNNER_RECORDER_H
 #define CTL_RUNNER_RECORDER_H
 
@@ -8,8 +8,8 @@
 #include "cluster/live/supervisor_state.h"
 #include "cluster/temporary_files.h"
 #include "fault/plan/plan.h"
+#include "replay/record/reader.h"
 #include "viz/export/export.h"
-#include "viz/record/reader.h"
 
 struct recorder {
     struct recording *recording;

@@ -4,8 +4,8 @@
 #include "tests/bench/bench.h"
 
 #include "base/process/spawn.h"
+#include "replay/record/recording.h"
 #include "tests/bench/bench_cluster.h"
-#include "viz/record/recording.h"
 #include "viz/viz.h"
 
 #include <errno.h>

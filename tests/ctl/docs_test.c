@@ -272,7 +272,7 @@ static void named_paths_exist(void **state)
 {
     UNUSED(state);
     assert_int_equal(
-        system("folders='base shm node host check fault cluster viz ctl tests' &&"
+        system("folders='base shm node host check fault cluster replay viz ctl tests' &&"
                " paths=$(grep -rIhoP --exclude=CHANGELOG.md --exclude-dir=compatibility"
                " --exclude=go_build.sh" /* makes a Go module named node */
                "  \"(?<![\\w./}-])($(echo $folders | tr ' ' '|'))/[a-z0-9_/*-]*\""

@@ -1,10 +1,10 @@
 /* tests/fuzz/region.c - fills the pages of a region with random values. The dashboard must still
  * draw a frame of any size, and the status request must get a reply. */
 #include "cluster/live/control/status_json.h"
+#include "replay/model/entries.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
 #include "viz/input/keys.h"
-#include "viz/model/entries.h"
 #include "viz/model/live.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"

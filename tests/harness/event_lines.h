@@ -3,7 +3,7 @@
 #define TESTS_HARNESS_EVENT_LINES_H
 
 #include "base/events/trace_event.h"
-#include "viz/record/entry_texts.h"
+#include "replay/record/entry_texts.h"
 
 /* Store a valid command in an event whose kind is set. Keys that begin with k are the load's. */
 void event_set_line(struct trace_event *event, const char *line);

@@ -2,6 +2,7 @@
  * random seeds find classic bugs. Each file in tests/host/bugs/ adds one of these bugs by changing
  * one line of examples/raft.py. */
 #include "ctl/subcommands.h"
+#include "replay/explain/proof/proof_steps.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -9,7 +10,6 @@
 #include "tests/harness/seccomp.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/stories.h"
-#include "viz/explain/proof/proof_steps.h"
 
 #include <glob.h>
 #include <stdio.h>

@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/summary/summary.h"
+#include "replay/record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
-#include "viz/model/summary/summary.h"
 #include "viz/paint/panes.h"
-#include "viz/record/recording.h"
 
 /* ---- screens ---- */
 

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/entries.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
-#include "viz/model/entries.h"
 #include "viz/model/writes.h"
 
 #define REPLY(outcome, line, answer)                                                               \

@@ -5,8 +5,8 @@
 
 #include "base/control_character.h"
 #include "base/suggestion.h"
-#include "viz/explain/proof/proof_search.h"
-#include "viz/record/apply_event.h"
+#include "replay/explain/proof/proof_search.h"
+#include "replay/record/apply_event.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -1,7 +1,7 @@
 /* viz/export/chart.h - writes the space-time diagram of a cluster to a file: as text, as SVG, as a
  * log for ShiViz, or as JSON for Perfetto and chrome://tracing.
  * Owns   the table of formats, and the messages that are in flight.
- * Leaves the state of peers to viz/record/apply_event.h, and rows to viz/model/space_time.h.
+ * Leaves the state of peers to replay/record/apply_event.h, and rows to replay/model/space_time.h.
  * Always (CT1) memory is bounded: each event is written as soon as possible
  *        (CT2) the file keeps the order of the events. Pass them in causal order
  *              (shm/trace_merge.h). */

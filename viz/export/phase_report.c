@@ -1,9 +1,9 @@
 /* viz/export/phase_report.c - replays a recording, and writes the table of its phases. */
 #include "viz/export/phase_report.h"
 
+#include "replay/model/replay.h"
 #include "viz/export/cells.h"
 #include "viz/export/export_file.h"
-#include "viz/model/replay.h"
 #include "viz/paint/panes/phase_table.h"
 
 #include <string.h>

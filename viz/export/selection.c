@@ -4,8 +4,8 @@
 #include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
 #include "base/text.h"
-#include "viz/model/feed.h"
-#include "viz/record/entry_texts.h"
+#include "replay/model/feed.h"
+#include "replay/record/entry_texts.h"
 
 bool selection_is_users_write(const struct trace_event *event)
 {

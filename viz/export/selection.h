@@ -3,7 +3,7 @@
 #ifndef VIZ_EXPORT_SELECTION_H
 #define VIZ_EXPORT_SELECTION_H
 
-#include "viz/model/model.h"
+#include "replay/model/model.h"
 
 /* Each level includes the previous one. The levels add, in this order: elections, faults and
  * failures; votes, the user's writes and other changes; replication of entries; heartbeats. */

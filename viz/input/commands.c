@@ -2,10 +2,10 @@
 #include "viz/input/commands.h"
 
 #include "base/text.h"
-#include "viz/explain/election.h"
+#include "replay/explain/election.h"
+#include "replay/model/summary/summary.h"
+#include "replay/record/recording.h"
 #include "viz/input/prompt_keys.h"
-#include "viz/model/summary/summary.h"
-#include "viz/record/recording.h"
 #include "viz/view/lesson_strip.h"
 
 #include <stdio.h>

@@ -3,8 +3,8 @@
 
 #include "base/character.h"
 #include "base/text.h"
+#include "replay/model/summary/summary.h"
 #include "viz/input/split_vote.h"
-#include "viz/model/summary/summary.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
 #include "viz/view/sides.h"

@@ -1,7 +1,7 @@
 /* viz/input/split_vote.c - leads a frozen cluster through an election, message by message. */
 #include "viz/input/split_vote.h"
 
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 #include "viz/model/tie.h"
 #include "viz/view/auto_stop.h"
 

@@ -1,7 +1,7 @@
 /* viz/input/time_keys.c - changes the cluster clock, or moves through the recording. */
 #include "viz/input/time_keys.h"
 
-#include "viz/explain/election.h"
+#include "replay/explain/election.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"

@@ -1,7 +1,7 @@
 /* viz/model/live.c - reads all pages first, and then the trace events that led to them. */
 #include "viz/model/live.h"
 
-#include "viz/record/entry_texts.h"
+#include "replay/record/entry_texts.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,13 +1,13 @@
 /* viz/model/live.h - updates a model from a live cluster, once per frame.
  * Owns   the decision to skip events under load, and the rate of commits.
- * Leaves reading shared memory to viz/record/reader.h, and the content to viz/model/model.h.
+ * Leaves reading shared memory to replay/record/reader.h, and the content to replay/model/model.h.
  * Always (RD3) the cost of a read is bounded: under load, routine events are counted, not added
  *        (RD4) a reader that was stopped for a moment catches up, unless the cluster is busy. */
 #ifndef VIZ_MODEL_LIVE_H
 #define VIZ_MODEL_LIVE_H
 
-#include "viz/model/model.h"
-#include "viz/record/reader.h"
+#include "replay/model/model.h"
+#include "replay/record/reader.h"
 
 enum { RATE_SAMPLES = 32 };
 

@@ -5,7 +5,7 @@
 #ifndef VIZ_MODEL_PENDING_H
 #define VIZ_MODEL_PENDING_H
 
-#include "viz/model/model.h"
+#include "replay/model/model.h"
 
 enum { PENDING_MAX = HELD_MAX + PEER_MAX };
 struct pending {

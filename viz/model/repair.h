@@ -4,7 +4,7 @@
 #ifndef VIZ_MODEL_REPAIR_H
 #define VIZ_MODEL_REPAIR_H
 
-#include "viz/record/state.h"
+#include "replay/record/state.h"
 
 struct repair_line {
     uint32_t from, to;

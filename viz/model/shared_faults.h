@@ -3,7 +3,7 @@
 #ifndef VIZ_MODEL_SHARED_FAULTS_H
 #define VIZ_MODEL_SHARED_FAULTS_H
 
-#include "viz/record/state.h"
+#include "replay/record/state.h"
 
 /* Return the faults that are equal on all links from and to `peer`, or on all links if it is 0. */
 struct link_rule shared_faults_find(const struct cluster_state *state, uint32_t peer);

@@ -4,7 +4,7 @@
 #ifndef VIZ_MODEL_TIE_H
 #define VIZ_MODEL_TIE_H
 
-#include "viz/record/state.h"
+#include "replay/record/state.h"
 
 struct tie {
     peer_set voters; /* the peers that take part, including the candidates */

@@ -4,10 +4,10 @@
 #include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
 #include "base/text.h"
-#include "viz/model/entries.h"
-#include "viz/model/summary/quorum_text.h"
-#include "viz/model/summary/summary.h"
-#include "viz/record/recording.h"
+#include "replay/model/entries.h"
+#include "replay/model/summary/quorum_text.h"
+#include "replay/model/summary/summary.h"
+#include "replay/record/recording.h"
 
 #include <stdio.h>
 #include <string.h>

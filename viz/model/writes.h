@@ -12,7 +12,7 @@
 #define VIZ_MODEL_WRITES_H
 
 #include "base/spans.h"
-#include "viz/model/model.h"
+#include "replay/model/model.h"
 #include "viz/model/reply.h"
 
 enum { WRITES = 8 };

@@ -1,5 +1,5 @@
 /* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock. */
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 #include "viz/paint/bar.h"
 #include "viz/view/lesson_strip.h"
 

@@ -1,8 +1,8 @@
 /* viz/paint/paint.h - draws a model and a view as character cells: layout, areas, and one function
  * for each part of a frame.
  * Owns   the position of each part on screens of any size, and clipping.
- * Leaves the data to viz/model/model.h, colors and glyphs to viz/paint/palette.h, and the terminal
- *        to viz/loop.c.
+ * Leaves the data to replay/model/model.h, colors and glyphs to viz/paint/palette.h, and the
+ *        terminal to viz/loop.c.
  * Always (PA1) drawing changes only the window and the list of mouse targets
  *        (PA2) nothing is drawn outside its area
  *        (PA3) the same model, view and size always give the same cells. */

@@ -2,7 +2,7 @@
  * terminal. */
 #include "viz/paint/palette.h"
 
-#include "viz/model/feed.h"
+#include "replay/model/feed.h"
 
 #include <langinfo.h>
 #include <stdlib.h>

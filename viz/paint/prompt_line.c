@@ -1,5 +1,5 @@
 /* viz/paint/prompt_line.c - the command that the user types, a hint above it, and the reply. */
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 #include "viz/paint/paint.h"
 #include "viz/view/sides.h"
 #include "viz/view/verb_line.h"

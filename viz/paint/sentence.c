@@ -3,9 +3,9 @@
 
 #include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "viz/model/entries.h"
-#include "viz/model/summary/quorum_text.h"
-#include "viz/record/entry_texts.h"
+#include "replay/model/entries.h"
+#include "replay/model/summary/quorum_text.h"
+#include "replay/record/entry_texts.h"
 
 #include <signal.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* viz/view/auto_stop.c - detects new candidates, split votes and new leaders. */
 #include "viz/view/auto_stop.h"
 
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 
 #include <stdio.h>
 

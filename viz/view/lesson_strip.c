@@ -2,7 +2,7 @@
 #include "viz/view/lesson_strip.h"
 
 #include "base/text.h"
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 

@@ -2,7 +2,7 @@
 #include "viz/view/log_selection.h"
 
 #include "base/text.h"
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* viz/view/log_selection.h - the selected log entry.
  * Owns   view->entry: an index, or 0 for the newest entry.
  * Leaves drawing to viz/paint/logs/log_pane.c, and the content of entries to
- *        viz/model/entries.h. */
+ *        replay/model/entries.h. */
 #ifndef VIZ_VIEW_LOG_SELECTION_H
 #define VIZ_VIEW_LOG_SELECTION_H
 

@@ -2,8 +2,8 @@
 #include "viz/view/past.h"
 
 #include "base/text.h"
-#include "viz/model/replay.h"
-#include "viz/record/apply_event.h"
+#include "replay/model/replay.h"
+#include "replay/record/apply_event.h"
 #include "viz/view/speed.h"
 
 #include <ctype.h>

@@ -1,14 +1,14 @@
 /* viz/view/past.h - navigates a recording.
  * Owns   view->past, view->at (the current event), and the timeline of a recording that was opened
  *        from a file.
- * Leaves reconstructing past states to viz/record/recording.h, and key handling to
+ * Leaves reconstructing past states to replay/record/recording.h, and key handling to
  *        viz/input/time_keys.h.
  *
  * Looking back never affects the live cluster. */
 #ifndef VIZ_VIEW_PAST_H
 #define VIZ_VIEW_PAST_H
 
-#include "viz/record/recording.h"
+#include "replay/record/recording.h"
 #include "viz/view/view.h"
 
 /* Show the next or previous event that matches `stop`. After the last one, return to the live

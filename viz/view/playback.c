@@ -1,13 +1,13 @@
 /* viz/view/playback.c - advances a recording from one frame to the next. */
 #include "viz/view/playback.h"
 
-#include "viz/explain/election.h"
-#include "viz/explain/episode.h"
-#include "viz/explain/lag.h"
-#include "viz/explain/lost_entry.h"
-#include "viz/explain/proof/proof_steps.h"
-#include "viz/explain/stuck_entry.h"
-#include "viz/model/replay.h"
+#include "replay/explain/election.h"
+#include "replay/explain/episode.h"
+#include "replay/explain/lag.h"
+#include "replay/explain/lost_entry.h"
+#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/stuck_entry.h"
+#include "replay/model/replay.h"
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 

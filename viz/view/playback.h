@@ -2,7 +2,7 @@
  * Owns   view->playback: whether the recording is playing, its speed, and the current moment
  *        between two events.
  * Leaves the current event to viz/view/past.h, and the state at that event to
- *        viz/record/recording.h. Playback never affects the live cluster or its clock.
+ *        replay/record/recording.h. Playback never affects the live cluster or its clock.
  * Always (PY1) no event is skipped, however long a frame takes
  *        (PY2) playback slows down while messages are in flight: elections are seconds apart, but
  *              messages take milliseconds

@@ -1,8 +1,8 @@
 /* viz/view/sides.c - chooses and describes the sides of a partition. */
 #include "viz/view/sides.h"
 
-#include "viz/model/summary/quorum_text.h"
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/quorum_text.h"
+#include "replay/model/summary/summary.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #ifndef VIZ_VIEW_SPEED_H
 #define VIZ_VIEW_SPEED_H
 
-#include "viz/record/recording.h"
+#include "replay/record/recording.h"
 
 /* Return the next faster or slower rate in the sequence 1, 2, 5, 10 ... */
 uint64_t speed_next(uint64_t rate_ppm, bool faster);

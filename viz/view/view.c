@@ -2,7 +2,7 @@
 #include "viz/view/view.h"
 
 #include "base/character.h"
-#include "viz/model/model.h"
+#include "replay/model/model.h"
 
 #include <string.h>
 

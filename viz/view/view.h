@@ -6,8 +6,8 @@
 #define VIZ_VIEW_VIEW_H
 
 #include "fault/plan/pane.h"
-#include "viz/explain/explanation.h"
-#include "viz/model/model.h"
+#include "replay/explain/explanation.h"
+#include "replay/model/model.h"
 #include "viz/model/writes.h"
 #include "viz/view/prompt.h"
 #include "viz/viz.h"

@@ -6,6 +6,8 @@
 
 #include "base/raft/preset.h"
 #include "ctl/learn/lessons.h"
+#include "replay/model/entries.h"
+#include "replay/record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/sandbox.h"
@@ -13,9 +15,7 @@
 #include "tests/harness/viz/lesson_pages.h"
 #include "tests/harness/viz/scenes.h"
 #include "viz/input/keys.h"
-#include "viz/model/entries.h"
 #include "viz/paint/paint.h"
-#include "viz/record/recording.h"
 #include "viz/view/lesson_strip.h"
 
 enum { COLUMNS = 80, ROWS = 24, STRIP_ROWS = 5, TITLE_MAX = 26 };

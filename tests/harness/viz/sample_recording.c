@@ -1,9 +1,9 @@
 /* tests/harness/viz/sample_recording.c - simulates ten seconds with every kind of fault. */
 #include "tests/harness/viz/sample_recording.h"
 #include "node/entry_text.h"
+#include "replay/model/entries.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
-#include "viz/model/entries.h"
 
 static const char text[] = "cluster 5 seed 3\n"
                            "at 0s load put 100/s\n"

@@ -2,7 +2,7 @@
 #ifndef TESTS_HARNESS_VIZ_SAMPLE_RECORDING_H
 #define TESTS_HARNESS_VIZ_SAMPLE_RECORDING_H
 
-#include "viz/record/recording.h"
+#include "replay/record/recording.h"
 
 /* Return the same recording each time. The caller frees it. For the limits, see recording_new. */
 struct recording *sample_recording(uint64_t max_bytes, uint64_t max_ns);

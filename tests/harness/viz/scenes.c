@@ -2,8 +2,8 @@
 #include "tests/harness/viz/scenes.h"
 
 #include "base/events/trace_text.h"
+#include "replay/model/entries.h"
 #include "tests/harness/event_lines.h"
-#include "viz/model/entries.h"
 
 #include <stdio.h>
 #include <stdlib.h>

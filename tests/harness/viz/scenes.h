@@ -4,7 +4,7 @@
 #ifndef TESTS_HARNESS_VIZ_SCENES_H
 #define TESTS_HARNESS_VIZ_SCENES_H
 
-#include "viz/model/model.h"
+#include "replay/model/model.h"
 
 struct model *scene_led_by(uint32_t leader, uint32_t peers);
 struct model *scene_fresh(void);

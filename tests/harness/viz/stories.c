@@ -3,12 +3,12 @@
 
 #include "ctl/modes/sim_record.h"
 #include "ctl/runner/recorder.h"
+#include "replay/model/replay.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/wording.h"
-#include "viz/model/replay.h"
 
 #include <stdio.h>
 #include <stdlib.h>

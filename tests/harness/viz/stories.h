@@ -2,7 +2,7 @@
 #ifndef TESTS_HARNESS_VIZ_STORIES_H
 #define TESTS_HARNESS_VIZ_STORIES_H
 
-#include "viz/explain/explanation.h"
+#include "replay/explain/explanation.h"
 #include "viz/view/view.h"
 
 /* A dashboard that has a recording. */

@@ -1,9 +1,9 @@
 /* tests/viz/export/crafted_recording_test.c - every export ends, whatever times the events have. */
 #include "base/rng.h"
+#include "replay/record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 #include "tests/harness/long.h"
-#include "viz/record/recording.h"
 
 #include <stdlib.h>
 

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"
-#include "viz/model/replay.h"
 
 #define EVENTS "\xf2z/"
 #define LANES "\xf7z/"

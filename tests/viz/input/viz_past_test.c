@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "base/events/trace_text.h"
+#include "replay/model/entries.h"
+#include "replay/model/replay.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/sandbox.h"
@@ -14,8 +16,6 @@
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
 #include "viz/input/commands.h"
-#include "viz/model/entries.h"
-#include "viz/model/replay.h"
 #include "viz/page_saver.h"
 #include "viz/view/past.h"
 

@@ -6,13 +6,13 @@
 
 #include "base/rng.h"
 #include "base/text.h"
+#include "replay/model/replay.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/long.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/sample_recording.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
-#include "viz/model/replay.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 

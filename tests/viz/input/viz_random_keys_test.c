@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "base/rng.h"
+#include "replay/model/entries.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/long.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
-#include "viz/model/entries.h"
 
 static void scramble_texts(struct model *model, struct rng *rng)
 {
@@ -29,7 +29,7 @@ static void scramble(struct model *model, struct rng *rng)
         words[rng_range(rng, 0, STATUS_PAGE_WORDS - 1)] =
             rng_chance(rng, PPM / 10) ? UINT64_MAX : value >> (value % 64);
     }
-    /* clamp this number as viz/record/reader.c does */
+    /* clamp this number as replay/record/reader.c does */
     peer->page.term_run_count = MIN_OF(peer->page.term_run_count, TERM_RUNS_MAX);
     peer->process = (struct process_page){
         .pid = rng_next(rng), .alive = rng_next(rng) & 1, .paused = rng_next(rng) & 1, .starts = 1

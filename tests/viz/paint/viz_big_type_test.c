@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/entries.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
-#include "viz/model/entries.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 

@@ -7,9 +7,9 @@
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 
+#include "replay/model/entries.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/wording.h"
-#include "viz/model/entries.h"
 #include "viz/paint/sentence.h"
 
 /* Peer 1 is killed, and peer 2 wins the election. Then peer 1 is restarted. */

@@ -2,12 +2,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/entries.h"
+#include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/viz/stories.h"
-#include "viz/model/entries.h"
-#include "viz/model/replay.h"
 
 static void lag_behind(struct model *model)
 {

@@ -9,9 +9,9 @@
 #include "tests/harness/viz/sample_recording.h"
 #include "tests/harness/viz/scenes.h"
 
+#include "replay/model/entries.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/wording.h"
-#include "viz/model/entries.h"
 
 static struct model *scene_with(uint64_t entries, double commits_per_s)
 {

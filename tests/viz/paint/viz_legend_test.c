@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/viz/stories.h"
-#include "viz/model/replay.h"
 #include "viz/view/lesson_strip.h"
 
 #define QUIET "at 1s put x 1\nwait 1s\n"

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/model/entries.h"
 #include "tests/harness/control.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
@@ -10,7 +11,6 @@
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
-#include "viz/model/entries.h"
 #include "viz/view/log_selection.h"
 
 /* ---- keys ---- */

@@ -2,10 +2,10 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "replay/model/replay.h"
+#include "replay/record/recording.h"
 #include "tests/harness/group.h"
 #include "viz/export/cells.h"
-#include "viz/model/replay.h"
-#include "viz/record/recording.h"
 
 static struct model model; /* each of the terms 1 to 7 has had a leader */
 

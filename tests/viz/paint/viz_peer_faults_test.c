@@ -1,9 +1,9 @@
 /* tests/viz/paint/viz_peer_faults_test.c - each pane shows the faults of disks, clocks and
  * processes, and does not blame the network for them. */
+#include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/stories.h"
-#include "viz/model/replay.h"
 #include "viz/paint/paint.h"
 #include "viz/view/past.h"
 

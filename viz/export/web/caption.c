@@ -3,7 +3,7 @@
 
 #include "base/events/message_text.h"
 #include "base/events/message_words.h"
-#include "viz/model/feed.h"
+#include "replay/model/feed.h"
 
 static void add_message(struct out *out, const struct message_event *message, bool is_probe)
 {

@@ -2,7 +2,7 @@
  * known which votes were split. */
 #include "viz/export/web/chapters.h"
 
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef VIZ_EXPORT_WEB_WEB_OPERATIONS_H
 #define VIZ_EXPORT_WEB_WEB_OPERATIONS_H
 
-#include "viz/record/recording.h"
+#include "replay/record/recording.h"
 
 /* Write one HTML list item for each operation, in the order of their calls. Write nothing if no
  * operations conflict. */

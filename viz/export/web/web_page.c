@@ -9,9 +9,11 @@
 #include "base/embed.h"
 #include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "viz/explain/lost_entry.h"
-#include "viz/explain/proof/proof_steps.h"
-#include "viz/explain/stuck_entry.h"
+#include "replay/explain/lost_entry.h"
+#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/stuck_entry.h"
+#include "replay/model/replay.h"
+#include "replay/model/summary/summary.h"
 #include "viz/export/cells.h"
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
@@ -20,8 +22,6 @@
 #include "viz/export/web/chapters.h"
 #include "viz/export/web/web_operations.h"
 #include "viz/export/web/web_state.h"
-#include "viz/model/replay.h"
-#include "viz/model/summary/summary.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 /* viz/export/web/web_state.c - writes the peers, their logs and their messages as JSON. */
 #include "viz/export/web/web_state.h"
 
+#include "replay/model/entries.h"
+#include "replay/model/summary/quorum_text.h"
+#include "replay/model/summary/summary.h"
 #include "viz/export/cells.h"
 #include "viz/export/film.h"
-#include "viz/model/entries.h"
 #include "viz/model/repair.h"
-#include "viz/model/summary/quorum_text.h"
-#include "viz/model/summary/summary.h"
 #include "viz/paint/diagram/message_position.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"

@@ -1,9 +1,9 @@
 /* viz/paint/diagram/card.c - draws a peer as a card: a header with its number and role, and below
  * that its term, its votes and its timer. With 256 colors, a card is filled. Otherwise it has an
  * outline, as dead peers and outsiders always do. */
-#include "viz/model/entries.h"
-#include "viz/model/summary/quorum_text.h"
-#include "viz/model/summary/summary.h"
+#include "replay/model/entries.h"
+#include "replay/model/summary/quorum_text.h"
+#include "replay/model/summary/summary.h"
 #include "viz/paint/diagram/diagram.h"
 
 #include <inttypes.h>

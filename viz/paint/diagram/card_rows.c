@@ -1,5 +1,5 @@
 /* viz/paint/diagram/card_rows.c - draws the peers in rows if the pane is too small for a circle. */
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 #include "viz/paint/diagram/diagram.h"
 
 /* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the

@@ -1,6 +1,6 @@
 /* viz/paint/diagram/cluster_pane.c - the cluster pane: peers as cards, active or faulty links as
  * wires, and messages as arrows that move along them. Important messages have a label. */
-#include "viz/model/summary/quorum_text.h"
+#include "replay/model/summary/quorum_text.h"
 #include "viz/paint/diagram/diagram.h"
 #include "viz/view/sides.h"
 

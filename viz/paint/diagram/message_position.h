@@ -1,12 +1,12 @@
 /* viz/paint/diagram/message_position.h - how far a message has traveled along its link at the
  * current moment.
  * Owns   the slowdown that makes fast messages visible.
- * Leaves matching the start and end of messages to viz/record/in_flight.h, and drawing to
+ * Leaves matching the start and end of messages to replay/record/in_flight.h, and drawing to
  *        viz/paint/diagram/diagram_messages.c. */
 #ifndef VIZ_PAINT_DIAGRAM_MESSAGE_POSITION_H
 #define VIZ_PAINT_DIAGRAM_MESSAGE_POSITION_H
 
-#include "viz/model/model.h"
+#include "replay/model/model.h"
 
 bool transit_is_reply(const struct transit *transit);
 /* Get the position of a message: 0 at its sender, 1 at its receiver. Fast messages are slowed down,

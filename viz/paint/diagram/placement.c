@@ -1,7 +1,7 @@
 /* viz/paint/diagram/placement.c - tries each size of card, from the largest to the smallest. */
 #include "viz/paint/diagram/placement.h"
 
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 
 #include <math.h>
 #include <stdlib.h>

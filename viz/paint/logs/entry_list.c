@@ -2,8 +2,8 @@
  * peers that have stored, committed and applied it. */
 #include "viz/paint/paint.h"
 
-#include "viz/model/entries.h"
-#include "viz/model/summary/quorum_text.h"
+#include "replay/model/entries.h"
+#include "replay/model/summary/quorum_text.h"
 #include "viz/view/log_selection.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
  * entry is solid. Brackets enclose an uncommitted one, and parentheses one that is not on disk. */
 #include "viz/paint/logs/log_grid.h"
 
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 
 #include <string.h>
 

@@ -2,9 +2,9 @@
  * paper. */
 #include "viz/paint/logs/log_grid.h"
 
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
+#include "replay/model/summary/summary.h"
 #include "viz/model/repair.h"
-#include "viz/model/summary/summary.h"
 #include "viz/paint/diagram/diagram.h"
 #include "viz/view/lesson_strip.h"
 

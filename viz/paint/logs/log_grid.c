@@ -2,9 +2,9 @@
  * legend. */
 #include "viz/paint/logs/log_grid.h"
 
-#include "viz/model/entries.h"
-#include "viz/model/summary/summary.h"
-#include "viz/record/recording.h"
+#include "replay/model/entries.h"
+#include "replay/model/summary/summary.h"
+#include "replay/record/recording.h"
 #include "viz/view/log_selection.h"
 
 #include <string.h>

@@ -2,7 +2,7 @@
  * the table of peers, and in the log pane. */
 #include "viz/paint/logs/log_grid.h"
 
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 
 #include <stdlib.h>
 #include <string.h>

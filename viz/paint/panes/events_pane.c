@@ -1,13 +1,13 @@
 /* viz/paint/panes/events_pane.c - the events pane: the time, peers and description of each event,
  * newest last. */
 #include "base/events/trace_text.h"
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 #include "viz/paint/panes.h"
 #include "viz/paint/sentence.h"
 #include "viz/view/filter.h"
 
 #include "base/text.h"
-#include "viz/record/entry_texts.h"
+#include "replay/record/entry_texts.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* viz/paint/panes/lane_text.c - adds details to the description of a row, and fits or wraps it. */
 #include "viz/paint/panes/lane_text.h"
 
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 
 #include <string.h>
 

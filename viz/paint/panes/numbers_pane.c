@@ -2,8 +2,8 @@
  * followers, and the cause of a stall. */
 #include "viz/paint/paint.h"
 
+#include "replay/record/recording.h"
 #include "viz/paint/panes/phase_table.h"
-#include "viz/record/recording.h"
 
 #include "base/events/message_text.h"
 #include "base/events/message_words.h"

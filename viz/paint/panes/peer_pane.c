@@ -1,13 +1,13 @@
 /* viz/paint/panes/peer_pane.c - the peer pane: the state, followers, log, disk, links and events of
  * one peer. */
-#include "viz/model/entries.h"
+#include "replay/model/entries.h"
 #include "viz/model/shared_faults.h"
 #include "viz/paint/sentence.h"
 
 #include "base/events/trace_text.h"
 #include "base/text.h"
 
-#include "viz/model/summary/quorum_text.h"
+#include "replay/model/summary/quorum_text.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 /* viz/paint/panes/peer_table.c - the table of peers: one row per peer, and as many columns as
  * fit. */
-#include "viz/model/summary/summary.h"
+#include "replay/model/summary/summary.h"
 #include "viz/paint/paint.h"
 
 #include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command.h"
-#include "viz/model/summary/quorum_text.h"
+#include "replay/model/summary/quorum_text.h"
 
 #include <inttypes.h>
 #include <string.h>

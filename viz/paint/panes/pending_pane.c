@@ -4,8 +4,8 @@
 
 #include "base/events/message_text.h"
 #include "fault/command.h"
+#include "replay/record/recording.h"
 #include "viz/model/pending.h"
-#include "viz/record/recording.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /* viz/paint/panes/phase_table.h - the table that shows what each fault has cost.
  * Owns   the columns, the text of each cell, and the choice of cells to highlight. The numbers
  *        pane, web pages and --phases all show this table.
- * Leaves measuring to viz/record/phases.h. */
+ * Leaves measuring to replay/record/phases.h. */
 #ifndef VIZ_PAINT_PANES_PHASE_TABLE_H
 #define VIZ_PAINT_PANES_PHASE_TABLE_H
 

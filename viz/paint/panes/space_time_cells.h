@@ -1,12 +1,12 @@
 /* viz/paint/panes/space_time_cells.h - the space-time diagram as character cells: a lane for each
  * peer, and an arrow or a mark for each event.
  * Owns   the glyph and color of each cell of a row.
- * Leaves rows and their descriptions to viz/model/space_time.h, and drawing to
+ * Leaves rows and their descriptions to replay/model/space_time.h, and drawing to
  *        viz/paint/panes/lanes_pane.c and viz/export/chart.c. */
 #ifndef VIZ_PAINT_PANES_SPACE_TIME_CELLS_H
 #define VIZ_PAINT_PANES_SPACE_TIME_CELLS_H
 
-#include "viz/model/space_time.h"
+#include "replay/model/space_time.h"
 #include "viz/paint/palette.h"
 
 enum { LANE_CELLS_MAX = 512 };

@@ -1,0 +1,13 @@
+/* replay/explain/lost_entry.h - the deletion of a log entry, as a few steps with explanations.
+ * Owns   finding the events that led to the deletion, and the text of each step.
+ * Leaves elections to replay/explain/election.h, and playing the steps to viz/view/playback.h. */
+#ifndef REPLAY_EXPLAIN_LOST_ENTRY_H
+#define REPLAY_EXPLAIN_LOST_ENTRY_H
+
+#include "replay/explain/explanation.h"
+
+/* If a peer has deleted conflicting entries after the last of `steps`, replace the steps with those
+ * of the last deletion, from the write to its replacement. Otherwise, return false. */
+bool lost_entry_explain(const struct recording *recording, struct explanation *steps);
+
+#endif

@@ -1,0 +1,610 @@
+/* replay/explain/proof/proof_cause.c - compares what a peer does with what it knew at that
+ * moment. */
+#include "replay/explain/proof/proof_cause.h"
+
+#include "base/events/operation_event.h"
+#include "base/events/state_member.h"
+#include "base/events/trace_text.h"
+#include "base/text.h"
+#include "replay/explain/explanation.h"
+#include "replay/explain/proof/proof_cause_internal.h"
+#include "replay/explain/proof/proof_reasons.h"
+#include "replay/model/counted_vote.h"
+#include "replay/model/entries.h"
+#include "replay/model/replay.h"
+#include "replay/model/summary/quorum_text.h"
+#include "replay/model/summary/summary.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- facts ---- */
+
+uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
+                           struct trace_event *event)
+{
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, event);)
+        if (event->kind == kind && event->self == self && (other == 0 || event->other == other))
+            return at;
+    return 0;
+}
+
+bool suspect_has_failed(const struct suspect *now, enum failure_kind rule)
+{
+    return recording_failure(now->recording) == rule || now->proof->ignored == rule;
+}
+
+/* Return true if the peer, a follower, resets its timer because of the message that it answers. */
+static bool resets_timer(const struct suspect *now)
+{
+    struct trace_event event;
+    uint32_t self = now->event->self;
+    uint64_t at = suspect_find_last(now, TRACE_RECEIVED, self, 0, &event);
+    if (at == 0 || now->state->peer[self].page.role != FOLLOWER) return false;
+    /* any other peer restarts an expired timer without an event */
+    if (!peer_in(now->state->peer[self].page.configuration.voters, self)) return false;
+
+    /* another message of the same turn may have a right to reset the timer */
+    struct suspect earlier = *now;
+    earlier.position = at;
+    struct trace_event other;
+    if (suspect_find_last(&earlier, TRACE_RECEIVED, self, 0, &other) != 0 &&
+        other.time_ns == event.time_ns)
+        return false;
+
+    while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
+        if (event.self != self) continue;
+        if (event.kind == TRACE_RECEIVED || event.kind == TRACE_BECAME_FOLLOWER) break;
+        /* the timer may expire in the same turn, and each campaign restarts it */
+        if (event.kind == TRACE_BECAME_PRE_CANDIDATE || event.kind == TRACE_BECAME_CANDIDATE) break;
+        if (event.kind == TRACE_TIMER_RESET) return true;
+    }
+    return false;
+}
+
+/* ---- elections ---- */
+
+static bool is_running_leader(const struct cluster_state *state, uint32_t id)
+{
+    if (id > state->slots) return false;
+
+    const struct model_peer *peer = &state->peer[id];
+    return peer->page.role == LEADER && peer->process.alive && !peer->process.paused;
+}
+
+static const struct raft_rule *check_candidacy(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    struct trace_event own, other;
+    if (event->waited_ns == 0) return NULL;
+
+    bool is_neglected = suspect_has_failed(now, FAILURE_LEADER_STABILITY) &&
+                        suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
+                        is_running_leader(now->state, own.other) &&
+                        suspect_find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
+                        other.time_ns + now->state->election_min_ns <= event->time_ns;
+    if (is_neglected) {
+        out_add(now->out, "leader %u has sent nothing to peer %u for %llu ms, so peer %u times out",
+                own.other, event->self, U((event->time_ns - other.time_ns) / NS_PER_MS),
+                event->self);
+        return &raft_rules[MUST_HEARTBEAT_ALL];
+    }
+
+    if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
+    for (uint32_t id = 1; id <= now->state->slots && own.waited_ns == event->waited_ns; id++) {
+        bool is_rival = id != event->self &&
+                        suspect_find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) != 0 &&
+                        other.term == event->term;
+        if (!is_rival || other.waited_ns != event->waited_ns) continue;
+
+        out_add(now->out,
+                "peers %u and %u both time out after exactly %llu ms, and split term %llu", id,
+                event->self, U(event->waited_ns / NS_PER_MS), U(event->term));
+        return &raft_rules[MUST_RANDOM_TIMEOUT];
+    }
+    return NULL;
+}
+
+/* Get the event with which the candidate has started the vote's term. It describes the candidate's
+ * log in the same way for all nodes, which their requests do not. */
+static bool find_candidacy(const struct suspect *now, struct trace_event *start)
+{
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, start);)
+        if (start->kind == TRACE_BECAME_CANDIDATE && start->self == now->event->other &&
+            start->term == now->event->term)
+            return true;
+    return false;
+}
+
+static const struct raft_rule *check_vote(const struct suspect *now)
+{
+    const struct trace_event *vote = now->event;
+    const struct status_page *own = &now->state->peer[vote->self].page;
+    struct trace_event earlier;
+    uint32_t first = 0;
+    if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, vote->self, 0, &earlier) != 0 &&
+        earlier.term == vote->term)
+        first = vote->self;
+    if (suspect_find_last(now, TRACE_VOTE_GRANTED, vote->self, 0, &earlier) != 0 &&
+        earlier.term == vote->term)
+        first = earlier.other;
+
+    bool is_second_vote = first != 0 && first != vote->other;
+    bool has_done_harm = suspect_has_failed(now, FAILURE_ONE_VOTE) ||
+                         suspect_has_failed(now, FAILURE_ELECTION_SAFETY);
+    if (is_second_vote && has_done_harm) {
+        bool is_pre_candidate =
+            suspect_find_last(now, TRACE_BECAME_PRE_CANDIDATE, vote->self, 0, &earlier) != 0 &&
+            earlier.term == vote->term;
+        explanation_clause(now->out, "peer", vote);
+        out_add(now->out, ", but has already voted for peer %u", first);
+        return &raft_rules[is_pre_candidate ? MUST_KEEP_VOTE : MUST_ONE_VOTE];
+    }
+
+    if (!find_candidacy(now, &earlier)) return NULL;
+    uint64_t term = earlier.candidate_last_term, index = earlier.candidate_last_index;
+    if (term == 0 && index != 0) return NULL; /* a node has not reported its snapshot's term */
+    if (term > own->last_term || (term == own->last_term && index >= own->last_index)) return NULL;
+
+    bool is_tie = term == own->last_term;
+    explanation_clause(now->out, "peer", vote);
+    out_add(now->out, ", but %u's log is %solder: its last %s is %llu, the voter's %llu",
+            vote->other, index > own->last_index ? "longer but " : "", is_tie ? "index" : "term",
+            U(is_tie ? index : term), U(is_tie ? own->last_index : own->last_term));
+    return &raft_rules[MUST_COMPARE_LOGS];
+}
+
+static const struct raft_rule *check_rejection(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    if (event->kind == TRACE_VOTE_REJECTED_LOG &&
+        event->candidate_last_term > event->voter_last_term) {
+        explanation_clause(now->out, "peer", event);
+        out_add(now->out, ", whose log is newer: its last term is %llu, the voter's %llu",
+                U(event->candidate_last_term), U(event->voter_last_term));
+        return &raft_rules[MUST_COMPARE_LOGS];
+    }
+
+    if (!resets_timer(now)) return NULL;
+
+    explanation_clause(now->out, "peer", event);
+    out_add(now->out, "%s, but still resets its election timer",
+            event->kind == TRACE_APPEND_REJECTED_TERM ? " as stale" : "");
+    return &raft_rules[MUST_RESET_TIMER];
+}
+
+static const struct raft_rule *check_pre_vote(const struct suspect *now)
+{
+    if (!resets_timer(now)) return NULL;
+
+    out_add(now->out, "peer %u grants peer %u a pre-vote, and resets its own election timer",
+            now->event->self, now->event->other);
+    return &raft_rules[MUST_TIME_OUT];
+}
+
+static const struct raft_rule *check_count(const struct suspect *now)
+{
+    const struct trace_event *count = now->event;
+    struct message_event reply;
+    const struct status_page *page = &now->state->peer[count->self].page;
+    if (page->role == FOLLOWER && page->leader != 0 && page->term == count->term) {
+        out_add(now->out, "peer %u is a follower of leader %llu, but counts peer %u's vote",
+                count->self, U(page->leader), count->other);
+        return &raft_rules[MUST_BE_CANDIDATE];
+    }
+
+    if (counted_vote_find(now->recording, now->position, &reply) == 0 || reply.term >= count->term)
+        return NULL;
+
+    out_add(now->out,
+            "peer %u is in term %llu, but counts peer %u's vote from term %llu, which took %llu ms",
+            count->self, U(count->term), count->other, U(reply.term),
+            U((reply.time_ns - MIN_OF(reply.detail, reply.time_ns)) / NS_PER_MS));
+    return &raft_rules[MUST_IGNORE_OLD_VOTES];
+}
+
+/* Return true if the winner receives a vote at the position `at`, and get that reply. */
+static bool is_vote_for_winner(const struct suspect *now, uint64_t at, struct message_event *reply)
+{
+    struct trace_event event;
+    bool is_arrival = recording_event(now->recording, at, &event) && event.kind == TRACE_RECEIVED &&
+                      message_event_decode(&event, reply);
+    return is_arrival && reply->to == now->event->self && reply->from <= PEER_MAX &&
+           reply->kind == MESSAGE_VOTE_REPLY && reply->granted;
+}
+
+/* Many voters fill in their reply before they adopt the candidate's term. So a reply with an older
+ * term is stale only if its sender had not yet voted for the winner in the new one. */
+static bool is_stale_vote(const struct suspect *now, const struct message_event *reply)
+{
+    const struct trace_event *win = now->event;
+    struct trace_event vote;
+    if (reply->term >= win->term) return false;
+    if (suspect_find_last(now, TRACE_VOTE_GRANTED, reply->from, win->self, &vote) == 0) return true;
+
+    uint64_t sent_ns = reply->detail;
+    return vote.term < win->term || vote.time_ns > sent_ns;
+}
+
+/* Return the position at which the turn of the winner's candidacy begins. A node that wakes up may
+ * receive messages before it reports that its timer has expired. */
+static uint64_t find_campaign(const struct suspect *now)
+{
+    struct trace_event start, event;
+    uint64_t at = suspect_find_last(now, TRACE_BECAME_CANDIDATE, now->event->self, 0, &start);
+    while (at > 0 && recording_event(now->recording, at - 1, &event) &&
+           event.time_ns == start.time_ns)
+        at--;
+    return at;
+}
+
+/* Return true if a node has won without a majority. Of two winners, at least one has, unless a peer
+ * has voted twice. The candidacy is at the position `begin`. */
+static bool has_too_few_votes(const struct suspect *now, uint64_t begin)
+{
+    enum violation_reason reason = recording_violation(now->recording)->reason;
+    if (reason != VIOLATION_TWO_WINNERS) return reason == VIOLATION_TOO_FEW_VOTES;
+
+    const struct trace_event *win = now->event;
+    peer_set votes = peer_bit(win->self);
+    struct message_event reply;
+    for (uint64_t at = begin; at < now->position; at++)
+        if (is_vote_for_winner(now, at, &reply) && !is_stale_vote(now, &reply))
+            votes |= peer_bit(reply.from);
+    return !state_has_quorum(now->state, win->self, votes);
+}
+
+/* A user's node does not report which votes it counts. If it has won with too few, look for a vote
+ * from an earlier term that has arrived during its candidacy. */
+static const struct raft_rule *check_node_win(const struct suspect *now)
+{
+    const struct trace_event *win = now->event;
+    struct message_event reply;
+    uint64_t begin = find_campaign(now);
+    if (!has_too_few_votes(now, begin)) return NULL;
+
+    for (uint64_t at = now->position; at > begin; at--) {
+        if (!is_vote_for_winner(now, at - 1, &reply) || !is_stale_vote(now, &reply)) continue;
+
+        explanation_clause(now->out, "peer", win);
+        out_add(now->out, " without a majority, after it receives peer %u's vote from term %llu",
+                reply.from, U(reply.term));
+        return &raft_rules[MUST_IGNORE_OLD_VOTES];
+    }
+    return NULL;
+}
+
+static const struct raft_rule *check_win(const struct suspect *now)
+{
+    const struct trace_event *win = now->event;
+    if (win->votes == 0) return check_node_win(now);
+
+    peer_set votes = now->state->peer[win->self].page.votes;
+    if (state_has_quorum(now->state, win->self, votes)) return NULL;
+
+    explanation_clause(now->out, "peer", win);
+    out_add(now->out, " with only %s votes", quorum_share(now->state, win->self, votes).text);
+    bool is_joint = configuration_is_joint(&now->state->peer[win->self].page.configuration);
+    return &raft_rules[is_joint ? MUST_BOTH_MAJORITIES : MUST_WIN_MAJORITY];
+}
+
+/* Return the last index that the peer has acknowledged since it last started or deleted entries, or
+ * 0. */
+static uint64_t acknowledged_index(const struct suspect *now)
+{
+    struct trace_event event;
+    struct message_event ack;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.self != now->event->self) continue;
+        if (event.kind == TRACE_STARTED || event.kind == TRACE_TRUNCATED ||
+            event.kind == TRACE_SNAPSHOT_INSTALLED)
+            break;
+        bool is_reply = event.kind == TRACE_SENT && message_event_decode(&event, &ack) &&
+                        ack.kind == MESSAGE_APPEND_REPLY;
+        if (is_reply && ack.granted) return message_event_last_index(&ack);
+    }
+    return 0;
+}
+
+static const struct raft_rule *check_restart(const struct suspect *now)
+{
+    const struct trace_event *start = now->event;
+    struct trace_event promise;
+    uint64_t at = suspect_find_last(now, TRACE_PROMISED, start->self, 0, &promise);
+    if (at == 0 || start->log_hash == UNREPORTED) return NULL;
+
+    out_add(now->out, "peer %u crashes, and then ", start->self);
+    explanation_verb(now->out, start, 0);
+
+    bool has_lost_vote = promise.other != PEER_NONE && promise.term >= start->term &&
+                         (promise.term > start->term || start->other != promise.other);
+    if (has_lost_vote)
+        out_add(now->out, "%s: it has lost its vote for peer %u in term %llu",
+                start->other == PEER_NONE ? ", with no vote" : "", promise.other, U(promise.term));
+    else if (promise.term > start->term)
+        out_add(now->out, ", but had already answered in term %llu", U(promise.term));
+    else if (acknowledged_index(now) > start->last_index)
+        out_add(now->out, " without entry %llu, which it had acknowledged",
+                U(start->last_index + 1));
+    else return NULL;
+    return &raft_rules[MUST_STORE_FIRST];
+}
+
+/* ---- acknowledgments ---- */
+
+static const struct raft_rule *check_sync(const struct suspect *now)
+{
+    struct message_event sent;
+    struct trace_event write;
+    bool is_promise = message_event_decode(now->event, &sent) &&
+                      (sent.kind == MESSAGE_VOTE_REQUEST || sent.granted);
+    bool follows_write =
+        is_promise && suspect_find_last(now, TRACE_ON_DISK, sent.from, 0, &write) != 0;
+    if (!follows_write || write.extra == 0 || write.time_ns != sent.time_ns) return NULL;
+
+    out_add(now->out, "peer %u sends %s before its write is synced", sent.from,
+            proof_message_name(&sent).text);
+    return &raft_rules[MUST_SYNC_FIRST];
+}
+
+static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
+                                                  const struct message_event *ack)
+{
+    const struct status_page *page = &now->state->peer[ack->from].page;
+    if (!page->has_disk_state) return NULL; /* a user's node may report its snapshot late */
+    if (!suspect_has_failed(now, FAILURE_MATCH_INDEX) || page->last_index >= ack->prev_index)
+        return NULL;
+
+    out_add(now->out, "peer %u acknowledges a snapshot up to entry %llu, but has not stored it",
+            ack->from, U(ack->prev_index));
+    return &raft_rules[MUST_INSTALL_FIRST];
+}
+
+static const struct raft_rule *check_ack(const struct suspect *now)
+{
+    struct message_event ack;
+    uint64_t index = now->proof->index;
+    if (!message_event_decode(now->event, &ack) || !ack.granted || ack.is_from_node) return NULL;
+    if (ack.kind == MESSAGE_SNAPSHOT_REPLY) return check_snapshot_ack(now, &ack);
+    if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
+
+    /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
+    if (!suspect_has_failed(now, FAILURE_MATCH_INDEX) &&
+        !suspect_has_failed(now, FAILURE_COMMIT_QUORUM))
+        return NULL;
+
+    uint64_t theirs = state_term_at(now->state, ack.from, index),
+             own = state_term_at(now->state, ack.to, index);
+    if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
+
+    const struct raft_rule *rule = suspect_check_ack(now, &ack);
+    if (rule != NULL || !suspect_has_failed(now, FAILURE_MATCH_INDEX)) return rule;
+
+    out_add(now->out,
+            "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
+            ack.from, ack.to, U(index), U(theirs), U(own));
+    return &raft_rules[MUST_ACKNOWLEDGE];
+}
+
+/* ---- clients ---- */
+
+/* Return true if the peer has neither committed an entry nor heard from a majority since the call
+ * that it answers. Return false if that is unknown. */
+static bool answers_alone(const struct suspect *now)
+{
+    struct trace_event event;
+    peer_set heard = peer_bit(now->event->self);
+    if (suspect_find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
+
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.kind == TRACE_CALLED && event.extra == now->event->extra)
+            return !state_has_quorum(now->state, now->event->self, heard);
+        if (event.self != now->event->self) continue;
+        if (event.kind == TRACE_COMMITTED) break;
+        if (event.kind == TRACE_RECEIVED && event.other <= PEER_MAX) heard |= peer_bit(event.other);
+    }
+    return false;
+}
+
+/* Return true if `entry` has the write that `answer` confirms. */
+static bool is_answered_write(const struct preview_entry *entry, const struct trace_event *answer)
+{
+    struct operation_event write = operation_event_decode(answer);
+    if (write.op == OPERATION_GET || !preview_is(entry, write.op)) return false;
+
+    char arguments[sizeof(entry->text)];
+    struct out out = { arguments, sizeof(arguments), 0 };
+    out_add(&out, "%s", write.key);
+    if (write.op == OPERATION_CAS) out_add(&out, " %s", write.expected);
+    if (write.op != OPERATION_DEL) out_add(&out, " %s", write.value);
+
+    return strcmp(entry->text + entry->key_at, arguments) == 0;
+}
+
+/* Check a wrong answer of the newest leader: it may have applied the write that it misses. */
+static const struct raft_rule *check_data(const struct suspect *now)
+{
+    const struct trace_event *read = now->event;
+    const struct trace_event *write =
+        proof_missed_operation(now->proof, recording_violation(now->recording));
+    struct trace_event event = { 0 };
+    struct suspect call = *now;
+    if (write == NULL || now->proof->ignored != FAILURE_NONE) return NULL;
+
+    while (event.kind != TRACE_CALLED || event.extra != read->extra)
+        if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
+            return NULL;
+
+    /* the read has gone through the log, so the peer has applied all earlier entries */
+    if (suspect_find_last(now, TRACE_PROPOSED, read->self, 0, &event) <= call.position) return NULL;
+
+    uint64_t index = now->state->peer[read->self].page.commit_index;
+    for (uint64_t term; (term = state_term_at(now->state, read->self, index)) != 0; index--) {
+        const struct preview_entry *entry =
+            entries_find(recording_texts(now->recording), read->self, index, term);
+        if (!is_answered_write(entry, write)) continue;
+
+        out_add(now->out, "peer %u has committed entry %llu (", read->self, U(index));
+        explanation_command(now->out, entry);
+        out_add(now->out, "), but its data lacks that write");
+        return &raft_rules[MUST_APPLY_ALL];
+    }
+    return NULL;
+}
+
+static const struct raft_rule *check_read(const struct suspect *now)
+{
+    const struct status_page *page = &now->state->peer[now->event->self].page;
+    struct trace_event commit;
+    if (operation_event_decode(now->event).op != OPERATION_GET || page->role != LEADER) return NULL;
+
+    bool has_committed =
+        suspect_find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) != 0 &&
+        commit.term == page->term;
+    if (page->term >= now->state->term && !has_committed) {
+        if (!page->has_disk_state) return NULL; /* a user's node may report its commits late */
+        out_add(now->out,
+                "new leader %u answers a read before it has committed an entry of term %llu",
+                now->event->self, U(page->term));
+        return &raft_rules[MUST_READ_AFTER_COMMIT];
+    }
+
+    /* a leader with a lease may answer alone */
+    struct trace_event round;
+    bool has_used_lease =
+        suspect_find_last(now, TRACE_READS_CONFIRMED, now->event->self, 0, &round) != 0 &&
+        round.extra == READ_BY_LEASE;
+    if (has_used_lease) return NULL;
+
+    if (!answers_alone(now)) return page->term < now->state->term ? NULL : check_data(now);
+    out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
+            summary_is_stale_leader(now->state, now->event->self) ? "stale " : "",
+            now->event->self);
+    return &raft_rules[MUST_READ_WITH_MAJORITY];
+}
+
+/* ---- results ---- */
+
+static const struct raft_rule *check(const struct suspect *now, bool is_last)
+{
+    const struct raft_rule *rule = suspect_check_log(now);
+    if (rule == NULL) rule = suspect_check_thesis(now);
+    if (rule != NULL) return rule;
+
+    switch (now->event->kind) {
+    case TRACE_BECAME_CANDIDATE: return check_candidacy(now);
+    case TRACE_VOTE_GRANTED: return check_vote(now);
+    case TRACE_VOTE_REJECTED_LOG:
+    case TRACE_VOTE_REJECTED_VOTED:
+    case TRACE_APPEND_REJECTED_TERM: return check_rejection(now);
+    case TRACE_PRE_VOTE_GRANTED: return check_pre_vote(now);
+    case TRACE_VOTE_COUNTED: return check_count(now);
+    case TRACE_BECAME_LEADER: return check_win(now);
+    case TRACE_STARTED: return check_restart(now);
+    case TRACE_SENT: return check_sync(now);
+    case TRACE_RECEIVED: return check_ack(now);
+    case TRACE_CONFLICTING: return is_last ? check_read(now) : NULL; /* the wrong answer */
+    default: return NULL;
+    }
+}
+
+bool proof_find_mistake(const struct recording *recording, const struct proof *proof, uint32_t row,
+                        struct model *model, struct mistake *mistake)
+{
+    const struct trace_event *event = &proof->row[row].event;
+    const struct cluster_state *state = &model->cluster;
+    uint64_t position = proof->row[row].position;
+    struct out out = { mistake->action, sizeof(mistake->action), 0 };
+    recording_show(recording, position - (position > 0), model);
+    if (event->self == 0 || event->self > state->slots || event->other > state->slots) return false;
+
+    uint64_t index = event->kind == TRACE_SNAPSHOT_INSTALLED ? event->snapshot_index : proof->index;
+    uint64_t old_term = state_term_at(state, event->self, index);
+
+    recording_show(recording, position, model);
+    struct out fields = { mistake->fields, sizeof(mistake->fields), 0 };
+    struct suspect now = { recording, proof, event,   state,          position,
+                           old_term,  &out,  &fields, &mistake->event };
+    mistake->event = *event;
+    mistake->rule = check(&now, row + 1 == proof->count);
+    return mistake->rule != NULL;
+}
+
+const struct trace_event *proof_missed_operation(const struct proof *proof,
+                                                 const struct violation *violation)
+{
+    uint64_t number = violation->missed_operation;
+    for (uint32_t i = 0; i < proof->count; i++)
+        if (proof->row[i].event.kind == TRACE_CONFLICTING && proof->row[i].event.extra == number)
+            return &proof->row[i].event;
+    return NULL;
+}
+
+const struct raft_rule *proof_check_stop(const struct recording *recording,
+                                         const struct proof *proof, struct out *out)
+{
+    struct trace_event event;
+    bool is_internal_error = recording_event(recording, proof->end, &event) &&
+                             event.kind == TRACE_UNSAFE && event.failure == FAILURE_INTERNAL_ERROR;
+    if (!is_internal_error || event.other == 0) return NULL;
+
+    return suspect_check_stop(
+        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL, NULL });
+}
+
+const struct raft_rule *proof_violated_rule(const struct violation *violation)
+{
+    switch (violation->reason) {
+    case VIOLATION_TOO_FEW_VOTES: return &raft_rules[MUST_WIN_MAJORITY];
+    case VIOLATION_TOO_FEW_HEARD: return &raft_rules[MUST_HEAR_BEFORE_COMMIT];
+    case VIOLATION_APPLIES_UNCOMMITTED: return &raft_rules[MUST_APPLY_COMMITTED];
+    case VIOLATION_LEADS_WITHOUT_QUORUM: return &raft_rules[MUST_STEP_DOWN];
+    case VIOLATION_USES_DELETED_CONFIGURATION:
+    case VIOLATION_WRONG_CONFIGURATION: return &raft_rules[MUST_UNDO_CONFIGURATION];
+    case VIOLATION_SNAPSHOT_CONFIGURATION: return &raft_rules[MUST_LOAD_CONFIGURATION];
+    case VIOLATION_BREAKS_LEASE: return &raft_rules[MUST_KEEP_PROMISE];
+    case VIOLATION_APPEND_REPEATED: return &raft_rules[MUST_EXECUTE_ONCE];
+    case VIOLATION_NEXT_NOT_ABOVE_MATCH: return &raft_rules[MUST_KEEP_NEXT_INDEX];
+    default: break;
+    }
+
+    switch (violation_kind(violation)) {
+    case FAILURE_STORE_FIRST: return &raft_rules[MUST_STORE_FIRST];
+    case FAILURE_ONE_VOTE: return &raft_rules[MUST_ONE_VOTE];
+    case FAILURE_COMMIT_QUORUM: return &raft_rules[MUST_STORE_BEFORE_COMMIT];
+    case FAILURE_MATCH_INDEX: return &raft_rules[MUST_ACKNOWLEDGE];
+    case FAILURE_MONOTONIC_TERM: return &raft_rules[MUST_KEEP_TERM];
+    case FAILURE_LEADER_APPEND_ONLY: return &raft_rules[MUST_APPEND_ONLY];
+    case FAILURE_COMMIT_DURABILITY: return &raft_rules[MUST_KEEP_COMMITS];
+    case FAILURE_DEFINITE_FAILURE: return &raft_rules[MUST_REPORT_UNKNOWN];
+    default: return NULL;
+    }
+}
+
+const char *proof_risk(const struct violation *violation)
+{
+    static const char *const risks[FAILURE_KIND_COUNT] = {
+        [FAILURE_ELECTION_SAFETY] = "Another candidate could win the same term.",
+        [FAILURE_ONE_VOTE] = "With two votes from one peer, two leaders could win one term.",
+        [FAILURE_MONOTONIC_TERM] =
+            "The peer could vote twice in a term, and two leaders could win it.",
+        [FAILURE_STORE_FIRST] =
+            "After a restart, the peer could vote twice, and two leaders could win one term.",
+        [FAILURE_LEADER_COMPLETENESS] =
+            "The leader could overwrite the committed entry on all peers.",
+        [FAILURE_LOG_MATCHING] = "The peers could apply different commands.",
+        [FAILURE_SNAPSHOT_MATCHING] = "The peers could end up with different data.",
+        [FAILURE_LEADER_APPEND_ONLY] = "A write that a client saw succeed could be lost.",
+        [FAILURE_COMMIT_DURABILITY] = "A write that a client saw succeed could be lost.",
+        [FAILURE_COMMIT_QUORUM] = "A later leader could lack the entry and overwrite it.",
+        [FAILURE_CONFIGURATION] = "Two majorities that don't overlap could both commit entries.",
+        [FAILURE_LEASE_SAFETY] = "The old leader could answer a read with stale data.",
+        [FAILURE_LEADER_WITHOUT_QUORUM] = "Its clients could wait forever.",
+        [FAILURE_MATCH_INDEX] =
+            "With a wrong matchIndex, a leader could commit too early or stall.",
+    };
+    enum failure_kind kind = violation_kind(violation);
+    if (kind == FAILURE_STORE_FIRST && violation_index(violation) != 0)
+        return "A leader could commit an entry that is not on this peer's disk.";
+    return risks[kind];
+}

@@ -1,0 +1,80 @@
+/* replay/explain/proof/proof_rules.h - the rules of Raft that a peer can ignore, in plain words.
+ * Owns   what each rule requires, and what correct Raft does to keep it.
+ * Leaves recognizing an ignored rule to replay/explain/proof/proof_cause.h. */
+#ifndef REPLAY_EXPLAIN_PROOF_PROOF_RULES_H
+#define REPLAY_EXPLAIN_PROOF_PROOF_RULES_H
+
+#include "replay/explain/explanation.h"
+
+enum {
+    MUST_ONE_VOTE,
+    MUST_STORE_FIRST,
+    MUST_COMPARE_LOGS,
+    MUST_ACKNOWLEDGE,
+    MUST_HEARTBEAT_ALL,
+    MUST_RANDOM_TIMEOUT,
+    MUST_RESET_TIMER,
+    MUST_IGNORE_OLD_VOTES,
+    MUST_WIN_MAJORITY,
+    MUST_APPLY_ALL,
+    MUST_READ_AFTER_COMMIT,
+    MUST_READ_WITH_MAJORITY,
+    MUST_STORE_BEFORE_COMMIT,
+    MUST_HEAR_BEFORE_COMMIT,
+    MUST_KEEP_TERM,
+    MUST_APPEND_ONLY,
+    MUST_KEEP_COMMITS,
+    MUST_REPORT_UNKNOWN,
+    MUST_EXECUTE_ONCE,
+    MUST_ACK_VERIFIED,
+    MUST_REJECT_OLD_TERM,
+    MUST_COPY_IN_ORDER,
+    MUST_COMMIT_OWN_TERM,
+    MUST_COMMIT_MAJORITY,
+    MUST_CHECK_PREV_TERM,
+    MUST_COMMIT_VERIFIED,
+    MUST_DELETE_CONFLICTS,
+    MUST_STOP_WITHOUT_DISK,
+    MUST_SEND_SNAPSHOT,
+    MUST_SKIP_OLD_SNAPSHOT,
+    MUST_HEAR_SNAPSHOT,
+    MUST_APPLY_COMMITTED,
+    MUST_KEEP_NEXT_INDEX,
+    MUST_SKIP_COVERED,
+    MUST_KEEP_TAIL,
+    MUST_SYNC_FIRST,
+    MUST_INSTALL_FIRST,
+    MUST_FINISH_TRANSFER,
+    MUST_BE_CANDIDATE,
+    MUST_KEEP_VOTE,
+    MUST_ADOPT_TERM,
+    MUST_TIME_OUT,
+    MUST_STEP_DOWN,
+    MUST_VOTE_AS_LEARNER,
+    MUST_CHANGE_ONE_AT_A_TIME,
+    MUST_CHANGE_AFTER_COMMIT,
+    MUST_UNDO_CONFIGURATION,
+    MUST_LOAD_CONFIGURATION,
+    MUST_COUNT_ONLY_VOTERS,
+    MUST_BOTH_MAJORITIES,
+    MUST_COMMIT_JOINT,
+    MUST_EXPIRE_LEASE,
+    MUST_KEEP_PROMISE,
+    MUST_GIVE_UP_LEASE,
+    MUST_BOUND_DRIFT,
+    MUST_COUNT
+};
+
+/* Both texts cite the paper or the thesis. */
+struct raft_rule {
+    const char *demand; /* completes "Raft requires that" */
+    const char *remedy; /* completes "In correct Raft," */
+};
+extern const struct raft_rule raft_rules[MUST_COUNT];
+
+/* Add a last step that says what correct Raft does instead of ignoring the rule `cause`. If that is
+ * NULL, say only how Raft keeps the broken property, or nothing if correct Raft could also fail. */
+void proof_add_remedy(struct explanation *steps, const struct recording *recording,
+                      const struct proof *proof, const struct raft_rule *cause);
+
+#endif

@@ -1,0 +1,422 @@
+/* replay/model/space_time.c - combines events into rows and describes them. */
+#include "replay/model/space_time.h"
+
+#include "base/events/operation_event.h"
+#include "base/events/trace_text.h"
+#include "base/text.h"
+#include "replay/model/feed.h"
+#include "replay/model/summary/summary.h"
+#include "replay/record/entry_texts.h"
+
+#include "base/events/message_text.h"
+#include "base/events/message_words.h"
+#include <stdio.h>
+#include <string.h>
+
+/* ---- rows ---- */
+
+static enum lane lane_of(const struct model_peer *peer)
+{
+    static const enum lane roles[] = { LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER,
+                                       LANE_PRE_CANDIDATE };
+    if (!peer->process.alive) return LANE_DEAD;
+    if (peer->process.paused) return LANE_PAUSED;
+    return peer->page.role < COUNT(roles) ? roles[peer->page.role] : LANE_FOLLOWER;
+}
+
+bool space_time_has_row(uint32_t kind)
+{
+    if (trace_is_operation(kind)) return true;
+    return !trace_is_hidden(kind) && kind != TRACE_PLAN_STEP && kind != TRACE_HELD &&
+           trace_topic(kind) != TOPIC_DROP;
+}
+
+bool space_time_is_rare(const struct trace_event *event)
+{
+    struct message_event message;
+    if (message_event_decode(event, &message))
+        return message_words_of(&message)->is_ballot || message.kind == MESSAGE_TIMEOUT_NOW;
+    enum topic topic = trace_topic(event->kind);
+    return feed_is_milestone(event->kind) || topic == TOPIC_VOTE || topic == TOPIC_TERM ||
+           event->kind == TRACE_TRUNCATED || event->kind == TRACE_UNSAFE;
+}
+
+void space_time_clear(struct space_time *diagram)
+{
+    diagram->rows = diagram->kept_rows = diagram->kept_recurring = 0;
+    memset(diagram->received, 0, sizeof(diagram->received));
+}
+
+/* Return true if the event belongs to the row: the same broadcast, or the same event on another
+ * peer. */
+static bool same_row(const struct space_time_row *row, const struct trace_event *event)
+{
+    const struct trace_event *last = &row->event;
+    if (last->kind != event->kind || last->term != event->term || trace_is_operation(event->kind))
+        return false;
+    if (event->kind == TRACE_SENT)
+        return last->self == event->self && last->extra == event->extra && last->b == event->b &&
+               last->time_ns == event->time_ns && !peer_in(row->peers, event->other);
+
+    return !trace_is_message(event->kind) && event->self != 0 &&
+           !peer_in(row->peers, event->self) && last->other == event->other &&
+           last->a == event->a && last->b == event->b;
+}
+
+/* Return true if this message was received before. Sequence numbers start over when the sender
+ * restarts, so the send time must also match. */
+static bool received_before(struct space_time *diagram, const struct message_event *message)
+{
+    uint64_t slot =
+        (message->sequence * 8191 + message->from * 127u + message->to) % SPACE_TIME_ROWS;
+    struct received_message *received = &diagram->received[slot];
+    bool before = received->sequence == message->sequence && received->from == message->from &&
+                  received->to == message->to && received->sent_ns == message->detail;
+    *received =
+        (struct received_message){ message->sequence, message->detail, message->from, message->to };
+    return before;
+}
+
+/* Return true if a load can cause many such rows, for example by repairing logs on lossy links. */
+static bool is_recurring(const struct space_time_row *row)
+{
+    return !space_time_is_rare(&row->event) && !operation_event_is_users_write(&row->event) &&
+           !(row->is_cause && row->event.kind == TRACE_RECEIVED);
+}
+
+/* Make room in `kept` for a row. A recurring row replaces the oldest recurring one. */
+static void make_room(struct space_time *diagram, const struct space_time_row *row)
+{
+    enum { RECURRING_MAX = SPACE_TIME_KEPT / 4 };
+    struct space_time_row *old = diagram->kept;
+    if (diagram->kept_recurring == RECURRING_MAX && is_recurring(row))
+        while (!is_recurring(old)) old++;
+    else if (diagram->kept_rows < SPACE_TIME_KEPT) return;
+    diagram->kept_recurring -= is_recurring(old);
+    diagram->kept_rows--;
+    memmove(old, old + 1, (size_t)(diagram->kept + diagram->kept_rows - old) * sizeof(*old));
+}
+
+/* Keep a row that is about to be overwritten. Of a steady load, keep only the first rows, because
+ * the others would soon replace all rare events. */
+static void keep_row(struct space_time *diagram, const struct space_time_row *row)
+{
+    enum { BURST_MAX = 16, BURST_GAP_MS = 500 };
+    if (space_time_is_replication(row)) return;
+    if (space_time_is_routine(row) && !operation_event_is_users_write(&row->event)) {
+        bool is_quick = row->first_ns - diagram->client_ns < BURST_GAP_MS * NS_PER_MS;
+        diagram->burst = is_quick ? diagram->burst + 1 : 0;
+        diagram->client_ns = row->first_ns;
+        if (diagram->burst >= BURST_MAX) return;
+    }
+
+    make_room(diagram, row);
+    diagram->kept_recurring += is_recurring(row);
+    diagram->kept[diagram->kept_rows++] = *row;
+}
+
+/* A follower rejects a request because its log is too short. Mark the lost request that carried
+ * the first missing entry. */
+static void mark_gap(struct space_time *diagram, const struct trace_event *rejection)
+{
+    struct message_event lost;
+    for (uint64_t age = 0; age < MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age++) {
+        struct space_time_row *row = &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
+        bool is_lost_append = row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED &&
+                              message_event_decode(&row->event, &lost) &&
+                              lost.kind == MESSAGE_APPEND_REQUEST;
+        bool is_on_link =
+            is_lost_append && lost.from == rejection->other && lost.to == rejection->self;
+        bool leaves_gap = is_on_link && lost.prev_index <= rejection->last_index &&
+                          message_event_last_index(&lost) > rejection->last_index;
+        if (!leaves_gap) continue;
+
+        row->is_cause = true;
+        return;
+    }
+}
+
+/* Mark the message that has made a peer change its term or role, or delete entries. A peer handles
+ * several messages at once, so the cause is the first one of the new term, the first one from its
+ * leader, or the one with the entry. */
+static void mark_cause(struct space_time *diagram, const struct trace_event *effect)
+{
+    struct message_event message;
+    for (uint64_t age = MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age > 0; age--) {
+        struct space_time_row *row = &diagram->row[(diagram->rows - age) % SPACE_TIME_ROWS];
+        bool is_received =
+            row->event.kind == TRACE_RECEIVED && message_event_decode(&row->event, &message);
+        bool is_on_link =
+            is_received && message.to == effect->self && message.from == effect->other;
+        if (!is_on_link || message.term != effect->term) continue;
+        if (effect->kind == TRACE_BECAME_FOLLOWER && message.kind != MESSAGE_APPEND_REQUEST)
+            continue;
+        if (effect->kind == TRACE_TRUNCATED &&
+            (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index >= effect->first_index ||
+             message_event_last_index(&message) < effect->first_index))
+            continue;
+
+        row->is_cause = true;
+        return;
+    }
+}
+
+bool space_time_is_probe(const struct space_time *diagram, const struct message_event *message)
+{
+    if (message->kind != MESSAGE_APPEND_REQUEST || message->count > 0) return false;
+    const struct trace_event *last = &diagram->backed_off[message->to];
+    bool has_ended = message->event != TRACE_SENT && message->event != TRACE_HELD;
+    return last->self == message->from && last->term == message->term &&
+           last->new_index == message->prev_index + 1 &&
+           last->time_ns <= (has_ended ? message->detail : message->time_ns);
+}
+
+/* Look up the terms of a request's entries in its sender's log. That log can have changed only if
+ * the sender has moved to another term [R §5.3]. */
+static void find_entry_terms(struct space_time_row *row, const struct cluster_state *state,
+                             const struct message_event *message)
+{
+    if (message->kind != MESSAGE_APPEND_REQUEST || message->count == 0 ||
+        state->peer[message->from].page.term != message->term)
+        return;
+    row->first_term = state_term_at(state, message->from, message->prev_index + 1);
+    row->last_term = state_term_at(state, message->from, message_event_last_index(message));
+}
+
+bool space_time_event(struct space_time *diagram, const struct cluster_state *state,
+                      const struct trace_event *event, uint64_t position)
+{
+    struct message_event message = { 0 };
+    if (event->self > PEER_MAX || event->other > PEER_MAX) return false;
+
+    if (event->kind == TRACE_BACKED_OFF) diagram->backed_off[event->other] = *event;
+    if (!space_time_has_row(event->kind)) return false;
+    if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
+
+    if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
+    bool is_reaction = event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN ||
+                       event->kind == TRACE_TERM_SEEN || event->kind == TRACE_BECAME_FOLLOWER;
+    if (is_reaction) mark_cause(diagram, event);
+
+    uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
+    struct space_time_row *row =
+        &diagram->row[(diagram->rows + SPACE_TIME_ROWS - 1) % SPACE_TIME_ROWS];
+    bool new = diagram->rows == 0 || !same_row(row, event);
+
+    if (new) {
+        row = &diagram->row[diagram->rows++ % SPACE_TIME_ROWS];
+        if (diagram->rows > SPACE_TIME_ROWS) keep_row(diagram, row);
+        *row = (struct space_time_row){ .first_ns = event->time_ns };
+    }
+    row->event = *event;
+    row->is_copy = event->kind == TRACE_RECEIVED && received_before(diagram, &message);
+    row->is_probe = space_time_is_probe(diagram, &message);
+    find_entry_terms(row, state, &message);
+    row->position = position;
+    row->peers |= peer_bit(self);
+
+    for (uint32_t id = 1; id <= state->slots; id++) {
+        row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
+        if (row->lanes[id] == LANE_LEADER && summary_is_stale_leader(state, id))
+            row->stale |= peer_bit(id);
+    }
+    return new;
+}
+
+const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age)
+{
+    if (age >= diagram->rows) return NULL;
+    if (age < SPACE_TIME_ROWS) return &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
+    age -= SPACE_TIME_ROWS;
+    return age < diagram->kept_rows ? &diagram->kept[diagram->kept_rows - 1 - age] : NULL;
+}
+
+uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
+{
+    enum { PROMPT_MS = 25 }; /* more than the default delay of a link */
+    const struct space_time_row *end = space_time_row_at(diagram, age), *row;
+    struct message_event message, other;
+    if (!message_event_decode(&end->event, &message) || message.event == TRACE_SENT) return 0;
+    if (message.kind == MESSAGE_VOTE_REQUEST) return 0;
+    if (message.time_ns > message.detail + PROMPT_MS * NS_PER_MS) return 0;
+
+    while ((row = space_time_row_at(diagram, ++age)) != NULL) {
+        if (!message_event_decode(&row->event, &other) || other.from != message.from ||
+            !peer_in(space_time_receivers(row), message.to))
+            continue;
+        if (other.event == TRACE_RECEIVED && other.sequence > message.sequence) return 0;
+        bool is_sent_then = other.event == TRACE_SENT && other.time_ns == message.detail;
+        bool is_alike = other.kind == message.kind && other.prev_index == message.prev_index;
+        if (!is_sent_then || !is_alike) continue;
+        /* Most elections have votes that arrive just after the win. */
+        bool has_same_receiver = row->lanes[message.to] == end->lanes[message.to] ||
+                                 end->lanes[message.to] == LANE_LEADER;
+        return has_same_receiver && row->lanes[message.from] == end->lanes[message.from] ? age : 0;
+    }
+    return 0;
+}
+
+/* Return true if the row at `age` shows the arrival of entries, or of the reply to them. */
+static bool decode_arrival(const struct space_time *diagram, uint64_t age, uint8_t kind,
+                           struct message_event *message)
+{
+    const struct space_time_row *row = space_time_row_at(diagram, age);
+    return row != NULL && row->event.kind == TRACE_RECEIVED &&
+           message_event_decode(&row->event, message) && message->kind == kind &&
+           message->count > 0;
+}
+
+uint64_t space_time_round_trips(const struct space_time *diagram, int count,
+                                bool is_chosen[SPACE_TIME_ROWS])
+{
+    struct message_event ack, append;
+    uint64_t end = 0, chosen_ns[PEER_MAX + 1] = { 0 };
+    for (uint64_t age = 0; age < SPACE_TIME_ROWS && count > 0; age++) {
+        if (!decode_arrival(diagram, age, MESSAGE_APPEND_REPLY, &ack) || !ack.granted) continue;
+        if (chosen_ns[ack.from] == ack.detail) continue; /* leave room for other followers */
+
+        for (uint64_t older = age + 1; older < SPACE_TIME_ROWS; older++) {
+            bool reaches_follower =
+                decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append) &&
+                append.to == ack.from && append.term == ack.term;
+            if (!reaches_follower || (!ack.is_from_node && message_event_last_index(&append) !=
+                                                               message_event_last_index(&ack)))
+                continue;
+
+            is_chosen[age] = is_chosen[older] = true;
+            chosen_ns[ack.from] = ack.detail;
+            end = MAX_OF(end, older + 1);
+            count--;
+            break;
+        }
+    }
+    return end;
+}
+
+peer_set space_time_receivers(const struct space_time_row *row)
+{
+    return row->event.kind == TRACE_LOST_FULL ? peer_bit(row->event.other) : row->peers;
+}
+
+bool space_time_is_routine(const struct space_time_row *row)
+{
+    struct message_event message;
+    if (row->is_cause) return false;
+    if (row->event.kind == TRACE_CALLED || row->event.kind == TRACE_ANSWERED) return true;
+    if (!message_event_decode(&row->event, &message)) return trace_is_routine(row->event.kind);
+    if (row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED) return false;
+    return message.kind == MESSAGE_APPEND_REQUEST ||
+           (message.kind == MESSAGE_APPEND_REPLY && message.granted);
+}
+
+bool space_time_is_replication(const struct space_time_row *row)
+{
+    struct message_event message;
+    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED || row->is_cause)
+        return false;
+    return space_time_is_routine(row) ||
+           (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
+}
+
+/* ---- text ---- */
+
+void space_time_message_text(const struct message_event *message, bool is_probe, char *text,
+                             size_t size)
+{
+    if (is_probe) snprintf(text, size, "probe, term %llu", U(message->term));
+    else message_event_text(message, text, size);
+}
+
+/* Write "append 1 of term 2, in term 4" for a request with entries of an older term. */
+static void add_old_entries(struct spans *spans, const struct space_time_row *row,
+                            const struct message_event *message)
+{
+    struct out *out = spans_next(spans, (struct span){ 0 });
+    out_add(out, "append %llu", U(message->prev_index + 1));
+    if (message->count > 1) out_add(out, "..%llu", U(message_event_last_index(message)));
+
+    if (row->first_term == row->last_term) out_add(out, " of term %llu", U(row->first_term));
+    else out_add(out, " of terms %llu..%llu", U(row->first_term), U(row->last_term));
+    spans_add(spans, SPAN_WHY, ", in term %llu", U(message->term));
+}
+
+static void describe_message(struct spans *spans, const struct space_time_row *row,
+                             const struct message_event *message, bool is_for_screen)
+{
+    bool is_sent = message->event == TRACE_SENT, has_several = peer_count(row->peers) > 1;
+    bool is_parallel = is_sent && has_several && message->kind == MESSAGE_VOTE_REQUEST;
+    struct out *out = spans_next(spans, (struct span){ 0 });
+    out_add(out, "%u > ", message->from);
+    feed_list_peers(out, is_sent || has_several ? row->peers : peer_bit(message->to));
+    out_add(out, is_for_screen && is_parallel ? " at once: " : " ");
+
+    bool has_old_entries =
+        row->first_term != 0 && row->last_term != 0 && row->first_term != message->term;
+    if (row->is_probe) out_add(out, "probe, term %llu", U(message->term));
+    else if (is_for_screen && has_old_entries) add_old_entries(spans, row, message);
+    else message_event_describe(spans, message);
+    if (is_sent) return;
+
+    out = spans_next(spans, (struct span){ .with = SPAN_WHY | SPAN_LONG });
+    if (row->is_copy) out_add(out, ", again");
+    if (message->event == TRACE_LOST_LOSS) out_add(out, ": lost");
+    else if (message->event == TRACE_LOST_CUT) out_add(out, ": the link is cut");
+    else if (message->event == TRACE_LOST_CORRUPT) out_add(out, ": corrupted");
+    else if (message->event == TRACE_LOST_FULL) out_add(out, ": the ring is full");
+    else if (message->event == TRACE_LOST_DEAD) out_add(out, ": peer %u is down", message->to);
+    else if (!is_for_screen && message->time_ns > message->detail)
+        out_add(out, ", %.2f ms", (double)(message->time_ns - message->detail) / 1e6);
+}
+
+void space_time_describe(struct spans *spans, const struct space_time_row *row, bool is_for_screen,
+                         const char *commands)
+{
+    const struct trace_event *event = &row->event;
+    struct message_event message;
+    if (message_event_decode(event, &message)) {
+        describe_message(spans, row, &message, is_for_screen);
+        return;
+    }
+
+    struct out *out = spans_next(spans, (struct span){ 0 });
+    if (peer_in(row->peers, 0) && trace_ignored_rule(event) == FAILURE_NONE)
+        out_add(out, "%s", feed_label(event->kind));
+    feed_list_peers(out, row->peers);
+    if (out->length > 0) out_add(out, " ");
+
+    /* another part of the screen has the rule */
+    bool is_bare = is_for_screen && event->kind == TRACE_UNSAFE;
+    narrate(spans, &(struct narration){ event, .is_bare = is_bare, .peers = row->peers,
+                                        .commands = commands });
+}
+
+void space_time_text(const struct space_time_row *row, char *text, size_t size)
+{
+    struct spans spans = { 0 };
+    space_time_describe(&spans, row, false, NULL);
+    spans_text(&spans, SPAN_ALL, text, size);
+}
+
+void space_time_add_fields(struct spans *spans, const struct trace_event *event, bool is_probe)
+{
+    const struct span plain = { .with = SPAN_MORE, .without = SPAN_PREV_NAMES };
+    struct message_event message;
+    if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
+    if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
+
+    if (message.prev_index == 0) spans_add(spans, SPAN_MORE, " (start of the log");
+    else {
+        spans_add(spans, SPAN_MORE | SPAN_PREV_NAMES, " (prevLogIndex %llu, prevLogTerm %llu",
+                  U(message.prev_index), U(message.prev_term));
+        out_add(spans_next(spans, plain),
+                is_probe ? " (has entry %llu of term %llu?" : " (after %llu of term %llu",
+                U(message.prev_index), U(message.prev_term));
+    }
+
+    if (message.event == TRACE_SENT) {
+        spans_add(spans, SPAN_MORE | SPAN_COMMIT_NAME, ", leaderCommit %llu", U(message.detail));
+        out_add(spans_next(spans, (struct span){ SPAN_MORE, .without = SPAN_COMMIT_NAME }),
+                ", commit %llu", U(message.detail));
+    }
+    spans_add(spans, SPAN_MORE, ")");
+}

@@ -1,0 +1,163 @@
+/* replay/record/recording.h - a recording: the last few minutes of a cluster, event by event.
+ * Owns   the events, the keyframes of the cluster between them, the limits for memory and time, and
+ *        the file format.
+ * Leaves the effect of events to replay/record/apply_event.h, and navigation to viz/view/past.h.
+ * Always (RC1) memory is bounded: the oldest block is dropped first
+ *        (RC2) what is shown at an event depends only on the recording and the event
+ *        (RC3) a file is checked before it is used. A truncated file is shown up to where it ends
+ *        (RC4) a file is written completely or not at all. */
+#ifndef REPLAY_RECORD_RECORDING_H
+#define REPLAY_RECORD_RECORDING_H
+
+#include "base/err.h"
+#include "replay/record/state.h"
+#include "shm/lesson_page.h"
+
+#include <limits.h>
+#include <stdio.h>
+
+#define RECORDING_MINUTES 10u
+#define RECORDING_MIB 64u
+
+enum recording_trait {
+    RECORDS_PACKETS = 1, /* the peers have SENDS_PACKETS */
+    RECORDS_COURSE = 2   /* they are a lab, whose code counts them from 0 */
+};
+struct recording_header {
+    uint32_t slots; /* at the end; earlier states have fewer if peers were added */
+    uint16_t is_simulated;
+    uint16_t traits; /* bits of enum recording_trait */
+    uint64_t seed;
+    struct settings settings;
+    char name[64], bug[32];            /* all strings are NUL-terminated */
+    uint64_t is_shrunk, original_seed; /* see recording_set_shrunk */
+    char harm_file[NAME_MAX + 1];      /* or "" */
+    struct violation violation;        /* why the run failed */
+};
+/* Events at which a search stops. FIND_ANY: every event. FIND_EVENT: every event except sent,
+ * received and lost messages, because even an idle cluster constantly sends messages. FIND_RARE:
+ * also skip reads, the replication of entries, and disk writes. */
+enum event_search {
+    FIND_ANY,
+    FIND_EVENT,
+    FIND_RARE,
+    FIND_ELECTION,
+    FIND_FAULT,
+    FIND_UNSAFE,
+    FIND_PLAN_FAILED
+};
+/* The texts that tell how to repeat a run. */
+enum reproducer_part {
+    REPRODUCER_COMMAND,   /* for a shell */
+    REPRODUCER_FILE_NAME, /* of the plan that the command runs */
+    REPRODUCER_PLAN,      /* the contents of that file */
+    REPRODUCER_PART_COUNT
+};
+struct recording;
+
+uint16_t recording_traits_of(enum subject_kind subject);
+struct recording_header recording_header_of(const struct region *region);
+/* Create an empty recording. A limit of 0 means unlimited. `max_ns` is real time. */
+struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,
+                                uint64_t max_ns);
+void recording_free(struct recording *recording);
+const struct recording_header *recording_get_header(const struct recording *recording);
+/* Return the table that holds the commands of the log entries. The recording owns it. */
+struct entry_texts *recording_texts(const struct recording *recording);
+/* Return true if Ringside's own peers have won an election without appending a noop. */
+bool recording_omits_noops(const struct recording *recording);
+/* Store the first safety violation in the recording's header. */
+void recording_set_violation(struct recording *recording, const struct violation *violation);
+/* Return that violation. Its reason is VIOLATION_NONE if the run has not failed. */
+const struct violation *recording_violation(const struct recording *recording);
+enum failure_kind recording_failure(const struct recording *recording);
+/* Replace a part of the reproducer with a copy of `length` bytes. */
+void recording_set_reproducer(struct recording *recording, enum reproducer_part part,
+                              const char *text, size_t length);
+/* Note that the plan was shrunk from the random plan of this seed. */
+void recording_set_shrunk(struct recording *recording, uint64_t seed);
+/* Note the name of the file that continues to the harm. */
+void recording_set_harm_file(struct recording *recording, const char *name);
+/* Return a part of the reproducer, or "" if the recording has none. */
+const char *recording_reproducer(const struct recording *recording, enum reproducer_part part);
+/* Copy the name of the file that continues to the harm. That file is in the same directory as this
+ * recording. Return false if the recording names no such file. */
+bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1]);
+/* Append an event. `real_ns` must not decrease. */
+void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
+/* Insert events, which must be sorted by time, into a finished recording. They replace all client
+ * operations, and the event at position `removed` if there is one. Events that are later than all
+ * recorded ones are ignored. */
+void recording_insert(struct recording *recording, const struct trace_event *events, size_t count,
+                      uint64_t removed);
+/* Return the state of the cluster after the last event. */
+const struct cluster_state *recording_end_state(const struct recording *recording);
+/* Start a new block from the state `now`. Call this after events were missed. */
+void recording_resume(struct recording *recording, const struct cluster_state *now,
+                      uint64_t real_ns);
+/* Forget the messages in flight, and copy the state of the links from `now`. Call this after
+ * message events were skipped. */
+void recording_skip_messages(struct recording *recording, const struct cluster_state *now);
+
+/* Add the current page of a lesson, unless it was added before. The page is attached to the last
+ * event. Pages are not saved to files. */
+void recording_add_page(struct recording *recording, const struct lesson_page *page);
+/* Return page `number`, counted from 0, and the event after which it appeared. Return NULL if there
+ * is no such page. */
+const struct lesson_page *recording_page(const struct recording *recording, uint32_t number,
+                                         uint64_t *position);
+
+/* Events are numbered first .. end - 1. Numbers don't change when older events are dropped. */
+uint64_t recording_first(const struct recording *recording);
+uint64_t recording_end(const struct recording *recording);
+/* Return the cluster time of the first event if earlier events are missing, and otherwise 0. */
+uint64_t recording_missing_ns(const struct recording *recording);
+/* Return false if the recording has no event with this number. */
+bool recording_event(const struct recording *recording, uint64_t position,
+                     struct trace_event *event);
+bool recording_stop_matches(enum event_search stop, const struct trace_event *event);
+/* Return the first event after `position` that matches `stop`, or the last one before it if `back`
+ * is true. Return recording_end if there is none. */
+uint64_t recording_find(const struct recording *recording, uint64_t position, bool back,
+                        enum event_search stop);
+/* Return the last event at or before a cluster time. */
+uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns);
+
+/* Consecutive events that follow a keyframe. Adding events to the recording invalidates it. */
+enum { BLOCK_EVENTS = 2048 };
+struct recording_block {
+    uint64_t first;   /* number of events[0] */
+    uint32_t count;   /* at most BLOCK_EVENTS */
+    bool follows_gap; /* earlier events are missing, so only the keyframe has their effects */
+    const struct trace_event *events;
+};
+/* Return the number of the block that contains an event, which must exist. The oldest is 0. */
+uint32_t recording_block_of(const struct recording *recording, uint64_t position);
+struct recording_block recording_block(const struct recording *recording, uint32_t number);
+/* Set `state` to the keyframe of a block. */
+void recording_restore_block(const struct recording *recording, uint32_t number,
+                             struct cluster_state *state);
+/* Compute the derived members of a state to which the events up to `position` were applied. */
+void recording_complete_state(const struct recording *recording, uint64_t position,
+                              struct cluster_state *state);
+
+/* Initialize a zeroed state for the cluster that `header` describes. */
+void recording_header_init_state(const struct recording_header *header,
+                                 struct cluster_state *state);
+/* Return the recording as it was before the event at `end`, which must not be the first one. The
+ * result shares the recording's memory: don't change either, and release the result with free. */
+struct recording *recording_until(const struct recording *recording, uint64_t end);
+
+/* Write the recording to an open file. Return false and set errno on failure. */
+bool recording_write(const struct recording *recording, FILE *file);
+/* Write the recording to a file at `path` (RC4). On ERR_SYSTEM, err_context() gives the reason. */
+err_t recording_save(const struct recording *recording, const char *path);
+/* Load a recording from a file. Return ERR_SYSTEM if the file cannot be read, ERR_INPUT if it is
+ * not a recording, ERR_VERSION if it has a different version, or ERR_CORRUPT if it is damaged. If
+ * the file is only truncated, load what is there and set *is_truncated. */
+err_t recording_load(const char *path, struct recording **recording, bool *is_truncated);
+/* Load a recording from memory. Return the same errors as recording_load. */
+err_t recording_read(const void *bytes, size_t size, struct recording **recording,
+                     bool *is_truncated);
+
+#endif
