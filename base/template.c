@@ -22,16 +22,16 @@ static void put_value(struct out *out, const struct template_values *values, con
 {
     struct template_name name = read_name(&text), unit = { "", 0 };
     if (text[-1] == '.') unit = read_name(&text);
-    values->put(out, values->subject, name, unit);
+    values->put(out, values->context, name, unit);
 }
 
 static bool is_true(const struct template_values *values, struct template_name condition)
 {
     const char *equals = memchr(condition.text, '=', condition.length);
-    if (equals == NULL) return values->number(values->subject, condition) != 0;
+    if (equals == NULL) return values->number(values->context, condition) != 0;
 
     condition.length = (size_t)(equals - condition.text);
-    return values->number(values->subject, condition) == (uint64_t)(equals[1] - '0');
+    return values->number(values->context, condition) == (uint64_t)(equals[1] - '0');
 }
 
 /* One side of a choice, inside all the choices that surround it. */

@@ -20,12 +20,12 @@ struct template_name { /* a part of a template; not null-terminated */
 };
 bool name_is(struct template_name name, const char *word);
 
-/* What the names stand for. Both functions get `subject`, and abort if they don't know a name. */
+/* What the names stand for. Both functions get `context`, and abort if they don't know a name. */
 struct template_values {
-    const void *subject;
-    uint64_t (*number)(const void *subject, struct template_name name); /* for choices */
+    const void *context;
+    uint64_t (*number)(const void *context, struct template_name name); /* for choices */
     /* `unit` is empty if the template has none */
-    void (*put)(struct out *out, const void *subject, struct template_name name,
+    void (*put)(struct out *out, const void *context, struct template_name name,
                 struct template_name unit);
     bool is_bare; /* omit the details `why` and `more` */
 };

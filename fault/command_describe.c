@@ -6,9 +6,9 @@
 #include <string.h>
 
 /* Print the start of a description, such as "disk of 1 2: ". */
-static void describe_subject(struct out *out, const char *subject, peer_set peers)
+static void describe_device(struct out *out, const char *device, peer_set peers)
 {
-    out_add(out, "%s of ", subject);
+    out_add(out, "%s of ", device);
     out_peers(out, peers);
     out_add(out, ": ");
 }
@@ -53,17 +53,17 @@ static void describe_peers(struct out *out, const struct command *command,
         else out_add(out, "only a leader sends heartbeats");
         break;
     case VERB_SLOW_DISK:
-        describe_subject(out, "disk", effect->peers);
+        describe_device(out, "disk", effect->peers);
         if (command->time_ns > 0) out_time(out, command->time_ns);
         out_add(out, command->time_ns > 0 ? " slower" : "no added delay");
         break;
     case VERB_FAIL_DISK:
-        describe_subject(out, "disk", effect->peers);
+        describe_device(out, "disk", effect->peers);
         out_add(out, "%s",
                 command->disk_errno == 0 ? "works again" : strerror((int)command->disk_errno));
         break;
     case VERB_SKEW:
-        describe_subject(out, "clock", effect->peers);
+        describe_device(out, "clock", effect->peers);
         out_decimal(out, command->rate_ppm, PPM);
         out_add(out, "x");
         break;

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#define RULE_ROW(kind, name, subject, title, text) { name, subject, title, text, true },
+#define RULE_ROW(kind, name, rule_name, title, text) { name, rule_name, title, text, true },
 #define FAILURE_ROW(kind, name, title, text) { name, "A safety rule", title, text, false },
 static const struct row {
-    const char *name, *subject, *title, *text;
+    const char *name, *rule_name, *title, *text;
     bool is_rule;
 } rows[] = { FAILURE_ROW(NONE, "?", "rule broken", "unknown") FAILURE_LIST(FAILURE_ROW)
                  SAFETY_RULE_LIST(RULE_ROW) };
@@ -23,7 +23,7 @@ const char *failure_name(enum failure_kind kind)
 
 const char *failure_rule_name(enum failure_kind kind)
 {
-    return row_of(kind)->subject;
+    return row_of(kind)->rule_name;
 }
 
 const char *failure_title(enum failure_kind kind)

@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 
-/* X(KIND, name, subject, title, text): the rules that the checkers verify, with the names of
- * [R Fig.3] where it has them. `subject` can start a sentence, `title` says in a few words what
+/* X(KIND, name, rule_name, title, text): the rules that the checkers verify, with the names of
+ * [R Fig.3] where it has them. `rule_name` can start a sentence, `title` says in a few words what
  * went wrong, and `text` states the rule. */
 #define SAFETY_RULE_LIST(X)                                                                        \
     X(ELECTION_SAFETY, "election-safety", "Election Safety", "invalid leader",                     \
@@ -96,7 +96,7 @@ enum failure_kind {
 
 /* The columns of the lists, as static strings. Any number is accepted: files are untrusted. */
 const char *failure_name(enum failure_kind kind);
-const char *failure_rule_name(enum failure_kind kind); /* the column `subject` */
+const char *failure_rule_name(enum failure_kind kind); /* the column `rule_name` */
 const char *failure_title(enum failure_kind kind);
 const char *failure_text(enum failure_kind kind);
 /* Return true if the kind is in SAFETY_RULE_LIST. */

@@ -28,9 +28,9 @@ const char *node_problem_text(unsigned problem)
 
 /* ---- the narrator ---- */
 
-static uint64_t value_of(const void *subject, struct template_name name)
+static uint64_t value_of(const void *context, struct template_name name)
 {
-    const struct narration *narration = subject;
+    const struct narration *narration = context;
     const struct trace_event *event = narration->event;
     if (name_is(name, "a")) return event->a;
     if (name_is(name, "b")) return event->b;

@@ -75,7 +75,7 @@ void violation_sanitize(struct violation *violation)
 
     preview_sanitize(&violation->entry.command);
     preview_sanitize(&violation->other_entry.command);
-    sanitize(violation->subject, sizeof(violation->subject));
+    sanitize(violation->headline, sizeof(violation->headline));
     sanitize(violation->detail, sizeof(violation->detail));
 
     for (char *c = violation->detail + stall_details_at(violation); *c != '\0'; c++)
@@ -178,9 +178,9 @@ struct filling {
     struct placed *placed;
 };
 
-static uint64_t find_number(const void *subject, struct template_name name)
+static uint64_t find_number(const void *context, struct template_name name)
 {
-    const struct violation *violation = ((const struct filling *)subject)->violation;
+    const struct violation *violation = ((const struct filling *)context)->violation;
 #define MEMBER(member)                                                                             \
     {                                                                                              \
 #member, violation->member                                                                 \
@@ -201,16 +201,16 @@ static uint64_t find_number(const void *subject, struct template_name name)
     check_failed(__FILE__, __LINE__, "each placeholder names a member");
 }
 
-static void put_member(struct out *out, const void *subject, struct template_name name,
+static void put_member(struct out *out, const void *context, struct template_name name,
                        struct template_name unit)
 {
-    const struct filling *filling = subject;
+    const struct filling *filling = context;
     const struct violation *violation = filling->violation;
     filling->placed->configuration |= name_is(name, "configuration");
     filling->placed->detail |= name_is(name, "detail");
 
     bool has_index = !name_is(unit, "term");
-    if (name_is(name, "subject")) out_add(out, "%s", violation->subject);
+    if (name_is(name, "headline")) out_add(out, "%s", violation->headline);
     else if (name_is(name, "detail")) out_add(out, "%s", violation->detail);
     else if (name_is(name, "entry")) add_entry(out, &violation->entry, has_index);
     else if (name_is(name, "other_entry")) add_entry(out, &violation->other_entry, has_index);
@@ -253,7 +253,7 @@ struct violation_text violation_describe(const struct violation *violation)
     if (violation_kind(violation) == FAILURE_INTERNAL_ERROR) /* the detail includes the text */
         text = violation->peer != PEER_NONE ? "peer {peer} stopped: {detail}" : "{detail}";
     if (violation->reason == VIOLATION_STEP_FAILED && violation_stall_details(violation)[0] != '\0')
-        text = "{detail}; line {line}: {subject}"; /* a stall begins with its cause */
+        text = "{detail}; line {line}: {headline}"; /* a stall begins with its cause */
     struct placed placed = expand(&out, violation, text);
 
     if (violation->entry.holder != PEER_NONE) {

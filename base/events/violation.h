@@ -259,8 +259,8 @@
       "{other_index}")                                                                             \
     X(RUN_PAST_END, CONSISTENT_REPORTS,                                                            \
       "peer {peer} reports a term for index {index} in `log`, but its log ends at {other_index}")  \
-    X(STEP_FAILED, UNMET_EXPECTATION, "line {line}: {subject}: {detail}")                          \
-    X(RUN_FAILED, UNMET_EXPECTATION, "{subject}: {detail}")                                        \
+    X(STEP_FAILED, UNMET_EXPECTATION, "line {line}: {headline}: {detail}")                         \
+    X(RUN_FAILED, UNMET_EXPECTATION, "{headline}: {detail}")                                       \
     X(WRITE_LOST, WRITE_LOST,                                                                      \
       "client {client} is told that command {command} succeeded, but the committed log, up to"     \
       " index {index}, does not have it")                                                          \
@@ -303,7 +303,7 @@
     X(REPLACES_COMPACTED, INTERNAL_ERROR, "the peer replaces an entry that is in its snapshot")    \
     X(COMPACTS_PAST_SNAPSHOT, INTERNAL_ERROR,                                                      \
       "the peer deletes entries that its snapshot does not cover")                                 \
-    X(TEST_FAILED, TEST_FAILED, "{subject}: {detail}")                                             \
+    X(TEST_FAILED, TEST_FAILED, "{headline}: {detail}")                                            \
     X(ACCEPTS_MISMATCH, LOG_MATCHING,                                                              \
       "peer {peer} accepts an append that follows index {index} term {term}, but its own entry "   \
       "there has term {other_term}")                                                               \
@@ -377,7 +377,7 @@ struct violation {
     struct missing_write missing;
 
     /* For people only. If the reason's text has no place for `detail`, it follows the text. */
-    char subject[160]; /* the failed statement, the missing write, or APPEND_REPEATED in brief */
+    char headline[160]; /* the failed statement, the missing write, or APPEND_REPEATED in brief */
     char detail[768];
 };
 /* Example: VIOLATION(BUSY_LOOP, .peer = 2). */

@@ -18,36 +18,36 @@ static bool can_produce(const struct operation *write, const char *value)
     return (write->op == OPERATION_DEL ? NULL : write->value) == value;
 }
 
-bool read_answer(const struct operation *subject, const char **value, bool *is_equal)
+bool read_answer(const struct operation *suspect, const char **value, bool *is_equal)
 {
     *value = NULL;
     *is_equal = true;
-    if (subject->status != HISTORY_OK) return false;
-    switch (subject->op) {
-    case OPERATION_GET: *value = subject->output; return true;
+    if (suspect->status != HISTORY_OK) return false;
+    switch (suspect->op) {
+    case OPERATION_GET: *value = suspect->output; return true;
     case OPERATION_CAS:
-        *value = subject->expect;
-        *is_equal = subject->done;
+        *value = suspect->expect;
+        *is_equal = suspect->done;
         return true;
-    case OPERATION_DEL: *is_equal = !subject->done; return subject->done_known;
+    case OPERATION_DEL: *is_equal = !suspect->done; return suspect->done_known;
     case OPERATION_PUT:
     case OPERATION_APPEND: break;
     }
     return false;
 }
 
-/* Among the writes that returned before `subject` was called, return the one that was called last.
+/* Among the writes that returned before `suspect` was called, return the one that was called last.
  * If `produces` is true, consider only writes known to leave the key at `value`; otherwise, only
  * writes known to leave it at a different value. */
 static const struct operation *last_write(const struct operation *const *operations, size_t count,
-                                          const struct operation *subject, const char *value,
+                                          const struct operation *suspect, const char *value,
                                           bool produces)
 {
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
         if (write->status != HISTORY_OK || !operation_may_write(write)) continue;
-        if (write->return_ns >= subject->call_ns || can_produce(write, value) != produces) continue;
+        if (write->return_ns >= suspect->call_ns || can_produce(write, value) != produces) continue;
         /* the result of an append depends on the previous value */
         if (produces && write->op == OPERATION_APPEND) continue;
         if (last == NULL || write->call_ns > last->call_ns) last = write;
@@ -55,17 +55,17 @@ static const struct operation *last_write(const struct operation *const *operati
     return last;
 }
 
-/* Among the gets that returned something other than `value` before `subject` was called, return the
+/* Among the gets that returned something other than `value` before `suspect` was called, return the
  * one that was called last. */
 static const struct operation *last_other_read(const struct operation *const *operations,
-                                               size_t count, const struct operation *subject,
+                                               size_t count, const struct operation *suspect,
                                                const char *value)
 {
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *read = operations[i];
         if (read->op != OPERATION_GET || read->status != HISTORY_OK) continue;
-        if (read->return_ns >= subject->call_ns || read->output == value) continue;
+        if (read->return_ns >= suspect->call_ns || read->output == value) continue;
         if (last == NULL || read->call_ns > last->call_ns) last = read;
     }
     return last;
@@ -96,31 +96,31 @@ static const struct operation *last_writer(const struct operation *const *operat
 /* Explain a read of a value that no operation had written yet: it was written later, its write
  * failed, or it was never written. */
 static struct reason explain_unwritten(const struct operation *const *operations, size_t count,
-                                       const struct operation *subject, const char *value)
+                                       const struct operation *suspect, const char *value)
 {
-    struct reason reason = { .kind = REASON_NEVER_WRITTEN, .subject = subject };
+    struct reason reason = { .kind = REASON_NEVER_WRITTEN, .suspect = suspect };
     for (size_t i = 0; i < count && reason.kind != REASON_WRITE_FAILED; i++) {
         const struct operation *write = operations[i];
-        if (write == subject || write->op == OPERATION_GET || !can_produce(write, value)) continue;
+        if (write == suspect || write->op == OPERATION_GET || !can_produce(write, value)) continue;
 
-        bool is_later = write->call_ns > subject->return_ns;
+        bool is_later = write->call_ns > suspect->return_ns;
         reason.kind = is_later ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
         reason.other = is_later ? NULL : write;
     }
     return reason;
 }
 
-/* Find out why `subject` cannot have seen `value`. */
+/* Find out why `suspect` cannot have seen `value`. */
 static struct reason explain_equal(const struct operation *const *operations, size_t count,
-                                   const struct operation *subject, const char *value)
+                                   const struct operation *suspect, const char *value)
 {
-    struct reason reason = { .subject = subject };
-    const struct operation *writer = last_writer(operations, count, subject, value);
+    struct reason reason = { .suspect = suspect };
+    const struct operation *writer = last_writer(operations, count, suspect, value);
     if (writer == NULL && value != NULL)
-        return explain_unwritten(operations, count, subject, value);
-    const struct operation *change = last_write(operations, count, subject, value, false);
+        return explain_unwritten(operations, count, suspect, value);
+    const struct operation *change = last_write(operations, count, suspect, value, false);
     if (!is_before(writer, change)) {
-        change = last_other_read(operations, count, subject, value);
+        change = last_other_read(operations, count, suspect, value);
         if (!is_before(writer, change)) return reason;
         reason.source = last_writer(operations, count, change, change->output);
     }
@@ -130,17 +130,17 @@ static struct reason explain_equal(const struct operation *const *operations, si
     return reason;
 }
 
-/* `subject` reported that it did not see `value`. Look for proof that it must have seen that
+/* `suspect` reported that it did not see `value`. Look for proof that it must have seen that
  * value. */
 static struct reason explain_different(const struct operation *const *operations, size_t count,
-                                       const struct operation *subject, const char *value)
+                                       const struct operation *suspect, const char *value)
 {
-    struct reason reason = { .subject = subject };
-    const struct operation *last = last_write(operations, count, subject, value, true);
+    struct reason reason = { .suspect = suspect };
+    const struct operation *last = last_write(operations, count, suspect, value, true);
     if (last == NULL && value != NULL) return reason;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == subject || !operation_may_write(write) || write->call_ns > subject->return_ns)
+        if (write == suspect || !operation_may_write(write) || write->call_ns > suspect->return_ns)
             continue;
         if (write->op != OPERATION_APPEND && can_produce(write, value)) continue;
         if (last == NULL || write->return_ns >= last->call_ns) return reason;
@@ -150,24 +150,24 @@ static struct reason explain_different(const struct operation *const *operations
     return reason;
 }
 
-/* Find an append that is missing from the `value` that `subject` saw. */
+/* Find an append that is missing from the `value` that `suspect` saw. */
 static struct reason explain_append(const struct operation *const *operations, size_t count,
-                                    const struct operation *subject, const char *value)
+                                    const struct operation *suspect, const char *value)
 {
-    struct reason reason = { .subject = subject };
+    struct reason reason = { .suspect = suspect };
     const struct operation *lost = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *append = operations[i];
         if (append->op != OPERATION_APPEND || append->status != HISTORY_OK) continue;
-        if (append->return_ns >= subject->call_ns || strstr(value, append->value) != NULL) continue;
+        if (append->return_ns >= suspect->call_ns || strstr(value, append->value) != NULL) continue;
         if (lost == NULL || append->call_ns > lost->call_ns) lost = append;
     }
     if (lost == NULL) return reason;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == subject || write->op == OPERATION_APPEND || !operation_may_write(write))
+        if (write == suspect || write->op == OPERATION_APPEND || !operation_may_write(write))
             continue;
-        if (write->call_ns <= subject->return_ns && write->return_ns >= lost->call_ns)
+        if (write->call_ns <= suspect->return_ns && write->return_ns >= lost->call_ns)
             return reason;
     }
     reason.kind = REASON_APPEND_LOST;
@@ -185,17 +185,17 @@ static bool can_begin_in(const char *part, const char *value)
     return false;
 }
 
-/* Find an append that occurs twice in the `value` that `subject` saw, although no other write could
+/* Find an append that occurs twice in the `value` that `suspect` saw, although no other write could
  * have produced the second copy. */
 static struct reason explain_repetition(const struct operation *const *operations, size_t count,
-                                        const struct operation *subject, const char *value)
+                                        const struct operation *suspect, const char *value)
 {
-    struct reason reason = { .subject = subject };
+    struct reason reason = { .suspect = suspect };
     const struct operation *repeated = NULL;
     for (size_t i = 0; i < count && repeated == NULL; i++) {
         const struct operation *append = operations[i];
         if (append->op != OPERATION_APPEND || append->value[0] == '\0') continue;
-        if (append->call_ns > subject->return_ns) continue;
+        if (append->call_ns > suspect->return_ns) continue;
         const char *first = operation_may_write(append) ? strstr(value, append->value) : NULL;
         if (first != NULL && strstr(first + strlen(append->value), append->value) != NULL)
             repeated = append;
@@ -213,15 +213,15 @@ static struct reason explain_repetition(const struct operation *const *operation
 }
 
 struct reason reason_find(const struct operation *const *operations, size_t count,
-                          const struct operation *subject)
+                          const struct operation *suspect)
 {
     const char *value;
     bool is_equal;
-    if (!read_answer(subject, &value, &is_equal)) return (struct reason){ 0 };
-    if (!is_equal) return explain_different(operations, count, subject, value);
-    if (value == NULL) return explain_equal(operations, count, subject, value);
+    if (!read_answer(suspect, &value, &is_equal)) return (struct reason){ 0 };
+    if (!is_equal) return explain_different(operations, count, suspect, value);
+    if (value == NULL) return explain_equal(operations, count, suspect, value);
     /* try this first, because a value with a repeated append can also look like a stale value */
-    struct reason reason = explain_repetition(operations, count, subject, value);
-    if (reason.kind == REASON_NONE) reason = explain_equal(operations, count, subject, value);
-    return reason.kind != REASON_NONE ? reason : explain_append(operations, count, subject, value);
+    struct reason reason = explain_repetition(operations, count, suspect, value);
+    if (reason.kind == REASON_NONE) reason = explain_equal(operations, count, suspect, value);
+    return reason.kind != REASON_NONE ? reason : explain_append(operations, count, suspect, value);
 }

@@ -3,7 +3,7 @@
  * Leaves contradictions that involve more operations to check/history/linearizable.h, and the
  *        explanation to check/history/verdict.h.
  * Always (IA1) if there is a reason, the history is not linearizable. The same is true for a
- *              history that contains only `subject`, `other`, `before` and `source`. */
+ *              history that contains only `suspect`, `other`, `before` and `source`. */
 #ifndef CHECK_HISTORY_IMPOSSIBLE_ANSWER_H
 #define CHECK_HISTORY_IMPOSSIBLE_ANSWER_H
 
@@ -11,34 +11,34 @@
 
 enum reason_kind {
     REASON_NONE,
-    REASON_NEVER_WRITTEN, /* `subject` saw a value that no operation had written */
-    REASON_WRITE_FAILED,  /* `subject` saw a value whose writes so far failed, like `other` */
-    REASON_WRITTEN_LATER, /* `subject` saw a value whose writes all began later */
-    REASON_OVERWRITTEN,   /* `subject` saw a stale value that `other` had already overwritten */
-    /* `subject` missed the value that `other` wrote, although nothing had overwritten it */
+    REASON_NEVER_WRITTEN, /* `suspect` saw a value that no operation had written */
+    REASON_WRITE_FAILED,  /* `suspect` saw a value whose writes so far failed, like `other` */
+    REASON_WRITTEN_LATER, /* `suspect` saw a value whose writes all began later */
+    REASON_OVERWRITTEN,   /* `suspect` saw a stale value that `other` had already overwritten */
+    /* `suspect` missed the value that `other` wrote, although nothing had overwritten it */
     REASON_STILL_THERE,
-    /* `subject` saw a value that is missing the text `other` had appended */
+    /* `suspect` saw a value that is missing the text `other` had appended */
     REASON_APPEND_LOST,
-    /* `subject` saw a value in which the text appended by `other` occurs twice */
+    /* `suspect` saw a value in which the text appended by `other` occurs twice */
     REASON_APPEND_REPEATED,
 };
 struct reason {
     enum reason_kind kind;
-    const struct operation *subject;
+    const struct operation *suspect;
     const struct operation *other; /* the other operation that the reason involves, or NULL */
-    /* for REASON_OVERWRITTEN: the write whose value `subject` saw, or NULL */
+    /* for REASON_OVERWRITTEN: the write whose value `suspect` saw, or NULL */
     const struct operation *before;
     /* for REASON_OVERWRITTEN: if `other` is a get, the write whose value that get saw */
     const struct operation *source;
 };
 
-/* Determine what the answer of `subject` reveals about the previous value: it equaled *value if
+/* Determine what the answer of `suspect` reveals about the previous value: it equaled *value if
  * *is_equal is true, and differed from it otherwise. Return false if the answer reveals nothing. */
-bool read_answer(const struct operation *subject, const char **value, bool *is_equal);
-/* Look for a simple reason why the answer of `subject` is impossible. `operations` are all
+bool read_answer(const struct operation *suspect, const char **value, bool *is_equal);
+/* Look for a simple reason why the answer of `suspect` is impossible. `operations` are all
  * operations on its key. Return REASON_NONE if there is no such reason. Runs in time linear in
  * `count`. */
 struct reason reason_find(const struct operation *const *operations, size_t count,
-                          const struct operation *subject);
+                          const struct operation *suspect);
 
 #endif

@@ -280,7 +280,7 @@ static bool write_reason(const struct history *history, struct linearizable_resu
 {
     const struct reason *reason = &result->reason;
     const struct operation *shown[] = { reason->before, reason->source, reason->other,
-                                        reason->subject };
+                                        reason->suspect };
     result->counterexample = calloc(COUNT(shown), sizeof(*result->counterexample));
     if (result->counterexample == NULL) return false;
     qsort(shown, COUNT(shown), sizeof(struct operation *), by_call);

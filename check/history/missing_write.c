@@ -14,7 +14,7 @@ static const struct operation *ignored_write(const struct reason *reason)
     const struct operation *write =
         reason->other->op == OPERATION_GET ? reason->source : reason->other;
     bool is_acknowledged =
-        write != NULL && write->status == HISTORY_OK && write->return_ns < reason->subject->call_ns;
+        write != NULL && write->status == HISTORY_OK && write->return_ns < reason->suspect->call_ns;
     return is_acknowledged ? write : NULL;
 }
 
@@ -54,7 +54,7 @@ const struct operation *missing_write_find(const struct history *history,
                                            const struct linearizable_result *result,
                                            struct missing_write *missing)
 {
-    const struct operation *wrong = result->reason.subject, *write = ignored_write(&result->reason);
+    const struct operation *wrong = result->reason.suspect, *write = ignored_write(&result->reason);
     if (write == NULL) return NULL;
 
     bool has_appends = false;

@@ -155,18 +155,18 @@ static void write_peer(const struct report *report, const struct operation *oper
 }
 
 /* Write what the operation saw, for example " line 3 read a". */
-static void write_claim(const struct report *report, const struct operation *subject)
+static void write_claim(const struct report *report, const struct operation *suspect)
 {
-    const char *observed = subject->op == OPERATION_GET ? subject->output : subject->expect;
+    const char *observed = suspect->op == OPERATION_GET ? suspect->output : suspect->expect;
     bool found =
-        subject->op == OPERATION_GET ? observed != NULL : subject->done == (observed != NULL);
-    write_number(report, subject);
-    if (subject->op == OPERATION_DEL) found = subject->done;
+        suspect->op == OPERATION_GET ? observed != NULL : suspect->done == (observed != NULL);
+    write_number(report, suspect);
+    if (suspect->op == OPERATION_DEL) found = suspect->done;
     if (observed == NULL) {
         fprintf(report->file, found ? " found a value" : " found no value");
         return;
     }
-    fprintf(report->file, subject->op == OPERATION_GET ? " read"
+    fprintf(report->file, suspect->op == OPERATION_GET ? " read"
                           : found                      ? " replaced"
                                                        : " did not find");
     write_text(report, observed);
@@ -195,11 +195,11 @@ static void write_change(const struct report *report, const struct operation *ch
 static void write_reason(const struct report *report, const struct reason *reason)
 {
     FILE *file = report->file;
-    const struct operation *subject = reason->subject, *other = reason->other;
-    bool was_absent = (subject->op == OPERATION_GET ? subject->output : subject->expect) == NULL;
-    write_claim(report, subject);
-    write_peer(report, subject);
-    write_return(file, report->history, subject);
+    const struct operation *suspect = reason->suspect, *other = reason->other;
+    bool was_absent = (suspect->op == OPERATION_GET ? suspect->output : suspect->expect) == NULL;
+    write_claim(report, suspect);
+    write_peer(report, suspect);
+    write_return(file, report->history, suspect);
     fprintf(file, ", but");
     switch (reason->kind) {
     case REASON_NONE: break;
@@ -248,15 +248,15 @@ static void write_summary(const struct report *report, const struct linearizable
 /* Return true if an initial value of the key could explain an answer in a file. */
 static bool may_be_initial_value(const struct history *history, const struct reason *reason)
 {
-    const struct operation *subject = reason->subject;
+    const struct operation *suspect = reason->suspect;
     bool is_unwritten =
         reason->kind == REASON_NEVER_WRITTEN || reason->kind == REASON_WRITTEN_LATER;
-    if (!is_unwritten || subject->line == 0) return false;
+    if (!is_unwritten || suspect->line == 0) return false;
 
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *other = &history->operations[i];
-        bool is_earlier = other->status == HISTORY_OK && other->return_ns < subject->call_ns;
-        if (other->key == subject->key && is_earlier) return false;
+        bool is_earlier = other->status == HISTORY_OK && other->return_ns < suspect->call_ns;
+        if (other->key == suspect->key && is_earlier) return false;
     }
     return true;
 }
@@ -318,11 +318,11 @@ static void add_missing_write(const struct history *history,
     const struct operation *write = missing_write_find(history, result, &violation->missing);
     if (write == NULL) return;
 
-    FILE *subject = fmemopen(violation->subject, sizeof(violation->subject) - 1, "w");
-    CHECK_ALLOCATED(subject);
-    write_request(&(struct report){ subject, history, 0, 0 }, write);
-    write_return(subject, history, write);
-    fclose(subject);
+    FILE *headline = fmemopen(violation->headline, sizeof(violation->headline) - 1, "w");
+    CHECK_ALLOCATED(headline);
+    write_request(&(struct report){ headline, history, 0, 0 }, write);
+    write_return(headline, history, write);
+    fclose(headline);
 }
 
 /* Return the violation in a history that is not linearizable. If there is no simple reason, blame
@@ -342,10 +342,10 @@ static struct violation violation_of(const struct history *history,
         violation.missed_operation = (uint64_t)(reason->other - history->operations) + 1;
     if (reason->kind == REASON_APPEND_REPEATED) {
         violation.reason = VIOLATION_APPEND_REPEATED;
-        snprintf(violation.subject, sizeof(violation.subject),
+        snprintf(violation.headline, sizeof(violation.headline),
                  "a client appended \"%.*s\" once, but a read returns it twice", VALUE_SHOWN,
                  reason->other->value);
-        text_make_printable(violation.subject);
+        text_make_printable(violation.headline);
     }
     if (!history->has_origin) return violation;
 
@@ -356,7 +356,7 @@ static struct violation violation_of(const struct history *history,
         violation.operations[i % COUNT(violation.operations)] =
             (uint32_t)(result->counterexample[i] + 1);
     }
-    if (reason->kind != REASON_NONE) last_ns = reason->subject->return_ns;
+    if (reason->kind != REASON_NONE) last_ns = reason->suspect->return_ns;
     violation.answer_ns = last_ns - history->origin_ns;
     return violation;
 }

@@ -81,17 +81,17 @@ static void add_quorum(struct out *out, const struct finding *finding)
     add_majority(out, "old voters", configuration->old_voters, finding->counted);
 }
 
-static uint64_t is_singular(const void *subject, struct template_name name)
+static uint64_t is_singular(const void *context, struct template_name name)
 {
-    const struct finding *finding = subject;
+    const struct finding *finding = context;
     CHECK(name_is(name, "one"));
     return peer_count(finding->peers) <= 1;
 }
 
-static void put_member(struct out *out, const void *subject, struct template_name name,
+static void put_member(struct out *out, const void *context, struct template_name name,
                        struct template_name unit)
 {
-    const struct finding *finding = subject;
+    const struct finding *finding = context;
     CHECK(unit.length == 0);
 
     if (name_is(name, "other")) out_add(out, "%u", finding->other);

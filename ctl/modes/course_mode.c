@@ -158,7 +158,7 @@ static void set_failure(struct test_run *run, const char *place, const char *mes
     struct violation *violation = &run->violation;
     uint64_t signature = XXH64(run->name, strlen(run->name), panic_signature(message, ""));
     *violation = VIOLATION(TEST_FAILED, .signature = signature);
-    snprintf(violation->subject, sizeof(violation->subject), "%s", run->name);
+    snprintf(violation->headline, sizeof(violation->headline), "%s", run->name);
 
     struct out out = { violation->detail, sizeof(violation->detail), 0 };
     if (place[0] != '\0') out_add(&out, "%s: ", place);

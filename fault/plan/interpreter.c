@@ -628,12 +628,12 @@ static void fail_history(struct interpreter *run, const char *name, const struct
     struct violation lost = *wrong;
     lost.reason = VIOLATION_ACKNOWLEDGED_WRITE_LOST;
     out_add(&(struct out){ lost.detail, sizeof(lost.detail), 0 },
-            "an acknowledged write was lost (%s): %s; %s", wrong->subject, wrong->detail, faults);
+            "an acknowledged write was lost (%s): %s; %s", wrong->headline, wrong->detail, faults);
     interpreter_fail_unsafe(run, name, is_lost ? &lost : wrong);
 
     if (!is_lost && run->tap != NULL)
         tap_comment(run->tap, "either the answer is stale, or a write was lost (%s); %s",
-                    wrong->subject, faults);
+                    wrong->headline, faults);
 }
 
 static bool expects_answers(const struct plan *plan)

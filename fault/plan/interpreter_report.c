@@ -71,7 +71,7 @@ static void set_failed_step(struct run_result *result, const struct step *step)
 
     result->line = step->line;
     result->step_kind = step->kind;
-    step_print(step, result->subject, sizeof(result->subject));
+    step_print(step, result->statement, sizeof(result->statement));
 }
 
 static void print_stall(struct tap *tap, const struct diagnosis_text *stall)
@@ -130,7 +130,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
 void interpreter_fail(struct interpreter *run, const char *name, const char *reason)
 {
     struct violation violation = { .reason = VIOLATION_RUN_FAILED };
-    snprintf(violation.subject, sizeof(violation.subject), "%s", name);
+    snprintf(violation.headline, sizeof(violation.headline), "%s", name);
     report_failure(run, name, reason, NULL, &violation, failure_id_of(&violation));
 }
 
@@ -163,7 +163,7 @@ static void fail_step(struct interpreter *run, const struct step *step, const ch
     interpreter_name_step(run, step, name, sizeof(name));
 
     struct violation violation = VIOLATION(STEP_FAILED, .line = step->line);
-    add_statement(&(struct out){ violation.subject, sizeof(violation.subject), 0 }, run, step);
+    add_statement(&(struct out){ violation.headline, sizeof(violation.headline), 0 }, run, step);
     if (stall != NULL) diagnosis_keep(stall, &violation);
 
     report_failure(run, name, reason, stall, &violation, failure_id_of_step(step));

@@ -73,7 +73,7 @@ struct run_result {
     /* For PLAN_UNMET, the step that was running, if any. */
     uint32_t line;
     enum step_kind step_kind;
-    char subject[256];
+    char statement[256];
     state_set
         unreported; /* the members of a state report that it reads, but no node has reported */
 

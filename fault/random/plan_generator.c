@@ -10,7 +10,7 @@
 static void print_text(struct plan_generator *plan, const char *text)
 {
     for (; *text != '\0'; text++) {
-        if (*text == '@') fputs(plan->subject, plan->file);
+        if (*text == '@') fputs(plan->target, plan->file);
         else if (*text == '#') fprintf(plan->file, "%u", random_between(plan, 1, plan->peers));
         else fputc(*text, plan->file);
     }

@@ -46,7 +46,7 @@ struct plan_generator {
     /* the state after the lines so far */
     uint32_t at_ms;            /* after an `await`, this is an estimate */
     bool is_timed;             /* true if lines start with `at` */
-    const char *subject;       /* the selector that the current move aims at */
+    const char *target;        /* the selector that the current move aims at */
     uint32_t longest_delay_ms; /* of any message */
     uint32_t longest_queue_ms; /* the additional time on a link with limited bandwidth */
     uint32_t keys_used;
@@ -94,7 +94,7 @@ static inline bool chance(struct plan_generator *plan, uint32_t percent)
 /* ---- fault/random/plan_generator.c ---- */
 
 /* Print one or more lines like printf, and replace these patterns:
- *   {1..9}  a random number in this range     @  the subject
+ *   {1..9}  a random number in this range     @  the target
  *   {a,b}   one of these texts                #  the number of a random peer */
 __attribute__((format(printf, 2, 3))) void emit(struct plan_generator *plan, const char *format,
                                                 ...);
@@ -145,7 +145,7 @@ void generator_print_skew(struct plan_generator *plan);
 void generator_print_repair(struct plan_generator *plan);
 
 /* ---- fault/random/random_episode.c: faults right after events ---- */
-/* Ask the subject for changes or transfers, which it may refuse. */
+/* Ask the target for changes or transfers, which it may refuse. */
 void generator_print_requests(struct plan_generator *plan);
 void generator_print_episode(struct plan_generator *plan);
 void generator_print_needless_snapshot(struct plan_generator *plan);

@@ -227,10 +227,10 @@ static const struct move actions[] = {
 
 void generator_print_action(struct plan_generator *plan)
 {
-    /* The subject is never a number, because some verbs fail if they name a dead peer. */
+    /* The target is never a number, because some verbs fail if they name a dead peer. */
     static const char *const roles[] = { "leader", "leader", "follower", "follower", "candidate" };
     static const char *const others[] = { "random", "random", "minority" };
-    plan->subject = has(plan, ROLES) && chance(plan, 62) ? PICK(plan, roles) : PICK(plan, others);
+    plan->target = has(plan, ROLES) && chance(plan, 62) ? PICK(plan, roles) : PICK(plan, others);
 
     emit_move(plan, actions, COUNT(actions), plan->action_swarm);
 }

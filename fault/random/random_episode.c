@@ -88,7 +88,7 @@ static void print_stragglers(struct plan_generator *plan)
     emit(plan, "delay 0ms on @ > rest");
 }
 
-/* The plan does not know which peer the subject is. */
+/* The plan does not know which peer the target is. */
 static void print_disk_error(struct plan_generator *plan)
 {
     emit(plan, "fail-disk {eio,enospc} on @");
@@ -122,9 +122,9 @@ static const struct move strikes[] = {
     { 2, 0, .print = generator_print_requests, .is_in_every_swarm = true },
 };
 
-static void print_strike(struct plan_generator *plan, const char *subject)
+static void print_strike(struct plan_generator *plan, const char *target)
 {
-    plan->subject = subject;
+    plan->target = target;
     emit_move(plan, strikes, COUNT(strikes), plan->strike_swarm);
 }
 
@@ -185,7 +185,7 @@ static void await_transfer(struct plan_generator *plan)
 
 static void provoke_change(struct plan_generator *plan)
 {
-    plan->subject = "leader";
+    plan->target = "leader";
     generator_print_requests(plan);
     print_await(plan, AWAITED_CONFIGURED, 200);
 }
@@ -532,7 +532,7 @@ static const struct move idle_episodes[] = {
 
 void generator_print_episode(struct plan_generator *plan)
 {
-    plan->subject = "leader";
+    plan->target = "leader";
     if (plan->is_idle && chance(plan, 60))
         emit_move(plan, idle_episodes, COUNT(idle_episodes), ALL_MOVES);
     else emit_move(plan, episodes, COUNT(episodes), ALL_MOVES);

@@ -167,7 +167,7 @@ static void print_mixed_moves(struct plan_generator *plan)
 
     while ((plan->at_ms += random_between(plan, 1, 2 * gap_ms)) < plan->end_ms) {
         plan->is_timed = true;
-        plan->subject = "leader";
+        plan->target = "leader";
         if (chance(plan, episodes)) {
             end_timed_lines(plan);
             if (chance(plan, plan->is_idle ? 90 : 60)) print_recovery(plan);
@@ -196,7 +196,7 @@ static void print_idle_moves(struct plan_generator *plan)
 static void print_depositions(struct plan_generator *plan)
 {
     bool has_network_faults = chance(plan, 40);
-    plan->subject = has(plan, ROLES) ? "leader" : "random";
+    plan->target = has(plan, ROLES) ? "leader" : "random";
     emit(plan, "load put+get 100/s keys 1 clients 24");
 
     plan->is_timed = true;

@@ -65,7 +65,7 @@ static uint32_t choose_leader(struct plan_generator *plan, const struct rounds *
     return returns ? rounds->previous_leader : generator_choose_peer(plan, electable);
 }
 
-/* ---- the steps of a round; the subject is its leader ---- */
+/* ---- the steps of a round; the target is its leader ---- */
 
 static void connect_only(struct plan_generator *plan, peer_set followers)
 {
@@ -194,9 +194,9 @@ void generator_print_rounds(struct plan_generator *plan)
 
         char name[12];
         snprintf(name, sizeof(name), "%u", leader);
-        plan->subject = name;
+        plan->target = name;
         fprintf(plan->file, "# a round for peer %u\n", leader);
         print_round(plan, &rounds);
-        plan->subject = "leader";
+        plan->target = "leader";
     }
 }

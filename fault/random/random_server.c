@@ -246,7 +246,7 @@ static void print_dense_faults(struct plan_generator *plan, const struct node_tr
         changing =
             choose_several(plan, random_between(plan, 2, plan->peers - fewest_voters(server)));
 
-    plan->subject = has(plan, ROLES) ? "leader" : "random";
+    plan->target = has(plan, ROLES) ? "leader" : "random";
     plan->load_keys = 8;
     emit(plan, "load put+get%s keys %u clients 20", plan->lacks_cas ? "" : "+cas", plan->load_keys);
     emit_for_each(plan, "every {100..250}ms add", changing, "");

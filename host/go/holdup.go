@@ -120,8 +120,8 @@ func (c *Conn) beginTrial() {
 }
 
 // Note tells a trial where something has happened. It does nothing if the place is "".
-func (c *Conn) Note(subject, place string, more Body) {
+func (c *Conn) Note(kind, place string, more Body) {
 	if place != "" {
-		c.Write("ringside", more.with(Body{"type": "note", "of": subject, "at": place}))
+		c.Write("ringside", more.with(Body{"type": "note", "of": kind, "at": place}))
 	}
 }

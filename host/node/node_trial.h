@@ -7,7 +7,7 @@
 
 #include "base/base.h"
 
-/* X(SUBJECT, its word in the protocol, what the peer did) */
+/* X(KIND, its word in the protocol, what the peer did) */
 #define NOTE_LIST(X)                                                                               \
     X(PREEMPTION, "preemption", "was preempted")                                                   \
     X(TERM, "term", "last changed its term")                                                       \
@@ -17,12 +17,12 @@
     X(ENTRY, "entry", "added entry")                                                               \
     X(DELETION, "deletion", "deleted entry")                                                       \
     X(FAILURE, "failure", "showed this")
-#define NOTE_ENUM(subject, word, action) NOTE_##subject,
-enum note_subject { NOTE_LIST(NOTE_ENUM) NOTE_SUBJECT_COUNT };
+#define NOTE_ENUM(kind, word, action) NOTE_##kind,
+enum note_kind { NOTE_LIST(NOTE_ENUM) NOTE_KIND_COUNT };
 #undef NOTE_ENUM
 
 struct node_note {
-    enum note_subject subject;
+    enum note_kind kind;
     uint32_t peer;    /* 0 if all peers share a process */
     uint32_t start;   /* see struct trial_share */
     uint64_t time_ns; /* on the node's clock */

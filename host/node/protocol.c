@@ -594,7 +594,7 @@ static enum node_problem decode_begin(json_t *body, struct protocol_message *mes
 
 static enum node_problem decode_note(json_t *body, struct protocol_message *message)
 {
-#define NOTE_WORD(subject, word, action) word,
+#define NOTE_WORD(kind, word, action) word,
     static const char *const words[] = { NOTE_LIST(NOTE_WORD) NULL };
 #undef NOTE_WORD
 
@@ -605,8 +605,8 @@ static enum node_problem decode_note(json_t *body, struct protocol_message *mess
 
     struct node_note *note = &message->note;
     message->kind = PROTOCOL_NOTE;
-    for (enum note_subject subject = 0; subject < NOTE_SUBJECT_COUNT; subject++)
-        if (strcmp(word, words[subject]) == 0) note->subject = subject;
+    for (enum note_kind kind = 0; kind < NOTE_KIND_COUNT; kind++)
+        if (strcmp(word, words[kind]) == 0) note->kind = kind;
     note->index = (uint64_t)json_integer_value(json_object_get(body, "index"));
     note->hash = (uint64_t)json_integer_value(json_object_get(body, "hash"));
     snprintf(note->place, sizeof(note->place), "%s", place);

@@ -37,16 +37,16 @@ struct configuration members_in_use(const struct state *state, uint32_t id)
 void members_load(const struct state *state, uint32_t id, struct raft *raft)
 {
     uint64_t word = state->members.peer[id - 1];
-    peer_set subject = FIELD_GET(word, SUBJECT) << 1;
+    peer_set changed = FIELD_GET(word, CHANGED_PEER) << 1;
     struct membership_image image = {
         .configuration = members_in_use(state, id),
         .previous = decode_sets(FIELD_GET(word, PREVIOUS), FIELD_GET(word, PREVIOUS_INDEX)),
         .change = { .stage = (enum change_stage)FIELD_GET(word, STAGE),
-                    .request = { .kind = FIELD_GET(word, REQUEST), .peers = subject },
+                    .request = { .kind = FIELD_GET(word, REQUEST), .peers = changed },
                     .target = decode_sets(FIELD_GET(word, TARGET), 0),
                     .deadline_ns = TIME_NEVER,
                     .catch_up = { .index = FIELD_GET(word, ROUND_INDEX),
-                                  .replied = FIELD_GET(word, REPLIED) ? subject : 0 } },
+                                  .replied = FIELD_GET(word, REPLIED) ? changed : 0 } },
         .leaving = FIELD_GET(word, LEAVING) << 1,
         .told = FIELD_GET(word, TOLD) << 1,
         .is_turn_due = FIELD_GET(word, TURN_DUE),
@@ -57,7 +57,7 @@ void members_load(const struct state *state, uint32_t id, struct raft *raft)
 static uint64_t encode_change(const struct membership_change *change)
 {
     uint64_t word = FIELD_PUT(STAGE, change->stage) | FIELD_PUT(REQUEST, change->request.kind) |
-                    FIELD_PUT(SUBJECT, change->request.peers >> 1) |
+                    FIELD_PUT(CHANGED_PEER, change->request.peers >> 1) |
                     FIELD_PUT(TARGET, encode_sets(&change->target));
     if (change->stage != STAGE_CATCHING_UP) return word;
 

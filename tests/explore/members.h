@@ -22,17 +22,17 @@ enum {
     FIELD(ENTRY_INDEX, 10, 4),
     FIELD(ENTRY_TERM, 14, 4),
     /* words in `peer` */
-    FIELD(PREVIOUS, 10, 10), /* the sets of the previous configuration */
-    FIELD(TARGET, 20, 10),   /* the sets that the leader's change leads to */
-    FIELD(SUBJECT, 30, 5),   /* the peer that the change is about */
-    FIELD(LEAVING, 35, 5),   /* removed peers to which the leader still sends */
-    FIELD(TOLD, 40, 5),      /* those to which it has sent the commit of their removal */
+    FIELD(PREVIOUS, 10, 10),    /* the sets of the previous configuration */
+    FIELD(TARGET, 20, 10),      /* the sets that the leader's change leads to */
+    FIELD(CHANGED_PEER, 30, 5), /* the peer that the change is about */
+    FIELD(LEAVING, 35, 5),      /* removed peers to which the leader still sends */
+    FIELD(TOLD, 40, 5),         /* those to which it has sent the commit of their removal */
     FIELD(PEER_SETS, 0, 45),
     FIELD(USED_INDEX, 45, 4),
     FIELD(PREVIOUS_INDEX, 49, 4),
     FIELD(STAGE, 53, 2),
     FIELD(REQUEST, 55, 3),     /* enum change_kind */
-    FIELD(ROUND_INDEX, 58, 4), /* the index up to which the subject must catch up */
+    FIELD(ROUND_INDEX, 58, 4), /* the index up to which that peer must catch up */
     FIELD(REPLIED, 62, 1),     /* 1 if it has replied in this round */
     FIELD(TURN_DUE, 63, 1),    /* 1 if the leader has asked for another turn at once */
 };

@@ -85,10 +85,10 @@ struct change_request action_request(struct action action)
 }
 
 static void add_request(struct action *actions, uint32_t *n, enum action_kind kind, uint32_t leader,
-                        uint32_t subject, bool torn)
+                        uint32_t other, bool torn)
 {
     add_action(actions, n, kind, leader, torn);
-    actions[*n - 1].other = subject & 7;
+    actions[*n - 1].other = other & 7;
 }
 
 /* Add a leader's membership events. The core decides whether the time is right for a request. */

@@ -324,7 +324,7 @@ static void recover(struct soak *soak)
         if (soak->recovery_ns > RECOVERY_MAX_NS)
             oracle_report(&world->oracle,
                           violation_set_detail(
-                              &VIOLATION(RUN_FAILED, .subject = "no recovery after the faults"),
+                              &VIOLATION(RUN_FAILED, .headline = "no recovery after the faults"),
                               workload_is_done(&soak->workload) ? "the peers differ"
                                                                 : "a client is still waiting"));
         if (workload_is_done(&soak->workload)) propose_once(soak, &in_term);
@@ -340,7 +340,7 @@ static void check_history(struct soak *soak)
         oracle_report(
             &soak->world.oracle,
             violation_set_detail(
-                &VIOLATION(RUN_FAILED, .subject = "a key is undecided or not linearizable"),
+                &VIOLATION(RUN_FAILED, .headline = "a key is undecided or not linearizable"),
                 result.key == NULL ? "?" : result.key));
     free(result.counterexample);
 }

@@ -26,7 +26,7 @@ enum screen_trait {
     GRAPHS = 1 << 1,    /* the numbers pane is selected */
     PAGE = 1 << 2,      /* the selected pane replaces the logs and the events */
     MANY = 1 << 3,      /* there are too many peers for a diagram */
-    FIGURE = 1 << 4,    /* the logs are the subject, and get wide cells */
+    FIGURE = 1 << 4,    /* the logs are the main picture, and get wide cells */
     NO_LOGS = 1 << 5,   /* the logs would only distract */
     EXPLAINED = 1 << 6, /* a step of an explanation is above the keys */
     LESSON = 1 << 7,

@@ -314,7 +314,7 @@ void text_failure(struct out *out, const struct violation *violation)
 
     if (violation->reason == VIOLATION_STEP_FAILED)
         out_add(out, "PLAN FAILED at line %u: %s%s%.*s (%s)", violation->line, violation->detail,
-                seen > 0 ? "; " : "", seen, details, violation->subject);
+                seen > 0 ? "; " : "", seen, details, violation->headline);
     else
         out_add(out, "%s: %s", failure_banner(violation_kind(violation)),
                 violation_describe(violation).text);

@@ -64,7 +64,7 @@ bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
     struct out *out = spans_next(spans, (struct span){ 0 });
     if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);
     else if (violation->reason == VIOLATION_STEP_FAILED)
-        out_add(out, "PLAN FAILED at line %u: %s", violation->line, violation->subject);
+        out_add(out, "PLAN FAILED at line %u: %s", violation->line, violation->headline);
     else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "%s", failure_banner(kind));
     else if (part == PART_RULE && failure_is_rule(kind))
         out_add(out, "%s is broken. It requires that %s", rule, failure_text(kind));

@@ -139,7 +139,7 @@ uint32_t strip_watched_peer(const struct view *view)
 }
 
 /* Select the peer that the page is about, if it names one. */
-static void select_subject(struct view *view, const struct model *model)
+static void select_page_peer(struct view *view, const struct model *model)
 {
     uint64_t id = strip_shown(&view->strip)->page.selected_peer;
     if (id == 0 || id > model->cluster.slots) return;
@@ -175,7 +175,7 @@ void strip_update(struct view *view, const struct model *live)
     if (strip->back > 0) strip->back++; /* if the user has paged back, stay on that page */
     else if (!strip->lesson.is_on_hold) {
         open_pane(view);
-        select_subject(view, live);
+        select_page_peer(view, live);
     }
 }
 

@@ -7,7 +7,7 @@ enum { OTHER_ORDERS = 10, COMPARED_ENTRIES_MAX = 100 };
 
 static const struct suspect {
     enum failure_kind kind;
-    enum note_subject subject;
+    enum note_kind note;
     bool includes_other; /* true if either of two peers may be at fault */
 } suspects[] = {
     { FAILURE_ELECTION_SAFETY, NOTE_ROLE, true },
@@ -25,9 +25,9 @@ static const struct suspect {
     { FAILURE_NODE_FAILED, NOTE_FAILURE, false },
 };
 
-static bool has_index(enum note_subject subject)
+static bool has_index(enum note_kind kind)
 {
-    return subject == NOTE_ENTRY || subject == NOTE_DELETION;
+    return kind == NOTE_ENTRY || kind == NOTE_DELETION;
 }
 
 static void add_note(struct blame *blame, const struct node_note *note)
@@ -36,13 +36,13 @@ static void add_note(struct blame *blame, const struct node_note *note)
     if (note != NULL) blame->notes[blame->count++] = *note;
 }
 
-static const struct node_note *find_latest(const struct node_trial *trial,
-                                           enum note_subject subject, uint32_t peer, uint64_t index)
+static const struct node_note *find_latest(const struct node_trial *trial, enum note_kind kind,
+                                           uint32_t peer, uint64_t index)
 {
     for (size_t i = trial->count; i-- > 0;) {
         const struct node_note *note = &trial->notes[i];
-        bool is_at_index = !has_index(subject) || note->index == index;
-        if (note->subject == subject && note->peer == peer && is_at_index) return note;
+        bool is_at_index = !has_index(kind) || note->index == index;
+        if (note->kind == kind && note->peer == peer && is_at_index) return note;
     }
     return NULL;
 }
@@ -69,9 +69,9 @@ static void add_changes(struct blame *blame, const struct node_trial *trial,
     for (const struct suspect *row = suspects; row < suspects + COUNT(suspects); row++) {
         if (row->kind != violation_kind(violation)) continue;
 
-        add_note(blame, find_latest(trial, row->subject, violation->peer, index));
+        add_note(blame, find_latest(trial, row->note, violation->peer, index));
         if (row->includes_other && violation->other != violation->peer)
-            add_note(blame, find_latest(trial, row->subject, violation->other, index));
+            add_note(blame, find_latest(trial, row->note, violation->other, index));
     }
 }
 
@@ -110,7 +110,7 @@ static void keep_only_preemptions(struct node_trial *trial)
 {
     size_t kept = 0;
     for (size_t i = 0; i < trial->count; i++)
-        if (trial->notes[i].subject == NOTE_PREEMPTION) trial->notes[kept++] = trial->notes[i];
+        if (trial->notes[i].kind == NOTE_PREEMPTION) trial->notes[kept++] = trial->notes[i];
     trial->count = kept;
 }
 
@@ -191,16 +191,16 @@ struct blame blame_plan(const struct runner_config *config, const struct plan *p
 
 void blame_describe(const struct node_note *note, struct out *out)
 {
-#define NOTE_ACTION(subject, word, action) action,
+#define NOTE_ACTION(kind, word, action) action,
     static const char *const actions[] = { NOTE_LIST(NOTE_ACTION) };
 #undef NOTE_ACTION
 
-    if (note->subject == NOTE_PREEMPTION) out_add(out, "this run needs a preemption to fail: ");
+    if (note->kind == NOTE_PREEMPTION) out_add(out, "this run needs a preemption to fail: ");
     if (note->peer != PEER_NONE) out_add(out, "peer %u ", note->peer);
     else out_add(out, "a goroutine ");
 
-    out_add(out, "%s", actions[note->subject]);
-    if (has_index(note->subject)) out_add(out, " %llu", U(note->index));
+    out_add(out, "%s", actions[note->kind]);
+    if (has_index(note->kind)) out_add(out, " %llu", U(note->index));
     out_add(out, " at %s", note->place);
 }
 

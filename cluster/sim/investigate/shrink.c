@@ -57,7 +57,7 @@ static char *print_plan(const struct plan *plan)
 
 static bool same_failure(const struct run_result *a, const struct run_result *b)
 {
-    bool has_same_step = a->end != PLAN_UNMET || strcmp(a->subject, b->subject) == 0;
+    bool has_same_step = a->end != PLAN_UNMET || strcmp(a->statement, b->statement) == 0;
     return failure_id_equals(a->id, b->id.text) && has_same_step;
 }
 

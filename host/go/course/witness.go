@@ -71,10 +71,10 @@ func (w *witness) look() {
 	w.compareEntries(log.entries)
 }
 
-func (w *witness) compare(subject string, value any) {
-	if w.values[subject] != value {
-		w.values[subject] = value
-		w.Note(subject, sched.Place(), nil)
+func (w *witness) compare(kind string, value any) {
+	if w.values[kind] != value {
+		w.values[kind] = value
+		w.Note(kind, sched.Place(), nil)
 	}
 }
 

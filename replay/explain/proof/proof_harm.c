@@ -28,7 +28,7 @@ void proof_add_violation(struct out *out, const struct violation *violation)
     if (failure_is_rule(kind)) simple.detail[0] = '\0';
 
     if (violation->reason == VIOLATION_APPEND_REPEATED) /* the whole value is too long to show */
-        out_add(out, "%s", violation->subject);
+        out_add(out, "%s", violation->headline);
     else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "%s", violation->detail);
     else out_add(out, "%s", violation_describe(&simple).text);
 }
@@ -63,7 +63,7 @@ static void add_failed_command(struct out *out, const struct violation *violatio
 {
     bool is_step = violation->reason == VIOLATION_STEP_FAILED;
     out_add(out, "the %s fails", violation->reason == VIOLATION_TEST_FAILED ? "test" : "plan");
-    out_add(out, is_step ? " at \"%s\"" : ": %s", violation->subject);
+    out_add(out, is_step ? " at \"%s\"" : ": %s", violation->headline);
 }
 
 void proof_explain_failure(struct out *out, const struct proof_walk *walk,

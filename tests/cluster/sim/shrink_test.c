@@ -31,8 +31,8 @@ static void run_text(const char *text, const struct bug *bug, struct run_result 
 }
 
 /* Find the next failing seed and return its plan, which consists of `lines`, or of random lines if
- * that is NULL. The failure's subject must start with `subject`. */
-static char *failing_plan(const struct bug *bug, const char *lines, const char *subject,
+ * that is NULL. The failure's statement must start with `statement`. */
+static char *failing_plan(const struct bug *bug, const char *lines, const char *statement,
                           uint64_t *seed, struct run_result *outcome)
 {
     for (uint64_t last = *seed + SEEDS_MAX; *seed <= last; ++*seed) {
@@ -40,11 +40,12 @@ static char *failing_plan(const struct bug *bug, const char *lines, const char *
         if (lines == NULL) text = random_plan(*seed);
         else assert_true(asprintf(&text, "cluster 3 seed %llu\n%s", U(*seed), lines) > 0);
         run_text(text, bug, outcome);
-        if (outcome->end != PLAN_DONE && strncmp(outcome->subject, subject, strlen(subject)) == 0)
+        if (outcome->end != PLAN_DONE &&
+            strncmp(outcome->statement, statement, strlen(statement)) == 0)
             return text;
         free(text);
     }
-    fail_msg("no seed fails with the subject '%s'", subject);
+    fail_msg("no seed fails with the statement '%s'", statement);
     return NULL;
 }
 
@@ -65,7 +66,7 @@ static char *shrink(const struct bug *bug, bool known, const char *text,
 /* ---- any failure ---- */
 
 static const struct failure_row {
-    const char *name, *bug, *subject, *lines;
+    const char *name, *bug, *statement, *lines;
 } failure_rows[] = {
     { "a value that cannot be read", "heartbeats-without-disk", "expect value last word",
       "load get 10/s\nwait leader\nput last word\nkill follower\nwait 300ms\n"
@@ -89,7 +90,7 @@ static void check_shrunk(const struct bug *bug, const char *text, const struct r
     run_text(text, NULL, &right);
     assert_int_equal(wrong.end, failed->end);
     assert_int_equal(violation_kind(&wrong.violation), violation_kind(&failed->violation));
-    assert_string_equal(wrong.subject, failed->subject);
+    assert_string_equal(wrong.statement, failed->statement);
     if (right.end != PLAN_DONE)
         fail_msg("the plan also fails without the bug: %s\n%s", right.failure, text);
     if (is_short && count_lines(text) > LINES_MAX)
@@ -102,7 +103,7 @@ static void shrunk_plan_fails_for_the_same_reason(void **state)
     const struct bug *bug = bug_find(row->bug);
     struct run_result failed;
     uint64_t seed = 1;
-    char *text = failing_plan(bug, row->lines, row->subject, &seed, &failed);
+    char *text = failing_plan(bug, row->lines, row->statement, &seed, &failed);
     for (int known = 0; known <= 1; known++) {
         char *smallest = shrink(bug, known != 0, text, &failed);
         /* without a correct Raft to compare with, the search can only remove faults, so the plan

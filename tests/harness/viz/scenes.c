@@ -498,7 +498,7 @@ struct model *scene_failed(void)
         add_event(model, ms, 5, TRACE_DROPPED_CUT, self, 4, 0, 0, 0, 0);
     }
     model->cluster.page.first_violation =
-        VIOLATION(STEP_FAILED, .line = 7, .subject = "expect leader within 3s",
+        VIOLATION(STEP_FAILED, .line = 7, .headline = "expect leader within 3s",
                   .detail = "no leader: 1 candidate in term 23, 1 candidate in term 24, "
                             "3 followers in term 24");
     add_event(model, 6000, 0, TRACE_PLAN_FAILED, 0, 0, 7, 0, 0, 0);

@@ -64,7 +64,7 @@ static void every_violation_has_a_text(void **state)
 {
     UNUSED(state);
     for (unsigned reason = VIOLATION_NONE + 1; reason < VIOLATION_REASON_COUNT; reason++) {
-        struct violation violation = { .reason = reason, .subject = "x", .detail = "y" };
+        struct violation violation = { .reason = reason, .headline = "x", .detail = "y" };
         struct violation_text sentence = violation_describe(&violation);
         assert_string_not_equal(sentence.text, "");
         assert_null(strpbrk(sentence.text, "{}[|]*"));

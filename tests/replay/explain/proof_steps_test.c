@@ -22,7 +22,7 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     struct proof proof = { .end = 1 };
     steps.count = 0;
     recording_set_violation(recording,
-                            &VIOLATION(STEP_FAILED, .line = 1, .subject = "wait leader"));
+                            &VIOLATION(STEP_FAILED, .line = 1, .headline = "wait leader"));
     proof_add_remedy(&steps, recording, &proof, NULL);
     assert_int_equal(steps.count, 0);
     recording_set_violation(recording, &VIOLATION(TWO_LEADERS, .peer = 1, .other = 2, .term = 2));

@@ -401,7 +401,7 @@ static void put_failure(FILE *file, const struct recording *recording)
     bool is_history = kind == FAILURE_LINEARIZABILITY;
     if (failure_is_rule(kind) && !is_history)
         out_add(&out, "%s is broken: ", failure_rule_name(kind));
-    if (is_step) out_add(&out, "line %u: %s", violation->line, violation->subject);
+    if (is_step) out_add(&out, "line %u: %s", violation->line, violation->headline);
     else out_add(&out, "%s", failure_title(kind));
 
     fprintf(file, is_step ? "<h2 data-line=%u>" : "<h2>", violation->line);
