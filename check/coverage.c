@@ -46,7 +46,7 @@ state_set coverage_withdrawn(struct coverage coverage)
     if (!(coverage.problems >> PROBLEM_LOG_WITHDRAWN & 1)) return 0;
 
     /* a lab's applied index comes from applyCh */
-    return subject_has(coverage.subject, HAS_PARTS) ? log : log | STATE_BIT(APPLIED);
+    return program_has(coverage.program, HAS_PARTS) ? log : log | STATE_BIT(APPLIED);
 }
 
 bool coverage_excuses(struct coverage coverage, enum failure_kind kind)
@@ -60,7 +60,7 @@ bool coverage_excuses(struct coverage coverage, enum failure_kind kind)
 
 state_set coverage_missing(struct coverage coverage, state_set needs)
 {
-    if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return 0;
+    if (program_has(coverage.program, SHOWS_ALL_STATE)) return 0;
 
     coverage.reported &= ~coverage_withdrawn(coverage);
     state_set missing = needs & ~coverage.reported;
@@ -71,7 +71,7 @@ state_set coverage_missing(struct coverage coverage, state_set needs)
 
 static bool is_impossible(struct coverage coverage, const struct rule *rule)
 {
-    return rule->is_impossible || !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
+    return rule->is_impossible || !program_has(coverage.program, REPORTS_EACH_CHANGE);
 }
 
 static state_set missing_for_rule(struct coverage coverage, const struct rule *rule)
@@ -105,16 +105,16 @@ state_set coverage_missing_for_all_rules(struct coverage coverage)
 
 bool coverage_is_partial(struct coverage coverage)
 {
-    return !subject_has(coverage.subject, REPORTS_EACH_CHANGE) ||
+    return !program_has(coverage.program, REPORTS_EACH_CHANGE) ||
            coverage_missing_for_all_rules(coverage) != 0 ||
            (coverage.problems & PROBLEMS_HIDING_REPORTS) != 0;
 }
 
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
-    if (subject_has(other.subject, HAS_PARTS))
-        sum->only_elects = other.only_elects && (sum->only_elects || sum->subject != other.subject);
-    sum->subject = MAX_OF(sum->subject, other.subject); /* the one that shows less */
+    if (program_has(other.program, HAS_PARTS))
+        sum->only_elects = other.only_elects && (sum->only_elects || sum->program != other.program);
+    sum->program = MAX_OF(sum->program, other.program); /* the one that shows less */
     sum->reported |= other.reported;
     sum->problems |= other.problems;
     sum->election_ms = MAX_OF(sum->election_ms, other.election_ms);
@@ -150,8 +150,8 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
 {
     struct out out = { text, COVERAGE_TEXT, 0 };
     text[0] = '\0';
-    if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return text;
-    if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE)) {
+    if (program_has(coverage.program, SHOWS_ALL_STATE)) return text;
+    if (!program_has(coverage.program, REPORTS_EACH_CHANGE)) {
         out_add(&out, "Raft's safety rules: servers are judged only by their answers and crashes");
         return text;
     }
@@ -167,7 +167,7 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
         return text;
     }
 
-    bool is_course = subject_has(coverage.subject, HAS_PARTS);
+    bool is_course = program_has(coverage.program, HAS_PARTS);
     if (name_rules(&out, coverage, LACKS_MEMBERS)) {
         out_add(&out, is_course ? ": Ringside has not found " : ": the nodes must report ");
         coverage_name_members(&out, coverage_missing_for_all_rules(coverage));
@@ -201,7 +201,7 @@ static json_t *members_json(state_set members)
 
 void coverage_to_json(struct coverage coverage, json_t *object)
 {
-    if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return;
+    if (program_has(coverage.program, SHOWS_ALL_STATE)) return;
 
     json_t *unchecked = json_array();
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
@@ -213,7 +213,7 @@ void coverage_to_json(struct coverage coverage, json_t *object)
                               json_pack("{s:s, s:s*, s:o}", "rule", failure_name(rule->kind),
                                         "part", rule->part, "needs", needs));
     }
-    if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE))
+    if (!program_has(coverage.program, REPORTS_EACH_CHANGE))
         json_object_set_new(object, "servers", json_true());
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);
@@ -236,8 +236,8 @@ void coverage_to_json(struct coverage coverage, json_t *object)
 struct coverage coverage_from_json(const json_t *object)
 {
     const json_t *names = json_object_get(object, "reported");
-    struct coverage coverage = { .subject = names != NULL ? SUBJECT_NODE : SUBJECT_OWN };
-    if (json_is_true(json_object_get(object, "servers"))) coverage.subject = SUBJECT_SERVER;
+    struct coverage coverage = { .program = names != NULL ? PROGRAM_NODE : PROGRAM_OWN };
+    if (json_is_true(json_object_get(object, "servers"))) coverage.program = PROGRAM_SERVER;
 
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));

@@ -9,12 +9,12 @@
 #include "base/events/failure.h"
 #include "base/events/node_problem.h"
 #include "base/events/state_member.h"
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "base/text.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {
-    enum subject_kind subject;
+    enum program_kind program;
     state_set reported;   /* a STATE_BIT for each member that a node has reported or declared */
     uint32_t problems;    /* a bit for each enum node_problem that did not end the run */
     uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
@@ -40,7 +40,7 @@ static inline bool coverage_has(struct coverage coverage, state_set needs)
 /* Return the members that show which peer leads. A server's status needs no term. */
 static inline state_set coverage_leader_members(struct coverage coverage)
 {
-    bool needs_term = subject_has(coverage.subject, REPORTS_EACH_CHANGE);
+    bool needs_term = program_has(coverage.program, REPORTS_EACH_CHANGE);
     return STATE_BIT(ROLE) | (needs_term ? STATE_BIT(TERM) : 0);
 }
 /* Return the members that would enable more safety rules. A leader's indexes for its followers
@@ -69,7 +69,7 @@ struct coverage coverage_from_json(const struct json_t *object);
 /* Return true if users' nodes have declared that half of an even cluster suffices to commit. */
 static inline bool coverage_has_half_commits(struct coverage coverage)
 {
-    return !subject_has(coverage.subject, SHOWS_ALL_STATE) &&
+    return !program_has(coverage.program, SHOWS_ALL_STATE) &&
            (coverage.reported & STATE_BIT(HALF_COMMITS)) != 0;
 }
 

@@ -104,7 +104,7 @@ static struct grading begin_grading(struct grade *grade)
                                xcalloc(count, sizeof(*grading.cases)) };
     for (int i = 0; i < GRADE_PARTS; i++) {
         grading.runner.parts[i] = grade->options.shared;
-        grading.runner.parts[i].subject.part = (char)('A' + i);
+        grading.runner.parts[i].program.part = (char)('A' + i);
     }
     return grading;
 }
@@ -112,26 +112,26 @@ static struct grading begin_grading(struct grade *grade)
 static void end_grading(struct grading *grading)
 {
     struct grade *grade = grading->grade;
-    junit_write_suite(grade->junit, grade->options.shared.subject.source, &grading->summary,
+    junit_write_suite(grade->junit, grade->options.shared.program.source, &grading->summary,
                       grading->cases);
     summary_free(&grading->summary);
     free(grading->cases);
 }
 
 /* Run the tests with the given program, or with the command of --node if that is NULL. */
-static err_t grade_program(struct grade *grade, const char *program)
+static err_t grade_program(struct grade *grade, const char *executable)
 {
     struct grading grading = begin_grading(grade);
     struct shared_options *parts = grading.runner.parts;
     char *commands[GRADE_PARTS] = { 0 };
-    for (int i = 0; i < GRADE_PARTS && program != NULL; i++)
-        parts[i].subject.command = commands[i] = shared_options_go_command(&parts[i], program);
+    for (int i = 0; i < GRADE_PARTS && executable != NULL; i++)
+        parts[i].program.command = commands[i] = shared_options_go_command(&parts[i], executable);
 
     struct jail jail = grade->jail; /* a copy, so that no submission can read another's program */
     for (size_t i = 0; i < jail.readable_count; i++) jail.readable[i] = xstrdup(jail.readable[i]);
     grade->report.jail = grading.runner.jail = grade->no_sandbox ? NULL : &jail;
 
-    err_t err = grade->no_sandbox ? ERR_OK : jail_allow_command(&jail, parts->subject.command);
+    err_t err = grade->no_sandbox ? ERR_OK : jail_allow_command(&jail, parts->program.command);
     if (err == ERR_OK) err = run_jobs(&grading);
 
     grade->report.jail = NULL;
@@ -143,7 +143,7 @@ static err_t grade_program(struct grade *grade, const char *program)
 
 static err_t grade_node(struct grade *grade)
 {
-    err_t err = child_check_path(grade->options.shared.subject.command);
+    err_t err = child_check_path(grade->options.shared.program.command);
     return err == ERR_OK ? grade_program(grade, NULL) : err;
 }
 
@@ -154,9 +154,9 @@ static err_t grade_folder(struct grade *grade)
     source.is_untrusted = !grade->no_sandbox;
     grade_report_select(&grade->report, source.directory);
 
-    char program[PATH_MAX];
-    err_t err = go_build(&source, program);
-    if (err != ERR_INPUT) return err == ERR_OK ? grade_program(grade, program) : err;
+    char executable[PATH_MAX];
+    err_t err = go_build(&source, executable);
+    if (err != ERR_INPUT) return err == ERR_OK ? grade_program(grade, executable) : err;
 
     struct grading grading = begin_grading(grade);
     for (size_t i = 0; i < grade->suite.count; i++)
@@ -171,7 +171,7 @@ static err_t grade_folders(struct grade *grade, const struct path_list *folders)
     err_t err = ERR_OK;
     grade->report.is_summary = folders->count > 1;
     for (size_t i = 0; i < folders->count && err == ERR_OK; i++) {
-        grade->options.shared.subject.source = folders->paths[i];
+        grade->options.shared.program.source = folders->paths[i];
         err = grade_folder(grade);
     }
     return err;
@@ -179,7 +179,7 @@ static err_t grade_folders(struct grade *grade, const struct path_list *folders)
 
 static err_t grade_submissions(struct grade *grade)
 {
-    grade->report.subject = &grade->options.shared.subject;
+    grade->report.program = &grade->options.shared.program;
     grade->report.tap = tap_open(stdout, false);
     grade->report.has_sandbox = !grade->no_sandbox;
     if (!grade->no_sandbox &&
@@ -216,9 +216,9 @@ static bool is_folder(const char *path)
 static err_t take_arguments(struct grade *grade, char **arguments, size_t count)
 {
     struct shared_options *shared = &grade->options.shared;
-    if (grade->labs.count > 0) shared_options_choose(shared, SUBJECT_COURSE, grade->labs.paths[0]);
+    if (grade->labs.count > 0) shared_options_choose(shared, PROGRAM_COURSE, grade->labs.paths[0]);
     if (grade->adapters.count > 0)
-        shared_options_choose(shared, SUBJECT_GO, grade->adapters.paths[0]);
+        shared_options_choose(shared, PROGRAM_GO, grade->adapters.paths[0]);
     if (shared->chosen_kinds == 0)
         return err_set(ERR_INPUT, "expected --course DIR, --go DIR or --node COMMAND");
 
@@ -234,7 +234,7 @@ static err_t choose_tests(struct grade *grade)
 {
     const struct plan_files *plans = &grade->plans;
     struct grade_suite *suite = &grade->suite;
-    char part = grade->options.shared.subject.part;
+    char part = grade->options.shared.program.part;
     if (part == 0) part = 'D';
 
     err_t err = ERR_OK;

@@ -25,7 +25,7 @@ static err_t check_options(struct test_options *options, const char *name, size_
 static int run(struct test_options *options, const char *name, char **arguments, size_t count)
 {
     struct shared_options *shared = &options->shared;
-    struct plan_files files = { .subject = shared->subject.kind };
+    struct plan_files files = { .program = shared->program.kind };
     err_t err = suite_begin(options);
     if (err == ERR_OK) err = plan_files_add(&files, arguments, count);
     if (err == ERR_OK) err = check_options(options, name, files.count);

@@ -22,10 +22,10 @@ static err_t check_debugger(struct command_line *line)
 {
     struct test_options *options = &line->options;
     struct debugger *debugger = &options->debugger;
-    enum subject_kind subject = options->shared.subject.kind;
+    enum program_kind program = options->shared.program.kind;
     if (!debugger->is_wanted) return ERR_OK;
 
-    if (!subject_has(subject, RUNS_PROGRAM) || line->should_merge)
+    if (!program_has(program, RUNS_PROGRAM) || line->should_merge)
         return err_set(ERR_INPUT, "--debug requires --node, --course or --go");
     if ((debugger->peer == PEER_NONE) != (line->tests != NULL))
         return err_set(ERR_INPUT, "--debug expects TIME with --tests, and otherwise PEER@TIME");
@@ -37,7 +37,7 @@ static err_t check_debugger(struct command_line *line)
     if (options->junit_path != NULL) file = "--junit";
     if (file != NULL) return err_set(ERR_INPUT, "--debug cannot be combined with %s", file);
 
-    debugger->is_for_go = options->shared.is_for_debugger = subject_has(subject, IS_BUILT);
+    debugger->is_for_go = options->shared.is_for_debugger = program_has(program, IS_BUILT);
     return debugger_check(debugger);
 }
 
@@ -50,7 +50,7 @@ static const char *plan_argument(const struct command_line *line)
     if (line->should_merge) return "--merge";
     if (line->argument_count > 0) return "a plan";
     if (options->shows_plans) return "--show";
-    if (options->shared.subject.part != 0) return "--part";
+    if (options->shared.program.part != 0) return "--part";
     if (options->shared.log_path != NULL) return "--log";
     return options->shared.history_path != NULL ? "--history" : NULL;
 }
@@ -60,7 +60,7 @@ static err_t check_tests(struct command_line *line)
     const char *argument = plan_argument(line);
     if (argument != NULL) return err_set(ERR_INPUT, "--tests cannot be combined with %s", argument);
     if (shared_options_check_node(&line->options.shared) != ERR_OK) return ERR_INPUT;
-    if (!subject_has(line->options.shared.subject.kind, HAS_PARTS) || !line->options.has_seeds)
+    if (!program_has(line->options.shared.program.kind, HAS_PARTS) || !line->options.has_seeds)
         return err_set(ERR_INPUT, "--tests requires --course and --seeds, for example: ringside "
                                   "sim --course . --tests 3A --seeds 1..100");
 
@@ -119,7 +119,7 @@ static err_t check_options(struct test_options *options, size_t plans)
     if (plans == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
-    if (options->shared.subject.command != NULL && options->shared.bug != NULL)
+    if (options->shared.program.command != NULL && options->shared.bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
     if (options->debugger.is_wanted && plans > 1)
         return err_set(ERR_INPUT, "--debug requires a single plan");
@@ -133,7 +133,7 @@ static err_t check_declarations(const struct plan_files *files, struct virtual_n
 {
     for (size_t i = 0; i < files->count; i++) {
         const struct plan *plan = &files->plans[i];
-        struct coverage coverage = { .subject = SUBJECT_NODE };
+        struct coverage coverage = { .program = PROGRAM_NODE };
         if (plan_check_support(files->paths[i], plan, coverage, true) == ERR_OK) continue;
         if (!runner_probe_start(nodes, plan, &coverage)) continue; /* the run will say why */
 
@@ -143,14 +143,14 @@ static err_t check_declarations(const struct plan_files *files, struct virtual_n
     return ERR_OK;
 }
 
-/* Leave *nodes at NULL if the subject is not a program. */
-static err_t open_nodes(const struct subject *subject, const struct plan_files *files,
+/* Leave *nodes at NULL for Ringside's own Raft, whose peers are not separate programs. */
+static err_t open_nodes(const struct program_under_test *program, const struct plan_files *files,
                         struct virtual_nodes **nodes)
 {
-    if (!subject_has(subject->kind, RUNS_PROGRAM)) return ERR_OK;
+    if (!program_has(program->kind, RUNS_PROGRAM)) return ERR_OK;
 
     err_t err = virtual_nodes_open(
-        (struct virtual_program){ subject->command, .subject = subject->kind }, nodes);
+        (struct virtual_program){ program->command, .kind = program->kind }, nodes);
     return err == ERR_OK ? check_declarations(files, *nodes) : err;
 }
 
@@ -158,7 +158,7 @@ static int run_plans(struct command_line *line)
 {
     struct test_options *options = &line->options;
     struct shared_options *shared = &options->shared;
-    struct plan_files files = { .subject = shared->subject.kind, .is_virtual = true };
+    struct plan_files files = { .program = shared->program.kind, .is_virtual = true };
     err_t err = plan_files_add(&files, line->arguments, line->argument_count);
     if (err == ERR_OK) err = check_options(options, files.count);
     if (err == ERR_OK) err = plan_files_load(&files, options->has_seed ? &options->seed : NULL);
@@ -166,7 +166,7 @@ static int run_plans(struct command_line *line)
     struct virtual_nodes *nodes = NULL;
     interrupt_catch();
     if (err == ERR_OK) err = shared_options_build_node(shared);
-    if (err == ERR_OK) err = open_nodes(&shared->subject, &files, &nodes);
+    if (err == ERR_OK) err = open_nodes(&shared->program, &files, &nodes);
     if (err == ERR_OK && !options->has_seeds) /* a range opens it only for a failure */
         err = event_log_open(shared->log_path, false, &shared->log);
     int code = err == ERR_OK ? sim_mode_run(options, nodes, &files) : subcommand_fail("sim");

@@ -68,8 +68,8 @@ static err_t override_preset(struct up *up)
         return err_set(ERR_INPUT, "the bug %s cannot act without --%s", bug->name, missing);
 
     const struct cluster_config *cluster = &up->config.cluster;
-    if (!subject_has(up->shared.subject.kind, OBEYS_SETTINGS) &&
-        node_restrictions_check_settings(&cluster->settings, up->shared.subject.kind) != ERR_OK)
+    if (!program_has(up->shared.program.kind, OBEYS_SETTINGS) &&
+        node_restrictions_check_settings(&cluster->settings, up->shared.program.kind) != ERR_OK)
         return ERR_INPUT;
     return settings_check(&cluster->settings, cluster->slots);
 }
@@ -214,7 +214,7 @@ static int run(struct up *up)
     if (err == ERR_OK) err = override_preset(up);
     if (err == ERR_OK && !up->is_headless) err = terminal_check();
     if (err == ERR_OK) err = shared_options_build_node(&up->shared);
-    config->cluster.subject = up->shared.subject;
+    config->cluster.program = up->shared.program;
     if (err == ERR_OK) err = open_log(up);
     if (err == ERR_OK) err = supervisor_open(config, &supervisor);
     if (err == ERR_OK) err = open_recorder(up, &supervisor);

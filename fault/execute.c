@@ -296,7 +296,7 @@ err_t execute_prepare_change(const struct execute_target *target, const struct c
     target->driver->view(target->state, &view);
     err = change_order_prepare(command, &view, target->links, target->rng, order);
     /* a user's node does not report when it accepts a request */
-    if (err == ERR_OK && !subject_has(view.subject, SHOWS_ALL_STATE))
+    if (err == ERR_OK && !program_has(view.program, SHOWS_ALL_STATE))
         trace_injected(target, command);
     return err;
 }

@@ -89,9 +89,9 @@ static err_t check_declarations(const struct command *command, struct coverage c
 {
     char names[64];
     state_set missing = coverage_missing(coverage, needed_declarations(command));
-    if (missing != 0 && subject_has(coverage.subject, SENDS_PACKETS))
+    if (missing != 0 && program_has(coverage.program, SENDS_PACKETS))
         return err_set(ERR_INPUT, "%s (docs/server-scripts.md)", serve_reason(missing));
-    if (missing != 0 && subject_has(coverage.subject, HAS_PARTS))
+    if (missing != 0 && program_has(coverage.program, HAS_PARTS))
         return err_set(ERR_INPUT, "the course's Raft does not have this feature");
 
     coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);
@@ -110,7 +110,7 @@ static err_t check_declarations(const struct command *command, struct coverage c
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual)
 {
-    if (subject_has(coverage.subject, USES_STORE) && command->work != WORK_ANY)
+    if (program_has(coverage.program, USES_STORE) && command->work != WORK_ANY)
         return err_set(
             ERR_INPUT,
             "`for` needs a --node that defers work; Ringside's Raft waits for each write");
@@ -123,7 +123,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         return err_set(ERR_INPUT,
                        "a burst needs real time; in the simulator, use a rate and `wait`");
 
-    if (!subject_has(coverage.subject, RUNS_PROGRAM)) return ERR_OK;
+    if (!program_has(coverage.program, RUNS_PROGRAM)) return ERR_OK;
 
     const char *reason = reasons[command->verb];
     if (reason == NULL && !is_virtual) reason = clock_reason(command);
@@ -135,21 +135,21 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
     if (command->verb == VERB_ELECTABLE && !coverage_has(coverage, STATE_BIT(LOG)))
         reason = "Ringside cannot see the peers' logs";
-    if (subject_has(coverage.subject, SENDS_PACKETS) && server_reason(command) != NULL)
+    if (program_has(coverage.program, SENDS_PACKETS) && server_reason(command) != NULL)
         reason = server_reason(command);
     if (reason == NULL) return check_declarations(command, coverage);
     return err_set(ERR_INPUT, "this command does not work with --%s: %s",
-                   subject_rows[coverage.subject].option, reason);
+                   program_rows[coverage.program].option, reason);
 }
 
-err_t node_restrictions_check_settings(const struct settings *settings, enum subject_kind subject)
+err_t node_restrictions_check_settings(const struct settings *settings, enum program_kind program)
 {
     const struct features *features = &settings->features;
     if (features->pre_vote || features->check_quorum || features->reads != READS_LOG)
         return err_set(ERR_INPUT,
                        "pre-vote, check-quorum, reads and the preset production do not "
                        "work with --%s: nodes choose their own features",
-                       subject_rows[subject].option);
+                       program_rows[program].option);
 
     struct settings preset = preset_settings(settings->preset);
     bool has_preset_timers = settings->election_min_ns == preset.election_min_ns &&
@@ -158,5 +158,5 @@ err_t node_restrictions_check_settings(const struct settings *settings, enum sub
     if (has_preset_timers) return ERR_OK;
     return err_set(ERR_INPUT,
                    "election and heartbeat do not work with --%s: nodes have their own timers",
-                   subject_rows[subject].option);
+                   program_rows[program].option);
 }

@@ -13,6 +13,6 @@
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual);
 /* Return ERR_INPUT for settings that only Ringside's own peers would obey. */
-err_t node_restrictions_check_settings(const struct settings *settings, enum subject_kind subject);
+err_t node_restrictions_check_settings(const struct settings *settings, enum program_kind program);
 
 #endif

@@ -5,8 +5,8 @@
 #define FAULT_SELECTOR_H
 
 #include "base/raft/configuration.h"
+#include "base/raft/program.h"
 #include "base/raft/raft_types.h"
-#include "base/raft/subject.h"
 #include "base/rng.h"
 #include "fault/line_parser.h"
 
@@ -56,7 +56,7 @@ struct cluster_view {
     struct configuration configuration;
     uint32_t leader; /* the live leader with the highest term, or 0 if there is none */
     uint32_t actor;  /* see struct event_watch */
-    enum subject_kind subject;
+    enum program_kind program;
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;

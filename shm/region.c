@@ -337,11 +337,11 @@ const struct region_config *region_config(const struct region *region)
     return &region->config;
 }
 
-enum subject_kind region_subject(const struct region *region)
+enum program_kind region_program(const struct region *region)
 {
-    if (region->config.sends_packets) return SUBJECT_SERVER;
-    if (region->config.is_course) return SUBJECT_COURSE;
-    return region->config.node_files[0] != '\0' ? SUBJECT_NODE : SUBJECT_OWN;
+    if (region->config.sends_packets) return PROGRAM_SERVER;
+    if (region->config.is_course) return PROGRAM_COURSE;
+    return region->config.node_files[0] != '\0' ? PROGRAM_NODE : PROGRAM_OWN;
 }
 
 uint32_t region_used_slots(const struct region *region)

@@ -14,8 +14,8 @@
 #define SHM_REGION_H
 
 #include "base/err.h"
+#include "base/raft/program.h"
 #include "base/raft/settings.h"
-#include "base/raft/subject.h"
 #include "shm/clock.h"
 #include "shm/cluster_page.h"
 #include "shm/control_page.h"
@@ -46,7 +46,7 @@ struct region_config {
     /* directory for the files of a user's nodes, such as peer-2/log, which contains peer 2's
      * stderr. Empty if the peers are Ringside's own */
     char node_files[256];
-    uint32_t sends_packets; /* 1 if the subject has SENDS_PACKETS, otherwise 0 */
+    uint32_t sends_packets; /* 1 if the program has SENDS_PACKETS, otherwise 0 */
     uint32_t is_course;     /* the same for HAS_PARTS */
 };
 struct region; /* a process's own mapping of the shared memory */
@@ -64,8 +64,8 @@ void region_close(struct region *region);
 int region_fd(const struct region *region);
 
 const struct region_config *region_config(const struct region *region);
-/* Return what the peers run. An adapter counts as SUBJECT_NODE. */
-enum subject_kind region_subject(const struct region *region);
+/* Return what the peers run. An adapter counts as PROGRAM_NODE. */
+enum program_kind region_program(const struct region *region);
 /* Return the number of slots, without the spares that are still unused. */
 uint32_t region_used_slots(const struct region *region);
 uint32_t region_endpoint_count(const struct region *region);

@@ -8,7 +8,7 @@
 
 #include "base/events/state_member.h"
 #include "base/hash_table.h"
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "base/text.h"
 #include "check/safety/quorum.h"
 #include "check/safety/safety.h"
@@ -87,7 +87,7 @@ struct observed_quorum {
 
 struct safety {
     struct safety_rules rules;
-    enum subject_kind subject; /* as far as the events show it */
+    enum program_kind program; /* as far as the events show it */
     state_set reported;        /* see struct coverage */
     bool has_half_commits;
     peer_set unpowered;         /* the peers that have lost power since they last stored anything */

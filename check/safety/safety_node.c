@@ -14,8 +14,8 @@ void adopt_declared_rules(struct safety *safety, const struct trace_event *event
     bool lists_members = event->kind == TRACE_STARTED || event->kind == TRACE_REPORTS_MORE;
     if (!lists_members || event->unreported == 0) return;
 
-    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = ~event->unreported };
-    safety->subject = coverage.subject;
+    struct coverage coverage = { .program = PROGRAM_NODE, .reported = ~event->unreported };
+    safety->program = coverage.program;
     safety->reported |= coverage.reported;
     safety->has_half_commits |= coverage_has_half_commits(coverage);
     safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);
@@ -88,7 +88,7 @@ static void explain_shorter_log(const struct safety *safety, struct violation *v
 
 void safety_name_declaration(const struct safety *safety, struct violation *violation)
 {
-    if (subject_has(safety->subject, SHOWS_ALL_STATE) || safety->rules.are_fixed) return;
+    if (program_has(safety->program, SHOWS_ALL_STATE) || safety->rules.are_fixed) return;
 
     switch (violation->reason) {
     case VIOLATION_TOO_FEW_VOTES:

@@ -39,7 +39,7 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
     struct violation violation = { .reason = reason, .peer = event->self };
     if (is_commit) violation.index = event->index;
     else violation.term = event->term;
-    bool is_inferred = !subject_has(safety->subject, SHOWS_ALL_STATE) &&
+    bool is_inferred = !program_has(safety->program, SHOWS_ALL_STATE) &&
                        reason != VIOLATION_TOO_FEW_PRE_VOTES; /* (Y6) */
     bool lacks_own_copy =
         event->kind == TRACE_COMMITTED && (event->extra & COMMIT_NOT_DURABLE) != 0;
@@ -106,7 +106,7 @@ static bool may_be_candidate(const struct safety *safety, uint32_t id)
 
     /* a user's node reports only the latest configuration in its log */
     bool knows_previous =
-        safety->peers[id].has_all_events && subject_has(safety->subject, SHOWS_ALL_STATE);
+        safety->peers[id].has_all_events && program_has(safety->program, SHOWS_ALL_STATE);
     if (!knows_previous) return latest.index > commit_index_of(safety, id);
 
     bool was_voter = peer_in(configuration_voters(&quorum->previous), id);

@@ -35,7 +35,7 @@ static struct finding early_timeouts(const struct cluster_facts *facts, uint32_t
                                      uint32_t id)
 {
     struct finding clock = clock_fault(facts, id, FINDING_FAST_CLOCK);
-    if (clock.kind == FINDING_NONE || !subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+    if (clock.kind == FINDING_NONE || !program_has(facts->coverage.program, OBEYS_SETTINGS))
         return clock;
 
     uint64_t timeout_ns = facts->settings.election_min_ns / facts->peer[id].clock_rate_ppm * PPM;

@@ -222,7 +222,7 @@ static struct finding follower_obstacle(const struct diagnosis *diagnosis, uint3
     const struct question *question = &diagnosis->question;
     struct finding obstacle = append_obstacle(diagnosis, leader, id);
     if (finding_blocks(obstacle.kind)) return obstacle;
-    if (!subject_has(diagnosis->facts.coverage.subject, OBEYS_SETTINGS)) return FINDING(NONE, id);
+    if (!program_has(diagnosis->facts.coverage.program, OBEYS_SETTINGS)) return FINDING(NONE, id);
     if (question->promotes) return round_obstacle(diagnosis, id);
 
     /* Ringside's leader waits an election timeout for a poll or a transfer */
@@ -422,7 +422,7 @@ static bool do_leaders_change(const struct diagnosis *diagnosis)
 static bool are_all_waiting(const struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
-    if (facts->evidence == NULL || !subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+    if (facts->evidence == NULL || !program_has(facts->coverage.program, OBEYS_SETTINGS))
         return false;
 
     for (uint32_t id = 1; id <= facts->slots; id++) {
@@ -529,7 +529,7 @@ void cause_same_timers(struct diagnosis *diagnosis)
     peer_set rivals = possible_successors(diagnosis);
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         if (!role_is_campaigning(diagnosis->facts.peer[id].role)) rivals &= ~peer_bit(id);
-    if (peer_count(rivals) < 2 || !subject_has(diagnosis->facts.coverage.subject, OBEYS_SETTINGS))
+    if (peer_count(rivals) < 2 || !program_has(diagnosis->facts.coverage.program, OBEYS_SETTINGS))
         return;
 
     /* a candidate wins if its request arrives before its rival's timer expires */

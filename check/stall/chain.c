@@ -630,7 +630,7 @@ static bool concerns(const struct chain_step *step, const struct pair *pair, pee
     /* a robust step is judged by many messages, so a few late or lost ones do not matter */
     struct finding fault = timing_obstacle(pair->diagnosis, pair->actor, pair->id);
     bool is_delayed = fault.kind == FINDING_DELAYED && fault.duration_ns < pair->patience_ns;
-    bool is_usual = subject_has(facts->coverage.subject, RUNS_PROGRAM) &&
+    bool is_usual = program_has(facts->coverage.program, RUNS_PROGRAM) &&
                     fault.kind == FINDING_LOSSY &&
                     facts->rule(facts->links, pair->actor, pair->id)->unreliable != UNRELIABLE_OFF;
     if ((is_delayed || is_usual) && (step->traits & IS_ROBUST) != 0) return true;

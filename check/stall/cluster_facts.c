@@ -25,7 +25,7 @@ uint64_t facts_term_at(const struct peer_facts *peer, uint64_t index)
 
 uint64_t facts_election_ns(const struct cluster_facts *facts)
 {
-    if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+    if (!program_has(facts->coverage.program, OBEYS_SETTINGS))
         return facts->coverage.election_ms * NS_PER_MS;
     return facts->settings.election_max_ns;
 }
@@ -63,7 +63,7 @@ struct finding facts_clock(const struct cluster_facts *facts, uint32_t id)
 /* A node is told its first voters, but a server chooses them itself. */
 bool facts_knows_voters(const struct cluster_facts *facts)
 {
-    return subject_has(facts->coverage.subject, REPORTS_EACH_CHANGE) ||
+    return program_has(facts->coverage.program, REPORTS_EACH_CHANGE) ||
            coverage_has(facts->coverage, STATE_BIT(VOTERS));
 }
 
@@ -179,7 +179,7 @@ static bool is_stopped_by_disk(const struct cluster_facts *facts, uint32_t id)
 {
     const struct peer_facts *peer = &facts->peer[id];
     bool sees_errors =
-        facts->evidence != NULL && subject_has(facts->coverage.subject, REPORTS_EACH_CHANGE);
+        facts->evidence != NULL && program_has(facts->coverage.program, REPORTS_EACH_CHANGE);
     if (!peer->has_failed_disk) return false;
     return peer->awaits_disk || !sees_errors || facts->evidence->peer[id].has_disk_error;
 }

@@ -76,7 +76,7 @@ static bool may_apply(const struct diagnosis *diagnosis, const struct cause *cau
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     bool sees_raft =
-        facts->evidence != NULL && subject_has(facts->coverage.subject, REPORTS_EACH_CHANGE);
+        facts->evidence != NULL && program_has(facts->coverage.program, REPORTS_EACH_CHANGE);
     if ((cause->traits & NEEDS_EVIDENCE) != 0 && !sees_raft) return false;
     if ((cause->traits & NEEDS_DELAY) != 0 && !is_overdue(diagnosis)) return false;
     if ((cause->traits & UNLESS_STUCK) != 0 && diagnosis->stuck != PEER_NONE) return false;

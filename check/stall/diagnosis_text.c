@@ -176,7 +176,7 @@ static void add_last_error(struct diagnosis_text *text, const struct diagnosis *
 static void add_lack_of_retries(struct diagnosis_text *text, const struct diagnosis *diagnosis)
 {
     struct coverage coverage = diagnosis->facts.coverage;
-    if (coverage.subject != SUBJECT_NODE || coverage_has(coverage, STATE_BIT(RETRIES))) return;
+    if (coverage.program != PROGRAM_NODE || coverage_has(coverage, STATE_BIT(RETRIES))) return;
 
     for (uint32_t i = 0; i < diagnosis->count; i++) {
         if (diagnosis->findings[i].kind != FINDING_CLIENTS_CUT_OFF) continue;

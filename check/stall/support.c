@@ -43,7 +43,7 @@ struct finding vote_obstacle(const struct diagnosis *diagnosis, uint32_t candida
     /* Ringside's candidates store their own vote before they ask, while their timer runs */
     struct time_limit limit = facts_election_limit(facts, candidate);
     uint64_t vote_ns = facts->peer[candidate].slow_disk_ns + facts_reply_ns(facts, candidate, id);
-    if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS) || limit.ns == 0 ||
+    if (!program_has(facts->coverage.program, OBEYS_SETTINGS) || limit.ns == 0 ||
         vote_ns <= limit.ns)
         return fault;
     return FINDING(LATE_VOTE, id, .other = candidate, .duration_ns = vote_ns, .limit = limit);
@@ -77,7 +77,7 @@ struct finding append_obstacle(const struct diagnosis *diagnosis, uint32_t leade
     struct finding late = timing_obstacle(diagnosis, id, id);
     bool must_be_heard = id == leader || facts->settings.features.check_quorum;
     if (finding_blocks(late.kind) && must_be_heard &&
-        subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+        program_has(facts->coverage.program, OBEYS_SETTINGS))
         return late;
 
     bool needs_snapshot = facts->peer[id].last_index + 1 < facts->peer[leader].first_index;
@@ -228,7 +228,7 @@ static uint64_t tolerance_ns(const struct diagnosis *diagnosis, uint32_t asker)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     uint64_t limit_ns = facts_election_ns(facts) / 2, wait_ns = diagnosis->question.wait.ns;
-    if (subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+    if (program_has(facts->coverage.program, OBEYS_SETTINGS))
         limit_ns = facts->settings.election_min_ns;
     if (limit_ns == 0) limit_ns = USUAL_ELECTION_NS;
 

@@ -135,11 +135,11 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm)
 
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 {
-    bool is_server = subject_has(cluster->config.subject.kind, SENDS_PACKETS);
+    bool is_server = program_has(cluster->config.program.kind, SENDS_PACKETS);
     struct status_page newest = { 0 };
     *view = (struct cluster_view){ .slots = cluster->peers,
                                    .actor = cluster->watch.actor,
-                                   .subject = cluster->config.subject.kind };
+                                   .program = cluster->config.program.kind };
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;
         if (!cluster_peer_is_alive(cluster, id)) continue;
@@ -163,7 +163,7 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 
 err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct disk *disk)
 {
-    if (!subject_has(cluster->config.subject.kind, USES_STORE))
+    if (!program_has(cluster->config.program.kind, USES_STORE))
         return err_set(ERR_INPUT, "the logs of users' nodes cannot be read");
     struct store_config config = cluster->stores.peer[peer];
     config.read_only = true;
@@ -175,7 +175,7 @@ err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct dis
 static err_t create_region(struct cluster *cluster)
 {
     const struct cluster_config *config = &cluster->config;
-    uint32_t spares = subject_has(config->subject.kind, STARTS_SPARES)
+    uint32_t spares = program_has(config->program.kind, STARTS_SPARES)
                           ? MIN_OF(config->spares, PEER_MAX - cluster->peers)
                           : 0;
     struct region_config region = {
@@ -185,12 +185,12 @@ static err_t create_region(struct cluster *cluster)
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
         .settings = config->settings,
-        .sends_packets = subject_has(config->subject.kind, SENDS_PACKETS),
-        .is_course = subject_has(config->subject.kind, HAS_PARTS),
+        .sends_packets = program_has(config->program.kind, SENDS_PACKETS),
+        .is_course = program_has(config->program.kind, HAS_PARTS),
     };
     snprintf(region.name, sizeof(region.name), "%s", config->name);
     snprintf(region.bug, sizeof(region.bug), "%s", config->bug != NULL ? config->bug->name : "");
-    if (subject_has(config->subject.kind, RUNS_PROGRAM))
+    if (program_has(config->program.kind, RUNS_PROGRAM))
         snprintf(region.node_files, sizeof(region.node_files), "%s", cluster->node_files.root);
     err_t err = region_create(&region, &cluster->region);
     if (err != ERR_OK) return err;
@@ -379,7 +379,7 @@ static err_t open_data(struct cluster *cluster)
     struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size,
                                  config->accepts_data_loss };
     /* users' nodes create their own data files */
-    err_t err = subject_has(config->subject.kind, USES_STORE)
+    err_t err = program_has(config->program.kind, USES_STORE)
                     ? peer_stores_open(&cluster->stores, &size, config->data_dir,
                                        config->scratch_dir, config->durable)
                     : node_files_open(config->data_dir, config->slots, &cluster->node_files);
@@ -408,12 +408,12 @@ static err_t store_given_peer(const struct store_config *store, const struct giv
 
 err_t cluster_start(const struct cluster_config *config, struct cluster **started)
 {
-    if (!subject_has(config->subject.kind, OBEYS_SETTINGS) && config->bug != NULL)
+    if (!program_has(config->program.kind, OBEYS_SETTINGS) && config->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
-    if (config->given != NULL) CHECK(subject_has(config->subject.kind, USES_STORE));
+    if (config->given != NULL) CHECK(program_has(config->program.kind, USES_STORE));
     if (config->given != NULL) CHECK(config->data_dir == NULL);
     if (config->survivor != PEER_NONE) {
-        if (config->data_dir == NULL || !subject_has(config->subject.kind, USES_STORE))
+        if (config->data_dir == NULL || !program_has(config->program.kind, USES_STORE))
             return err_set(ERR_INPUT,
                            "--force-new-cluster needs --data DIR and Ringside's own Raft");
         if (forced_cluster_check(config->data_dir, config->survivor) != ERR_OK) return ERR_INPUT;
@@ -436,25 +436,25 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
         err = store_given_peer(&cluster->stores.peer[id], &config->given->peer[id]);
     if (err == ERR_OK && config->survivor != PEER_NONE)
         err = forced_cluster_create(&cluster->stores, config->survivor, config->accepts_data_loss);
-    if (err == ERR_OK && subject_has(config->subject.kind, SENDS_PACKETS)) {
+    if (err == ERR_OK && program_has(config->program.kind, SENDS_PACKETS)) {
         start_clock(cluster); /* servers need their links in order to start */
         err = cluster_prepare_servers(cluster);
     }
     for (uint32_t id = 1; err == ERR_OK && id <= cluster->peers; id++)
         err = cluster_fork_peer(cluster, id);
     if (err == ERR_OK)
-        err = subject_has(config->subject.kind, SENDS_PACKETS) ? wait_for_servers(cluster)
+        err = program_has(config->program.kind, SENDS_PACKETS) ? wait_for_servers(cluster)
                                                                : wait_for_start(cluster);
     if (err != ERR_OK) {
         cluster_stop(cluster);
         return err;
     }
-    if (subject_has(config->subject.kind, USES_STORE)) {
+    if (program_has(config->program.kind, USES_STORE)) {
         peer_stores_mark(&cluster->stores);
         stop_removed_peers(cluster);
     }
 
-    if (!subject_has(config->subject.kind, SENDS_PACKETS)) start_clock(cluster);
+    if (!program_has(config->program.kind, SENDS_PACKETS)) start_clock(cluster);
     *started = cluster;
     return ERR_OK;
 }
@@ -506,7 +506,7 @@ err_t cluster_add_peers(struct cluster *cluster, uint32_t count)
 void cluster_stop(struct cluster *cluster)
 {
     cluster_kill_all(cluster);
-    if (subject_has(cluster->config.subject.kind, USES_STORE)) {
+    if (program_has(cluster->config.program.kind, USES_STORE)) {
         if (cluster->clock_started_ns != 0) peer_stores_mark(&cluster->stores);
         peer_stores_close(&cluster->stores);
     }

@@ -13,7 +13,7 @@
 #define CLUSTER_LIVE_CLUSTER_H
 
 #include "base/raft/preset.h"
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "base/rng.h"
 #include "cluster/live/peer_stores.h"
 #include "fault/command.h"
@@ -52,7 +52,7 @@ struct cluster_config {
     bool defers_stderr;
     bool hides_stderr;     /* never print it, because the verdict quotes why a peer has ended */
     const struct bug *bug; /* the bug to inject into all peers (node/bugs/bug.h), or NULL */
-    struct subject subject;
+    struct program_under_test program;
     const struct jail *jail; /* the sandbox for users' nodes, or NULL */
 };
 
@@ -73,7 +73,7 @@ struct cluster {
     struct cluster_config config;
     uint32_t peers; /* peers 1..peers have been started; the other slots are spares */
     struct region *region;
-    /* files of users' nodes; used only if the subject has RUNS_PROGRAM */
+    /* files of users' nodes; used only if the program has RUNS_PROGRAM */
     struct node_files node_files;
     struct child packet_switch; /* only for servers */
     int switch_socket;          /* for packet_switch_join(), or -1 */

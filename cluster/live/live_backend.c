@@ -345,7 +345,7 @@ static void note_problem(struct live_backend *live, const struct trace_event *ev
 {
     if (live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
     if (event->extra != PROBLEM_BAD_REPORT || get_violation(live) != NULL) return;
-    if (!subject_has(live->supervisor->cluster->config.subject.kind, REPORTS_EACH_CHANGE))
+    if (!program_has(live->supervisor->cluster->config.program.kind, REPORTS_EACH_CHANGE))
         return; /* their status is not judged */
 
     struct violation *failure = &live->node_failure.violation;

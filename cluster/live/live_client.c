@@ -49,7 +49,7 @@ static uint64_t count_losses(const struct live_client *live, uint32_t peer,
 static peer_set find_cut_off(const struct live_client *live)
 {
     peer_set peers = 0;
-    if (subject_has(region_subject(live->region), SERVES_SESSIONS)) return peers; /* it retries */
+    if (program_has(region_program(live->region), SERVES_SESSIONS)) return peers; /* it retries */
 
     for (uint32_t peer = 1; peer <= live->peers; peer++) {
         struct link_rule rule;
@@ -90,7 +90,7 @@ static void report_peers(struct live_client *live)
 
     /* A dead server would refuse the connection. Only the load keeps asking a paused one, where a
      * write stays pending until `resume`, and could then undo a later line of the plan. */
-    if (subject_has(region_subject(live->region), SENDS_PACKETS))
+    if (program_has(region_program(live->region), SENDS_PACKETS))
         retired |= live->self == SUPERVISOR ? stopped : dead;
     client_set_retired(live->client, retired);
     client_set_unreachable(live->client, dead | find_cut_off(live));
@@ -100,7 +100,7 @@ static void report_peers(struct live_client *live)
 static void check_declarations(struct live_client *live)
 {
     struct status_page page;
-    if (subject_has(region_subject(live->region), SERVES_SESSIONS)) return;
+    if (program_has(region_program(live->region), SERVES_SESSIONS)) return;
 
     for (uint32_t peer = 1; peer <= live->peers; peer++) {
         bool is_read =
@@ -150,7 +150,7 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
                                     .count_duplicates = count_duplicates,
                                     .features = region_config(region)->settings.features,
                                     .retry_ns = timeouts->retry_ns,
-                                    .subject = region_subject(region) };
+                                    .program = region_program(region) };
     live->client = client_open(&config);
     return live;
 }
@@ -220,7 +220,7 @@ bool live_client_submit(struct live_client *live, const struct kv_command *comma
 void live_client_set_leader(struct live_client *live, uint32_t leader)
 {
     /* a server may keep claiming to lead after the client has found out otherwise */
-    bool is_polled = !subject_has(region_subject(live->region), REPORTS_EACH_CHANGE);
+    bool is_polled = !program_has(region_program(live->region), REPORTS_EACH_CHANGE);
     if (is_polled && leader == live->claimant) return;
 
     live->claimant = leader;

@@ -50,7 +50,7 @@ static err_t cut_power(struct cluster *cluster, uint32_t peer)
     cluster->control_page[peer].unpowered_incarnation = cluster->children[peer].incarnation;
     cluster_publish_control_page(cluster, peer);
 
-    if (!subject_has(cluster->config.subject.kind, USES_STORE))
+    if (!program_has(cluster->config.program.kind, USES_STORE))
         node_disk_cut_power((struct node_disk_id){ cluster->node_files.root, 0, peer });
     if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
 
@@ -91,7 +91,7 @@ static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
     const struct store_config *store = &cluster->stores.peer[peer];
     cluster->damaged_on_purpose |= peer_bit(peer);
-    if (!subject_has(cluster->config.subject.kind, USES_STORE))
+    if (!program_has(cluster->config.program.kind, USES_STORE))
         return damage_node_disk(&cluster->node_files, damage, peer);
 
     if (damage == DAMAGE_WIPE) return damage_wipe(store);
@@ -134,7 +134,7 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t peer, co
 {
     struct supervisor *supervisor = state;
     bool sent;
-    if (!subject_has(supervisor->cluster->config.subject.kind, SERVES_SESSIONS) &&
+    if (!program_has(supervisor->cluster->config.program.kind, SERVES_SESSIONS) &&
         kind == MESSAGE_START_REQUEST) {
         /* users' nodes don't support start requests: send a write, and ignore the reply */
         struct kv_command write = kv_command_of(OPERATION_PUT, "proposed", value, NULL);
@@ -316,7 +316,7 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
 {
     struct cluster *cluster = supervisor->cluster;
     struct cluster_driver live = driver;
-    live.loses_writes = !subject_has(cluster->config.subject.kind, USES_STORE);
+    live.loses_writes = !program_has(cluster->config.program.kind, USES_STORE);
     struct execute_target target = { &live, supervisor, &cluster->links, &cluster->rng };
     err_t err = node_restrictions_check(command, status_coverage(cluster), false);
     if (err == ERR_OK) err = execute_command(&target, command, effect);

@@ -6,11 +6,11 @@
 
 struct coverage status_coverage(const struct cluster *cluster)
 {
-    struct coverage coverage = { .subject = cluster->config.subject.kind,
-                                 .only_elects = cluster->config.subject.part == 'A',
+    struct coverage coverage = { .program = cluster->config.program.kind,
+                                 .only_elects = cluster->config.program.part == 'A',
                                  .problems = (uint32_t)cluster->page.node_problems };
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->peers && !subject_has(coverage.subject, SHOWS_ALL_STATE);
+    for (uint32_t id = 1; id <= cluster->peers && !program_has(coverage.program, SHOWS_ALL_STATE);
          id++) {
         if (!cluster_read_status(cluster, id, &page)) continue;
 
@@ -30,7 +30,7 @@ struct node_traits status_traits(const struct cluster *cluster, struct coverage 
     traits.peers_min = MIN_OF(traits.peers_min, (uint32_t)PEER_MAX);
     traits.election_ms = coverage.election_ms;
     traits.members = (uint32_t)coverage.reported;
-    traits.is_polled = !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
+    traits.is_polled = !program_has(coverage.program, REPORTS_EACH_CHANGE);
     return traits;
 }
 
@@ -41,9 +41,9 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
     struct status_page page = { 0 };
     bool is_current =
         cluster_read_status(cluster, id, &page) && page.published_ns >= child->started_ns;
-    bool is_server = subject_has(cluster->config.subject.kind, SENDS_PACKETS);
+    bool is_server = program_has(cluster->config.program.kind, SENDS_PACKETS);
     bool is_failing_node =
-        !subject_has(cluster->config.subject.kind, USES_STORE) && faults->fail_disk != 0;
+        !program_has(cluster->config.program.kind, USES_STORE) && faults->fail_disk != 0;
 
     struct peer_facts facts = { .is_dead = !cluster_peer_is_alive(cluster, id),
                                 .is_paused = child->paused,
@@ -118,7 +118,7 @@ void live_diagnose(const struct supervisor *supervisor, struct question question
 {
     *diagnosis = (struct diagnosis){ .facts = live_facts(supervisor), .question = question };
     bool awaits_change = question.promotes || question.knows_outcome;
-    if (awaits_change && subject_has(diagnosis->facts.coverage.subject, SENDS_PACKETS))
+    if (awaits_change && program_has(diagnosis->facts.coverage.program, SENDS_PACKETS))
         quote_open_change(supervisor->cluster, &diagnosis->facts.error);
 
     diagnose(diagnosis);

@@ -79,11 +79,11 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .self = peer,
         .incarnation = cluster->children[peer].incarnation,
         .supervisor_eventfd = cluster->eventfd,
-        .command = cluster->config.subject.command,
+        .command = cluster->config.program.command,
         .jail = cluster->config.jail,
         .files = &cluster->node_files,
         .seed = cluster->config.seed,
-        .is_server = subject_has(cluster->config.subject.kind, SENDS_PACKETS),
+        .is_server = program_has(cluster->config.program.kind, SENDS_PACKETS),
     };
     node_files_paths(&cluster->node_files, peer, &bridge.paths);
     return bridge.is_server ? server_run(&bridge, cluster->switch_socket) : bridge_run(&bridge);
@@ -106,7 +106,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
     prctl(PR_SET_NAME, title);
     snprintf(prefix, sizeof(prefix), "peer %u: ", peer);
     check_set_context(prefix, config->bug != NULL ? config->bug->name : NULL);
-    if (subject_has(config->subject.kind, RUNS_PROGRAM)) return run_user_node(cluster, peer);
+    if (program_has(config->program.kind, RUNS_PROGRAM)) return run_user_node(cluster, peer);
     if (peer_stores_check_ban(&cluster->stores, peer) != ERR_OK) {
         last_error_report(peer, "%s", err_context());
         return PEER_EXIT_DAMAGED;
@@ -218,7 +218,7 @@ static void set_paused(struct cluster *cluster, uint32_t peer, bool is_paused)
     struct child *child = &cluster->children[peer];
     if (child->paused == is_paused) return;
     child->paused = is_paused;
-    if (subject_has(cluster->config.subject.kind, RUNS_PROGRAM))
+    if (program_has(cluster->config.program.kind, RUNS_PROGRAM))
         reaper_pause_programs(child->pid, is_paused);
     publish_process_page(cluster, peer);
     cluster_add_event(cluster, is_paused ? TRACE_PAUSED : TRACE_RESUMED, peer, 0, 0);

@@ -71,7 +71,7 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
     memset(supervisor, 0, sizeof(*supervisor));
     supervisor->config = *config;
     supervisor->history.has_numeric_keys =
-        !subject_has(config->cluster.subject.kind, SERVES_SESSIONS);
+        !program_has(config->cluster.program.kind, SERVES_SESSIONS);
     err_t err = open_signal_fd();
     if (err == ERR_OK && config->listen)
         err = control_server_open(supervisor, config->cluster.name, &supervisor->control);

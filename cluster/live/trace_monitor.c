@@ -37,9 +37,9 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->safety = safety_new();
     CHECK_ALLOCATED(monitor->safety);
     safety_ignore(monitor->safety, config->ignored);
-    if (subject_has(cluster->config.subject.kind, HAS_PARTS))
+    if (program_has(cluster->config.program.kind, HAS_PARTS))
         safety_set_rules(monitor->safety, (struct safety_rules){ .are_fixed = true });
-    if (subject_has(cluster->config.subject.kind, OBEYS_SETTINGS))
+    if (program_has(cluster->config.program.kind, OBEYS_SETTINGS))
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });
 
@@ -137,7 +137,7 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
     trace_columns_update(&monitor->columns, event);
     write_event(monitor, event);
     if (monitor->config.on_event != NULL) monitor->config.on_event(monitor->config.context, event);
-    if (!subject_has(monitor->cluster->config.subject.kind, REPORTS_EACH_CHANGE))
+    if (!program_has(monitor->cluster->config.program.kind, REPORTS_EACH_CHANGE))
         return; /* a polled status proves nothing */
 
     situation_watch_see(&monitor->situations, event);

@@ -48,7 +48,7 @@ static void report_disk(struct machine *machine, bool is_unsynced)
 {
     struct world *world = machine->world;
     const struct disk_contents *disk = &world->oracle.disks[machine->id];
-    if (!subject_has(world->subject, USES_STORE)) return;
+    if (!program_has(world->program, USES_STORE)) return;
     world_publish_event(world, &(struct trace_event){ .kind = TRACE_ON_DISK,
                                                       .self = (uint8_t)machine->id,
                                                       .other = (uint8_t)disk->voted_for,
@@ -120,7 +120,7 @@ void machine_kill(struct machine *machine)
     bool writing = machine->write_done_ns != TIME_NEVER;
     bool by_command = !machine->has_crashed;
     bool has_unsynced_write =
-        subject_has(machine->world->subject, RUNS_PROGRAM) &&
+        program_has(machine->world->program, RUNS_PROGRAM) &&
         session_is_writing(virtual_nodes_session(machine->world->nodes, machine->id));
     interrupt_write(machine);
     peer_close(&machine->peer);
@@ -301,7 +301,7 @@ static void publish_turn(struct machine *machine)
 {
     struct world *world = machine->world;
     const struct peer *peer = &machine->peer;
-    if (!subject_has(world->subject, SHOWS_ALL_STATE))
+    if (!program_has(world->program, SHOWS_ALL_STATE))
         return; /* each report was checked when it arrived */
 
     publish_events(machine, peer->update.trace_count);
@@ -439,7 +439,7 @@ static const struct machine_driver *driver_of(const struct machine *machine)
 {
     static const struct machine_driver peer = { start_peer, run_peer_turn, damage_peer },
                                        node = { start_node, run_node_turn, damage_node };
-    return subject_has(machine->world->subject, RUNS_PROGRAM) ? &node : &peer;
+    return program_has(machine->world->program, RUNS_PROGRAM) ? &node : &peer;
 }
 
 err_t machine_damage_disk(struct machine *machine, enum disk_damage damage)
@@ -469,12 +469,12 @@ static void take_turn(struct machine *machine)
         publish_events(machine, machine->events_before_crash);
         /* Check the newly committed entries even though no other peer knows about them yet, because
          * a snapshot may already contain them. */
-        if (subject_has(world->subject, SHOWS_ALL_STATE)) machine_check_commits(machine);
+        if (program_has(world->program, SHOWS_ALL_STATE)) machine_check_commits(machine);
         if (!machine->has_found_damage) machine->world->counts[COUNT_KILLS]++;
         machine_kill(machine);
         return;
     }
-    if (subject_has(world->subject, SHOWS_ALL_STATE))
+    if (program_has(world->program, SHOWS_ALL_STATE))
         machine_check_turn(machine, local_ns, due_ns, failing);
     if (machine->pending_save == NULL) publish_turn(machine);
     machine->wake_ns = world->now_ns + NEXT_TURN_NS;

@@ -114,7 +114,7 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
     struct world *world = machine->world;
     const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
     /* check the commits now, because the peer may still crash during this turn */
-    bool shows_state = subject_has(world->subject, SHOWS_ALL_STATE);
+    bool shows_state = program_has(world->program, SHOWS_ALL_STATE);
     if (frame->kind == MESSAGE_CLIENT_REPLY && shows_state) machine_check_commits(machine);
 
     if (frame->kind == MESSAGE_APPEND_REPLY && frame->flag && shows_state) {

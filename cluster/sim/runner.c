@@ -81,7 +81,7 @@ static void collect_result(struct run_result *result)
 
 static void prepare_disks(const struct plan *plan)
 {
-    CHECK(subject_has(run.world.subject, USES_STORE));
+    CHECK(program_has(run.world.program, USES_STORE));
     for (uint32_t id = 1; id <= plan->peers; id++) {
         struct disk_save *save = given_disk_save(&plan->given->peer[id]);
         machine_prepare_disk(&run.world.machines[id], save);
@@ -95,8 +95,8 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     struct peer_config peers;
     peer_config_from_settings(settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
-    enum subject_kind subject = runner_subject(config);
-    uint32_t spares = subject_has(subject, STARTS_SPARES) ? plan->spares : 0;
+    enum program_kind program = runner_program(config);
+    uint32_t spares = program_has(program, STARTS_SPARES) ? plan->spares : 0;
     peers.raft.slots += spares;
 
     world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
@@ -105,10 +105,10 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.spares = spares;
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
-    run.world.subject = subject;
+    run.world.program = program;
     run.world.nodes = config->nodes;
     if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
-    oracle_set_subject(&run.world.oracle, subject);
+    oracle_set_program(&run.world.oracle, program);
     run.world.evidence = evidence_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
@@ -118,7 +118,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     safety_ignore(run.world.oracle.safety, &run.ignored);
 
     bool runs_journal =
-        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && subject_has(subject, USES_STORE);
+        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && program_has(program, USES_STORE);
     for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
         run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
 

@@ -32,9 +32,9 @@ struct runner_config {
     struct run_times *times; /* the run adds its samples; may be NULL */
 };
 
-static inline enum subject_kind runner_subject(const struct runner_config *config)
+static inline enum program_kind runner_program(const struct runner_config *config)
 {
-    return config->nodes != NULL ? virtual_nodes_subject(config->nodes) : SUBJECT_OWN;
+    return config->nodes != NULL ? virtual_nodes_program(config->nodes) : PROGRAM_OWN;
 }
 
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */

@@ -79,7 +79,7 @@ static void view(void *state, struct cluster_view *view)
     *view = (struct cluster_view){ .slots = world->slots - world->spares,
                                    .leader = world_leader(world),
                                    .actor = world->watch.actor,
-                                   .subject = world->subject };
+                                   .program = world->program };
     for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
@@ -162,7 +162,7 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
         before = machine->write_delay_ns;
         machine->write_delay_ns = value;
         /* a node's unfinished work may be due now */
-        if (!subject_has(machine->world->subject, USES_STORE))
+        if (!program_has(machine->world->program, USES_STORE))
             machine_schedule_turn(machine, machine->world->now_ns);
         break;
     case FAULT_SLOW_WORK:
@@ -193,7 +193,7 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t id, cons
                    .body_bytes = (uint32_t)strlen(value) },
         .body = (const uint8_t *)value,
     };
-    if (!subject_has(backend->world->subject, SERVES_SESSIONS) && kind == MESSAGE_START_REQUEST) {
+    if (!program_has(backend->world->program, SERVES_SESSIONS) && kind == MESSAGE_START_REQUEST) {
         /* a user's node does not support this request: send a write, and ignore the reply */
         const struct command put = { .verb = VERB_PUT, .key = "proposed", .value = value };
         const struct sim_client *ignored;
@@ -242,7 +242,7 @@ static err_t load(void *state, const struct command *command, bool *changed)
                                 .think_ns = NS_PER_MS,
                                 .retry_ns = LOAD_RETRY_NS,
                                 .give_up_ns = LOAD_GIVE_UP_NS };
-    if (!subject_has(backend->world->subject, SERVES_SESSIONS)) shape.ops &= NODE_LOAD_OPS;
+    if (!program_has(backend->world->program, SERVES_SESSIONS)) shape.ops &= NODE_LOAD_OPS;
     if (command->load.per_second > 0)
         shape.period_ns = NS_PER_S * shape.clients / command->load.per_second;
     workload_start(&backend->workload, &shape);
@@ -256,7 +256,7 @@ static err_t submit_operation(struct sim_backend *backend, const struct command 
     uint32_t peer;
     view(backend, &cluster);
     err_t err = command_target_peer(command, &cluster, &backend->rng, &peer);
-    if (!subject_has(backend->world->subject, SERVES_SESSIONS) &&
+    if (!program_has(backend->world->program, SERVES_SESSIONS) &&
         cluster.leader != 0) /* a write may get only one try */
         client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
     return err == ERR_OK ? workload_submit(&backend->workload, command, peer, client) : err;
@@ -339,11 +339,11 @@ static uint64_t record_failure(void *state, const struct violation *violation)
 
 struct coverage sim_backend_coverage(const struct world *world)
 {
-    if (subject_has(world->subject, SHOWS_ALL_STATE)) return (struct coverage){ 0 };
+    if (program_has(world->program, SHOWS_ALL_STATE)) return (struct coverage){ 0 };
 
     const struct node_traits *traits = virtual_nodes_traits(world->nodes);
-    bool is_course = subject_has(world->subject, HAS_PARTS);
-    return (struct coverage){ .subject = world->subject,
+    bool is_course = program_has(world->program, HAS_PARTS);
+    return (struct coverage){ .program = world->program,
                               .problems = safety_node_problems(world->oracle.safety),
                               .election_ms = traits->election_ms,
                               .only_elects = is_course && traits->only_elects,
@@ -385,7 +385,7 @@ static struct peer_facts machine_facts(const struct machine *machine)
 
     const struct peer *peer = &machine->peer;
     struct peer_status status = machine_status(machine);
-    bool uses_store = subject_has(machine->world->subject, USES_STORE);
+    bool uses_store = program_has(machine->world->program, USES_STORE);
     struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
     uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
 

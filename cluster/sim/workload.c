@@ -62,7 +62,7 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .new_session = new_session,
         .count_duplicates = count_duplicates,
         .retry_ns = retry_ns,
-        .subject = workload->world->subject,
+        .program = workload->world->program,
         .features = workload->world->config.raft.features,
         .can_repeat = nodes != NULL && virtual_nodes_traits(nodes)->can_retry,
         .election_ms = nodes != NULL ? virtual_nodes_traits(nodes)->election_ms : 0,
@@ -123,7 +123,7 @@ static void report_losses(struct client_endpoint *endpoint)
         client_set_retired(endpoint->client, world_retired_peers(world));
         client_set_roles(endpoint->client, find_roles(world));
     }
-    if (!subject_has(world->subject, SERVES_SESSIONS))
+    if (!program_has(world->program, SERVES_SESSIONS))
         client_set_unreachable(endpoint->client, find_unreachable(world, endpoint->id));
 
     for (uint32_t id = 1; id <= world->slots; id++) {
@@ -296,7 +296,7 @@ static void check_success(struct world *world, const struct sim_client *client,
                           const struct client_result *result)
 {
     const struct frame *reply = &result->packet->frame;
-    if (!subject_has(world->subject, SERVES_SESSIONS)) return;
+    if (!program_has(world->program, SERVES_SESSIONS)) return;
 
     if (client->operation.op != OPERATION_GET)
         oracle_check_success(&world->oracle, result->session, result->sequence);
@@ -333,7 +333,7 @@ static void end_successful(struct workload *workload, struct sim_client *client,
 static void end_failed(struct workload *workload, struct sim_client *client,
                        const struct client_result *result)
 {
-    if (result->reply != REPLY_TOO_LARGE && subject_has(workload->world->subject, SERVES_SESSIONS))
+    if (result->reply != REPLY_TOO_LARGE && program_has(workload->world->program, SERVES_SESSIONS))
         oracle_check_failure(&workload->world->oracle, result->session, result->sequence);
     end_operation(workload, client, HISTORY_FAIL);
 }
@@ -439,7 +439,7 @@ void workload_start(struct workload *workload, const struct load_shape *shape)
     workload->client_count = shape->clients;
     load_mix_close(&workload->mix);
     load_mix_open(&workload->mix, shape->ops, shape->keys);
-    workload->mix.has_numbers = !subject_has(world->subject, SERVES_SESSIONS);
+    workload->mix.has_numbers = !program_has(world->program, SERVES_SESSIONS);
     workload->clients =
         xreallocarray(workload->clients, workload->client_count, sizeof(*workload->clients));
     for (uint32_t i = 0; i < workload->client_count; i++) {

@@ -4,7 +4,7 @@
 #ifndef CLUSTER_SIM_WORLD_STATE_H
 #define CLUSTER_SIM_WORLD_STATE_H
 
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "check/stall/evidence.h"
 #include "cluster/sim/checks/oracle.h"
 #include "cluster/sim/counts.h"
@@ -36,7 +36,7 @@ struct world {
     struct peer_config config; /* the configuration of all peers, except for `self` */
     /* the bug that all peers get when they start, or NULL if there is none */
     const struct bug *bug;
-    enum subject_kind subject;
+    enum program_kind program;
     struct virtual_nodes *nodes; /* its programs, or NULL without RUNS_PROGRAM */
     uint32_t slots;
     struct evidence *evidence; /* for a diagnosis, or NULL; world_close frees it */

@@ -244,7 +244,7 @@ static void print_distinct_failures(const struct summary *summary)
 static void print_unchecked(struct coverage coverage)
 {
     char text[COVERAGE_TEXT];
-    if (!subject_has(coverage.subject, SHOWS_ALL_STATE))
+    if (!program_has(coverage.program, SHOWS_ALL_STATE))
         printf("\nunchecked: %s\n", coverage_describe(coverage, text));
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
         if (coverage.disk_gaps >> gap & 1) printf("unchecked: %s\n", disk_gap_rows[gap].text);
@@ -265,7 +265,7 @@ static void print_brief_remarks(struct grade_report *report, const struct summar
     if (!has_failed && summary->stop == STOP_NONE)
         report_unchecked(report->submission.coverage, &report->tap);
 
-    bool may_lack_files = report->jail != NULL && !subject_has(report->subject->kind, HAS_PARTS);
+    bool may_lack_files = report->jail != NULL && !program_has(report->program->kind, HAS_PARTS);
     if (has_failed && total[GRADE_PASSED] == 0 && may_lack_files)
         printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
 
@@ -294,7 +294,7 @@ static const struct grade_printer *grade_printer_of(const struct grade_report *r
 static void print_totals(struct grade_report *report, const struct summary *summary,
                          const int *total)
 {
-    bool is_course = subject_has(report->subject->kind, HAS_PARTS);
+    bool is_course = program_has(report->program->kind, HAS_PARTS);
     bool has_failed = total[GRADE_FAILED] > 0;
     if (is_course && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 

@@ -60,7 +60,7 @@ static bool has_failed(const struct run_result *result)
 static bool limits_files(const struct grade_runner *runner)
 {
     return runner->test->file_bytes_max != 0 &&
-           subject_has(options_of(runner)->subject.kind, HAS_PARTS);
+           program_has(options_of(runner)->program.kind, HAS_PARTS);
 }
 
 /* Measure the files from outside, because a node can report a shorter log than it has. */
@@ -161,8 +161,8 @@ static err_t begin_test(struct grade_runner *runner, const struct grade_test *te
 
     /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
     bool has_seeds = test->first_seed != 0;
-    struct virtual_program program = { .command = options_of(runner)->subject.command,
-                                       .subject = options_of(runner)->subject.kind,
+    struct virtual_program program = { .command = options_of(runner)->program.command,
+                                       .kind = options_of(runner)->program.kind,
                                        .jail = runner->jail,
                                        .ignores_reset = !has_seeds };
     err_t err = virtual_nodes_open(program, &runner->nodes);
@@ -225,7 +225,7 @@ static state_set missing_members(char part, const struct totals *totals,
 {
     const state_set get_state = STATE_BIT(TERM) | STATE_BIT(ROLE);
     state_set missing = coverage_missing_for_all_rules(totals->coverage);
-    if (subject_has(totals->coverage.subject, HAS_PARTS)) missing &= get_state; /* (GR2) */
+    if (program_has(totals->coverage.program, HAS_PARTS)) missing &= get_state; /* (GR2) */
     else if (part == 'A') missing &= get_state | STATE_BIT(VOTED_FOR);
     return missing != 0 ? missing : worst->result.unreported;
 }
@@ -256,7 +256,7 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
         out_add(&out, "%s", worst->result.failure);
     } else if (missing_members(test->part, totals, worst) != 0 && !lacks_success) {
         out_add(&out, "no failure found, but ");
-        expect_add_unreported(&out, totals->coverage.subject,
+        expect_add_unreported(&out, totals->coverage.program,
                               missing_members(test->part, totals, worst));
     } else {
         summary_add_reason(&out, summary, totals);

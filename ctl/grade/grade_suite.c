@@ -105,7 +105,7 @@ static uint64_t file_limit(const struct plan *plan)
 
 err_t grade_suite_load(char *const *paths, size_t count, char part, struct grade_suite *suite)
 {
-    const struct coverage best = { .subject = SUBJECT_NODE, .reported = STATE_DECLARATIONS };
+    const struct coverage best = { .program = PROGRAM_NODE, .reported = STATE_DECLARATIONS };
     err_t err = ERR_OK;
     *suite = (struct grade_suite){ xcalloc(count, sizeof(*suite->tests)), .count = count };
     for (size_t i = 0; i < count && err == ERR_OK; i++) {

@@ -199,7 +199,7 @@ static bool start_peer(struct course_feed *feed, uint64_t id, uint64_t count)
     if (feed->findings.peers == 0 && feed->config.on_cluster != NULL)
         feed->recorder = feed->config.on_cluster(feed->config.context, (uint32_t)count);
     feed->findings.peers = (uint32_t)count;
-    feed->findings.coverage.subject = SUBJECT_COURSE;
+    feed->findings.coverage.program = PROGRAM_COURSE;
 
     struct followed_peer *peer = &feed->peer[id];
     peer->is_alive = true;

@@ -525,7 +525,7 @@ static int debug(const struct suite *suite)
 static err_t build_tests(struct course *course, const struct shared_options *options,
                          const char *pattern)
 {
-    err_t err = go_list_tests(options->subject.source, pattern, &course->list);
+    err_t err = go_list_tests(options->program.source, pattern, &course->list);
     if (err != ERR_OK) return err;
 
     course->count = json_array_size(course->list);
@@ -550,7 +550,7 @@ int course_mode_run(const struct test_options *options, const char *pattern)
     static const struct test_mode mode = { .is_foreign = true, .run = run_job, .explain = explain };
     struct course course = { 0 };
     struct suite suite = { "sim", options, &mode, .context = &course };
-    const char *directory = options->shared.subject.source;
+    const char *directory = options->shared.program.source;
 
     err_t err = build_tests(&course, &options->shared, pattern);
     if (err != ERR_OK) err_prefix(err, "--course %s", directory);

@@ -110,7 +110,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     err_t err = run_quietly(&config, &seeded, outcome);
 
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */
-    int retries = is_random && subject_has(options->subject.kind, RUNS_PROGRAM) ? START_RETRIES : 0;
+    int retries = is_random && program_has(options->program.kind, RUNS_PROGRAM) ? START_RETRIES : 0;
     while (outcome->result.end == PLAN_RUNNING && !interrupt_has_arrived() && retries-- > 0) {
         progress_line_interrupt("seed %llu: %s; trying again\n", U(job->seed), err_context());
         err = run_quietly(&config, &seeded, outcome);
@@ -188,7 +188,7 @@ int real_mode_run(const struct test_options *options, const char *name,
                            .context = &name };
 
     bool needs_traits =
-        files->count == 0 && subject_has(options->shared.subject.kind, RUNS_PROGRAM);
+        files->count == 0 && program_has(options->shared.program.kind, RUNS_PROGRAM);
     if (needs_traits && probe(&options->shared, &suite.traits) != ERR_OK)
         return subcommand_fail("run");
     return suite_run_plans(&suite, files);

@@ -58,7 +58,7 @@ static void summarize(struct live_backend *live, struct run_result *result)
 
     struct node_traits traits = status_traits(cluster, result->coverage);
     traits.is_virtual = false;
-    bool is_program = subject_has(cluster->config.subject.kind, RUNS_PROGRAM);
+    bool is_program = program_has(cluster->config.program.kind, RUNS_PROGRAM);
     result->reach =
         reach_of(trace_monitor_reached(supervisor->monitor), is_program ? &traits : NULL);
 
@@ -107,7 +107,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     run_result_count_operations(result, &history, conditions);
     run_result_check_comeback(result, &history, conditions);
     run_result_latency(result, &history);
-    if (subject_has(result->coverage.subject, SENDS_PACKETS) &&
+    if (program_has(result->coverage.program, SENDS_PACKETS) &&
         !run_result_knows_leaderless(result))
         run_result_infer_leaderless(result, &history, real_now_ns());
     if (config->times != NULL) run_times_add(config->times, result, &history);
@@ -264,7 +264,7 @@ static err_t keep_logs_for_warnings(const struct live_backend *live, uint64_t se
 {
     bool has_warning = warning_list_first(&run->warnings) != NULL ||
                        run->result.comeback.lacks_success || run->result.comeback.outage_ns > 0;
-    if (!has_warning || !subject_has(run->result.coverage.subject, SENDS_PACKETS)) return ERR_OK;
+    if (!has_warning || !program_has(run->result.coverage.program, SENDS_PACKETS)) return ERR_OK;
     return make_folder(live, seed, run);
 }
 
@@ -329,7 +329,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .clients = has_name ? LOAD_PROCESSES : load_processes(plan_clients(plan)),
                      .seed = plan->seed,
                      .bug = config->shared.bug,
-                     .subject = config->shared.subject,
+                     .program = config->shared.program,
                      .settings = plan->settings,
                      .jail = config->jail,
                      .hides_stderr = config->hides_stderr,
@@ -415,7 +415,7 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
     result_print_limits(result, plan, tap);
     result_print_warnings(&outcome->warnings, 0, tap);
     result_print_logs(&outcome->artifacts, tap);
-    if (!is_ok && subject_has(config->shared.subject.kind, HAS_PARTS))
+    if (!is_ok && program_has(config->shared.program.kind, HAS_PARTS))
         tap_comment(tap, COURSE_NUMBERS);
     if (!is_ok && result->end != PLAN_DONE) result_print_failure("failed", result, tap);
     result_print_recording(&outcome->artifacts, tap);

@@ -33,7 +33,7 @@ static struct runner_config config_of(const struct suite *suite)
 static struct shared_options without_files(const struct shared_options *options)
 {
     return (struct shared_options){ .bug = options->bug,
-                                    .subject = options->subject,
+                                    .program = options->program,
                                     .ignored = options->ignored };
 }
 
@@ -114,7 +114,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
 static bool failed_at_start(const struct run_result *result)
 {
     bool is_fault_of_node =
-        subject_has(result->coverage.subject, RUNS_PROGRAM) && result->end == PLAN_UNSAFE;
+        program_has(result->coverage.program, RUNS_PROGRAM) && result->end == PLAN_UNSAFE;
     return is_fault_of_node && result->counts[COUNT_VIRTUAL_MS] == 0;
 }
 
@@ -296,7 +296,7 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
         } else {
             result_print_failure("failed", &plan_run->result, tap);
         }
-        result_print_size(suite->options->shared.subject.kind, &plan_run->plan, tap);
+        result_print_size(suite->options->shared.program.kind, &plan_run->plan, tap);
         print_blame(suite, &plan_run->plan, &plan_run->result, tap);
         return;
     }

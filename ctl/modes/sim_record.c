@@ -33,7 +33,7 @@ static struct recording_header recording_head_of(const struct plan *plan,
                                      .seed = plan->seed,
                                      .name = "simulated",
                                      .is_simulated = true,
-                                     .traits = recording_traits_of(options->subject.kind),
+                                     .traits = recording_traits_of(options->program.kind),
                                      .settings = plan->settings };
     head.settings.voters = settings_voters(&plan->settings, plan->peers);
     if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);

@@ -21,16 +21,16 @@ static err_t parse_bug(const char *name, void *context)
     return *bug != NULL ? ERR_OK : ERR_INPUT;
 }
 
-void shared_options_choose(struct shared_options *options, enum subject_kind kind,
+void shared_options_choose(struct shared_options *options, enum program_kind kind,
                            const char *source)
 {
     options->chosen_kinds |= 1u << kind;
-    options->subject.kind = kind;
-    options->subject.source = source;
-    options->subject.command = subject_has(kind, IS_BUILT) ? NULL : source;
+    options->program.kind = kind;
+    options->program.source = source;
+    options->program.command = program_has(kind, IS_BUILT) ? NULL : source;
 }
 
-static bool is_chosen(const struct shared_options *options, enum subject_kind kind)
+static bool is_chosen(const struct shared_options *options, enum program_kind kind)
 {
     return options->chosen_kinds >> kind & 1;
 }
@@ -42,27 +42,27 @@ static bool is_blank(const char *command)
 
 static err_t parse_node(const char *command, void *options)
 {
-    shared_options_choose(options, SUBJECT_NODE, command);
+    shared_options_choose(options, PROGRAM_NODE, command);
     if (!is_blank(command)) return ERR_OK;
     return err_set(ERR_INPUT, "invalid --node '' (expected a command such as ./my-raft.py)");
 }
 
 static err_t parse_server(const char *command, void *options)
 {
-    shared_options_choose(options, SUBJECT_SERVER, command);
+    shared_options_choose(options, PROGRAM_SERVER, command);
     if (!is_blank(command)) return ERR_OK;
     return err_set(ERR_INPUT, "invalid --server '' (expected a command such as ./server.py)");
 }
 
 static err_t parse_course(const char *folder, void *options)
 {
-    shared_options_choose(options, SUBJECT_COURSE, folder);
+    shared_options_choose(options, PROGRAM_COURSE, folder);
     return ERR_OK;
 }
 
 static err_t parse_go(const char *folder, void *options)
 {
-    shared_options_choose(options, SUBJECT_GO, folder);
+    shared_options_choose(options, PROGRAM_GO, folder);
     return ERR_OK;
 }
 
@@ -98,70 +98,70 @@ const struct option_row node_option_rows[] = {
     { "part", 0, "PART",
       "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
       "default)",
-      PARSES(shared_options, subject.part, parse_part) },
+      PARSES(shared_options, program.part, parse_part) },
     { "go", 0, "DIR",
       "build the adapter for a Go library in DIR, and run it as each peer "
       "(docs/testing-a-library.md)",
       .is_input = true, .parse = parse_go, .offer = OFFER_FILES },
     { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments", .is_input = true,
-      SETS_TEXT(shared_options, subject.arguments) },
+      SETS_TEXT(shared_options, program.arguments) },
     { 0 },
 };
 
 err_t shared_options_check_node(const struct shared_options *options)
 {
-    bool has_other_raft = is_chosen(options, SUBJECT_NODE) || options->bug != NULL;
-    bool has_course = is_chosen(options, SUBJECT_COURSE), has_go = is_chosen(options, SUBJECT_GO);
+    bool has_other_raft = is_chosen(options, PROGRAM_NODE) || options->bug != NULL;
+    bool has_course = is_chosen(options, PROGRAM_COURSE), has_go = is_chosen(options, PROGRAM_GO);
 
     if (has_course && has_other_raft)
         return err_set(ERR_INPUT, "--course cannot be combined with --node or --bug");
     if (has_go && (has_other_raft || has_course))
         return err_set(ERR_INPUT, "--go cannot be combined with --course, --node or --bug");
-    if (is_chosen(options, SUBJECT_SERVER) && (has_other_raft || has_course || has_go))
+    if (is_chosen(options, PROGRAM_SERVER) && (has_other_raft || has_course || has_go))
         return err_set(ERR_INPUT,
                        "--server cannot be combined with --node, --course, --go or --bug");
-    if (options->subject.arguments != NULL && !has_go)
+    if (options->program.arguments != NULL && !has_go)
         return err_set(ERR_INPUT, "--go-args requires --go");
     return ERR_OK;
 }
 
 struct go_source shared_options_go_source(const struct shared_options *options)
 {
-    const struct subject *subject = &options->subject;
-    if (!subject_has(subject->kind, IS_BUILT)) return (struct go_source){ 0 };
-    return (struct go_source){ subject_rows[subject->kind].go_kind, .directory = subject->source,
+    const struct program_under_test *program = &options->program;
+    if (!program_has(program->kind, IS_BUILT)) return (struct go_source){ 0 };
+    return (struct go_source){ program_rows[program->kind].go_kind, .directory = program->source,
                                .is_for_debugger = options->is_for_debugger };
 }
 
-char *shared_options_go_command(const struct shared_options *options, const char *program)
+char *shared_options_go_command(const struct shared_options *options, const char *executable)
 {
     char command[8 * PATH_MAX];
     struct out out = { command, sizeof(command), 0 };
-    out_shell_word(&out, program);
+    out_shell_word(&out, executable);
 
-    if (subject_has(options->subject.kind, HAS_PARTS))
-        out_add(&out, " %c", options->subject.part != 0 ? options->subject.part : 'D');
-    if (options->subject.arguments != NULL) out_add(&out, " %s", options->subject.arguments);
+    if (program_has(options->program.kind, HAS_PARTS))
+        out_add(&out, " %c", options->program.part != 0 ? options->program.part : 'D');
+    if (options->program.arguments != NULL) out_add(&out, " %s", options->program.arguments);
     return xstrdup(command);
 }
 
 err_t shared_options_build_node(struct shared_options *options)
 {
     static char *command;
-    if (options->subject.part != 0 && !is_chosen(options, SUBJECT_COURSE))
+    if (options->program.part != 0 && !is_chosen(options, PROGRAM_COURSE))
         return err_set(ERR_INPUT, "--part requires --course");
     const struct go_source source = shared_options_go_source(options);
     err_t err = shared_options_check_node(options);
     if (err != ERR_OK || source.directory == NULL) return err;
 
-    char program[PATH_MAX];
-    err = go_build(&source, program);
+    char executable[PATH_MAX];
+    err = go_build(&source, executable);
     if (err != ERR_OK)
-        return err_prefix(err, "--%s %s", subject_rows[options->subject.kind].option,
+        return err_prefix(err, "--%s %s", program_rows[options->program.kind].option,
                           source.directory);
 
     free(command);
-    options->subject.command = command = shared_options_go_command(options, program);
+    options->program.command = command = shared_options_go_command(options, executable);
     return ERR_OK;
 }
 
@@ -175,15 +175,15 @@ static void add_option(struct out *out, const char *name, const char *value)
 const char *rerun_options_text(const struct shared_options *options)
 {
     static char text[3 * PATH_MAX];
-    const struct subject *subject = &options->subject;
+    const struct program_under_test *program = &options->program;
     struct out out = { text, sizeof(text), 0 };
     text[0] = '\0';
 
     if (options->bug != NULL) out_add(&out, " --bug %s", options->bug->name);
-    add_option(&out, subject_rows[subject->kind].option, subject->source);
-    add_option(&out, "go-args", subject->arguments);
-    if (subject_has(subject->kind, HAS_PARTS) && subject->part != 0)
-        out_add(&out, " --part %c", subject->part);
+    add_option(&out, program_rows[program->kind].option, program->source);
+    add_option(&out, "go-args", program->arguments);
+    if (program_has(program->kind, HAS_PARTS) && program->part != 0)
+        out_add(&out, " --part %c", program->part);
 
     for (size_t i = 0; i < options->ignored.count; i++)
         out_add(&out, " --ignore %s", options->ignored.items[i].name.text);

@@ -3,7 +3,7 @@
 #define CTL_OPTIONS_SHARED_OPTIONS_H
 
 #include "base/events/trace_line.h"
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "check/ignore_list.h"
 #include "cluster/event_log.h"
 #include "cluster/live/control/control_socket.h"
@@ -22,9 +22,9 @@ struct shared_options {
     const char *record_path;  /* file for a recording, or NULL */
     struct export_options exports;
     const struct bug *bug; /* NULL for correct Raft */
-    struct subject subject;
+    struct program_under_test program;
     bool is_for_debugger;       /* Go code is built for --debug */
-    unsigned chosen_kinds;      /* a bit for each enum subject_kind that an option has selected */
+    unsigned chosen_kinds;      /* a bit for each enum program_kind that an option has selected */
     struct ignore_list ignored; /* only for run and sim */
 };
 extern const struct option_row shared_option_rows[];
@@ -36,16 +36,16 @@ const char *output_option(const struct shared_options *options);
 
 /* The options that select a user's node. Call shared_options_build_node after parsing. */
 extern const struct option_row node_option_rows[];
-/* Select the subject, as its option does. `source` must outlive the options. */
-void shared_options_choose(struct shared_options *options, enum subject_kind kind,
+/* Select the program under test, as its option does. `source` must outlive the options. */
+void shared_options_choose(struct shared_options *options, enum program_kind kind,
                            const char *source);
 /* Return ERR_INPUT if several options select a node, or if --go-args lacks --go. */
 err_t shared_options_check_node(const struct shared_options *options);
 /* Return the code that --course or --go names. Without them, its directory is NULL. */
 struct go_source shared_options_go_source(const struct shared_options *options);
 /* Return the shell command that runs the program from that code. The caller frees it. */
-char *shared_options_go_command(const struct shared_options *options, const char *program);
-/* With --course or --go, build the code and set the subject's command, which is valid until the
+char *shared_options_go_command(const struct shared_options *options, const char *executable);
+/* With --course or --go, build the code and set the program's command, which is valid until the
  * next call. Return ERR_INPUT if the options cannot be combined, or an error of go_build(). */
 err_t shared_options_build_node(struct shared_options *options);
 /* Return the options that select the same Raft and ignore the same failures again, each after a

@@ -23,19 +23,19 @@ static bool suits_servers(const struct step *step)
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual)
 {
-    if (!subject_has(coverage.subject, OBEYS_SETTINGS) &&
-        node_restrictions_check_settings(&plan->settings, coverage.subject) != ERR_OK)
+    if (!program_has(coverage.program, OBEYS_SETTINGS) &&
+        node_restrictions_check_settings(&plan->settings, coverage.program) != ERR_OK)
         return err_prefix(ERR_INPUT, "%s", path);
 
     coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
     for (size_t i = 0; i < plan->count; i++) {
         const struct step *step = &plan->steps[i];
-        if (step->kind == STEP_LOG && !subject_has(coverage.subject, USES_STORE))
+        if (step->kind == STEP_LOG && !program_has(coverage.program, USES_STORE))
             return err_set(ERR_INPUT,
                            "%s:%u: `log` works only with Ringside's own Raft, because Ringside "
                            "cannot write another program's files",
                            path, step->line);
-        if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE) && !suits_servers(step))
+        if (!program_has(coverage.program, REPORTS_EACH_CHANGE) && !suits_servers(step))
             return err_set(
                 ERR_INPUT,
                 "%s:%u: with --server, `expect` accepts only value, linearizable, dead and "
@@ -101,11 +101,11 @@ err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t co
 /* What only a server cannot do is refused when its plan starts. */
 static err_t check_early(const struct plan_files *files, size_t i)
 {
-    struct coverage best = { MIN_OF(files->subject, SUBJECT_NODE), .reported = STATE_DECLARATIONS };
+    struct coverage best = { MIN_OF(files->program, PROGRAM_NODE), .reported = STATE_DECLARATIONS };
     if (plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual) == ERR_OK)
         return ERR_OK;
 
-    best.subject = files->subject; /* the advice depends on it */
+    best.program = files->program; /* the advice depends on it */
     return plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual);
 }
 
@@ -168,7 +168,7 @@ void plan_files_explain_pass(const char *path, const struct plan *plan,
     if (options->ignored.count > 0) return; /* the run may have broken a rule */
 
     if (options->bug != NULL) explain_harmless_bug(path, plan, options->bug, is_real, tap);
-    if (options->bug != NULL || !subject_has(options->subject.kind, OBEYS_SETTINGS)) return;
+    if (options->bug != NULL || !program_has(options->program.kind, OBEYS_SETTINGS)) return;
 
     for (size_t i = 0; i < bug_count; i++)
         if (strcmp(bugs[i].plan, basename(path)) == 0)

@@ -10,7 +10,7 @@
 struct plan_files {
     char **paths;
     size_t count;
-    enum subject_kind subject; /* what will run the plans */
+    enum program_kind program; /* what will run the plans */
     bool is_virtual;
     struct plan *plans;
 };

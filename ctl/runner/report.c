@@ -197,10 +197,10 @@ void report_unchecked(struct coverage coverage, struct tap *tap)
 {
     state_set missing = coverage_missing_for_all_rules(coverage);
     bool can_show_more =
-        subject_has(coverage.subject, REPORTS_EACH_CHANGE) && !coverage.only_elects;
+        program_has(coverage.program, REPORTS_EACH_CHANGE) && !coverage.only_elects;
     if (can_show_more && missing != 0) {
         char reason[COVERAGE_TEXT];
-        expect_add_unreported(&(struct out){ reason, sizeof(reason), 0 }, coverage.subject,
+        expect_add_unreported(&(struct out){ reason, sizeof(reason), 0 }, coverage.program,
                               missing);
         tap_comment(tap, "not checked: some rules, because %s", reason);
     }
@@ -227,8 +227,8 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
     struct coverage coverage = totals->coverage;
-    bool is_chosen = point->summary->plan[0] != '\0' || subject_has(coverage.subject, HAS_PARTS);
-    if (is_chosen || !subject_has(coverage.subject, RUNS_PROGRAM)) return coverage;
+    bool is_chosen = point->summary->plan[0] != '\0' || program_has(coverage.program, HAS_PARTS);
+    if (is_chosen || !program_has(coverage.program, RUNS_PROGRAM)) return coverage;
 
     char text[160];
     struct out list = { text, sizeof(text), 0 };
@@ -238,7 +238,7 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 
     uint64_t snapshots =
         totals->counts[COUNT_SNAPSHOTS_TAKEN] + totals->counts[COUNT_SNAPSHOTS_INSTALLED];
-    bool is_server = subject_has(coverage.subject, SENDS_PACKETS);
+    bool is_server = program_has(coverage.program, SENDS_PACKETS);
     if (snapshots == 0 && !coverage_has(coverage, STATE_BIT(SNAPSHOTS)))
         add_item(&list, is_server ? "forced snapshots (pass `snapshot` to serve())"
                                   : "snapshots (declare `snapshots`)");
@@ -261,7 +261,7 @@ void report_last_remarks(const struct test_point *point, struct tap *tap)
     result_print_ignored(&totals->ignored, totals->runs, tap);
     if (point->summary->has_seeds && !point->summary->is_merged) print_range_remarks(point, tap);
 
-    bool is_course = subject_has(point->options->shared.subject.kind, HAS_PARTS);
+    bool is_course = program_has(point->options->shared.program.kind, HAS_PARTS);
     if (is_course && totals->failures.seed_count > 0) tap_comment(tap, COURSE_NUMBERS);
     if (report_is_single_run(point)) result_print_logs(&point->outcome->artifacts, tap);
 }

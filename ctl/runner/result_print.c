@@ -183,9 +183,9 @@ void result_print_failure(const char *label, const struct run_result *result, st
     result_print_evidence(result, tap);
 }
 
-void result_print_size(enum subject_kind subject, const struct plan *plan, struct tap *tap)
+void result_print_size(enum program_kind program, const struct plan *plan, struct tap *tap)
 {
-    if (subject_has(subject, HAS_PARTS) && plan->peers == 4)
+    if (program_has(program, HAS_PARTS) && plan->peers == 4)
         tap_comment(tap, "this plan has four peers; the course's tests never use four, so they may "
                          "not show this failure");
 }

@@ -82,7 +82,7 @@ char *suite_plan_text(const struct suite *suite, const struct test *test, uint64
         return text;
     }
 
-    bool has_traits = subject_has(suite->options->shared.subject.kind, RUNS_PROGRAM);
+    bool has_traits = program_has(suite->options->shared.program.kind, RUNS_PROGRAM);
     const struct node_traits *traits = has_traits ? &suite->traits : NULL;
     if (suite->mode->is_real_time) return random_plan_in_real_time(seed, traits);
     return has_traits ? random_plan_for_nodes(seed, traits) : random_plan(seed);
@@ -277,7 +277,7 @@ static struct job_loop make_loop(struct suite_run *run)
     const struct test_options *options = suite->options;
     bool is_foreign = suite->mode->is_foreign;
     bool has_processes =
-        suite->mode->is_real_time || subject_has(options->shared.subject.kind, RUNS_PROGRAM);
+        suite->mode->is_real_time || program_has(options->shared.program.kind, RUNS_PROGRAM);
     bool may_export_here = !options->has_seeds && output_option(&options->shared) != NULL;
     bool prints_meanwhile = shows_steps(run) || may_export_here;
 

@@ -42,7 +42,7 @@ struct suite {
     const struct test_options *options;
     const struct test_mode *mode;
     void *context;               /* of the mode */
-    struct virtual_nodes *nodes; /* the subject's programs in the simulator, or NULL */
+    struct virtual_nodes *nodes; /* the user's nodes in the simulator, or NULL */
     struct node_traits traits;   /* what random plans assume about a program */
     uint64_t until_ns;           /* the real time of the --for limit; suite_run() sets it */
 };

@@ -105,7 +105,7 @@ static bool has_tested(const struct job_outcome *outcome)
     if (result->end != PLAN_DONE || counts[COUNT_OPERATIONS_OK] > 0) return true;
     if (ignore_list_total(&result->ignored).runs == 0) return !result->needs_answer;
 
-    bool is_judged = subject_has(result->coverage.subject, REPORTS_EACH_CHANGE);
+    bool is_judged = program_has(result->coverage.program, REPORTS_EACH_CHANGE);
     bool has_worked = is_judged && counts[COUNT_ELECTIONS] + counts[COUNT_COMMITS] > 0;
     return has_worked && !result->expects_answers;
 }

@@ -77,7 +77,7 @@ static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
 /* Return true for a lab whose progress shows only on applyCh, as it does to the course's tester. */
 static bool shows_only_applies(const struct expect_view *view)
 {
-    return subject_has(view->coverage.subject, HAS_PARTS) &&
+    return program_has(view->coverage.program, HAS_PARTS) &&
            !coverage_has(view->coverage, STATE_BIT(LOG) | STATE_BIT(COMMIT));
 }
 
@@ -184,9 +184,9 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
                                                 coverage_has_half_commits(view->coverage));
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
 
-    bool can_declare = !subject_has(view->coverage.subject, OBEYS_SETTINGS) &&
-                       !subject_has(view->coverage.subject, HAS_PARTS) &&
-                       subject_has(view->coverage.subject, REPORTS_EACH_CHANGE);
+    bool can_declare = !program_has(view->coverage.program, OBEYS_SETTINGS) &&
+                       !program_has(view->coverage.program, HAS_PARTS) &&
+                       program_has(view->coverage.program, REPORTS_EACH_CHANGE);
     bool half_would_do =
         can_declare && !is_followed &&
         configuration_can_commit(&view->peer[leader].configuration, followers, true);
@@ -299,7 +299,7 @@ static bool has_same_log(const struct peer_facts *a, const struct peer_facts *b)
 static void describe_log_state(const struct expect_view *view, const struct peer_facts *peer,
                                struct out *out)
 {
-    bool knows_all = subject_has(view->coverage.subject, SHOWS_ALL_STATE),
+    bool knows_all = program_has(view->coverage.program, SHOWS_ALL_STATE),
          has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
     if (knows_all || peer->last_term != 0) out_add(out, " term %llu", U(peer->last_term));
     out_add(out, ", %s %llu", has_applied ? "applied" : "committed", U(peer->last_applied));
@@ -591,7 +591,7 @@ static state_set needed_members(const struct expect_view *view, const struct ste
     state_set role = coverage_leader_members(view->coverage),
               log = STATE_BIT(TERM) | STATE_BIT(LOG);
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
-    bool is_polled = !subject_has(view->coverage.subject, REPORTS_EACH_CHANGE);
+    bool is_polled = !program_has(view->coverage.program, REPORTS_EACH_CHANGE);
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
     if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
 
@@ -621,9 +621,9 @@ state_set expect_unreported(const struct expect_view *view, const struct step *s
     return coverage_missing(view->coverage, needed_members(view, step));
 }
 
-void expect_add_unreported(struct out *out, enum subject_kind subject, state_set missing)
+void expect_add_unreported(struct out *out, enum program_kind program, state_set missing)
 {
-    if (!subject_has(subject, REPORTS_EACH_CHANGE)) {
+    if (!program_has(program, REPORTS_EACH_CHANGE)) {
         state_set hidden = missing & ~(STATE_BIT(ROLE) | STATE_BIT(TERM) | STATE_BIT(COMMIT));
         out_add(out,
                 hidden != 0 ? "Ringside cannot see a server's " : "status() has not returned ");
@@ -632,7 +632,7 @@ void expect_add_unreported(struct out *out, enum subject_kind subject, state_set
         return;
     }
 
-    bool is_course = subject_has(subject, HAS_PARTS);
+    bool is_course = program_has(program, HAS_PARTS);
     out_add(out,
             is_course ? "Ringside has not found your Raft's " : "the nodes have not reported ");
     coverage_name_members(out, missing);
@@ -652,7 +652,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
     state_set missing = expect_unreported(view, step);
     if (missing != 0) {
         if (size > 0)
-            expect_add_unreported(&(struct out){ observed, size, 0 }, view->coverage.subject,
+            expect_add_unreported(&(struct out){ observed, size, 0 }, view->coverage.program,
                                   missing);
         return false;
     }

@@ -78,6 +78,6 @@ bool expects_progress(const struct step *step);
 /* Return the members that expect_holds() needs for the step, but no node has reported. */
 state_set expect_unreported(const struct expect_view *view, const struct step *step);
 /* Append that the nodes do not report the `missing` members. */
-void expect_add_unreported(struct out *out, enum subject_kind subject, state_set missing);
+void expect_add_unreported(struct out *out, enum program_kind program, state_set missing);
 
 #endif

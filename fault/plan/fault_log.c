@@ -56,7 +56,7 @@ bool fault_log_shows_loss(const struct fault_log *log, const struct missing_writ
 {
     /* a committed entry cannot leave these logs without breaking a safety rule first */
     bool has_checked_logs =
-        subject_has(coverage.subject, REPORTS_EACH_CHANGE) &&
+        program_has(coverage.program, REPORTS_EACH_CHANGE) &&
         coverage_has(coverage, STATE_BIT(TERM) | STATE_BIT(LOG) | STATE_BIT(COMMIT));
     if (has_checked_logs) return false;
 

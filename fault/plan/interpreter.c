@@ -265,7 +265,7 @@ static void fail_operation(struct interpreter *run, const struct step *step,
     /* a refusal by Ringside's Raft explains itself */
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    if (!answer->unanswered && subject_has(view.coverage.subject, SERVES_SESSIONS)) {
+    if (!answer->unanswered && program_has(view.coverage.program, SERVES_SESSIONS)) {
         interpreter_fail_step(run, step, text);
         return;
     }
@@ -288,7 +288,7 @@ static bool may_try_again(const struct interpreter *run, const struct step *step
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     bool is_pinned = step->command->groups > 0;
-    if (!subject_has(view.coverage.subject, SENDS_PACKETS) || is_pinned) return false;
+    if (!program_has(view.coverage.program, SENDS_PACKETS) || is_pinned) return false;
 
     bool has_time = run->now_ns - run->step_start_ns < patience_ns(run, COMMAND_GIVE_UP_NS);
     return has_time || run->failed_attempts + 1 < peer_count(view.live);
@@ -495,7 +495,7 @@ static bool run_burst(struct interpreter *run, const struct step *step)
     char text[MESSAGE_SIZE];
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    bool may_be_too_large = !subject_has(view.coverage.subject, HAS_PARTS) &&
+    bool may_be_too_large = !program_has(view.coverage.program, HAS_PARTS) &&
                             left == step->command->load.burst &&
                             step->command->load.bytes > LOAD_BYTES;
     snprintf(text, sizeof(text), "the burst has stopped with %llu of %u operations left%s", U(left),
@@ -747,7 +747,7 @@ static void allow_for_own_entries(struct interpreter *run)
 
     bool are_clients_done = run->now_ns >= run->command_ns + patience_ns(run, LAG_NS) / 2;
     bool has_grown = view.counts.commits >= run->command_commits + OWN_ENTRIES_MIN;
-    if (!are_clients_done || !has_grown || subject_has(view.coverage.subject, OBEYS_SETTINGS))
+    if (!are_clients_done || !has_grown || program_has(view.coverage.program, OBEYS_SETTINGS))
         return;
 
     run->allows_lag = true;
@@ -789,7 +789,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (withdrawn != 0 && (expect_unreported(&view, step) & withdrawn) != 0) return true;
 
     /* a lab's adapter also looks for old entries in the Persister */
-    bool is_lab = subject_has(view.coverage.subject, HAS_PARTS);
+    bool is_lab = program_has(view.coverage.program, HAS_PARTS);
     if (is_lab && step->expect == EXPECT_LOG && expect_unreported(&view, step) != 0) return true;
 
     const struct expect_counts *since = &run->rounds[run->depth].counts;
@@ -1198,7 +1198,7 @@ static void run_last_check(struct interpreter *run)
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     bool lingers =
-        run->result.end == PLAN_RUNNING && subject_has(view.coverage.subject, SENDS_PACKETS);
+        run->result.end == PLAN_RUNNING && program_has(view.coverage.program, SENDS_PACKETS);
     run->last_events_ns = run->now_ns + (lingers ? EXIT_DELAY_NS : 0);
     wake_at(run, run->now_ns);
 }
@@ -1213,7 +1213,7 @@ static void decide_result(struct interpreter *run)
     run->backend->observe(run->backend->state, &view);
     conditions_finish(&run->conditions, &view, history_now(run));
 
-    bool is_judged = subject_has(view.coverage.subject, REPORTS_EACH_CHANGE);
+    bool is_judged = program_has(view.coverage.program, REPORTS_EACH_CHANGE);
     bool shows_elections =
         is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     /* a leader may have term 0; without roles, `elections` only counts terms */

@@ -181,9 +181,9 @@ static bool may_elect_slowly(const struct interpreter *run)
     run->backend->observe(run->backend->state, &view);
 
     bool is_known =
-        subject_has(view.coverage.subject, OBEYS_SETTINGS) || view.coverage.election_ms != 0;
+        program_has(view.coverage.program, OBEYS_SETTINGS) || view.coverage.election_ms != 0;
     bool has_terms = coverage_has(view.coverage, STATE_BIT(TERM));
-    if (is_known || !has_terms || subject_has(view.coverage.subject, HAS_PARTS)) return false;
+    if (is_known || !has_terms || program_has(view.coverage.program, HAS_PARTS)) return false;
 
     for (uint32_t id = 1; id <= view.slots; id++)
         if (peer_in(view.live, id) && view.peer[id].term > 0) return false;
@@ -195,8 +195,8 @@ static bool may_elect_slowly(const struct interpreter *run)
 static bool may_only_elect(const struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
-    enum subject_kind subject = facts->coverage.subject;
-    bool can_declare = !subject_has(subject, OBEYS_SETTINGS | HAS_PARTS | SENDS_PACKETS);
+    enum program_kind program = facts->coverage.program;
+    bool can_declare = !program_has(program, OBEYS_SETTINGS | HAS_PARTS | SENDS_PACKETS);
     bool client_waits = diagnosis->question.wait.kind == LIMIT_CLIENT && !diagnosis->has_obstacle;
     if (!can_declare || !client_waits || !diagnosis->can_commit || facts->evidence == NULL)
         return false;
@@ -389,7 +389,7 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     state_set missing = coverage_missing(view.coverage, coverage_leader_members(view.coverage));
     if (missing != 0) {
         out_add(&out, "; ");
-        expect_add_unreported(&out, view.coverage.subject, missing);
+        expect_add_unreported(&out, view.coverage.program, missing);
         return;
     }
 

@@ -61,7 +61,7 @@ bool run_summary_knows(uint32_t counter, struct coverage coverage)
         [COUNT_SNAPSHOTS_TAKEN] = STATE_BIT(SNAPSHOT) | STATE_BIT(LOG),
         [COUNT_SNAPSHOTS_INSTALLED] = STATE_BIT(SNAPSHOT) | STATE_BIT(LOG),
     };
-    if (counter == COUNT_RPCS) return !subject_has(coverage.subject, SENDS_PACKETS);
+    if (counter == COUNT_RPCS) return !program_has(coverage.program, SENDS_PACKETS);
     return counter >= COUNT(needs) || coverage_has(coverage, needs[counter]);
 }
 

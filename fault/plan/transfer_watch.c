@@ -18,7 +18,7 @@ static bool can_work(const struct expect_view *view, uint32_t leader, peer_set t
 void transfer_watch_add(struct transfer_watch *watch, const struct expect_view *view,
                         uint32_t leader, peer_set target, uint64_t due_ns)
 {
-    bool sees_roles = subject_has(view->coverage.subject, REPORTS_EACH_CHANGE) &&
+    bool sees_roles = program_has(view->coverage.program, REPORTS_EACH_CHANGE) &&
                       coverage_has(view->coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     if (!sees_roles || !can_work(view, leader, target)) return;
 

@@ -7,7 +7,7 @@
 
 #include "base/raft/configuration.h"
 #include "base/raft/node_traits.h"
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "base/rng.h"
 #include "fault/random/plan_traits.h"
 #include "fault/random/situation.h"
@@ -23,7 +23,7 @@ struct link_faults {
 
 struct plan_generator {
     struct rng rng;
-    enum subject_kind kind;
+    enum program_kind kind;
     bool is_graded, lacks_cas; /* see struct node_traits */
     FILE *file;
 

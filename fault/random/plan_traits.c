@@ -29,7 +29,7 @@ uint32_t plan_traits_of(const struct node_traits *node)
         { STATE_BIT(PRE_VOTE), PRE_VOTE | IGNORES_REMOVED },
         { STATE_BIT(THESIS_MEMBERSHIP), THESIS_MEMBERSHIP },
     };
-    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = node->members };
+    struct coverage coverage = { .program = PROGRAM_NODE, .reported = node->members };
     if (node->is_polled) coverage.reported |= STATE_BIT(TERM); /* its roles need no term */
 
     uint32_t traits =

@@ -80,12 +80,12 @@ static void print_settling(struct plan_generator *plan, peer_set voters)
     else request_single_changes(plan, voters);
 
     /* Writes can hide a stalled leader, but only some leaders commit an entry on their own. */
-    if (!subject_has(plan->kind, SHOWS_ALL_STATE))
+    if (!program_has(plan->kind, SHOWS_ALL_STATE))
         emit(plan, "every 700ms put %u 1\nexpect value %u 1 within 20s", key, key);
     /* an earlier request may still be on its way or in progress */
     uint32_t travel_ms = plan->longest_delay_ms + plan->longest_queue_ms;
     emit(plan, "wait %ums",
-         MAX_OF(travel_ms, subject_has(plan->kind, OBEYS_SETTINGS) ? 1500u : 1000u));
+         MAX_OF(travel_ms, program_has(plan->kind, OBEYS_SETTINGS) ? 1500u : 1000u));
     emit_peers(plan, "expect voters", voters, " within 20s");
 
     if (has(plan, LOGS)) expect_logs(plan, "caught up");
@@ -419,7 +419,7 @@ static void print_true_clocks(struct plan_generator *plan)
 static void print_final_reads(struct plan_generator *plan)
 {
     for (uint32_t key = 1; key <= plan->load_keys; key++)
-        emit(plan, "wait value %s%u", subject_has(plan->kind, SERVES_SESSIONS) ? "k" : "", key);
+        emit(plan, "wait value %s%u", program_has(plan->kind, SERVES_SESSIONS) ? "k" : "", key);
     for (uint32_t i = 0; i < plan->keys_used; i++) emit(plan, "wait value %u", FIRST_KEY + i);
     if (plan->burst_keys > 0) emit(plan, "load get burst %u", plan->burst_keys);
 }
@@ -469,12 +469,12 @@ void generator_print_agreement(struct plan_generator *plan)
 
     /* With known timeouts, the returning peers have deposed the leader after two seconds, if they
      * ever do. The logs must then converge without further writes. */
-    emit(plan, subject_has(plan->kind, OBEYS_SETTINGS) ? "load off\nwait 2s" : "load off");
+    emit(plan, program_has(plan->kind, OBEYS_SETTINGS) ? "load off\nwait 2s" : "load off");
     generator_expect_progress(plan);
-    if (subject_has(plan->kind, SHOWS_ALL_STATE)) emit(plan, "expect logs equal within 20s");
+    if (program_has(plan->kind, SHOWS_ALL_STATE)) emit(plan, "expect logs equal within 20s");
     else expect_logs(plan, "logs equal");
 
-    bool hides_state = !subject_has(plan->kind, SHOWS_ALL_STATE) && !plan->is_graded;
+    bool hides_state = !program_has(plan->kind, SHOWS_ALL_STATE) && !plan->is_graded;
     if (has(plan, REAL_TIME)) {
         print_final_reads(plan);
     } else if (hides_state && has(plan, VIRTUAL_CLOCK) && chance(plan, 25)) {
@@ -508,7 +508,7 @@ void generator_print_liveness_phase(struct plan_generator *plan)
     if (can_depart && has(plan, THREE_VOTERS | LOGS) && !has(plan, REAL_TIME) && chance(plan, 40))
         print_departure(plan);
 
-    for (uint32_t count = subject_has(plan->kind, HAS_CHEAP_TURNS) ? 2 : 1; count > 0; count--) {
+    for (uint32_t count = program_has(plan->kind, HAS_CHEAP_TURNS) ? 2 : 1; count > 0; count--) {
         if (has(plan, TURNS)) expect_leader(plan);
         else generator_expect_progress(plan);
         emit_move(plan, endings, COUNT(endings), ALL_MOVES);

@@ -178,7 +178,7 @@ static void await_snapshot(struct plan_generator *plan)
 static void await_transfer(struct plan_generator *plan)
 {
     print_await(plan,
-                subject_has(plan->kind, SHOWS_ALL_STATE) ? AWAITED_TIMEOUT_NOW_SENT
+                program_has(plan->kind, SHOWS_ALL_STATE) ? AWAITED_TIMEOUT_NOW_SENT
                                                          : AWAITED_BECAME_CANDIDATE,
                 200);
 }

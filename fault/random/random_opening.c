@@ -17,7 +17,7 @@ static void expect_lasting_leader(struct plan_generator *plan, const struct node
 static void print_quiet_stretch(struct plan_generator *plan, const struct node_traits *node)
 {
     bool has_terms =
-        subject_has(plan->kind, SHOWS_ALL_STATE) || (node->members & STATE_BIT(TERM)) != 0;
+        program_has(plan->kind, SHOWS_ALL_STATE) || (node->members & STATE_BIT(TERM)) != 0;
     bool shows_progress = has(plan, CLIENTS) || has(plan, ROLES | TURNS);
     if (!has_terms || !shows_progress) return;
 

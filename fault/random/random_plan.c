@@ -22,7 +22,7 @@ static uint32_t choose_size(struct plan_generator *plan, uint64_t seed)
     if (seed % 13 == 12) return random_between(plan, 1, 2); /* (RP3) */
     if (plan->has_rounds && chance(plan, 50)) return 5; /* a minority can then have a follower */
 
-    return subject_has(plan->kind, HAS_CHEAP_TURNS) && chance(plan, 40) ? PICK(plan, large)
+    return program_has(plan->kind, HAS_CHEAP_TURNS) && chance(plan, 40) ? PICK(plan, large)
                                                                         : PICK(plan, usual);
 }
 
@@ -56,8 +56,8 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed)
     char text[256];
     struct out settings = { text, sizeof(text), 0 };
     out_add(&settings, "preset %s",
-            subject_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
-    if (subject_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
+            program_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
+    if (program_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
     plan->has_rounds &= has(plan, ROUNDS_NEED);
     bool needs_all_voters = plan->has_opening || plan->has_rounds;
@@ -80,7 +80,7 @@ static peer_set choose_removable(struct plan_generator *plan)
 static void print_load(struct plan_generator *plan)
 {
     static const uint32_t rates[] = { 10, 30, 80, 200 };
-    if (!subject_has(plan->kind, SERVES_SESSIONS)) {
+    if (!program_has(plan->kind, SERVES_SESSIONS)) {
         /* without retries, a lost request blocks its client for a long time */
         emit(plan, "load put+get%s {10..40}/s keys {1..3} clients %u",
              plan->lacks_cas ? "" : "+cas", has(plan, RETRIES) ? 4u : 12u);
@@ -103,7 +103,7 @@ static uint32_t choose_pace(struct plan_generator *plan)
 {
     static const uint32_t gaps_ms[] = { 20, 60, 150, 400, 1200 };
     static const uint32_t stable_times_ms[] = { 0, 300, 1000, 4000 };
-    if (!subject_has(plan->kind, HAS_CHEAP_TURNS)) {
+    if (!program_has(plan->kind, HAS_CHEAP_TURNS)) {
         if (chance(plan, 75)) plan->at_ms = 600; /* leave time for the first election */
         plan->end_ms = random_between(plan, 3000, 5000);
         plan->stable_ms = random_between(plan, 0, 500);
@@ -306,7 +306,7 @@ static void print_opening_and_safety_phase(struct plan_generator *plan, uint64_t
 
 /* ---- the plan ---- */
 
-static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
+static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
                       const struct node_traits *node)
 {
     char *text = NULL;
@@ -348,7 +348,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
 
 static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits, uint32_t extra)
 {
-    char *text = generate(seed, SUBJECT_NODE, plan_traits_of(traits) | extra, traits);
+    char *text = generate(seed, PROGRAM_NODE, plan_traits_of(traits) | extra, traits);
     if (traits->election_ms == 0) return text;
 
     struct plan plan;
@@ -365,7 +365,7 @@ static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits,
 
 char *random_plan(uint64_t seed)
 {
-    return generate(seed, SUBJECT_OWN, OWN_TRAITS, &(struct node_traits){ 0 });
+    return generate(seed, PROGRAM_OWN, OWN_TRAITS, &(struct node_traits){ 0 });
 }
 
 char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
@@ -376,7 +376,7 @@ char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
 char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits)
 {
     if (traits == NULL)
-        return generate(seed, SUBJECT_OWN, OWN_TRAITS | REAL_TIME, &(struct node_traits){ 0 });
+        return generate(seed, PROGRAM_OWN, OWN_TRAITS | REAL_TIME, &(struct node_traits){ 0 });
 
     struct node_traits real = *traits;
     real.is_virtual = false;

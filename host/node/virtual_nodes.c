@@ -39,7 +39,7 @@ struct node {
 struct virtual_nodes {
     char *command;
     const struct jail *jail;
-    enum subject_kind subject;
+    enum program_kind program;
     bool ignores_reset;
     struct node_files files;
     struct cpu_pin pin;
@@ -91,16 +91,16 @@ err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **
     setenv("PYTHONHASHSEED", "0", 0);
     cpu_pin_open(&nodes->pin);
     nodes->command = xstrdup(program.command);
-    nodes->subject = MAX_OF(program.subject, SUBJECT_NODE);
+    nodes->program = MAX_OF(program.kind, PROGRAM_NODE);
     nodes->jail = program.jail;
     nodes->ignores_reset = program.ignores_reset;
     *result = nodes;
     return ERR_OK;
 }
 
-enum subject_kind virtual_nodes_subject(const struct virtual_nodes *nodes)
+enum program_kind virtual_nodes_program(const struct virtual_nodes *nodes)
 {
-    return nodes->subject;
+    return nodes->program;
 }
 
 void virtual_nodes_close(struct virtual_nodes *nodes)

@@ -13,7 +13,7 @@
 #define HOST_NODE_VIRTUAL_NODES_H
 
 #include "base/events/last_words.h"
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "base/text.h"
 #include "host/node/node_warnings.h"
 #include "host/node/session.h"
@@ -24,15 +24,15 @@ struct virtual_nodes;
 
 struct virtual_program {
     const char *command;
-    const struct jail *jail;   /* the sandbox, which must outlive the nodes, or NULL */
-    enum subject_kind subject; /* if it is not set, SUBJECT_NODE */
+    const struct jail *jail; /* the sandbox, which must outlive the nodes, or NULL */
+    enum program_kind kind;  /* if it is not set, PROGRAM_NODE */
     bool ignores_reset; /* true if each restart gets a new process, so that no memory survives */
 };
 /* Return ERR_INPUT if the program cannot be executed, or ERR_STORAGE if the directory for the
  * nodes' files cannot be created. */
 err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **nodes);
 void virtual_nodes_close(struct virtual_nodes *nodes);
-enum subject_kind virtual_nodes_subject(const struct virtual_nodes *nodes);
+enum program_kind virtual_nodes_program(const struct virtual_nodes *nodes);
 /* Begin a run with empty directories. If `is_fresh` is true, start new processes instead of using
  * `reset`. */
 void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);

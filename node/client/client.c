@@ -117,7 +117,7 @@ static uint32_t first_generation(const struct client *client)
     uint32_t hash = (uint32_t)((client->config.session * 0x9e3779b97f4a7c15ull) >> 32);
     /* The generation's low bits appear in the message IDs that a user's node sees. Clear them to
      * keep the IDs small. */
-    return !subject_has(client->config.subject, SERVES_SESSIONS) ? hash & ~0u << 18 : hash;
+    return !program_has(client->config.program, SERVES_SESSIONS) ? hash & ~0u << 18 : hash;
 }
 
 static struct slot *new_slot(struct client *client)
@@ -175,7 +175,7 @@ static bool may_take_effect(const struct client *client, const struct slot *slot
 
     /* retries have the same ID, and a node may reject one of them twice */
     bool is_retried_write = slot->is_write && !slot->send_once && slot->sends > 1;
-    if (!subject_has(config->subject, SERVES_SESSIONS) && is_retried_write) return true;
+    if (!program_has(config->program, SERVES_SESSIONS) && is_retried_write) return true;
 
     return slot->uncertain_sends > refused ||
            config->count_duplicates(config->net.state) != slot->duplicates_before;
@@ -278,7 +278,7 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
         slot->tried = 0;
         if (slot->awaited != 0) {
             /* a user's node may never reply (CL6) */
-            bool may_repeat = !subject_has(client->config.subject, SERVES_SESSIONS);
+            bool may_repeat = !program_has(client->config.program, SERVES_SESSIONS);
             if (may_repeat) slot->awaited = 0;
             uint64_t wait_ns = may_repeat ? NS_PER_S : client->config.retry_ns;
             slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
@@ -301,7 +301,7 @@ static void send_first_time(struct client *client, struct slot *slot,
 {
     const struct client_config *config = &client->config;
     bool may_skip_log =
-        !subject_has(config->subject, OBEYS_SETTINGS) || config->features.reads != READS_LOG;
+        !program_has(config->program, OBEYS_SETTINGS) || config->features.reads != READS_LOG;
     bool is_load_read = command->is_load && command->op == OPERATION_GET && slot->only_peer == 0;
     slot->is_spread = may_skip_log && is_load_read && client->reads++ % 2 == 0;
 
@@ -347,7 +347,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
     slot->is_command = true;
     slot->op = numbered.op;
     slot->is_write = numbered.op != OPERATION_GET;
-    slot->send_once = !subject_has(client->config.subject, SERVES_SESSIONS) &&
+    slot->send_once = !program_has(client->config.program, SERVES_SESSIONS) &&
                       !client->config.can_repeat && slot->is_write;
     slot->only_peer = request->peer;
     slot->session = numbered.client;
@@ -477,12 +477,12 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 
     /* a node may reply twice, and its second rejection must not refuse the next attempt (CL6) */
     if (slot->send_once && slot->uncertain_sends == 0) slot->generation++;
-    if (is_late && !subject_has(client->config.subject, SERVES_SESSIONS)) return false;
+    if (is_late && !program_has(client->config.program, SERVES_SESSIONS)) return false;
 
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
 
     /* a server's script rejects a read after any error, which may pass */
-    bool may_pass = subject_has(client->config.subject, SENDS_PACKETS) && !slot->is_write;
+    bool may_pass = program_has(client->config.program, SENDS_PACKETS) && !slot->is_write;
     bool follows_other = frame->client.status == REPLY_NOT_LEADER && leader != 0 && !may_pass;
     if (slot->only_peer != 0) return follows_other;
     if (leader == 0 || was_tried || (slot->send_once && slot->uncertain_sends > 0)) return false;
@@ -526,7 +526,7 @@ static bool is_retried(struct client *client, struct slot *slot, const struct fr
 static uint32_t peer_after_answer(const struct client *client, const struct frame *frame)
 {
     uint32_t hint = leader_hint(client, frame); /* a follower may have answered a read */
-    if (subject_has(client->config.subject, REPORTS_EACH_CHANGE))
+    if (program_has(client->config.program, REPORTS_EACH_CHANGE))
         return hint != 0 ? hint : frame->from;
 
     /* a server's hint may be outdated, and one that is cut off only fails */
@@ -585,7 +585,7 @@ static struct peer_error decode_error(const struct client *client, const struct 
         /* a free slot keeps its request until it is reused */
         if (slot->generation == frame->client.request >> 32 && slot->length == sizeof(error.change))
             memcpy(&error.change, slot->bytes, sizeof(error.change));
-    } else if (!subject_has(client->config.subject, SERVES_SESSIONS | HAS_PARTS) &&
+    } else if (!program_has(client->config.program, SERVES_SESSIONS | HAS_PARTS) &&
                frame->flag != 0) {
         /* only a user who has written the code knows its meaning */
         error.has_code = true;
@@ -594,7 +594,7 @@ static struct peer_error decode_error(const struct client *client, const struct 
         snprintf(error.text, sizeof(error.text), "%s", reply_text(frame->client.status));
     }
 
-    if (!subject_has(client->config.subject, SERVES_SESSIONS) && frame->body_bytes > 0)
+    if (!program_has(client->config.program, SERVES_SESSIONS) && frame->body_bytes > 0)
         memcpy(error.text, client->packet.body, MIN_OF(frame->body_bytes, sizeof(error.text)));
     text_sanitize(error.text, sizeof(error.text));
     return error;
@@ -637,7 +637,7 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     const struct frame *frame = &client->packet.frame;
     bool is_change = frame->kind == MESSAGE_CHANGE_REPLY;
     if (!is_change && frame->kind != MESSAGE_CLIENT_REPLY) return;
-    if (!is_change && !subject_has(client->config.subject, SERVES_SESSIONS))
+    if (!is_change && !program_has(client->config.program, SERVES_SESSIONS))
         track_refusers(client, slot, frame);
 
     if (is_change ? frame->client.index == CHANGE_DONE : frame->client.status == REPLY_OK) {
@@ -657,18 +657,18 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     if (is_operation && (!is_routine || kept->count == 0)) {
         *kept = decode_error(client, slot);
         /* a server has only one kind of refusal, whatever its reason is */
-        kept->is_redirection = is_routine && !subject_has(client->config.subject, SENDS_PACKETS);
+        kept->is_redirection = is_routine && !program_has(client->config.program, SENDS_PACKETS);
     }
 
     bool knows_more = last.count > 0 && !client->is_error_routine;
-    if (is_routine && (knows_more || subject_has(client->config.subject, SERVES_SESSIONS))) return;
+    if (is_routine && (knows_more || program_has(client->config.program, SERVES_SESSIONS))) return;
 
     struct peer_error error = decode_error(client, slot);
     if (knows_more && is_needless(&error) && !is_needless(&last)) return;
 
     client->error = error;
     client->error.is_redirection =
-        is_routine && !subject_has(client->config.subject, SENDS_PACKETS);
+        is_routine && !program_has(client->config.program, SENDS_PACKETS);
     client->error_ns = now_ns;
     client->is_error_routine = is_routine;
     client->is_error_of_write = is_operation && slot->is_write && !is_routine;

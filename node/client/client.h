@@ -32,8 +32,8 @@
 #define NODE_CLIENT_CLIENT_H
 
 #include "base/raft/peer_error.h"
+#include "base/raft/program.h"
 #include "base/raft/settings.h"
-#include "base/raft/subject.h"
 #include "base/raft/time_scale.h"
 #include "node/kv.h"
 #include "node/network/net.h"
@@ -74,7 +74,7 @@ struct client_config {
     /* return how many of this endpoint's requests and replies the links have duplicated (CL2) */
     uint64_t (*count_duplicates)(void *net_state);
     uint64_t retry_ns;         /* how long to wait for a reply before trying another peer */
-    enum subject_kind subject; /* what the peers run (CL6) */
+    enum program_kind program; /* what the peers run (CL6) */
     struct features features;  /* those of Ringside's own Raft (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;

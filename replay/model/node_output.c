@@ -23,7 +23,7 @@ void node_output_read(const struct region *region, uint32_t peer, struct node_ou
     char text[NODE_LINES * 160];
     output->path[0] = '\0';
     output->count = 0;
-    if (!subject_has(region_subject(region), RUNS_PROGRAM)) return;
+    if (!program_has(region_program(region), RUNS_PROGRAM)) return;
     snprintf(output->path, sizeof(output->path), "%.255s/peer-%u/log",
              region_config(region)->node_files, peer);
     ssize_t end = read_end(output->path, text, sizeof(text));

@@ -343,7 +343,7 @@ static void count_message(struct numbers *numbers, const struct message_event *m
                       state->peer[message->from].control_page.slow_disk_ns > 0 ||
                       state->peer[message->to].control_page.slow_disk_ns > 0;
     uint64_t latency_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);
-    if (message->is_from_node || message->kind == MESSAGE_NODE) numbers->subject = SUBJECT_NODE;
+    if (message->is_from_node || message->kind == MESSAGE_NODE) numbers->program = PROGRAM_NODE;
     switch (message->event) {
     case TRACE_SENT:
         numbers->sent[message->kind]++;

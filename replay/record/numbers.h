@@ -48,7 +48,7 @@ struct numbers {
     /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
-    enum subject_kind subject;       /* as far as the messages show it */
+    enum program_kind program;       /* as far as the messages show it */
     uint64_t skipped;                /* number of skipped messages, which the cells do not count */
     uint64_t cell; /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
     struct number_cell cells[NUMBER_CELLS];

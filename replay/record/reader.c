@@ -36,7 +36,7 @@ static void read_peer(struct reader *reader, uint32_t id, uint64_t now_ns)
         peer->page = page;
         peer->page.term_run_count = MIN_OF(page.term_run_count, TERM_RUNS_MAX);
         peer->published = true;
-        if (!subject_has(region_subject(region), SHOWS_ALL_STATE))
+        if (!program_has(region_program(region), SHOWS_ALL_STATE))
             peer->unreported = (uint32_t)~page.node_members;
         reader->page_version[id] = version;
     }

@@ -102,17 +102,17 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 
 /* ---- creation ---- */
 
-uint16_t recording_traits_of(enum subject_kind subject)
+uint16_t recording_traits_of(enum program_kind program)
 {
-    if (subject_has(subject, SENDS_PACKETS)) return RECORDS_PACKETS;
-    return subject_has(subject, HAS_PARTS) ? RECORDS_COURSE : 0;
+    if (program_has(program, SENDS_PACKETS)) return RECORDS_PACKETS;
+    return program_has(program, HAS_PARTS) ? RECORDS_COURSE : 0;
 }
 
 struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
     struct recording_header header = { .slots = region_used_slots(region),
-                                       .traits = recording_traits_of(region_subject(region)),
+                                       .traits = recording_traits_of(region_program(region)),
                                        .seed = config->seed,
                                        .settings = config->settings };
     memcpy(header.name, config->name, sizeof(header.name) - 1);

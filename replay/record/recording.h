@@ -55,7 +55,7 @@ enum reproducer_part {
 };
 struct recording;
 
-uint16_t recording_traits_of(enum subject_kind subject);
+uint16_t recording_traits_of(enum program_kind program);
 struct recording_header recording_header_of(const struct region *region);
 /* Create an empty recording. A limit of 0 means unlimited. `max_ns` is real time. */
 struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,

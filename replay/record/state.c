@@ -218,13 +218,13 @@ void state_derive(struct cluster_state *state)
 
 static struct coverage peer_coverage(const struct model_peer *peer)
 {
-    return (struct coverage){ .subject = peer->unreported != 0 ? SUBJECT_NODE : SUBJECT_OWN,
+    return (struct coverage){ .program = peer->unreported != 0 ? PROGRAM_NODE : PROGRAM_OWN,
                               .reported = ~peer->unreported | peer->page.node_members };
 }
 
 struct coverage state_coverage(const struct cluster_state *state)
 {
-    struct coverage sum = { .subject = state->sends_packets ? SUBJECT_SERVER : SUBJECT_OWN,
+    struct coverage sum = { .program = state->sends_packets ? PROGRAM_SERVER : PROGRAM_OWN,
                             .problems = (uint32_t)state->page.node_problems };
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));

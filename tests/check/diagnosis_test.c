@@ -511,7 +511,7 @@ static void unknown_voters_are_not_stated(void **state)
 {
     const struct server_row *row = *state;
     struct diagnosis diagnosis = {
-        .facts = { .slots = 5, .coverage.subject = SUBJECT_SERVER, .rule = healthy_link }
+        .facts = { .slots = 5, .coverage.program = PROGRAM_SERVER, .rule = healthy_link }
     };
     for (uint32_t id = 1; id <= diagnosis.facts.slots; id++)
         diagnosis.facts.peer[id] = (struct peer_facts){ .is_dead = id <= row->dead,

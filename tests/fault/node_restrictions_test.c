@@ -41,7 +41,7 @@ static const struct row {
 
 static void check(const struct command *command, bool is_virtual, const char *reason)
 {
-    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = STATE_BIT(SINGLE_CHANGES) };
+    struct coverage coverage = { .program = PROGRAM_NODE, .reported = STATE_BIT(SINGLE_CHANGES) };
     err_t err = node_restrictions_check(command, coverage, is_virtual);
     assert_int_equal(err, reason != NULL ? ERR_INPUT : ERR_OK);
     if (reason != NULL) assert_non_null(strstr(err_context(), reason));

@@ -32,7 +32,7 @@ static struct plan plan_for(uint64_t seed, const struct node_traits *traits)
 
 static void assert_tolerated(const struct command *command, const struct node_traits *traits)
 {
-    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = traits->members };
+    struct coverage coverage = { .program = PROGRAM_NODE, .reported = traits->members };
     if (traits->can_retry) coverage.reported |= STATE_BIT(RETRIES);
     if (node_restrictions_check(command, coverage, traits->is_virtual) != ERR_OK)
         fail_msg("%s", err_context());
@@ -78,7 +78,7 @@ static void real_plans_suit_nodes_and_servers(void **state)
         if (traits.is_polled && seed % 7 < 4)
             traits.members |= STATE_BIT(VOTERS) | STATE_BIT(SINGLE_CHANGES) | STATE_BIT(TRANSFERS) |
                               STATE_BIT(SNAPSHOTS);
-        struct coverage coverage = { .subject = traits.is_polled ? SUBJECT_SERVER : SUBJECT_NODE,
+        struct coverage coverage = { .program = traits.is_polled ? PROGRAM_SERVER : PROGRAM_NODE,
                                      .reported = traits.members };
 
         struct plan plan;

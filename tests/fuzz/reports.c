@@ -99,7 +99,7 @@ void fuzz_reports(const uint8_t *bytes, size_t length)
     struct peer_config config;
     peer_config_from_settings(&preset_find("fast")->settings, peers, &config);
     world_open(&world, &config, 0, 0, 1);
-    oracle_set_subject(&world.oracle, SUBJECT_NODE);
+    oracle_set_program(&world.oracle, PROGRAM_NODE);
     for (uint32_t id = 1; id <= peers; id++) start(&world.machines[id], &mirrors[id], hashes);
 
     while (input.left > 0) {

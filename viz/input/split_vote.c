@@ -15,7 +15,7 @@ void split_vote_request(struct view *view, const struct model *model)
 {
     struct tie tie;
     if (view_refuse_command(view)) return;
-    const char *obstacle = !subject_has(model_live_subject(model), OBEYS_SETTINGS)
+    const char *obstacle = !program_has(model_live_program(model), OBEYS_SETTINGS)
                                ? "no split vote: Ringside cannot force a timeout on your node"
                                : tie_plan(&model->cluster, &tie);
     /* a lesson controls the clock itself */

@@ -125,7 +125,7 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
     if (verb == VERB_HEAL && lesson_owns_faults(bar->view)) return;
     /* Ringside cannot force a timeout on a user's node */
-    if (verb == VERB_TIMEOUT_NOW && !subject_has(model_live_subject(bar->model), OBEYS_SETTINGS))
+    if (verb == VERB_TIMEOUT_NOW && !program_has(model_live_program(bar->model), OBEYS_SETTINGS))
         return;
     bool has_target =
         (verb == VERB_CUT || verb == VERB_PARTITION) &&
@@ -277,7 +277,7 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
     if (view->pane == PANE_CLUSTER && !edge.options.turns_pages &&
-        subject_has(model_live_subject(model), OBEYS_SETTINGS))
+        program_has(model_live_program(model), OBEYS_SETTINGS))
         add_keys(&bar, tie_is_supported(&model->cluster) ? "V" : "AEG");
     paint_row(&bar, x);
 }

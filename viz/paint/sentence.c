@@ -283,7 +283,7 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
     narrate(spans, &narration);
 
     bool is_verified = model_broken_rule(model) == FAILURE_NONE &&
-                       subject_has(model_live_subject(model), SHOWS_ALL_STATE);
+                       program_has(model_live_program(model), SHOWS_ALL_STATE);
     bool is_single_commit = event->kind == TRACE_COMMITTED && narration.range_ns == 0;
     const char *death = death_reason_of(event, model);
     if (form->reason != NULL) spans_add(spans, SPAN_WHY, "%s", form->reason);

@@ -57,7 +57,7 @@ static void clear_unreported(json_t *peer, const struct status_page *page)
         { "next_index", STATE_BIT(NEXT_INDEX) },
         { "match_index", STATE_BIT(MATCH_INDEX) },
     };
-    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = page->node_members };
+    struct coverage coverage = { .program = PROGRAM_NODE, .reported = page->node_members };
 
     for (size_t i = 0; i < COUNT(never_reported); i++)
         json_object_set_new(peer, never_reported[i], json_null());
@@ -128,7 +128,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
                                                        : json_null());
     json_object_set_new(peer, "held", number(page.held));
 
-    if (subject_has(cluster->config.subject.kind, RUNS_PROGRAM)) {
+    if (program_has(cluster->config.program.kind, RUNS_PROGRAM)) {
         struct node_paths paths;
         node_files_paths(&cluster->node_files, id, &paths);
         json_object_set_new(peer, "stderr", json_string(paths.log));
@@ -226,7 +226,7 @@ static json_t *lesson_json(const struct supervisor *supervisor)
 static json_t *settings_json(const struct cluster_config *config)
 {
     const struct settings *settings = &config->settings;
-    if (!subject_has(config->subject.kind, OBEYS_SETTINGS)) return json_null();
+    if (!program_has(config->program.kind, OBEYS_SETTINGS)) return json_null();
 
     return json_pack(
         "{s:i,s:b,s:b,s:s,s:[f,f],s:f}", "initial_voters", (int)settings->voters, "pre_vote",
@@ -518,11 +518,11 @@ void status_print(json_t *status, FILE *file)
         print_numbers(peer, file);
     }
 
-    if (!subject_has(coverage.subject, SENDS_PACKETS) || coverage_has(coverage, STATE_BIT(VOTERS)))
+    if (!program_has(coverage.program, SENDS_PACKETS) || coverage_has(coverage, STATE_BIT(VOTERS)))
         print_configurations(json_object_get(status, "peers"), &configuration, file);
     print_settings(json_object_get(status, "settings"), file);
     print_problems(json_object_get(status, "peers"), file);
     print_diagnosis(json_object_get(status, "diagnosis"), file);
-    if (!subject_has(coverage.subject, SHOWS_ALL_STATE))
+    if (!program_has(coverage.program, SHOWS_ALL_STATE))
         fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
 }

@@ -52,7 +52,7 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
 {
     uint32_t client_count = (command->load.clients + process_count - 1 - index) / process_count;
     struct load_records *records = &load->records[index];
-    bool has_numbers = !subject_has(load->cluster->config.subject.kind, SERVES_SESSIONS);
+    bool has_numbers = !program_has(load->cluster->config.program.kind, SERVES_SESSIONS);
     err_t err = records->shared == NULL ? load_records_open(records, has_numbers) : ERR_OK;
     if (err != ERR_OK) return err;
 

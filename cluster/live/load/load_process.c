@@ -184,7 +184,7 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     if (process->config->is_burst) advance_burst(process, client, result, now_ns);
 
     /* without a rate, a server's quick errors would leave too many open writes to check */
-    bool is_server = subject_has(region_subject(process->config->region), SENDS_PACKETS);
+    bool is_server = program_has(region_program(process->config->region), SENDS_PACKETS);
     if (is_server && process->period_ns == 0 && result->status == RESULT_UNKNOWN)
         process->next_ns = now_ns + LOAD_RETRY_NS;
     return true;
@@ -269,7 +269,7 @@ int load_process_run(void *context)
     struct sigaction action = { .sa_handler = on_sigterm };
     sigaction(SIGTERM, &action, NULL);
     load_mix_open(&process.mix, config->ops, config->keys);
-    process.mix.has_numbers = !subject_has(region_subject(config->region), SERVES_SESSIONS);
+    process.mix.has_numbers = !program_has(region_program(config->region), SERVES_SESSIONS);
     process.window = config->is_burst ? 1 : config->client_count;
     process.next_key = config->index + 1;
     process.keys_left =

@@ -274,7 +274,7 @@ void leader_checks_event(struct machine *machine, const struct trace_event *even
     case TRACE_BECAME_LEADER:
         world->settled_at_ns = world->now_ns;
         world->elected_peer = machine->id;
-        if (subject_has(world->subject, OBEYS_SETTINGS)) check_leases(world, event);
+        if (program_has(world->program, OBEYS_SETTINGS)) check_leases(world, event);
         break;
     case TRACE_CONFIGURED: world->settled_at_ns = world->now_ns; break;
     case TRACE_BECAME_PRE_CANDIDATE:

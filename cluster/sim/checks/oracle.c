@@ -36,13 +36,13 @@ void oracle_open(struct oracle *oracle, const struct raft_config *config)
     oracle->commits = array_reserve(NULL, &oracle->commit_capacity, 0, sizeof(*oracle->commits));
 }
 
-void oracle_set_subject(struct oracle *oracle, enum subject_kind subject)
+void oracle_set_program(struct oracle *oracle, enum program_kind program)
 {
-    oracle->subject = subject;
-    if (!subject_has(subject, SHOWS_ALL_STATE)) oracle->knowledge = knowledge_new(oracle->slots);
-    if (!subject_has(subject, OBEYS_SETTINGS))
+    oracle->program = program;
+    if (!program_has(program, SHOWS_ALL_STATE)) oracle->knowledge = knowledge_new(oracle->slots);
+    if (!program_has(program, OBEYS_SETTINGS))
         safety_set_rules(oracle->safety,
-                         (struct safety_rules){ .are_fixed = subject_has(subject, HAS_PARTS) });
+                         (struct safety_rules){ .are_fixed = program_has(program, HAS_PARTS) });
 }
 
 void oracle_close(struct oracle *oracle)
@@ -348,7 +348,7 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
     oracle->newest_term = MAX_OF(oracle->newest_term, event->term);
     /* a node's events precede its write, so rely on check/safety/safety.h if the disk lags
      * behind */
-    if (!subject_has(oracle->subject, SHOWS_ALL_STATE) &&
+    if (!program_has(oracle->program, SHOWS_ALL_STATE) &&
         stored_term(disk, event->leader_last_index) != event->leader_last_term)
         return;
 
@@ -366,7 +366,7 @@ static void check_counted_vote(struct oracle *oracle, const struct trace_event *
 {
     bool is_counted = event->kind == TRACE_VOTE_COUNTED || event->kind == TRACE_PRE_VOTE_COUNTED;
     if (!is_counted || event->other == event->self ||
-        !subject_has(oracle->subject, SHOWS_ALL_STATE))
+        !program_has(oracle->program, SHOWS_ALL_STATE))
         return;
 
     const struct votes *votes = &oracle->votes[event->other];
@@ -455,7 +455,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 
     if (is_violated) oracle_report(oracle, &violation);
     check_counted_vote(oracle, event);
-    if (!subject_has(oracle->subject, SHOWS_ALL_STATE)) return;
+    if (!program_has(oracle->program, SHOWS_ALL_STATE)) return;
 
     check_promotion(oracle, event);
     check_transfer_target(oracle, event);
@@ -509,7 +509,7 @@ static bool is_other_quorum(const struct oracle *oracle, const struct peer_statu
                             uint64_t index, peer_set set)
 {
     /* a node may report a commit together with the configuration that results from it */
-    if (!subject_has(oracle->subject, SHOWS_ALL_STATE))
+    if (!program_has(oracle->program, SHOWS_ALL_STATE))
         return can_commit(oracle, &oracle->in_use[peer->self], set) ||
                can_commit(oracle, &oracle->in_use[peer->leader], set);
 
@@ -543,7 +543,7 @@ static void check_newest_leader(struct oracle *oracle, const struct peer_status 
  * that describe the cluster. Only an election ends this phase. */
 static bool is_bootstrapping(const struct oracle *oracle)
 {
-    return !subject_has(oracle->subject, SHOWS_ALL_STATE) &&
+    return !program_has(oracle->program, SHOWS_ALL_STATE) &&
            (oracle->newest_term == 0 || oracle->known_entries == NULL);
 }
 
@@ -563,7 +563,7 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
     }
 
     struct configuration configuration = peer->configuration;
-    if (stored_on != 0 && subject_has(oracle->subject, SHOWS_ALL_STATE))
+    if (stored_on != 0 && program_has(oracle->program, SHOWS_ALL_STATE))
         configuration = configuration_at(oracle, &oracle->disks[holder], index);
     bool needs_quorum = stored_on == 0 || !is_bootstrapping(oracle);
     if (needs_quorum && !can_commit(oracle, &configuration, stored_on) &&
@@ -655,7 +655,7 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
     uint64_t last = log_term(&peer->log, peer->commit_index);
     bool is_first_to_commit = peer->role == LEADER && peer->commit_index > before &&
                               peer->commit_index > oracle->committed.count;
-    if (is_first_to_commit && last != peer->term && subject_has(oracle->subject, SHOWS_ALL_STATE))
+    if (is_first_to_commit && last != peer->term && program_has(oracle->program, SHOWS_ALL_STATE))
         ORACLE_REPORT(oracle, COMMITS_OLD_TERM, .peer = id, .term = peer->term,
                       .index = peer->commit_index, .other_term = last);
     for (uint64_t i = before + 1; i <= peer->commit_index && !oracle->violated; i++) {

@@ -31,7 +31,7 @@
 #ifndef CLUSTER_SIM_CHECKS_ORACLE_H
 #define CLUSTER_SIM_CHECKS_ORACLE_H
 
-#include "base/raft/subject.h"
+#include "base/raft/program.h"
 #include "check/safety/safety.h"
 #include "cluster/sim/checks/command_outcomes.h"
 #include "cluster/sim/disk_contents.h"
@@ -75,14 +75,14 @@ struct oracle {
     bool reports_only_harm;
     struct ignore_list *ignored; /* see safety_ignore(); may be NULL */
     /* without SHOWS_ALL_STATE, all knowledge comes from reports (cluster/sim/machine_node.c) */
-    enum subject_kind subject;
+    enum program_kind program;
     bool violated;
     struct violation violation; /* the first one */
 };
 
 void oracle_open(struct oracle *oracle, const struct raft_config *config);
 /* Say what the peers run. Without OBEYS_SETTINGS, they declare their optional rules. */
-void oracle_set_subject(struct oracle *oracle, enum subject_kind subject);
+void oracle_set_program(struct oracle *oracle, enum program_kind program);
 void oracle_close(struct oracle *oracle);
 /* Report a violation. Only the first one is kept. */
 void oracle_report(struct oracle *oracle, const struct violation *violation);

@@ -255,7 +255,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
 
     if (shrink->correct != NULL) {
         shrink->runs_left -= shrink->runs_left > 0;
-        if (!subject_has(runner_subject(&shrink->config), OBEYS_SETTINGS) &&
+        if (!program_has(runner_program(&shrink->config), OBEYS_SETTINGS) &&
             violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
             return allows_progress(shrink, plan, outcome->line);
 
@@ -288,7 +288,7 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
     shrink->runs_left--;
     runner_run(&shrink->config, plan, NULL, &outcome);
-    if (!subject_has(runner_subject(&shrink->config), HAS_CHEAP_TURNS))
+    if (!program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS))
         shrink->node_turns += outcome.counts[COUNT_TURNS];
     bool is_storm = violation_kind(&outcome.violation) == FAILURE_MESSAGE_STORM;
     shrink->slow_failures += is_storm || run_result_is_hang(&outcome);
@@ -666,7 +666,7 @@ static void add_first_election(struct shrink *shrink)
 static void shrink_with_other_seeds(struct shrink *shrink)
 {
     bool is_short = count_lines(shrink->text) <= FEW_LINES;
-    shrink->seeds = is_short && !subject_has(runner_subject(&shrink->config), HAS_CHEAP_TURNS)
+    shrink->seeds = is_short && !program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS)
                         ? FEW_SEEDS
                         : SEEDS_TRIED;
     remove_lines(shrink);

@@ -123,7 +123,7 @@ static void explain_late_vote(const struct moment *now)
 
         uint64_t took_ns = vote->time_ns - event.time_ns,
                  timeout_ns = recording_get_header(recording)->settings.election_max_ns;
-        if (took_ns > timeout_ns && subject_has(state_coverage(now->state).subject,
+        if (took_ns > timeout_ns && program_has(state_coverage(now->state).program,
                                                 OBEYS_SETTINGS)) /* they have their own */
             out_add(now->out,
                     ". The round trip took %llu ms, and the election timeout is at most %llu ms",

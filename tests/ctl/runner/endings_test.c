@@ -1,4 +1,4 @@
-/* tests/ctl/runner/endings_test.c - every way to test, with every kind of subject that it accepts,
+/* tests/ctl/runner/endings_test.c - every way to test, with every kind of program that it accepts,
  * and every way to end. The exit code, the output, the JSON and the XML must tell the same
  * story. */
 #include "base/exit_code.h"
@@ -17,15 +17,15 @@
 #include <stdio.h>
 #include <string.h>
 
-enum subject_bit { OWN = 1, NODE = 2, COURSE = 4, GO = 8, SERVER = 16 };
+enum program_bit { OWN = 1, NODE = 2, COURSE = 4, GO = 8, SERVER = 16 };
 enum { VIRTUAL = OWN | NODE | COURSE | GO };
 
-static const struct subject_case {
+static const struct program_case {
     const char *name;
-    enum subject_bit bit;
+    enum program_bit bit;
     const char *words[4];
     const char *broken; /* replaces words[1], and cannot start */
-} subjects[] = {
+} programs[] = {
     { "own", OWN, .words = { NULL } },
     { "node", NODE, { "--node", "examples/raft.py" }, "tests/host/programs/no-such-node" },
     { "course", COURSE, { "--course", "tests/course" }, "tests/course/labgob" },
@@ -40,7 +40,7 @@ enum style { TAP, MERGED, GRADED, COURSE_TESTS };
 static const struct mode {
     const char *name;
     enum style style;
-    unsigned subjects;
+    unsigned programs;
     const char *words[4];
 } modes[] = {
     { "sim", TAP, VIRTUAL, { "sim" } },
@@ -104,7 +104,7 @@ static const struct ending {
 struct cell {
     char name[64];
     const struct mode *mode;
-    const struct subject_case *subject;
+    const struct program_case *program;
     const struct ending *ending;
 };
 struct command_line {
@@ -119,10 +119,10 @@ static void add(struct command_line *line, const char *word)
     if (word != NULL) line->words[line->count++] = word;
 }
 
-static void require_subject(const struct cell *cell)
+static void require_program(const struct cell *cell)
 {
-    if (cell->subject->bit & (COURSE | GO)) require_go_with_shared_cache();
-    if (cell->subject->bit == SERVER && system("unshare -r -n -m -u true 2>/dev/null") != 0)
+    if (cell->program->bit & (COURSE | GO)) require_go_with_shared_cache();
+    if (cell->program->bit == SERVER && system("unshare -r -n -m -u true 2>/dev/null") != 0)
         skip_for_feature("user namespaces");
 }
 
@@ -144,15 +144,15 @@ static void add_course_tests(struct command_line *line, const struct ending *end
 
 static void add_plan(struct command_line *line, const struct cell *cell)
 {
-    const struct subject_case *subject = cell->subject;
+    const struct program_case *program = cell->program;
     bool is_broken = cell->ending->cannot_start;
-    for (size_t i = 0; i < COUNT(subject->words); i++)
-        add(line, i == 1 && is_broken ? subject->broken : subject->words[i]);
+    for (size_t i = 0; i < COUNT(program->words); i++)
+        add(line, i == 1 && is_broken ? program->broken : program->words[i]);
 
     char text[256];
-    snprintf(text, sizeof(text), "cluster %d preset %s\n%s", subject->bit & (NODE | COURSE) ? 2 : 1,
-             cell->ending->is_empty && subject->bit == OWN ? "hand" : "fast", cell->ending->steps);
-    bool lacks_plan = is_broken && subject->bit == OWN;
+    snprintf(text, sizeof(text), "cluster %d preset %s\n%s", program->bit & (NODE | COURSE) ? 2 : 1,
+             cell->ending->is_empty && program->bit == OWN ? "hand" : "fast", cell->ending->steps);
+    bool lacks_plan = is_broken && program->bit == OWN;
     snprintf(input_path, sizeof(input_path), "%s",
              lacks_plan ? sandbox_path("none.plan") : sandbox_file("a.plan", text));
     add(line, input_path);
@@ -224,11 +224,11 @@ static void all_outputs_agree(void **state)
 {
     const struct cell *cell = *state;
     struct ending ending = *cell->ending;
-    require_subject(cell);
+    require_program(cell);
     struct output output = run_cell(cell);
 
     /* a student's code that does not build is a result of the grading */
-    if (cell->mode->style == GRADED && ending.cannot_start && cell->subject->bit == COURSE)
+    if (cell->mode->style == GRADED && ending.cannot_start && cell->program->bit == COURSE)
         ending = (struct ending){ .code = EXIT_UNMET, .element = "<failure", .text = "not built" };
     /* in real time, a busy machine excuses a failed step */
     if (ending.code == EXIT_UNMET && strstr(output.err, "no verdict: ") != NULL)
@@ -257,7 +257,7 @@ static int close_sandbox(void **state)
 {
     const struct cell *cell = *state;
     bool keeps_files = strcmp(cell->ending->verdict, "failed") == 0 ||
-                       (cell->ending->cannot_start && cell->subject->bit == SERVER);
+                       (cell->ending->cannot_start && cell->program->bit == SERVER);
     if (keeps_files) node_files_clear(getenv("TMPDIR"));
     return sandbox_teardown(state);
 }
@@ -269,15 +269,15 @@ static bool ignores_failures(const struct ending *ending)
 
 int main(void)
 {
-    static struct cell cells[COUNT(modes) * COUNT(subjects) * COUNT(endings)];
+    static struct cell cells[COUNT(modes) * COUNT(programs) * COUNT(endings)];
     struct cell *cell = cells;
     for (const struct mode *mode = modes; mode < modes + COUNT(modes); mode++)
-        for (size_t s = 0; s < COUNT(subjects); s++)
-            for (size_t e = 0; e < COUNT(endings) && (mode->subjects & subjects[s].bit); e++) {
+        for (size_t s = 0; s < COUNT(programs); s++)
+            for (size_t e = 0; e < COUNT(endings) && (mode->programs & programs[s].bit); e++) {
                 if (mode->style == GRADED && ignores_failures(&endings[e])) continue;
 
-                *cell = (struct cell){ "", mode, &subjects[s], &endings[e] };
-                snprintf(cell->name, sizeof(cell->name), "%s %s %s", mode->name, subjects[s].name,
+                *cell = (struct cell){ "", mode, &programs[s], &endings[e] };
+                snprintf(cell->name, sizeof(cell->name), "%s %s %s", mode->name, programs[s].name,
                          endings[e].name);
                 group_add_test(&(struct CMUnitTest){ cell->name, all_outputs_agree, sandbox_setup,
                                                      close_sandbox, cell });

@@ -227,7 +227,7 @@ static void error_names_the_unusable_path(void **state)
 static void log_of_a_users_node_cannot_be_opened(void **state)
 {
     UNUSED(state);
-    static struct cluster cluster = { .config.subject = { SUBJECT_NODE, .command = "./node" } };
+    static struct cluster cluster = { .config.program = { PROGRAM_NODE, .command = "./node" } };
     struct test_store place;
     struct disk disk;
     test_store_open(&place, &test_store_modes[1]);

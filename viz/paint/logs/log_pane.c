@@ -250,7 +250,7 @@ void paint_log_box(const struct area *box, const struct model *model, const stru
 
     /* users' nodes do not have to report their commands */
     bool lacks_commands =
-        !subject_has(model_live_subject(model), SHOWS_ALL_STATE) && !entries_have_commands(model);
+        !program_has(model_live_program(model), SHOWS_ALL_STATE) && !entries_have_commands(model);
     bool is_narrow = inside.columns < WIDE_COLUMNS, has_bands = grid_wants_bands(model, view);
     bool has_commands = model->texts != NULL && !lacks_commands && !has_bands;
     int pitch = choose_pitch(box, is_narrow, has_commands, cluster->slots);

@@ -42,7 +42,7 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
-    if (!subject_has(model_live_subject(model), OBEYS_SETTINGS) && slider == SLIDER_SKEW)
+    if (!program_has(model_live_program(model), OBEYS_SETTINGS) && slider == SLIDER_SKEW)
         put_text(area, y, TARGET, INK_QUIET, "not with --%s",
                  model->cluster.sends_packets ? "server" : "node");
     /* the slider shows only the selected peers */

@@ -204,7 +204,7 @@ static int paint_warning(const struct area *area, int y, const struct model *mod
     const struct cluster_state *cluster = &model->cluster;
     uint64_t worst_ns = 0;
     char trip[32], timer[32];
-    if (!subject_has(model->numbers.subject, OBEYS_SETTINGS)) return y;
+    if (!program_has(model->numbers.program, OBEYS_SETTINGS)) return y;
     for (uint32_t a = 1; a <= cluster->slots; a++)
         for (uint32_t b = a + 1; b <= cluster->slots; b++) {
             uint64_t forward =

@@ -216,7 +216,7 @@ static void paint_clients(struct rows *rows, const struct model *model,
     char a[32], b[32];
     row_begin(rows, "clients");
     /* a user's node counts every request; otherwise, only new entries count */
-    bool counts_requests = !model->past && !subject_has(model_live_subject(model), SERVES_SESSIONS);
+    bool counts_requests = !model->past && !program_has(model_live_program(model), SERVES_SESSIONS);
     row_add(rows, INK_PLAIN, "%s command%s %s", text_count(page->proposals, a),
             page->proposals == 1 ? "" : "s", counts_requests ? "received" : "appended");
     if (model->past) return; /* recordings do not contain the number of replies */

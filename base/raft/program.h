@@ -1,32 +1,32 @@
-/* base/raft/subject.h - the program under test, and what each kind of program can do.
+/* base/raft/program.h - the program under test, and what each kind of program can do.
  * Owns   the one table of kinds. Other code asks for a capability, and does not compare kinds.
  * Leaves what a single program declares while it runs to base/raft/node_traits.h. */
-#ifndef BASE_RAFT_SUBJECT_H
-#define BASE_RAFT_SUBJECT_H
+#ifndef BASE_RAFT_PROGRAM_H
+#define BASE_RAFT_PROGRAM_H
 
 #include <stdbool.h>
 
 /* In the order of what Ringside can see: the most comes first. Where only a node's reports or a
- * file are at hand, SUBJECT_NODE also stands for the two kinds that are built into a node. */
-enum subject_kind {
-    SUBJECT_OWN, /* Ringside's own Raft */
-    SUBJECT_NODE,
-    SUBJECT_COURSE,
-    SUBJECT_GO,
-    SUBJECT_SERVER,
-    SUBJECT_KIND_COUNT
+ * file are at hand, PROGRAM_NODE also stands for the two kinds that are built into a node. */
+enum program_kind {
+    PROGRAM_OWN, /* Ringside's own Raft */
+    PROGRAM_NODE,
+    PROGRAM_COURSE,
+    PROGRAM_GO,
+    PROGRAM_SERVER,
+    PROGRAM_KIND_COUNT
 };
 
 /* A zeroed struct is Ringside's own Raft. The texts belong to whoever filled it. */
-struct subject {
-    enum subject_kind kind;
+struct program_under_test {
+    enum program_kind kind;
     const char *source;    /* the value of its option: a command, or with IS_BUILT a folder */
     const char *command;   /* with RUNS_PROGRAM, what starts a peer; NULL until it is built */
     const char *arguments; /* words for the shell that follow a built program, or NULL */
     char part;             /* with HAS_PARTS, the last one to test, 'A' to 'D'; 0 if not chosen */
 };
 
-enum subject_capability {
+enum program_capability {
     /* Ringside sees the whole state and every step, and not only what a report contains. */
     SHOWS_ALL_STATE = 1 << 0,
     /* The state arrives with each change, so it can be judged. Otherwise, it is polled. */
@@ -52,16 +52,16 @@ enum subject_capability {
     HAS_CHEAP_TURNS = 1 << 10,
 };
 
-struct subject_row {
+struct program_row {
     const char *option;    /* the option that selects it, without dashes, or NULL */
     const char *go_kind;   /* with IS_BUILT, see struct go_source */
-    unsigned capabilities; /* bits of enum subject_capability */
+    unsigned capabilities; /* bits of enum program_capability */
 };
-extern const struct subject_row subject_rows[SUBJECT_KIND_COUNT];
+extern const struct program_row program_rows[PROGRAM_KIND_COUNT];
 
-static inline bool subject_has(enum subject_kind kind, enum subject_capability capability)
+static inline bool program_has(enum program_kind kind, enum program_capability capability)
 {
-    return (subject_rows[kind].capabilities & capability) != 0;
+    return (program_rows[kind].capabilities & capability) != 0;
 }
 
 #endif
