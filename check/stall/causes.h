@@ -24,7 +24,7 @@ cause_finder cause_lost_leader, cause_changing_leaders, cause_higher_term, cause
 cause_finder cause_former_leader, cause_lost_election;
 cause_finder cause_idle_candidates, cause_held_back, cause_timers_running;
 
-/* In chain.c, which also needs facts.evidence. */
+/* In omitted_step.c, which also needs facts.evidence. */
 cause_finder cause_missing_step;
 
 /* If the timers of peer `early` run much faster than those of `late`, name one of their clocks. */

@@ -1,6 +1,6 @@
 /* check/stall/exchanges.h - a summary of the RPCs on each link.
  * Owns   the latest messages, and how often they have repeated.
- * Leaves conclusions to check/stall/chain.c. */
+ * Leaves conclusions to check/stall/omitted_step.c. */
 #ifndef CHECK_STALL_EXCHANGES_H
 #define CHECK_STALL_EXCHANGES_H
 

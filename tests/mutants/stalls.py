@@ -15,7 +15,7 @@ import tempfile
 from mutant import HERE, PROGRAMS, mutants_of
 
 PERCENT_MIN = 90
-STEPS = {  # in the order of check/stall/chain.c, with the words that name them
+STEPS = {  # in the order of check/stall/omitted_step.c, with the words that name them
     "timer": "but starts? none|begins no new term|in the same term|started an election when",
     "request": "no vote request|with lastLogTerm|sequential vote",
     "grant": r"refused to vote|not vote for|not answer .*\(vote",

@@ -1,5 +1,5 @@
-/* check/stall/chain.c - an election and a write are a chain of steps. If no fault is in the way,
- * the cause of a stall is the first step that does not happen. The table is at the end.
+/* check/stall/omitted_step.c - an election and a write are a sequence of steps. If no fault is in
+ * the way, the cause of a stall is the first step that does not happen. The table is at the end.
  *
  * Each step is judged by the peers' reports, or else by their RPCs. If neither shows it, the step
  * is skipped. So a finding says only what was seen, and never that the earlier steps were right.
@@ -566,7 +566,7 @@ static struct finding client_is_answered(const struct pair *pair)
     return FINDING(NOT_ANSWERED, pair->actor, .count = leader->last_applied);
 }
 
-/* ---- the chain ---- */
+/* ---- the steps in their order ---- */
 
 enum step_trait {
     /* which actor takes it */
@@ -588,10 +588,10 @@ enum step_trait {
 
 /* The very first step is a timer that expires. Without it, there is no actor: see
  * cause_idle_candidates(). */
-static const struct chain_step {
+static const struct expected_step {
     step_check *check;
     unsigned traits;
-} chain[] = {
+} expected_steps[] = {
     { term_rises, CAMPAIGNS | SELF | IS_TIMED },
     { sends_in_parallel, CAMPAIGNS | HAS_WON | QUORUM | IS_ROBUST },
     { vote_is_requested, CAMPAIGNS | QUORUM | IS_ROBUST | BLAMES_ACTOR },
@@ -618,7 +618,7 @@ static const struct chain_step {
 };
 
 /* Return true if the step is checked for this peer, and no fault would excuse it (DG2). */
-static bool concerns(const struct chain_step *step, const struct pair *pair, peer_set needed)
+static bool concerns(const struct expected_step *step, const struct pair *pair, peer_set needed)
 {
     const struct cluster_facts *facts = pair->facts;
     if (pair->id == pair->actor) return (step->traits & SELF) != 0;
@@ -650,7 +650,7 @@ static bool has_all_needed(struct supporters supporters)
 
 /* Remove the supporters at which a step has not happened. Return the finding about the first needed
  * one, or else about the first one, together with all peers that have the same finding. */
-static struct finding check_step(const struct chain_step *step, struct pair pair,
+static struct finding check_step(const struct expected_step *step, struct pair pair,
                                  enum exchange_kind kind, struct supporters *supporters)
 {
     struct finding missing = nothing;
@@ -671,7 +671,7 @@ static struct finding check_step(const struct chain_step *step, struct pair pair
 
 /* Each step loses the peers at which it did not happen. The first step that loses the actor's
  * quorum, or a peer that the caller needs, is the cause. */
-static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t actor,
+static void follow_steps(struct diagnosis *diagnosis, struct pair pair, uint32_t actor,
                          unsigned stage)
 {
     if (stage == WAS_DEPOSED) CHECK(pair.reign->leader == actor);
@@ -683,7 +683,8 @@ static void follow_chain(struct diagnosis *diagnosis, struct pair pair, uint32_t
     enum exchange_kind kind = stage == CAMPAIGNS ? EXCHANGE_VOTES : EXCHANGE_OTHER;
     pair.actor = actor;
 
-    for (const struct chain_step *step = chain; step < chain + COUNT(chain); step++) {
+    for (const struct expected_step *step = expected_steps;
+         step < expected_steps + COUNT(expected_steps); step++) {
         if ((step->traits & stage) == 0) continue;
 
         struct finding missing = check_step(step, pair, kind, &supporters);
@@ -748,7 +749,7 @@ void cause_missing_step(struct diagnosis *diagnosis)
     struct pair pair = { diagnosis, facts, past, .reign = needless_end(diagnosis),
                          .patience_ns = facts_quiet_ns(facts) / 2 };
     pair.due_ns = facts->now_ns - MIN_OF(pair.patience_ns, facts->now_ns);
-    if (pair.reign != NULL) follow_chain(diagnosis, pair, pair.reign->leader, WAS_DEPOSED);
+    if (pair.reign != NULL) follow_steps(diagnosis, pair, pair.reign->leader, WAS_DEPOSED);
 
     bool has_had_time = MAX_OF(past->fault_ns, past->configured_ns) < pair.due_ns;
     if (!has_had_time) return;
@@ -760,10 +761,10 @@ void cause_missing_step(struct diagnosis *diagnosis)
             leader = id;
 
     unsigned stage = diagnosis->question.needs_no_commit ? LEADS : LEADS | REPLICATES;
-    if (past->leadership_ns < pair.due_ns) follow_chain(diagnosis, pair, leader, stage);
+    if (past->leadership_ns < pair.due_ns) follow_steps(diagnosis, pair, leader, stage);
     if (peer_in(diagnosis->connected, leader) || !facts_is_settled(facts)) return;
 
     for (uint32_t id = 1; id <= facts->slots; id++)
         if (peer_in(diagnosis->electable, id) && facts_has_campaigned(facts, id))
-            follow_chain(diagnosis, pair, id, CAMPAIGNS);
+            follow_steps(diagnosis, pair, id, CAMPAIGNS);
 }
