@@ -269,7 +269,7 @@ enum configuration_source {
     CONFIGURATION_INSTALLED = 3, /* it is from a snapshot that has replaced the log */
     CONFIGURATION_ADOPTED = 4    /* this leader, a user's node, had appended it earlier */
 };
-enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
+enum read_basis { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
 
 /* One trace event. TRACE_LIST shows what a..d mean. Some kinds have more fields, which their
  * descriptions do not show. The checkers use them (check/safety/safety.h):

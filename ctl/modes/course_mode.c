@@ -12,7 +12,7 @@
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -400,7 +400,7 @@ static err_t repeat(const struct suite *suite, const struct failure_case *failur
     err_t err = run_test(run);
     if (run->log != NULL) artifact_close(run->log, files->logs);
     if (err == ERR_OK && has_broken_rule(run) && run->recorder->recording != NULL)
-        run->mistake = proof_known_mistake(run->recorder->recording);
+        run->mistake = chain_known_mistake(run->recorder->recording);
     memcpy(failure->failed->mistake, run->mistake.text, sizeof(run->mistake.text));
 
     print_cause(*failure->failed, run, tap);

@@ -15,7 +15,7 @@
 #include "fault/plan/interpreter.h"
 #include "host/disk/node_disk.h"
 #include "host/node/node_warnings.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -177,7 +177,7 @@ static void save_events(const struct run_config *config, FILE *trace, uint32_t p
 {
     /* a mistake is often something that is missing, so it needs all events (PF2) */
     if (recorder_missed(recorder) == 0)
-        run->result.mistake = proof_known_mistake(recorder->recording);
+        run->result.mistake = chain_known_mistake(recorder->recording);
 
     struct artifacts *paths = &run->artifacts;
     bool has_folder = config->keeps == KEEPS_FOLDER;

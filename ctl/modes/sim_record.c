@@ -8,7 +8,7 @@
 #include "base/process/interrupt.h"
 #include "ctl/runner/recorder.h"
 #include "node/bugs/bug_story.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -176,7 +176,7 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
         artifact_close(messages, artifacts->logs);
     }
     recorder_end(&output.recorder, &rerun.violation);
-    if (broken == NULL) result->mistake = proof_known_mistake(output.recorder.recording);
+    if (broken == NULL) result->mistake = chain_known_mistake(output.recorder.recording);
     if (broken == NULL) recorder_save(&output.recorder, record_path, artifacts->recording);
     else save_harm(output.recorder.recording, record_path, artifacts->recording);
     err = recorder_close(&output.recorder, files->record_path);
@@ -199,7 +199,7 @@ void sim_find_mistake(const struct sim_recording *recording, const struct plan *
     runner_run(&config, plan, NULL, result);
 
     recorder_end(&output.recorder, &result->violation);
-    result->mistake = proof_known_mistake(output.recorder.recording);
+    result->mistake = chain_known_mistake(output.recorder.recording);
     recorder_close(&output.recorder, NULL);
 }
 

@@ -12,7 +12,7 @@ uint64_t raft_read_ticket(const struct raft *raft)
     return raft->reads.started + 1;
 }
 
-static void confirm_reads(struct raft *raft, uint64_t number, uint64_t index, enum read_proof proof,
+static void confirm_reads(struct raft *raft, uint64_t number, uint64_t index, enum read_basis basis,
                           struct update *update)
 {
     raft->reads.confirmed = number;
@@ -20,7 +20,7 @@ static void confirm_reads(struct raft *raft, uint64_t number, uint64_t index, en
 
     struct trace_event *event = raft_trace(raft, update, TRACE_READS_CONFIRMED, raft->leader);
     event->index = index;
-    event->extra = proof;
+    event->extra = basis;
 }
 
 /* ---- leader ---- */

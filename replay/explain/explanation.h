@@ -2,14 +2,14 @@
  * Owns   the order of the steps, which of them a long story loses, and where terms are defined.
  * Leaves the wording of events to base/events/trace_text.h, and playing the steps to
  *        viz/view/playback.h. The explainers choose the moments and attach reasons: election.h,
- *        lost_entry.h, stuck_entry.h, lag.h and proof_steps.h. */
+ *        lost_entry.h, stuck_entry.h, lag.h and chain_steps.h. */
 #ifndef REPLAY_EXPLAIN_EXPLANATION_H
 #define REPLAY_EXPLAIN_EXPLANATION_H
 
 #include "base/text.h"
 #include "replay/model/model.h"
 
-enum { EXPLANATION_STEPS = PROOF_MAX + 2, EXPLANATION_TEXT = 512 };
+enum { EXPLANATION_STEPS = CHAIN_MAX + 2, EXPLANATION_TEXT = 512 };
 
 /* What a step can mention, besides peers and an index. */
 enum mention { MENTION_NOOP = 1, MENTION_LOAD_VALUE = 2, MENTION_FAULT = 4 };

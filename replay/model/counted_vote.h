@@ -1,6 +1,6 @@
 /* replay/model/counted_vote.h - finds the reply to RequestVote that a candidate has counted.
  * Owns   the choice between replies that arrive together.
- * Leaves judging the vote to replay/explain/proof/proof_cause.h. */
+ * Leaves judging the vote to replay/explain/causal_chain/chain_cause.h. */
 #ifndef REPLAY_MODEL_COUNTED_VOTE_H
 #define REPLAY_MODEL_COUNTED_VOTE_H
 

@@ -153,5 +153,5 @@ enum failure_kind model_broken_rule(const struct model *model)
     /* a run is unsafe even if the facts of its violation are missing */
     if (page->violations > 0) return kind != FAILURE_NONE ? kind : FAILURE_KIND_COUNT;
 
-    return model->position > model->proof.ignored_at ? model->proof.ignored : FAILURE_NONE;
+    return model->position > model->chain.ignored_at ? model->chain.ignored : FAILURE_NONE;
 }

@@ -6,9 +6,9 @@
 #ifndef REPLAY_MODEL_MODEL_H
 #define REPLAY_MODEL_MODEL_H
 
+#include "replay/model/causal_chain.h"
 #include "replay/model/feed.h"
 #include "replay/model/node_output.h"
-#include "replay/model/proof.h"
 #include "replay/model/space_time.h"
 #include "replay/model/summary/stall_report.h"
 #include "replay/record/deleted_terms.h"
@@ -58,7 +58,7 @@ struct model {
     struct feed feed;
     struct timeline timeline;
     struct space_time space_time;
-    struct proof proof;
+    struct causal_chain chain;
     struct numbers numbers;
     struct behavior behavior;
     struct deleted_terms deleted_terms;

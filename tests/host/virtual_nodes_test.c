@@ -2,7 +2,7 @@
  * random seeds find classic bugs. Each file in tests/host/bugs/ adds one of these bugs by changing
  * one line of examples/raft.py. */
 #include "ctl/subcommands.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -62,7 +62,7 @@ static void assert_cause(const char *sed_path, const char *recording_path)
         struct recording *recording = load_recording(recording_path);
         struct explanation steps = { 0 };
         cause[strcspn(cause, "\n")] = '\0';
-        assert_true(proof_explain(recording, &steps) && steps.has_summary);
+        assert_true(chain_explain(recording, &steps) && steps.has_summary);
         assert_contains(steps.step[0].text, cause + strlen("# Cause: "));
         recording_free(recording);
     }

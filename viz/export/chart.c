@@ -5,7 +5,7 @@
 
 #include "base/control_character.h"
 #include "base/suggestion.h"
-#include "replay/explain/proof/proof_search.h"
+#include "replay/explain/causal_chain/chain_search.h"
 #include "replay/record/apply_event.h"
 
 #include <errno.h>
@@ -28,7 +28,7 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
     struct lane_cell cells[LANE_CELLS_MAX];
     char text[512];
     int width = text_width(chart);
-    bool is_proof = proof_contains(&chart->proof, &row->event, row->peers);
+    bool is_in_chain = chain_contains(&chart->chain, &row->event, row->peers);
     fprintf(chart->file, "%12.6f ", (double)row->first_ns / 1e9);
     space_time_cells(row, chart->state.slots, width, space_time_ink(row), cells);
     for (int x = 0; x < (int)chart->state.slots * width; x++)
@@ -37,9 +37,9 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
 
     struct spans spans = { 0 };
     space_time_describe(&spans, row, false, NULL);
-    if (is_proof) space_time_add_fields(&spans, &row->event, row->is_probe);
+    if (is_in_chain) space_time_add_fields(&spans, &row->event, row->is_probe);
     spans_text(&spans, ~SPAN_FIELD_NAMES, text, sizeof(text));
-    put_utf8(chart->file, is_proof ? glyph_char(&theme, GLYPH_PROOF) : L' ');
+    put_utf8(chart->file, is_in_chain ? glyph_char(&theme, GLYPH_CHAIN) : L' ');
     fprintf(chart->file, "%s\n", text);
 }
 
@@ -61,8 +61,8 @@ static void text_event(struct chart *chart, const struct trace_event *event, boo
 static void text_end(struct chart *chart)
 {
     if (chart->space_time.rows > 0) text_row(chart, chart_row(chart, 0));
-    if (chart->proof.count == 0) return;
-    fprintf(chart->file, "▌ marks the proof of %s: %s\n",
+    if (chart->chain.count == 0) return;
+    fprintf(chart->file, "▌ marks the causal chain of %s: %s\n",
             failure_name(violation_kind(&chart->violation)),
             violation_describe(&chart->violation).text);
 }
@@ -213,7 +213,7 @@ void chart_event(struct chart *chart, const struct trace_event *event)
     if (event->self > peers || event->other > peers) return; /* recordings are untrusted */
     apply_event(&chart->state, event, 0);
     uint64_t rows = chart->space_time.rows, position = chart->events++;
-    if (!selection_shows(&chart->selection, &chart->proof, event)) return;
+    if (!selection_shows(&chart->selection, &chart->chain, event)) return;
     bool new_row = space_time_event(&chart->space_time, &chart->state, event, position);
     const struct space_time_row *row = rows + new_row > 0 ? chart_row(chart, 0) : NULL;
     /* skip events that have no row in the diagram */
@@ -240,7 +240,7 @@ void chart_recording(struct chart *chart, const struct recording *recording)
 
     struct trace_event event;
     chart->events = recording_first(recording);
-    proof_of_recording(recording, &chart->proof);
+    chain_of_recording(recording, &chart->chain);
     if (chart->path[0] != '\0') write_title(chart, recording);
     chart->violation = *recording_violation(recording);
     for (uint64_t position = recording_first(recording); position < recording_end(recording);

@@ -34,8 +34,8 @@ struct chart {
     bool has_begun;             /* true after format->begin */
     struct cluster_state state; /* the cluster after all events so far */
     struct space_time space_time;
-    /* The failure and its proof are empty if the chart is written while the cluster runs. */
-    struct proof proof;
+    /* The failure and its causal chain are empty if the chart is written while the cluster runs. */
+    struct causal_chain chain;
     struct violation violation;
     char title[256]; /* only for `svg`: the heading, or "" if a web page has its own */
     /* only for `chrome`: `written` is the number of events written so far */

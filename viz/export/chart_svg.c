@@ -79,9 +79,9 @@ static void draw_text(struct chart *chart, const struct space_time_row *row, uin
 
     unsigned long long y = row_y(number) + 4;
     char time[32];
-    if (proof_contains(&chart->proof, &row->event, row->peers))
+    if (chain_contains(&chart->chain, &row->event, row->peers))
         fprintf(chart->lines,
-                "<g fill=\"#c0392b\"><title>proof of the failure</title>"
+                "<g fill=\"#c0392b\"><title>causal chain of the failure</title>"
                 "<rect y=\"%llu\" width=\"4\" height=\"%d\"/>"
                 "<rect y=\"%llu\" width=\"100%%\" height=\"%d\" opacity=\".12\"/></g>\n",
                 y - 4 - ROW / 2, ROW, y - 4 - ROW / 2, ROW);
@@ -221,7 +221,7 @@ static int put_heading(FILE *file, const struct chart *chart, int width)
         put_paragraph(file, "class=\"plain\"", violation_describe(&chart->violation).text, width,
                       &y);
     }
-    if (chart->proof.count > 0)
+    if (chart->chain.count > 0)
         put_paragraph(file, "class=\"quiet\"", "The shaded rows led to the failure.", width, &y);
     return y + ROW / 2;
 }

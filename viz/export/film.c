@@ -4,7 +4,7 @@
 
 #include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
-#include "replay/explain/proof/proof_search.h"
+#include "replay/explain/causal_chain/chain_search.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
 #include "replay/record/entry_texts.h"
@@ -278,7 +278,7 @@ static void paint_all(struct film *film, const struct selection *selection)
         paint_pages(film, position);
         if (film->has_new_row && event.time_ns > last.time_ns) paint_row(film, 0);
         paint_fillers(film, position - 1, event.time_ns);
-        if (selection_shows(selection, &film->model->proof, &event))
+        if (selection_shows(selection, &film->model->chain, &event))
             add_event(film, position, &event);
         else if (film->hold_ms == 0 && !film->has_new_row)
             paint_moment(film, position, event.time_ns, FILM_NO_MARK);
@@ -304,7 +304,7 @@ static void open_film(struct film *film, const struct selection *selection)
     film->model = recording_model(recording);
     film->model->recording = recording;
     film->model->texts = recording_texts(recording);
-    proof_of_recording(recording, &film->model->proof);
+    chain_of_recording(recording, &film->model->chain);
 
     film->view = xcalloc(1, sizeof(*film->view));
     past_timeline(recording, NS_PER_MS, &film->model->timeline);

@@ -46,11 +46,11 @@ bool selection_contains(const struct selection *selection, const struct trace_ev
            selection_detail_of(event) <= selection->detail;
 }
 
-bool selection_shows(const struct selection *selection, const struct proof *proof,
+bool selection_shows(const struct selection *selection, const struct causal_chain *chain,
                      const struct trace_event *event)
 {
     struct selection widened = *selection;
-    if (event->self <= PEER_MAX && proof_contains(proof, event, peer_bit(event->self)))
+    if (event->self <= PEER_MAX && chain_contains(chain, event, peer_bit(event->self)))
         widened.detail = DETAIL_ALL;
     return selection_contains(&widened, event);
 }

@@ -21,8 +21,8 @@ enum detail selection_detail_of(const struct trace_event *event);
 /* Name the events that the level of detail leaves out, or return NULL if there are none. */
 const char *selection_omitted(const struct selection *selection);
 bool selection_contains(const struct selection *selection, const struct trace_event *event);
-/* Like selection_contains, but include the proof of a failure at every level of detail. */
-bool selection_shows(const struct selection *selection, const struct proof *proof,
+/* Like selection_contains, but include the causal chain of a failure at every level of detail. */
+bool selection_shows(const struct selection *selection, const struct causal_chain *chain,
                      const struct trace_event *event);
 /* Reduce the level of detail until at most `limit` events of the recording are selected. If even
  * DETAIL_MARKS has too many events, shorten the time range. `heartbeats_per_event` events of

@@ -96,7 +96,7 @@ static void explain(struct view *view, const struct model *model)
 static void show_cause(struct view *view, const struct model *model)
 {
     struct playback *playback = &view->playback;
-    if (playback->explanation.count == 0 && model->proof.end != 0) explain(view, model);
+    if (playback->explanation.count == 0 && model->chain.end != 0) explain(view, model);
     if (!playback->explanation.has_summary &&
         view->continues_at != 0) { /* the cause came earlier */
         view->big_type = false;

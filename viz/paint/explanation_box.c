@@ -139,7 +139,7 @@ void paint_explanation_list(const struct area *box, const struct model *model,
         if (number > 0) put_text(&inside, y, 2, steps[i].is_cause ? INK_BAD : ink, "%u", number);
         paint_text(&text, y, ink, steps[i].text);
         for (int row = 0; row < rows && is_current; row++)
-            put_glyph(&inside, y + row, 0, accent, GLYPH_PROOF);
+            put_glyph(&inside, y + row, 0, accent, GLYPH_CHAIN);
         y += rows + 1;
     }
     if (is_summary) paint_overview(&text, y, model, &playback->explanation);

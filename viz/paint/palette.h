@@ -152,7 +152,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(LANE_LEFT, L'◀', L'<', NULL)                                                                 \
     X(LANE_FROM, L'○', L'o', "lanes: a peer sends a message")                                      \
     X(LANE_MARK, L'●', L'*', "lanes: an event on a peer")                                          \
-    X(PROOF, L'▌', L'!', NULL)                                                                     \
+    X(CHAIN, L'▌', L'!', NULL)                                                                     \
     X(DOT, L'·', L'-', NULL)                                                                       \
     X(RULE, L'─', L'-', NULL)                                                                      \
     X(DIVIDER, L'│', L'|', NULL)                                                                   \

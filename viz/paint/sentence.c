@@ -181,15 +181,15 @@ static bool add_result(struct spans *spans, const struct feed_line *line, const 
     return true;
 }
 
-bool sentence_is_proof(const struct feed_line *line, const struct model *model)
+bool sentence_is_in_chain(const struct feed_line *line, const struct model *model)
 {
     const struct trace_event *event = &line->event;
-    uint64_t index = model->proof.index;
-    for (uint32_t i = 0; line->is_fault_step && i < model->proof.count; i++)
-        if (model->proof.plan_line[i] == trace_line_of(event)) return true;
+    uint64_t index = model->chain.index;
+    for (uint32_t i = 0; line->is_fault_step && i < model->chain.count; i++)
+        if (model->chain.plan_line[i] == trace_line_of(event)) return true;
     if (index != 0 && (event->kind == TRACE_PROPOSED || event->kind == TRACE_APPENDED))
         return event->first_index <= index && index <= event->last_index;
-    return proof_contains(&model->proof, event, line->peers);
+    return chain_contains(&model->chain, event, line->peers);
 }
 
 /* Return true if the line is a candidacy in a term that another peer has already won. */
@@ -342,7 +342,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
                            .kind = event->kind,
                            .peers = line->peers,
                            .ink = line->is_fault_step ? INK_FAULT : ink_of_event(event->kind),
-                           .is_proof = sentence_is_proof(line, model) };
+                           .is_in_chain = sentence_is_in_chain(line, model) };
     if (line->repairs > 0) sentence->ink = INK_QUIET;
     if (trace_ignored_rule(event) != FAILURE_NONE) {
         sentence->peers = 0; /* a broken rule is not an action of the user */

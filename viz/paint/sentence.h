@@ -15,7 +15,7 @@ struct sentence {
     uint32_t kind;
     peer_set peers;
     enum ink ink;
-    bool is_proof;
+    bool is_in_chain;
     char text[SENTENCE_MAX];
     int key_begin, key_end; /* the offsets of the words that get the color */
     int rows;
@@ -38,8 +38,9 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
 /* If the event reports the model's failure, add a part of its description and return true. */
 bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
                           const struct model *model, enum failure_part part);
-/* Return true if a line shows proof. A line for routine events stands for a range of them. */
-bool sentence_is_proof(const struct feed_line *line, const struct model *model);
+/* Return true if a line is part of the causal chain. A line for routine events stands for a range
+ * of them. */
+bool sentence_is_in_chain(const struct feed_line *line, const struct model *model);
 /* Write the commands of the entries that an event proposes or deletes to an empty buffer. */
 void sentence_list_commands(struct out *out, const struct trace_event *event,
                             const struct model *model);

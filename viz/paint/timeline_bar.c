@@ -105,10 +105,10 @@ static void separate_terms(struct columns *columns)
 /* If the run continued past a broken rule, it has been unsafe since then, as the header says. */
 static void mark_ignored_rule(struct columns *columns)
 {
-    const struct proof *proof = &columns->model->proof;
+    const struct causal_chain *chain = &columns->model->chain;
     int x = columns->count - 1;
-    if (proof->ignored == FAILURE_NONE || x < 0) return;
-    while (x > 0 && columns->cell[x].position > proof->ignored_at) x--;
+    if (chain->ignored == FAILURE_NONE || x < 0) return;
+    while (x > 0 && columns->cell[x].position > chain->ignored_at) x--;
     columns->cell[x].failure = TIMELINE_UNSAFE;
 }
 

@@ -1,11 +1,11 @@
 /* viz/view/playback.c - advances a recording from one frame to the next. */
 #include "viz/view/playback.h"
 
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/election.h"
 #include "replay/explain/episode.h"
 #include "replay/explain/lag.h"
 #include "replay/explain/lost_entry.h"
-#include "replay/explain/proof/proof_steps.h"
 #include "replay/explain/stuck_entry.h"
 #include "replay/model/replay.h"
 #include "viz/view/past.h"
@@ -124,7 +124,7 @@ bool playback_explain(struct view *view, const struct recording *recording,
         playback_show_step(view, 0);
         return true;
     }
-    if (!proof_explain_with_key(recording, &explanation, view->harm == HARM_OFFERED ? 'n' : 0) &&
+    if (!chain_explain_with_key(recording, &explanation, view->harm == HARM_OFFERED ? 'n' : 0) &&
         !explain_episode(view, recording, shown, &explanation))
         return false;
     if (view->harm == HARM_SHOWN)

@@ -380,7 +380,7 @@ static void shortened_command_does_not_look_like_another(void **state)
                  "red,cut,cut,cut");
 }
 
-static void violation_is_explained_once_and_has_a_proof(void **state)
+static void violation_is_explained_once_and_has_a_chain(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
@@ -408,7 +408,7 @@ static void violation_is_explained_once_and_has_a_proof(void **state)
     browser_click(browser, "[data-do=messages]");
     assert_value("document.body.innerText.split(byId('failure').lastChild.textContent).length",
                  "2");
-    assert_value("diagram.querySelectorAll('g > rect').length > 0 && !byId('proof').hidden",
+    assert_value("diagram.querySelectorAll('g > rect').length > 0 && !byId('causal-chain').hidden",
                  "true");
 }
 
@@ -660,7 +660,7 @@ int main(void)
         cmocka_unit_test(long_indexes_are_complete_and_do_not_touch),
         cmocka_unit_test(unmet_expectation_can_be_repeated_from_the_page),
         cmocka_unit_test(shortened_command_does_not_look_like_another),
-        cmocka_unit_test(violation_is_explained_once_and_has_a_proof),
+        cmocka_unit_test(violation_is_explained_once_and_has_a_chain),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
         cmocka_unit_test(repair_shows_messages_and_marks_for_one_follower),

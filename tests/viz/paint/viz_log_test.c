@@ -273,7 +273,7 @@ static void small_grid_shows_the_entry_of_a_violation(void **state)
     struct model *model = scene_with_long_logs(12000);
     model->cluster.peer[1].page.commit_index = 11501; /* each of these needs a column */
     model->cluster.peer[3].page.commit_index = 11502;
-    model->proof.index = 11500;
+    model->chain.index = 11500;
     assert_small_screen_has(model, " 11500 11501 ");
     free(model);
 }
@@ -350,7 +350,7 @@ static void entries_after_the_last_column_have_a_mark(void **state)
 {
     UNUSED(state);
     struct model *model = scene_with_long_logs(900);
-    model->proof.index = 500;
+    model->chain.index = 500;
     assert_small_screen_has(model, "t4           >   |\n");
     free(model);
 }

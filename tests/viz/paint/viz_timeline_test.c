@@ -201,8 +201,8 @@ static void unsafe_mark_is_at_the_rule_that_the_run_ignored(void **state)
         model->timeline.cells[i] =
             (struct timeline_cell){ .term = 1, .has_leader = true, .position = 10 * i };
     model->timeline.cells[COLUMNS - 1].failure = TIMELINE_UNSAFE;
-    model->proof.ignored = FAILURE_ELECTION_SAFETY;
-    model->proof.ignored_at = 125;
+    model->chain.ignored = FAILURE_ELECTION_SAFETY;
+    model->chain.ignored_at = 125;
     assert_shown(model, view, 1, " term 1 ----! unsafe -");
     free(view);
     free(model);

@@ -9,8 +9,8 @@
 #include "base/embed.h"
 #include "base/events/trace_text.h"
 #include "fault/command_event.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/lost_entry.h"
-#include "replay/explain/proof/proof_steps.h"
 #include "replay/explain/stuck_entry.h"
 #include "replay/model/replay.h"
 #include "replay/model/summary/summary.h"
@@ -382,7 +382,7 @@ static void put_verdict(FILE *file, const struct recording *recording)
 static void put_cause(FILE *file, const struct recording *recording)
 {
     struct explanation steps = { 0 };
-    if (!proof_explain(recording, &steps) || !steps.has_summary) return;
+    if (!chain_explain(recording, &steps) || !steps.has_summary) return;
     fputs("<p id=cause>", file);
     put_escaped(file, steps.step[0].text);
     fputs("</p>", file);
@@ -423,7 +423,7 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
 {
     struct explanation steps = { 0 };
     bool has_failed = recording_failure(recording) != FAILURE_NONE;
-    if (!proof_explain(recording, &steps) && !has_failed) {
+    if (!chain_explain(recording, &steps) && !has_failed) {
         struct recording *shown =
             recording_until(recording, recording_find_time(recording, to_ns) + 1);
         lost_entry_explain(shown, &steps);

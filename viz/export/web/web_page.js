@@ -488,7 +488,7 @@ function narrowDiagram(drawing) {
             .replace(/V(\d+)/, (_, y) => "V" + newY(y))
             .replace(/H(\d+)/, (_, x) => "H" + newX(x)));
   }
-  for (const node of drawing.querySelectorAll("g > rect")) { /* the marks of the proof */
+  for (const node of drawing.querySelectorAll("g > rect")) { /* the marks of the causal chain */
     move(node, "y", y => newY(y + ROW_HEIGHT / 2) - rowHeight() / 2);
     node.setAttribute("height", rowHeight());
   }
@@ -525,7 +525,7 @@ function drawDiagram(part) {
   marker.setAttribute("width", "100%");
   marker.setAttribute("height", rowHeight());
   drawing.prepend(marker);
-  byId("proof").hidden = !drawing.querySelector("g > rect");
+  byId("causal-chain").hidden = !drawing.querySelector("g > rect");
   /* in a large window, enlarge the diagram */
   zoom = Math.max(
       1,

@@ -22,7 +22,7 @@ uint64_t grid_focus(const struct model *model, const struct view *view)
     uint64_t explained = highlight_index(view);
     if (view->entry == 0 && explained != 0 && explained <= model->cluster.log_end) return explained;
     if (view->entry != 0 || view->pane == PANE_LOG) return view->entry;
-    return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
+    return model->chain.index <= model->cluster.log_end ? model->chain.index : 0;
 }
 
 /* Return true if entries arrive too fast to be followed. A fast load counts even while faults slow

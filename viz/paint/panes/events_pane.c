@@ -169,10 +169,10 @@ static int count_later(const struct feed_line *line, const struct feed *feed)
     return count;
 }
 
-static bool has_proven_fault(const struct proof *proof)
+static bool has_proven_fault(const struct causal_chain *chain)
 {
-    for (uint32_t i = 0; i < proof->count; i++)
-        if (proof->plan_line[i] != 0) return true;
+    for (uint32_t i = 0; i < chain->count; i++)
+        if (chain->plan_line[i] != 0) return true;
     return false;
 }
 
@@ -183,10 +183,10 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
 {
     enum failure_kind rule = violation_kind(&model->cluster.page.first_violation);
     uint32_t kind = line->event.kind;
-    if (sentence_is_proof(line, model)) return true;
+    if (sentence_is_in_chain(line, model)) return true;
 
     /* later events must not push out the faults that are still in effect */
-    if (failure_is_unmet(rule) && has_proven_fault(&model->proof)) return kind == TRACE_PLAN_FAILED;
+    if (failure_is_unmet(rule) && has_proven_fault(&model->chain)) return kind == TRACE_PLAN_FAILED;
     if (line->is_split_vote) return line->event.term + 1 >= model->cluster.term;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return rule == FAILURE_ELECTION_SAFETY || rule == FAILURE_ONE_VOTE;
@@ -245,7 +245,7 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
 
         for (int row = y; *rest != '\0'; row++) {
             const char *part = text_wrap_next(&rest, (size_t)(area->columns - indent - 1), &length);
-            if (sentence->is_proof) put_glyph(area, row, 0, INK_BAD, GLYPH_PROOF);
+            if (sentence->is_in_chain) put_glyph(area, row, 0, INK_BAD, GLYPH_CHAIN);
             put_sentence(area, row, indent, sentence, part, length);
         }
         if (sentence->ends_episode) next_ns = 0;
@@ -294,7 +294,7 @@ static void fit_sentence(struct sentence *sentence, const struct feed_line *line
 
     sentence->time_ns = line->event.time_ns;
     sentence->ink = INK_QUIET;
-    sentence->is_proof = false;
+    sentence->is_in_chain = false;
 }
 
 /* Fill `list` with the newest events. Minor events get at most `minor_room` rows. */
@@ -308,7 +308,7 @@ static void collect_events(struct event_list *list, const struct area *area,
 
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
-    bool skips_details = is_summary(view) && model->proof.count == 0;
+    bool skips_details = is_summary(view) && model->chain.count == 0;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     list->count = list->rows = list->minor_rows = 0;

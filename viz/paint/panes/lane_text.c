@@ -27,17 +27,17 @@ static bool is_unanswered(const struct trace_event *event, const struct model *m
 
 bool lane_is_violation(const struct space_time_row *row, const struct model *model)
 {
-    const struct proof *proof = &model->proof;
+    const struct causal_chain *chain = &model->chain;
     struct trace_event mark;
-    if (model_broken_rule(model) == FAILURE_NONE || proof->count == 0) return false;
-    if (model->position > proof->end) return row->position == proof->row[proof->count - 1].position;
+    if (model_broken_rule(model) == FAILURE_NONE || chain->count == 0) return false;
+    if (model->position > chain->end) return row->position == chain->row[chain->count - 1].position;
 
-    /* the proof of the harm may omit the event that broke the ignored rule */
-    uint32_t count = proof->count;
-    while (count > 0 && proof->row[count - 1].position >= proof->ignored_at) count--;
-    return count > 0 && row->position == proof->row[count - 1].position &&
+    /* the causal chain of the harm may omit the event that broke the ignored rule */
+    uint32_t count = chain->count;
+    while (count > 0 && chain->row[count - 1].position >= chain->ignored_at) count--;
+    return count > 0 && row->position == chain->row[count - 1].position &&
            model->recording != NULL &&
-           recording_event(model->recording, proof->ignored_at, &mark) &&
+           recording_event(model->recording, chain->ignored_at, &mark) &&
            mark.time_ns <= row->event.time_ns + NS_PER_MS;
 }
 
@@ -45,7 +45,7 @@ bool lane_is_violation(const struct space_time_row *row, const struct model *mod
 static void list_commands(struct out *out, const struct trace_event *event,
                           const struct model *model)
 {
-    uint64_t index = model->proof.index;
+    uint64_t index = model->chain.index;
     bool is_batch = event->kind == TRACE_PROPOSED && event->first_index < event->last_index;
     bool has_index = is_batch && event->first_index <= index && index <= event->last_index;
     const char *command =
@@ -72,9 +72,9 @@ static void describe_row(struct spans *spans, const struct shown_row *shown,
         else spans_add(spans, SPAN_WHY, ": no answer");
     }
 
-    /* the previous entry matters only during a repair, or in the proof of a failure */
+    /* the previous entry matters only during a repair, or in the causal chain of a failure */
     bool shows_sending = is_full && shown->sent != NULL && event->kind == TRACE_RECEIVED;
-    if (is_full || row->is_probe || row->is_cause || model->proof.count > 0)
+    if (is_full || row->is_probe || row->is_cause || model->chain.count > 0)
         space_time_add_fields(spans, shows_sending ? shown->sent : event, row->is_probe);
 
     bool commits_old_entry = event->kind == TRACE_COMMITTED && event->index_term != 0 &&
@@ -96,12 +96,12 @@ bool lane_is_shown_in_full(const struct area *area, const struct space_time_row 
 }
 
 /* Return true if a row is an append request that repairs a log. Its fields are worth a second row,
- * unless a proof or a lesson needs the room. */
+ * unless a causal chain or a lesson needs the room. */
 static bool is_repair(const struct area *area, const struct space_time_row *row,
                       const struct model *model)
 {
     struct message_event message;
-    return (row->is_probe || row->is_cause) && model->proof.count == 0 &&
+    return (row->is_probe || row->is_cause) && model->chain.count == 0 &&
            !area->options.omits_remarks && message_event_decode(&row->event, &message) &&
            message.kind == MESSAGE_APPEND_REQUEST && message.event == TRACE_RECEIVED;
 }

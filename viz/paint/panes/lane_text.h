@@ -18,7 +18,8 @@ struct shown_row {
 
 /* Write the flight time of a message that has arrived. Return false for other events. */
 bool lane_flight_time(const struct trace_event *event, char text[32]);
-/* Return true if the row's event has broken a rule: it is the last proof before the report. */
+/* Return true if the row's event has broken a rule: it is the last event of the causal chain before
+ * the report. */
 bool lane_is_violation(const struct space_time_row *row, const struct model *model);
 /* Return true if a row is wrapped instead of shortened: every row in a zoomed pane, and the row of
  * the moment at which the user has stopped. paint_latest describes a failure. */

@@ -61,7 +61,7 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     }
 
     int x = text_column(lanes);
-    if (model->proof.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_PROOF, "proof");
+    if (model->chain.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_CHAIN, "causal chain");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
@@ -84,7 +84,7 @@ static bool hides_routine(const struct view *view)
 static bool limits_routine(const struct model *model, const struct view *view)
 {
     return view_has_live_lanes(view, model) && !view->shows_all_lanes && !view->hide_routine &&
-           view->filter[0] == L'\0' && model->proof.count == 0;
+           view->filter[0] == L'\0' && model->chain.count == 0;
 }
 
 /* The commit rate falls to zero while the clock is stopped. */
@@ -109,14 +109,15 @@ static bool matches_filter(const struct space_time_row *row, const wchar_t *filt
     return filter_matches(filter, &filtered);
 }
 
-/* Return true if the filter or the f key hides a row. The f key never hides the proof of a
- * violation. It hides client operations only if they belong to a load, or if there is a proof. */
+/* Return true if the filter or the f key hides a row. The f key never hides the causal chain of a
+ * violation. It hides client operations only if they belong to a load, or if there is a causal
+ * chain. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view, bool is_old)
 {
     if (view->filter[0] != L'\0') return !matches_filter(row, view->filter);
-    if (proof_contains(&model->proof, &row->event, row->peers)) return false;
-    bool hides_clients = model->proof.count > 0 ||
+    if (chain_contains(&model->chain, &row->event, row->peers)) return false;
+    bool hides_clients = model->chain.count > 0 ||
                          (is_under_load(model) && !operation_event_is_users_write(&row->event));
     return (hides_routine(view) || is_old) &&
            (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
@@ -176,7 +177,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     char text[SENTENCE_MAX];
     int x = text_column(lanes), room = area->columns - x;
     int rows = lane_text(area, shown, model, view, room, text);
-    bool is_proof = proof_contains(&model->proof, &row->event, row->peers);
+    bool is_in_chain = chain_contains(&model->chain, &row->event, row->peers);
     bool is_quiet = space_time_is_replication(row) || is_routine_loss(row);
     enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
     struct space_time_row idle = { .stale = row->stale }; /* the same lanes without an event */
@@ -184,17 +185,17 @@ static int paint_row(const struct area *area, int y, const struct model *model,
 
     memcpy(idle.lanes, row->lanes, sizeof(idle.lanes));
     if (lane_is_violation(row, model)) ink = INK_BAD;
-    else if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
-    else if (!is_proof && ink != INK_BAD && model->proof.count > 0 &&
+    else if (is_in_chain && ink == INK_QUIET) ink = INK_PLAIN;
+    else if (!is_in_chain && ink != INK_BAD && model->chain.count > 0 &&
              model_broken_rule(model) != FAILURE_NONE)
-        ink = INK_QUIET; /* after a violation, only its proof stands out */
+        ink = INK_QUIET; /* after a violation, only its causal chain stands out */
 
     for (int i = 0; i < rows; i++) {
         int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);
         const char *part =
             rows > 1 ? text_wrap_next(&rest, (size_t)(room - indent), &length) : text;
         paint_lanes(area, y + i, model, i == 0 ? row : &idle, ink, lanes);
-        if (is_proof) put_glyph(area, y + i, 0, INK_BAD, GLYPH_PROOF);
+        if (is_in_chain) put_glyph(area, y + i, 0, INK_BAD, GLYPH_CHAIN);
         if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
             put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     }
@@ -205,13 +206,13 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     return rows;
 }
 
-enum { AGES = SPACE_TIME_ROWS + SPACE_TIME_KEPT, SHOWN_MAX = AGES + PROOF_MAX };
+enum { AGES = SPACE_TIME_ROWS + SPACE_TIME_KEPT, SHOWN_MAX = AGES + CHAIN_MAX };
 /* The rows to draw, newest first. */
 struct shown_rows {
     struct shown_row at[SHOWN_MAX];
     int count;
     int fresh;  /* if older rows omit routine events, the number of newest rows that don't; or 0 */
-    int recent; /* number of consecutive rows; the others are older proof */
+    int recent; /* number of consecutive rows; the others are older rows of the causal chain */
     int searched;   /* if a filter reaches the rows without routine events, the newer rows; or -1 */
     bool is_sample; /* the newest rows omit routine events too, except for some round trips */
 };
@@ -289,16 +290,16 @@ static bool take_row(struct shown_row *next, const struct model *model, uint64_t
         next->sent = &space_time_row_at(&model->space_time, sent_age)->event;
         drawn[sent_age] |= space_time_receivers(row);
     }
-    if (!proof_contains(&model->proof, &row->event, row->peers)) next->row.peers &= ~drawn[age];
+    if (!chain_contains(&model->chain, &row->event, row->peers)) next->row.peers &= ~drawn[age];
     return next->row.peers != 0;
 }
 
-/* Return the number of rows of proof that precede a row. */
-static int proof_before(const struct proof *proof, const struct space_time_row *row)
+/* Return the number of rows of the causal chain that precede a row. */
+static int chain_before(const struct causal_chain *chain, const struct space_time_row *row)
 {
     uint32_t count = 0;
-    for (; count < proof->count; count++) {
-        const struct space_time_row *own = &proof->row[count];
+    for (; count < chain->count; count++) {
+        const struct space_time_row *own = &chain->row[count];
         bool is_in_row = own->event.kind == row->event.kind && own->first_ns >= row->first_ns &&
                          own->event.self != row->event.self && peer_in(row->peers, own->event.self);
         if (own->position >= row->position || is_in_row) break;
@@ -306,29 +307,31 @@ static int proof_before(const struct proof *proof, const struct space_time_row *
     return (int)count;
 }
 
-/* Return the order in which rows of proof are omitted if there is no room: 0 comes first. */
-static int proof_rank(const struct proof *proof, const struct trace_event *event)
+/* Return the order in which rows of the causal chain are omitted if there is no room: 0 comes
+ * first. */
+static int chain_rank(const struct causal_chain *chain, const struct trace_event *event)
 {
     if (event->kind == TRACE_CONFLICTING) return 2;
     if (event->kind == TRACE_APPENDED || event->kind == TRACE_BECAME_CANDIDATE) return 0;
-    if (proof->index != 0) return 1;
+    if (chain->index != 0) return 1;
     if (event->kind == TRACE_PROPOSED || event->kind == TRACE_COMMITTED) return 0;
     return trace_topic(event->kind) == TOPIC_FAULT ? 2 : 1;
 }
 
-/* Add the first `count` rows of proof, as far as they fit in `rows`. */
-static void add_proof(struct shown_rows *shown, const struct proof *proof, int count, int rows)
+/* Add the first `count` rows of the causal chain, as far as they fit in `rows`. */
+static void add_chain(struct shown_rows *shown, const struct causal_chain *chain, int count,
+                      int rows)
 {
-    bool is_omitted[PROOF_MAX] = { false };
+    bool is_omitted[CHAIN_MAX] = { false };
     for (int rank = 0, excess = shown->count + count - rows; rank < 2; rank++)
         for (int i = 0; i < count && excess > 0; i++) {
-            if (proof_rank(proof, &proof->row[i].event) != rank) continue;
+            if (chain_rank(chain, &chain->row[i].event) != rank) continue;
             is_omitted[i] = true;
             excess--;
         }
     while (count-- > 0 && shown->count < rows)
         if (!is_omitted[count])
-            shown->at[shown->count++] = (struct shown_row){ .row = proof->row[count], .times = 1 };
+            shown->at[shown->count++] = (struct shown_row){ .row = chain->row[count], .times = 1 };
 }
 
 /* Return how many of `rows` may be routine: a quarter, or half if the user has stopped the clock or
@@ -343,7 +346,8 @@ static int routine_share(const struct model *model, const struct view *view, int
     return is_old || model->cluster.clock.rate_ppm == 0 ? (rows + 1) / 2 : rows / 4;
 }
 
-/* Choose the newest rows, but leave room for older proof and a line below it. */
+/* Choose the newest rows, but leave room for older rows of the causal chain, and a line below
+ * it. */
 static void choose_rows(struct shown_rows *shown, const struct model *model,
                         const struct view *view, int rows)
 {
@@ -376,7 +380,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
             rows--; /* for the line that marks this place */
         }
         if (!take_row(&next, model, age, drawn) || is_hidden(row, model, view, false)) continue;
-        if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
+        if (!chain_contains(&model->chain, &row->event, row->peers) && fold_loss(shown, row))
             continue;
 
         bool is_fresh = shown->is_sample ? is_sampled[age] : shown->count < shown->fresh;
@@ -386,7 +390,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
         if (skip > 0 && skip-- > 0) continue;
         if (shown->count >= rows) break;
 
-        int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
+        int before = view->filter[0] == L'\0' ? chain_before(&model->chain, row) : 0;
         /* away from the failure, the user also needs to see what has just happened */
         bool is_needed =
             shown->count == 0 ||
@@ -399,7 +403,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     }
 
     shown->recent = shown->count;
-    add_proof(shown, &model->proof, older, rows - 1);
+    add_chain(shown, &model->chain, older, rows - 1);
 }
 
 /* Choose as many rows as fit in `area` after they are wrapped. */
@@ -451,8 +455,8 @@ static struct area paint_glossary(const struct area *area, const struct model *m
                                             { "ack", "= success" },
                                             { "probe", "looks for the last matching entry" } };
     bool has_own_names = model->numbers.sent[MESSAGE_NODE] > 0;
-    bool has_proof = model->proof.count > 0;
-    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_own_names || has_proof)
+    bool has_chain = model->chain.count > 0;
+    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_own_names || has_chain)
         return *area;
 
     struct bar bar = { 0 };
@@ -490,8 +494,8 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
 {
     bool drawn[GLYPH_COUNT] = { false };
     struct area rest = paint_glossary(pane, model, view), *area = &rest;
-    /* in a low pane, a proof or a lesson needs every row */
-    bool is_tight = model->proof.count > 0 || area->options.omits_remarks;
+    /* in a low pane, a causal chain or a lesson needs every row */
+    bool is_tight = model->chain.count > 0 || area->options.omits_remarks;
     bool has_legend = pane->rows >= (is_tight ? GLOSSARY_ROWS : LEGEND_ROWS);
 
     rest.drawn = drawn;
@@ -526,7 +530,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
         if (i != shown.recent && (i != shown.fresh || i == 0)) continue;
 
         paint_divider(area, y++,
-                      i == shown.recent ? " only the proof is shown above this line "
+                      i == shown.recent ? " only the causal chain is shown above this line "
                       : shown.is_sample
                           ? " the latest entries and acks; f shows all events "
                           : " routine events are hidden above this line; f shows all ");

@@ -1,10 +1,10 @@
-/* tests/viz/paint/proof_screen_test.c - the clock, the summary and the lanes of a failed
+/* tests/viz/paint/chain_screen_test.c - the clock, the summary and the lanes of a failed
  * recording. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/explain/causal_chain/chain_search.h"
 #include "replay/explain/explanation.h"
-#include "replay/explain/proof/proof_search.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
@@ -19,7 +19,7 @@ static struct replay open_bug(const char *name)
 {
     struct replay replay = replay_open(record_bug(name));
     past_replay_timeline(replay.recording, &replay.model->timeline);
-    proof_of_recording(replay.recording, &replay.model->proof);
+    chain_of_recording(replay.recording, &replay.model->chain);
     assert_true(playback_explain(replay.view, replay.recording, NULL));
     view_show_pane(replay.view, PANE_CLUSTER);
     playback_show(replay.view, replay.model);
@@ -227,7 +227,7 @@ int main(void)
     GROUP_TEST(lanes_show_microseconds_and_explain_the_roles);
     GROUP_TEST(dashboard_says_why_all_peers_are_paused);
     frames_open();
-    int failed = group_run("proof_screen");
+    int failed = group_run("chain_screen");
     frames_close();
     return failed;
 }

@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_fault.c - follows a message back to the command that disturbed its
- * link. */
-#include "replay/explain/proof/proof_fault.h"
+/* replay/explain/causal_chain/chain_fault.c - follows a message back to the command that disturbed
+ * its link. */
+#include "replay/explain/causal_chain/chain_fault.h"
 
 #include "base/events/trace_text.h"
 #include "fault/command_event.h"
@@ -80,7 +80,7 @@ static uint64_t find_command(const struct recording *recording, uint64_t arrival
     return command;
 }
 
-uint64_t proof_explain_late(struct out *out, const struct recording *recording, uint64_t arrival)
+uint64_t chain_explain_late(struct out *out, const struct recording *recording, uint64_t arrival)
 {
     struct trace_event event;
     struct message_event message;
@@ -96,7 +96,7 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
     name_fault(out, recording, command);
     if (out->text[out->length - 1] != '.') out_add(out, "."); /* a long command ends in "..." */
     out_add(out, " In term %llu, peer %u will send %s to peer %u. It will arrive ", U(message.term),
-            message.from, proof_message_name(&message).text, message.to);
+            message.from, chain_message_name(&message).text, message.to);
     if (effect == DUPLICATED) out_add(out, "twice.");
     else if (effect == OVERTAKEN) out_add(out, "after a newer one.");
     else out_add(out, "%llu ms late.", U((message.time_ns - message.detail) / NS_PER_MS));
@@ -138,7 +138,7 @@ static uint64_t find_open_fault(const struct recording *recording, uint64_t posi
     return 0;
 }
 
-uint64_t proof_explain_open_fault(struct out *out, const struct recording *recording,
+uint64_t chain_explain_open_fault(struct out *out, const struct recording *recording,
                                   uint64_t position)
 {
     uint64_t found = find_open_fault(recording, position);
@@ -188,10 +188,10 @@ static peer_set find_linked(const struct cluster_state *state, uint32_t id)
     return linked;
 }
 
-void proof_add_healing(struct explanation_step *step, const struct proof_walk *walk, uint32_t row)
+void chain_add_healing(struct explanation_step *step, const struct chain_walk *walk, uint32_t row)
 {
     const struct cluster_state *state = &walk->model->cluster;
-    const struct space_time_row *rows = walk->proof->row;
+    const struct space_time_row *rows = walk->chain->row;
     uint32_t winner = rows[row].event.self, previous = row;
     do {
         if (previous-- == 0 || winner > state->slots) return;
@@ -212,14 +212,14 @@ void proof_add_healing(struct explanation_step *step, const struct proof_walk *w
     explanation_prepend(step, text);
 }
 
-bool proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
+bool chain_explain_vacancy(struct out *out, const struct chain_walk *walk, uint64_t from,
                            uint64_t to)
 {
     struct trace_event old, event;
     uint64_t at = find_vacancy(walk->recording, walk->model, from, to);
     bool has_events = at != 0 && recording_event(walk->recording, from, &old) &&
                       recording_event(walk->recording, at, &event);
-    if (!has_events || proof_contains(walk->proof, &event, peer_bit(event.self))) return false;
+    if (!has_events || chain_contains(walk->chain, &event, peer_bit(event.self))) return false;
 
     /* with new voters, the leader may have found a majority on its own side of the cut */
     recording_show(walk->recording, to, walk->model);

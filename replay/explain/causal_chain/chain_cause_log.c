@@ -1,5 +1,6 @@
-/* replay/explain/proof/proof_cause_log.c - finds mistakes with entries, commits and snapshots. */
-#include "replay/explain/proof/proof_cause_internal.h"
+/* replay/explain/causal_chain/chain_cause_log.c - finds mistakes with entries, commits and
+ * snapshots. */
+#include "replay/explain/causal_chain/chain_cause_internal.h"
 
 #include "replay/explain/explanation.h"
 #include "replay/model/entries.h"
@@ -246,7 +247,7 @@ static const struct raft_rule *check_commit_learned(const struct suspect *now)
         return &raft_rules[MUST_CHECK_PREV_TERM];
     }
     if (now->old_term == 0 ||
-        state_term_at(now->state, request.from, now->proof->index) == now->old_term)
+        state_term_at(now->state, request.from, now->chain->index) == now->old_term)
         return NULL;
 
     explanation_clause(now->out, "peer", commit);
@@ -270,13 +271,13 @@ static void put_deletion(const struct suspect *now, uint64_t index)
 static const struct raft_rule *check_deletion(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
-    uint64_t term = state_term_at(now->state, event->other, now->proof->index);
+    uint64_t term = state_term_at(now->state, event->other, now->chain->index);
     if (event->other == event->self) {
         put_deletion(now, event->first_index);
         out_add(now->out, ", although no leader has asked for that");
     } else if (term != 0 && term == now->old_term) {
         bool still_leads = now->state->peer[event->other].page.role == LEADER;
-        put_deletion(now, now->proof->index);
+        put_deletion(now, now->chain->index);
         out_add(now->out, ", although %s %u has the same entry", still_leads ? "leader" : "peer",
                 event->other);
     } else return NULL;

@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_search_internal.h - what the proof_search files share. */
-#ifndef REPLAY_EXPLAIN_PROOF_PROOF_SEARCH_INTERNAL_H
-#define REPLAY_EXPLAIN_PROOF_PROOF_SEARCH_INTERNAL_H
+/* replay/explain/causal_chain/chain_search_internal.h - what the chain_search files share. */
+#ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_SEARCH_INTERNAL_H
+#define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_SEARCH_INTERNAL_H
 
 #include "replay/model/model.h"
 
@@ -16,7 +16,7 @@ struct search {
     peer_set holders;   /* peers that have had an entry at the named index */
     peer_set committed; /* peers whose commit of the entry has been found */
     uint32_t count;
-    uint64_t found[PROOF_MAX]; /* positions, oldest first */
+    uint64_t found[CHAIN_MAX]; /* positions, oldest first */
 };
 
 /* Add an event. If there are too many, forget the oldest one. */

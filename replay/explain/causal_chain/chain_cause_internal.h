@@ -1,20 +1,20 @@
-/* replay/explain/proof/proof_cause_internal.h - what the proof_cause files share. */
-#ifndef REPLAY_EXPLAIN_PROOF_PROOF_CAUSE_INTERNAL_H
-#define REPLAY_EXPLAIN_PROOF_PROOF_CAUSE_INTERNAL_H
+/* replay/explain/causal_chain/chain_cause_internal.h - what the chain_cause files share. */
+#ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_CAUSE_INTERNAL_H
+#define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_CAUSE_INTERNAL_H
 
 #include "base/text.h"
-#include "replay/explain/proof/proof_rules.h"
+#include "replay/explain/causal_chain/chain_rules.h"
 #include "replay/model/model.h"
 
-/* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
- * `out` and returns the rule, or returns NULL. */
+/* An event of the causal chain, and the cluster just after it. Each check_ function writes the
+ * mistake to `out` and returns the rule, or returns NULL. */
 struct suspect {
     const struct recording *recording;
-    const struct proof *proof;
+    const struct causal_chain *chain;
     const struct trace_event *event;
     const struct cluster_state *state;
     uint64_t position;
-    /* The term of the peer's entry at proof->index before the event, or 0. If the event installs a
+    /* The term of the peer's entry at chain->index before the event, or 0. If the event installs a
      * snapshot, the snapshot's last index is used instead. */
     uint64_t old_term;
     struct out *out, *fields;    /* the action and the fields of a struct mistake */

@@ -1,8 +1,8 @@
-/* tests/replay/explain/proof_blame_test.c - the explanation of a failure never blames a correct
+/* tests/replay/explain/chain_blame_test.c - the explanation of a failure never blames a correct
  * peer
  * (PF2). */
 #include "base/text.h"
-#include "replay/explain/proof/proof_cause.h"
+#include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -11,20 +11,20 @@
 
 #include <stdio.h>
 
-/* Treat every event of a run with many faults as a proof (PF2). */
+/* Treat every event of a run with many faults as a causal chain (PF2). */
 static void assert_no_peer_is_blamed(const char *plan)
 {
     const char *path = sandbox_path("a.rec");
     struct mistake mistake;
-    struct proof proof = { .count = 1 };
-    struct space_time_row *row = proof.row;
+    struct causal_chain chain = { .count = 1 };
+    struct space_time_row *row = chain.row;
     RUN("sim", "--no-shrink", "--record", path, sandbox_file("a.plan", plan));
     struct recording *recording = load_recording(path);
     struct model *model = recording_model(recording);
     for (; recording_event(recording, row->position, &row->event); row->position++) {
         if (!recording_stop_matches(FIND_EVENT, &row->event)) continue;
-        proof.index = row->event.first_index;
-        if (proof_find_mistake(recording, &proof, 0, model, &mistake))
+        chain.index = row->event.first_index;
+        if (chain_find_mistake(recording, &chain, 0, model, &mistake))
             fail_msg("event %llu: %s, in:\n%s", U(row->position), mistake.action, plan);
     }
     assert_true(row->position > 1000);
@@ -95,7 +95,7 @@ static void any_message_of_a_turn_may_be_the_cause(void **state)
     const struct turn_row *row = *state;
     struct recording *recording = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
     struct trace_event event = { .kind = TRACE_STARTED, .self = 1, .term = 3, .a = 1 };
-    struct proof proof = { .count = 1, .index = 2 };
+    struct causal_chain chain = { .count = 1, .index = 2 };
     struct mistake mistake;
     recording_add(recording, &event, 0);
     event = (struct trace_event){
@@ -119,10 +119,10 @@ static void any_message_of_a_turn_may_be_the_cause(void **state)
     event.time_ns = NS_PER_MS;
     event.self = 1;
     event.term = 3;
-    proof.row[0] = (struct space_time_row){ .event = event, .position = recording_end(recording) };
+    chain.row[0] = (struct space_time_row){ .event = event, .position = recording_end(recording) };
     recording_add(recording, &event, 0);
     struct model *model = recording_model(recording);
-    assert_int_equal(proof_find_mistake(recording, &proof, 0, model, &mistake), row->is_mistake);
+    assert_int_equal(chain_find_mistake(recording, &chain, 0, model, &mistake), row->is_mistake);
     model_free(model);
     recording_free(recording);
 }
@@ -135,5 +135,5 @@ int main(void)
 
     TESTS_IN(BOTH_RUNS, "correct_peers_*");
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("proof_blame");
+    return group_run("chain_blame");
 }

@@ -1,8 +1,9 @@
-/* replay/explain/proof/proof_rules.h - the rules of Raft that a peer can ignore, in plain words.
+/* replay/explain/causal_chain/chain_rules.h - the rules of Raft that a peer can ignore, in plain
+ * words.
  * Owns   what each rule requires, and what correct Raft does to keep it.
- * Leaves recognizing an ignored rule to replay/explain/proof/proof_cause.h. */
-#ifndef REPLAY_EXPLAIN_PROOF_PROOF_RULES_H
-#define REPLAY_EXPLAIN_PROOF_PROOF_RULES_H
+ * Leaves recognizing an ignored rule to replay/explain/causal_chain/chain_cause.h. */
+#ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_RULES_H
+#define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_RULES_H
 
 #include "replay/explain/explanation.h"
 
@@ -74,7 +75,7 @@ extern const struct raft_rule raft_rules[MUST_COUNT];
 
 /* Add a last step that says what correct Raft does instead of ignoring the rule `cause`. If that is
  * NULL, say only how Raft keeps the broken property, or nothing if correct Raft could also fail. */
-void proof_add_remedy(struct explanation *steps, const struct recording *recording,
-                      const struct proof *proof, const struct raft_rule *cause);
+void chain_add_remedy(struct explanation *steps, const struct recording *recording,
+                      const struct causal_chain *chain, const struct raft_rule *cause);
 
 #endif

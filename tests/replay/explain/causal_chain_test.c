@@ -1,8 +1,8 @@
-/* tests/replay/explain/proof_test.c - the lanes of a recording: the proof of a failure, and long
- * rows. */
+/* tests/replay/explain/causal_chain_test.c - the lanes of a recording: the causal chain of a
+ * failure, and long rows. */
 #include "base/text.h"
-#include "replay/explain/proof/proof_search.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_search.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -14,45 +14,45 @@
 #include <string.h>
 
 /* The lanes mark the rows that explain a violation, and keep them on a small screen. */
-static const struct proof_row {
+static const struct chain_row {
     const char *name, *bug, *rows[4];
-} proof_rows[] = {
-    { "the proof of two leaders includes a stale vote",
+} chain_rows[] = {
+    { "the causal chain of two leaders includes a stale vote",
       "stale-vote-reply",
       { "2 <<VOTE_GRANTED other=1 term=3>>", "1 <<VOTE_COUNTED other=2 c=3>>",
         "1 <<BECAME_LEADER term=4>>", "2 <<BECAME_LEADER term=4>>" } },
-    { "the proof of a changed vote shows both votes",
+    { "the causal chain of a changed vote shows both votes",
       "vote-forgotten",
       { "3 <<VOTE_GRANTED other=1 term=2>>", "3 <<VOTE_GRANTED other=2 term=2>>" } },
-    { "the proof of a lost entry shows its whole life",
+    { "the causal chain of a lost entry shows its whole life",
       "rollback-on-step-down",
       { "1 <<PROPOSED entries='entry 1' extra=0 long single commands='put x 6'>>",
         "1 <<COMMITTED a=1>>", "2 <<TRUNCATED entries='entry 1'>>" } },
-    { "the proof of a wrong match_index shows the acknowledgment",
+    { "the causal chain of a wrong match_index shows the acknowledgment",
       "ack-own-last",
       { "1 > 3 heartbeat", " ack up to " } },
-    { "the proof of a skipped entry shows the request that skipped it",
+    { "the causal chain of a skipped entry shows the request that skipped it",
       "skip-large-entry",
       { "3 > 2 append 38..40" } },
-    { "the proof of a vote in the wrong term shows the candidacy",
+    { "the causal chain of a vote in the wrong term shows the candidacy",
       "vote-then-term",
       { "1 <<VOTE_GRANTED other=3 term=1>>", "1 <<BECAME_CANDIDATE term=2>>" } },
-    { "the proof of an ignored write error shows the fault",
+    { "the causal chain of an ignored write error shows the fault",
       "failed-write-unsaid",
       { "fail-disk " } },
-    { "the proof of a failed expectation shows the open faults and the last rejection",
+    { "the causal chain of a failed expectation shows the open faults and the last rejection",
       "asked-is-contact",
       { "action: kill 1", "action: skew +300% on 3",
         "2 <<VOTE_REJECTED_LOG others=3 other=3 newer=0>>" } },
-    { "the proof of a stale read shows the operations",
+    { "the causal chain of a stale read shows the operations",
       "read-without-quorum",
       { "3 <<ANSWERED operation='put k2 '>>", "1 <<ANSWERED operation='put k2 '>>",
         "<<CALLED operation='get k2'>>", "3 <<ANSWERED operation='get k2 '>>" } },
 };
 
-static void lanes_keep_the_proof(void **state)
+static void lanes_keep_the_chain(void **state)
 {
-    const struct proof_row *row = *state;
+    const struct chain_row *row = *state;
     const char *path = sandbox_path("a.rec");
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
@@ -74,7 +74,7 @@ static const char *lanes_of(const char *bug, const char *plan)
     return RUN("play", path, "--lanes", "-").out;
 }
 
-static void proof_marks_the_ack_that_was_counted(void **state)
+static void chain_marks_the_ack_that_was_counted(void **state)
 {
     UNUSED(state);
     const char *text =
@@ -95,7 +95,7 @@ static void assert_steps(const char *path, const char *const *phrases)
     char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { text, sizeof(text), 0 };
     struct recording *recording = load_recording(path);
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     recording_free(recording);
     for (uint32_t i = 0; i < steps.count; i++) {
         if (steps.step[i].is_cause)
@@ -116,21 +116,21 @@ static void assert_steps(const char *path, const char *const *phrases)
 static const struct seed_row {
     const char *name, *bug, *plan, *rows[3], *cause;
 } seed_rows[] = {
-    { "the proof says that a rejected log was newer",
+    { "the causal chain says that a rejected log was newer",
       "both-must-be-newer",
       "cluster 5 seed 1332 preset fast\nload put 5/s keys 1 clients 8\nat 289ms isolate minority\n"
       "at 466ms isolate random\nat 467ms kill leader after-write\nat 581ms heal\n"
       "fail-disk eio on 5\nexpect leader within 15s\n",
       { "▌3 <<VOTE_REJECTED_LOG others=1 other=1 newer>>" },
       "Cause: peer 3 <<VOTE_REJECTED_LOG others=1>>" },
-    { "the proof of a failed check shows the state of the peer and its late message",
+    { "the causal chain of a failed check shows the state of the peer and its late message",
       "append-deleted-again",
       "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
       "at 24ms kill minority before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
       "at 269ms kill minority\nat 393ms restart all\nat 1.037s\n",
       { "▌4 > 1 append 30", "▌1 <<COMPACTED a=29>>", "▌4 > 1 append 28" },
       "Cause: peer 1 tries to replace entry 28, which is already in its snapshot" },
-    { "the proof of a stuck follower shows that it repeats a snapshot",
+    { "the causal chain of a stuck follower shows that it repeats a snapshot",
       "old-snapshot-installed",
       "cluster 3 seed 19 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
       "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
@@ -140,7 +140,7 @@ static const struct seed_row {
       "Cause: peer 1 <<SNAPSHOT_INSTALLED a=1444>>, but already has one" },
 };
 
-static void proof_of_a_seed_is_marked(void **state)
+static void chain_of_a_seed_is_marked(void **state)
 {
     const struct seed_row *row = *state;
     const char *text = lanes_of(row->bug, sandbox_file("a.plan", row->plan));
@@ -188,22 +188,22 @@ static void seed_has_a_cause(void **state)
 static void header_is_unsafe_from_the_ignored_rule_on(void **state)
 {
     UNUSED(state);
-    struct proof proof;
+    struct causal_chain chain;
     char at[24];
     struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
                                "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
     struct recording *recording = load_recording(harm);
-    proof_of_recording(recording, &proof);
+    chain_of_recording(recording, &chain);
     recording_free(recording);
-    snprintf(at, sizeof(at), "%llu", U(proof.ignored_at - 1));
+    snprintf(at, sizeof(at), "%llu", U(chain.ignored_at - 1));
     assert_contains(RUN("play", harm, "--dump", "--at", at).out, " safe · ");
-    snprintf(at, sizeof(at), "%llu", U(proof.ignored_at));
+    snprintf(at, sizeof(at), "%llu", U(chain.ignored_at));
     assert_contains(RUN("play", harm, "--dump", "--at", at).out, " UNSAFE: early commit ");
     assert_contains(RUN("play", harm, "--dump").out, " UNSAFE: peers diverge ");
 }
 
-static void proof_blames_no_request_for_a_rollback(void **state)
+static void chain_blames_no_request_for_a_rollback(void **state)
 {
     UNUSED(state);
     const char *text = lanes_of("rollback-on-step-down", "plans/bugs/rollback-on-step-down.plan");
@@ -253,7 +253,7 @@ static void lanes_show_the_current_row_in_full(void **state)
     assert_true(is_wrapped);
 }
 
-static void exports_mark_the_proof(void **state)
+static void exports_mark_the_chain(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
@@ -261,9 +261,9 @@ static void exports_mark_the_proof(void **state)
         "plans/bugs/stale-vote-reply.plan");
     const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
     assert_contains(text, "▌2 <<VOTE_GRANTED other=1 term=3>>");
-    assert_contains(text, "▌ marks the proof of election-safety: ");
+    assert_contains(text, "▌ marks the causal chain of election-safety: ");
     text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out;
-    assert_contains(text, "<title>proof of the failure</title>");
+    assert_contains(text, "<title>causal chain of the failure</title>");
     assert_contains(text, " --bug stale-vote-reply stale-vote-reply.plan</text>");
     assert_contains(text, ">UNSAFE: invalid leader (Election Safety: ");
 }
@@ -538,7 +538,7 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
                                       "load put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
                                       "isolate leader\nwait 1s\nheal leader\nend\n"));
     struct recording *recording = load_recording(path);
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     recording_free(recording);
     assert_null(strstr(steps.step[0].text, "drop"));
     const char *page = RUN("play", path, "--html", "-").out;
@@ -604,8 +604,8 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(lanes_show_the_current_row_in_full),
         IN_SANDBOX_FAILED(small_screen_explains_logs_that_differ),
-        IN_SANDBOX_FAILED(proof_marks_the_ack_that_was_counted),
-        IN_SANDBOX_FAILED(proof_blames_no_request_for_a_rollback),
+        IN_SANDBOX_FAILED(chain_marks_the_ack_that_was_counted),
+        IN_SANDBOX_FAILED(chain_blames_no_request_for_a_rollback),
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
         IN_SANDBOX_FAILED(harm_shows_the_restart_that_loses_a_vote),
@@ -622,11 +622,11 @@ int main(void)
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
         IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),
         IN_SANDBOX_FAILED(header_is_unsafe_from_the_ignored_rule_on),
-        IN_SANDBOX_FAILED(exports_mark_the_proof),
+        IN_SANDBOX_FAILED(exports_mark_the_chain),
     };
     GROUP_TESTS(fixed);
-    GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
-    GROUP_ROWS_WITH(seed_rows, name, proof_of_a_seed_is_marked, sandbox_setup,
+    GROUP_ROWS_WITH(chain_rows, name, lanes_keep_the_chain, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(seed_rows, name, chain_of_a_seed_is_marked, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(mistake_rows, name, seed_has_a_cause, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(cause_rows, name, failed_write_states_its_cause, sandbox_setup,
@@ -635,5 +635,5 @@ int main(void)
     TESTS_IN(LONG_RUN, "shrunk_run_starts_*", "steps_say_why_each_event_matters",
              "a follower ignores a snapshot");
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("proof");
+    return group_run("causal_chain");
 }

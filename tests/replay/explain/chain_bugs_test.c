@@ -1,8 +1,8 @@
-/* tests/replay/explain/proof_bugs_test.c - `ringside bugs NAME --play` names the real cause of a
+/* tests/replay/explain/chain_bugs_test.c - `ringside bugs NAME --play` names the real cause of a
  * failure. */
 #include "node/bugs/bug.h"
-#include "replay/explain/proof/proof_rules.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_rules.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
@@ -91,7 +91,7 @@ static void explanation_blames_the_ignored_rule(void **state)
     const struct cause_row *row = *state;
     struct recording *recording = record_bug(row->bug);
     struct explanation steps;
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     recording_free(recording);
 
     if (steps.cause != &raft_rules[row->rule])
@@ -150,7 +150,7 @@ static void explanation_names_the_cause(void **state)
     struct explanation steps;
     char text[EXPLANATION_STEPS * EXPLANATION_TEXT] = "";
     struct out out = { text, sizeof(text), 0 };
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     recording_free(recording);
     for (uint32_t i = 0; i < steps.count; i++) out_add(&out, "%s\n", steps.step[i].text);
     assert_phrases(text, row->phrases);
@@ -161,7 +161,7 @@ static const struct raft_rule *cause_in_file(const char *path)
 {
     struct recording *recording = load_recording(path);
     struct explanation steps;
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     recording_free(recording);
     return steps.cause;
 }
@@ -235,5 +235,5 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "no_peer_is_blamed_in_a_scenario");
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("proof_bugs");
+    return group_run("chain_bugs");
 }

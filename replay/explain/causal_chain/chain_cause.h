@@ -1,14 +1,15 @@
-/* replay/explain/proof/proof_cause.h - recognizes the events of a proof in which a peer ignores a
- * Raft rule.
+/* replay/explain/causal_chain/chain_cause.h - recognizes the events of a causal chain in which a
+ * peer ignores a Raft rule.
  * Owns   the description of each mistake, and the choice of the rule that it ignores.
- * Leaves events that are merely the results of a mistake to replay/explain/proof/proof_reasons.h.
+ * Leaves events that are merely the results of a mistake to
+ *        replay/explain/causal_chain/chain_reasons.h.
  * Always (PF2) a mistake follows from the recorded events, never from the name of a bug. A correct
  *              peer is never blamed. */
-#ifndef REPLAY_EXPLAIN_PROOF_PROOF_CAUSE_H
-#define REPLAY_EXPLAIN_PROOF_PROOF_CAUSE_H
+#ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_CAUSE_H
+#define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_CAUSE_H
 
 #include "base/text.h"
-#include "replay/explain/proof/proof_rules.h"
+#include "replay/explain/causal_chain/chain_rules.h"
 #include "replay/model/model.h"
 
 struct mistake {
@@ -18,21 +19,22 @@ struct mistake {
     struct trace_event event; /* that of the row, unless the row only reveals the mistake */
 };
 
-/* Return true if a row of the proof is a mistake, and describe it. Moves `model` to that row. */
-bool proof_find_mistake(const struct recording *recording, const struct proof *proof, uint32_t row,
-                        struct model *model, struct mistake *mistake);
+/* Return true if a row of the causal chain is a mistake, and describe it. Moves `model` to that
+ * row. */
+bool chain_find_mistake(const struct recording *recording, const struct causal_chain *chain,
+                        uint32_t row, struct model *model, struct mistake *mistake);
 /* If a peer has stopped at a CHECK that reveals its mistake, write the mistake to `out` and return
  * the rule. Otherwise, return NULL. */
-const struct raft_rule *proof_check_stop(const struct recording *recording,
-                                         const struct proof *proof, struct out *out);
+const struct raft_rule *chain_check_stop(const struct recording *recording,
+                                         const struct causal_chain *chain, struct out *out);
 /* If the violation is a stale answer, return the earlier answer that it contradicts. Otherwise,
  * return NULL. */
-const struct trace_event *proof_missed_operation(const struct proof *proof,
+const struct trace_event *chain_missed_operation(const struct causal_chain *chain,
                                                  const struct violation *violation);
 /* Return the rule if the violation itself describes a mistake. Otherwise, return
  * NULL. */
-const struct raft_rule *proof_violated_rule(const struct violation *violation);
+const struct raft_rule *chain_violated_rule(const struct violation *violation);
 /* Return a sentence about the harm that a violation could cause later, or NULL. */
-const char *proof_risk(const struct violation *violation);
+const char *chain_risk(const struct violation *violation);
 
 #endif

@@ -1,9 +1,10 @@
-/* replay/explain/proof/proof_harm.c - describes the failure at the end of a proof, and its harm. */
-#include "replay/explain/proof/proof_harm.h"
+/* replay/explain/causal_chain/chain_harm.c - describes the failure at the end of a causal chain,
+ * and its harm. */
+#include "replay/explain/causal_chain/chain_harm.h"
 
 #include "base/events/operation_event.h"
-#include "replay/explain/proof/proof_cause.h"
-#include "replay/explain/proof/proof_search.h"
+#include "replay/explain/causal_chain/chain_cause.h"
+#include "replay/explain/causal_chain/chain_search.h"
 #include "replay/model/summary/summary.h"
 
 #include <string.h>
@@ -18,7 +19,7 @@ static void simplify_command(struct named_entry *entry)
     explanation_command(&out, &original);
 }
 
-void proof_add_violation(struct out *out, const struct violation *violation)
+void chain_add_violation(struct out *out, const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
     struct violation simple = *violation;
@@ -33,21 +34,22 @@ void proof_add_violation(struct out *out, const struct violation *violation)
     else out_add(out, "%s", violation_describe(&simple).text);
 }
 
-bool proof_is_harm(const struct proof *proof, const struct violation *violation)
+bool chain_is_harm(const struct causal_chain *chain, const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
-    return proof->ignored != FAILURE_NONE || kind == FAILURE_STATE_MACHINE_SAFETY ||
+    return chain->ignored != FAILURE_NONE || kind == FAILURE_STATE_MACHINE_SAFETY ||
            kind == FAILURE_LINEARIZABILITY || violation->reason == VIOLATION_TWO_LEADERS;
 }
 
-/* Write a stale answer and the answer that it contradicts. Return false if the proof lacks them. */
-static bool add_stale_answer(struct out *out, const struct proof *proof,
+/* Write a stale answer and the answer that it contradicts. Return false if the causal chain lacks
+ * them. */
+static bool add_stale_answer(struct out *out, const struct causal_chain *chain,
                              const struct violation *violation)
 {
-    const struct trace_event *missed = proof_missed_operation(proof, violation);
+    const struct trace_event *missed = chain_missed_operation(chain, violation);
     if (missed == NULL) return false;
 
-    const struct trace_event *stale = &proof->row[proof->count - 1].event;
+    const struct trace_event *stale = &chain->row[chain->count - 1].event;
     bool are_peers_known = stale->self != 0 && missed->self != 0;
     if (stale->kind != TRACE_CONFLICTING || stale == missed || !are_peers_known) return false;
 
@@ -66,65 +68,67 @@ static void add_failed_command(struct out *out, const struct violation *violatio
     out_add(out, is_step ? " at \"%s\"" : ": %s", violation->headline);
 }
 
-void proof_explain_failure(struct out *out, const struct proof_walk *walk,
+void chain_explain_failure(struct out *out, const struct chain_walk *walk,
                            const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
     enum { DETAIL_MAX = 230 }; /* a small screen also needs room for the peers */
     char text[EXPLANATION_TEXT];
     struct out clause = { text, sizeof(text), 0 };
-    if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(&clause, "harm: ");
+    if (failure_is_rule(kind) && chain_is_harm(walk->chain, violation)) out_add(&clause, "harm: ");
 
     if (failure_is_unmet(kind)) {
         add_failed_command(&clause, violation);
         out_add(&clause, ": %.*s%s", DETAIL_MAX, violation->detail,
                 strlen(violation->detail) > DETAIL_MAX ? ".." : ""); /* the period follows */
-    } else if (!add_stale_answer(&clause, walk->proof, violation))
-        proof_add_violation(&clause, violation);
+    } else if (!add_stale_answer(&clause, walk->chain, violation))
+        chain_add_violation(&clause, violation);
     summary_add_sentence(out, text);
 
-    proof_add_lost_write(out, walk, "The write");
+    chain_add_lost_write(out, walk, "The write");
     if (failure_is_rule(kind)) out_add(out, " %s is broken.", failure_rule_name(kind));
 }
 
-/* Return true if the last event of the proof commits an entry that another one has committed. */
-static bool commits_again(const struct proof *proof)
+/* Return true if the last event of the causal chain commits an entry that another one has
+ * committed. */
+static bool commits_again(const struct causal_chain *chain)
 {
-    if (proof->count == 0 || proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
+    if (chain->count == 0 || chain->row[chain->count - 1].event.kind != TRACE_COMMITTED)
         return false;
 
-    for (uint32_t i = 0; i + 1 < proof->count; i++)
-        if (proof->row[i].event.kind == TRACE_COMMITTED &&
-            proof->row[i].event.index_term == proof->row[i].event.term &&
-            proof->row[i].event.index >= proof->row[proof->count - 1].event.index)
+    for (uint32_t i = 0; i + 1 < chain->count; i++)
+        if (chain->row[i].event.kind == TRACE_COMMITTED &&
+            chain->row[i].event.index_term == chain->row[i].event.term &&
+            chain->row[i].event.index >= chain->row[chain->count - 1].event.index)
             return true;
     return false;
 }
 
-bool proof_add_risk(struct out *out, const struct proof *proof, const struct violation *violation)
+bool chain_add_risk(struct out *out, const struct causal_chain *chain,
+                    const struct violation *violation)
 {
-    if (proof_is_harm(proof, violation) || proof_risk(violation) == NULL) return false;
+    if (chain_is_harm(chain, violation) || chain_risk(violation) == NULL) return false;
 
-    if (violation_kind(violation) == FAILURE_COMMIT_QUORUM && commits_again(proof))
+    if (violation_kind(violation) == FAILURE_COMMIT_QUORUM && commits_again(chain))
         out_add(out, " No harm follows here, because the entry was already committed. In another "
                      "run, a later leader could overwrite it.");
-    else out_add(out, " %s", proof_risk(violation));
+    else out_add(out, " %s", chain_risk(violation));
     return true;
 }
 
-void proof_add_harm(struct out *out, const struct proof_walk *walk,
+void chain_add_harm(struct out *out, const struct chain_walk *walk,
                     const struct violation *violation, bool is_later)
 {
-    const struct proof *proof = walk->proof;
+    const struct causal_chain *chain = walk->chain;
     enum failure_kind kind = violation_kind(violation);
-    if (proof_add_lost_write(out, walk,
+    if (chain_add_lost_write(out, walk,
                              is_later ? "Later, the committed write" : "Harm: the committed write"))
         return;
 
     out_add(out, is_later ? " Later, " : " Harm: ");
-    if (violation->reason == VIOLATION_TWO_LEADERS) proof_add_violation(out, violation);
-    else if (kind == FAILURE_STATE_MACHINE_SAFETY && proof->index != 0)
-        out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
+    if (violation->reason == VIOLATION_TWO_LEADERS) chain_add_violation(out, violation);
+    else if (kind == FAILURE_STATE_MACHINE_SAFETY && chain->index != 0)
+        out_add(out, "the peers disagree about committed entry %llu", U(chain->index));
     else if (violation->reason == VIOLATION_STALE_READ) out_add(out, "a client reads an old state");
     else if (kind == FAILURE_READ_FRESHNESS) out_add(out, "a client could read an old state");
     else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "a client gets a wrong answer");

@@ -1,14 +1,14 @@
-/* replay/explain/proof/proof_steps.c - turns the events of a proof into sentences. */
-#include "replay/explain/proof/proof_steps.h"
+/* replay/explain/causal_chain/chain_steps.c - turns the events of a causal chain into sentences. */
+#include "replay/explain/causal_chain/chain_steps.h"
 
 #include "base/events/trace_text.h"
 #include "base/text.h"
-#include "replay/explain/proof/proof_cause.h"
-#include "replay/explain/proof/proof_fault.h"
-#include "replay/explain/proof/proof_harm.h"
-#include "replay/explain/proof/proof_leaders.h"
-#include "replay/explain/proof/proof_reasons.h"
-#include "replay/explain/proof/proof_search.h"
+#include "replay/explain/causal_chain/chain_cause.h"
+#include "replay/explain/causal_chain/chain_fault.h"
+#include "replay/explain/causal_chain/chain_harm.h"
+#include "replay/explain/causal_chain/chain_leaders.h"
+#include "replay/explain/causal_chain/chain_reasons.h"
+#include "replay/explain/causal_chain/chain_search.h"
 #include "replay/model/counted_vote.h"
 #include "replay/model/replay.h"
 #include "replay/model/summary/summary.h"
@@ -42,23 +42,23 @@ static bool add_unstored(struct out *out, const struct recording *recording, uin
     return true;
 }
 
-static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
+static void explain_ignored_rule(struct out *out, const struct chain_walk *walk,
                                  enum failure_kind kind)
 {
     out_add(out, "%s is broken: ", failure_rule_name(kind));
     if (kind != FAILURE_STORE_FIRST ||
-        !add_unstored(out, walk->recording, walk->proof->ignored_at, &walk->model->cluster))
+        !add_unstored(out, walk->recording, walk->chain->ignored_at, &walk->model->cluster))
         out_add(out, "it requires that %s", failure_text(kind));
     out_add(out, ". The run goes on, so that the harm can be seen.");
 }
 
 /* Describe an election, with the fault that led to it and the terms that it has skipped. */
 static void explain_election(struct out *out, struct explanation_step *step,
-                             const struct proof_walk *walk, uint32_t row)
+                             const struct chain_walk *walk, uint32_t row)
 {
-    const struct trace_event *win = &walk->proof->row[row].event;
+    const struct trace_event *win = &walk->chain->row[row].event;
     struct trace_event event, previous = { 0 }; /* the last win up to this term */
-    uint64_t position = walk->proof->row[row].position, previous_at = 0;
+    uint64_t position = walk->chain->row[row].position, previous_at = 0;
 
     for (uint64_t at = recording_first(walk->recording);
          recording_event(walk->recording, at, &event); at++) {
@@ -70,7 +70,7 @@ static void explain_election(struct out *out, struct explanation_step *step,
 
     bool has_previous = row > 0 && previous.self != 0 && previous_at < position;
     if (has_previous && previous.self != win->self &&
-        proof_explain_vacancy(out, walk, previous_at, position))
+        chain_explain_vacancy(out, walk, previous_at, position))
         step->mentions |= MENTION_FAULT;
     if (out->length > 0) step->peers |= explanation_peer(previous.self);
 
@@ -101,12 +101,12 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
             peer_count(newest) == 1 ? "is" : "are", U(term), leader);
 }
 
-static void explain_event(struct out *out, struct explanation *steps, const struct proof_walk *walk,
+static void explain_event(struct out *out, struct explanation *steps, const struct chain_walk *walk,
                           uint32_t row)
 {
-    const struct proof *proof = walk->proof;
-    const struct trace_event *event = &proof->row[row].event;
-    if (proof->by_stale_leader[row]) put_stale_leader(out, &walk->model->cluster, event->self);
+    const struct causal_chain *chain = walk->chain;
+    const struct trace_event *event = &chain->row[row].event;
+    if (chain->by_stale_leader[row]) put_stale_leader(out, &walk->model->cluster, event->self);
     else if (event->self != 0) out_add(out, "Peer %u ", event->self);
     else if (trace_is_operation(event->kind))
         out_add(out, event->kind == TRACE_CALLED ? "A " : "The cluster ");
@@ -116,7 +116,7 @@ static void explain_event(struct out *out, struct explanation *steps, const stru
     }
 
     if (event->kind == TRACE_PROPOSED) { /* name only the entry that the failure is about */
-        uint64_t index = MIN_OF(MAX_OF(proof->index, event->first_index), event->last_index);
+        uint64_t index = MIN_OF(MAX_OF(chain->index, event->first_index), event->last_index);
         uint64_t more = event->last_index - event->first_index;
         explanation_proposal(out, steps, walk->recording, event->self, index, event->term);
         if (more > 0) out_add(out, ", and %llu more", U(more));
@@ -129,7 +129,7 @@ static void explain_event(struct out *out, struct explanation *steps, const stru
 /* ---- steps ---- */
 
 struct story {
-    struct proof_walk walk;
+    struct chain_walk walk;
     const struct violation *violation;
     struct explanation *steps;
     uint32_t count_max; /* the most steps, without the summary and the pointer to the harm */
@@ -141,17 +141,17 @@ struct story {
     bool has_wrong_reply;              /* a step shows a reply that must not be counted */
 };
 
-/* Adjust the weight of an event to its place in the proof. */
+/* Adjust the weight of an event to its place in the causal chain. */
 static enum weight weigh(const struct story *story, uint32_t row)
 {
-    const struct proof *proof = story->walk.proof;
-    const struct trace_event *event = &proof->row[row].event;
-    const struct trace_event *next = row + 1 < proof->count ? &proof->row[row + 1].event : NULL;
+    const struct causal_chain *chain = story->walk.chain;
+    const struct trace_event *event = &chain->row[row].event;
+    const struct trace_event *next = row + 1 < chain->count ? &chain->row[row + 1].event : NULL;
     bool is_crash =
         event->kind == TRACE_DIED || (event->kind == TRACE_KILLED && !event->is_power_cut);
     bool restarts_next = next != NULL && next->kind == TRACE_STARTED && next->self == event->other;
     bool is_repeated_by_failure =
-        event->kind == TRACE_COMMITTED && next == NULL && proof->index != 0;
+        event->kind == TRACE_COMMITTED && next == NULL && chain->index != 0;
 
     if ((is_crash && restarts_next) || is_repeated_by_failure) return WEIGHT_FILLER;
     if (event->kind == TRACE_RECEIVED && next == NULL) return WEIGHT_MAIN;
@@ -211,26 +211,26 @@ static bool merge(struct story *story, const struct space_time_row *row,
 static void add_row(struct story *story, uint32_t row)
 {
     const struct recording *recording = story->walk.recording;
-    const struct proof *proof = story->walk.proof;
-    const struct trace_event *event = &proof->row[row].event;
+    const struct causal_chain *chain = story->walk.chain;
+    const struct trace_event *event = &chain->row[row].event;
     enum failure_kind ignored = trace_ignored_rule(event);
-    struct explanation_step step = { .position = proof->row[row].position, .index = proof->index };
+    struct explanation_step step = { .position = chain->row[row].position, .index = chain->index };
     struct message_event message;
     struct mistake mistake = { 0 };
     char reason[EXPLANATION_TEXT] = "";
-    bool is_wrong = proof_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
+    bool is_wrong = chain_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
 
     /* a fault that cuts no peer off is only the background of a violation */
     if (event->kind == TRACE_LINKS_CHANGED && reason[0] == '\0' &&
         !failure_is_unmet(violation_kind(story->violation)))
         return;
 
-    bool is_mistake = proof_find_mistake(recording, proof, row, story->walk.model, &mistake);
+    bool is_mistake = chain_find_mistake(recording, chain, row, story->walk.model, &mistake);
     char lost[EXPLANATION_TEXT] = "";
     bool is_lost =
         !is_mistake &&
-        proof_explain_lost_elections(&(struct out){ lost, sizeof(lost), 0 }, recording, proof, row);
-    if ((is_lost && lost[0] == '\0') || merge(story, &proof->row[row], mistake.rule)) return;
+        chain_explain_lost_elections(&(struct out){ lost, sizeof(lost), 0 }, recording, chain, row);
+    if ((is_lost && lost[0] == '\0') || merge(story, &chain->row[row], mistake.rule)) return;
 
     /* keep the request that leads to the cause */
     bool follows_request = story->last != NULL && story->last->kind == TRACE_RECEIVED &&
@@ -261,20 +261,20 @@ static void add_row(struct story *story, uint32_t row)
     else if (ignored != FAILURE_NONE) explain_ignored_rule(&out, &story->walk, ignored);
     else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, added, &story->walk, row);
     else if (message_event_decode(event, &message))
-        proof_explain_message(&out, &story->walk, &message);
+        chain_explain_message(&out, &story->walk, &message);
     else explain_event(&out, story->steps, &story->walk, row);
     if (is_mistake || is_lost) return;
     out_add(&out, "%s", reason);
-    if (event->kind == TRACE_BECAME_LEADER) proof_add_healing(added, &story->walk, row);
+    if (event->kind == TRACE_BECAME_LEADER) chain_add_healing(added, &story->walk, row);
 }
 
 /* Return true if the violation would only repeat the cause, in the checker's words. */
 static bool repeats_cause(const struct story *story)
 {
-    const struct proof *proof = story->walk.proof;
+    const struct causal_chain *chain = story->walk.chain;
     enum failure_kind kind = violation_kind(story->violation);
-    return story->cause.rule != NULL && story->cause_at == proof->row[proof->count - 1].position &&
-           !proof_is_harm(proof, story->violation) &&
+    return story->cause.rule != NULL && story->cause_at == chain->row[chain->count - 1].position &&
+           !chain_is_harm(chain, story->violation) &&
            (kind == FAILURE_ELECTION_SAFETY || kind == FAILURE_ONE_VOTE ||
             kind == FAILURE_COMMIT_QUORUM || kind == FAILURE_CONFIGURATION);
 }
@@ -283,9 +283,9 @@ static bool repeats_cause(const struct story *story)
 static void add_failure(struct story *story)
 {
     const struct recording *recording = story->walk.recording;
-    const struct proof *proof = story->walk.proof;
+    const struct causal_chain *chain = story->walk.chain;
     enum failure_kind kind = violation_kind(story->violation);
-    struct mistake own = { .rule = proof_violated_rule(story->violation) };
+    struct mistake own = { .rule = chain_violated_rule(story->violation) };
     struct out action = { own.action, sizeof(own.action), 0 };
 
     if (repeats_cause(story)) {
@@ -293,15 +293,15 @@ static void add_failure(struct story *story)
         out_add(&(struct out){ cause->text, sizeof(cause->text), strlen(cause->text) },
                 " %s is broken.", failure_rule_name(kind));
         struct trace_event unsafe = { 0 };
-        recording_event(recording, proof->end, &unsafe);
-        cause->position = proof->end;
+        recording_event(recording, chain->end, &unsafe);
+        cause->position = chain->end;
         cause->time_ns = MAX_OF(cause->time_ns, unsafe.time_ns);
         return;
     }
 
     const struct violation *violation = story->violation;
-    struct explanation_step step = { .position = proof->end,
-                                     .index = proof->index,
+    struct explanation_step step = { .position = chain->end,
+                                     .index = chain->index,
                                      .is_failure = true,
                                      .weight = WEIGHT_CAUSE,
                                      .peers = explanation_peer(violation->peer) |
@@ -310,12 +310,12 @@ static void add_failure(struct story *story)
     explanation_mention(story->steps, &violation->entry.command);
     explanation_mention(story->steps, &violation->other_entry.command);
 
-    if (own.rule != NULL) proof_add_violation(&action, story->violation);
-    else own.rule = proof_check_stop(recording, proof, &action);
+    if (own.rule != NULL) chain_add_violation(&action, story->violation);
+    else own.rule = chain_check_stop(recording, chain, &action);
     if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
-    else proof_explain_failure(&out, &story->walk, story->violation);
+    else chain_explain_failure(&out, &story->walk, story->violation);
     if (story->cause.rule == NULL)
-        proof_add_risk(&out, proof, story->violation); /* else the summary has it */
+        chain_add_risk(&out, chain, story->violation); /* else the summary has it */
     bool names_mistake = story->cause.rule != NULL || violation->second.kind == TRACE_ILLEGAL_STATE;
     if (!names_mistake && !failure_is_unmet(kind))
         out_add(&out, " The recording does not show which peer made a mistake.");
@@ -349,18 +349,18 @@ static bool names_fault(const struct story *story)
 static void add_fault(struct story *story)
 {
     const struct recording *recording = story->walk.recording;
-    const struct proof *proof = story->walk.proof;
-    struct explanation_step step = { .index = proof->index };
+    const struct causal_chain *chain = story->walk.chain;
+    struct explanation_step step = { .index = chain->index };
     char text[EXPLANATION_TEXT] = "";
     struct out out = { text, sizeof(text), 0 };
 
-    if (story->cause_at != proof->end)
-        step.position = proof_explain_late(&out, recording, find_trigger(story));
-    else /* the violation names the mistake, and the proof has the messages that led to it */
-        for (uint32_t i = proof->count; i > 0 && step.position == 0; i--)
-            step.position = proof_explain_late(&out, recording, proof->row[i - 1].position);
+    if (story->cause_at != chain->end)
+        step.position = chain_explain_late(&out, recording, find_trigger(story));
+    else /* the violation names the mistake, and the causal chain has the messages that led to it */
+        for (uint32_t i = chain->count; i > 0 && step.position == 0; i--)
+            step.position = chain_explain_late(&out, recording, chain->row[i - 1].position);
     if (step.position == 0 && !names_fault(story))
-        step.position = proof_explain_open_fault(&out, recording, story->cause_at);
+        step.position = chain_explain_open_fault(&out, recording, story->cause_at);
     if (step.position == 0) return;
 
     for (uint32_t i = 0; i < story->steps->count; i++) {
@@ -378,8 +378,8 @@ static void add_fault(struct story *story)
  * `name` is NULL if there is no such recording. */
 static void add_outlook(struct story *story, uint32_t rival, const char *risk, const char *name)
 {
-    struct explanation_step step = { .position = story->walk.proof->end,
-                                     .index = story->walk.proof->index,
+    struct explanation_step step = { .position = story->walk.chain->end,
+                                     .index = story->walk.chain->index,
                                      .peers = explanation_peer(rival) };
     struct out out = explanation_add_step(story->steps, story->walk.recording, step);
     out_add(&out, "%s", risk[0] != '\0' ? risk : "This recording ends at the first broken rule.");
@@ -401,8 +401,8 @@ static void add_summary(struct story *story, uint32_t rival)
 
     out_add(&out, "In short: %s.", story->cause.action);
     if (rival != 0) out_add(&out, " Peer %u could still win and overwrite the entry.", rival);
-    else if (!proof_add_risk(&out, story->walk.proof, story->violation))
-        proof_add_harm(&out, &story->walk, story->violation,
+    else if (!chain_add_risk(&out, story->walk.chain, story->violation))
+        chain_add_harm(&out, &story->walk, story->violation,
                        steps->step[steps->count - 1].position > summary.position);
     if (story->cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] &&
         violation_kind(story->violation) == FAILURE_STATE_MACHINE_SAFETY)
@@ -412,23 +412,24 @@ static void add_summary(struct story *story, uint32_t rival)
     steps->step[0] = summary;
 }
 
-/* Fill `steps`, with at most `count_max` steps about the events of the proof and the failure, and
- * one for the loss of a committed entry. Return false if the whole story is too long. */
-static bool describe_proof(const struct recording *recording, const struct proof *proof,
+/* Fill `steps`, with at most `count_max` steps about the events of the causal chain and the
+ * failure, and one for the loss of a committed entry. Return false if the whole story is too
+ * long. */
+static bool describe_chain(const struct recording *recording, const struct causal_chain *chain,
                            struct explanation *steps, uint32_t count_max, char harm_key)
 {
-    struct story story = { .walk = { recording, proof, recording_model(recording), 0, NULL },
+    struct story story = { .walk = { recording, chain, recording_model(recording), 0, NULL },
                            .violation = recording_violation(recording),
                            .steps = steps,
                            .harm_key = harm_key };
     char risk[EXPLANATION_TEXT] = "", name[NAME_MAX + 1];
     const char *harm = recording_harm_file(recording, name) ? name : NULL;
-    uint32_t rival = proof_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, proof);
+    uint32_t rival = chain_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, chain);
     bool has_outlook = harm != NULL || rival != 0;
 
     story.count_max = count_max - has_outlook;
     steps->count = 0;
-    for (uint32_t i = 0; i < proof->count; i++) add_row(&story, i);
+    for (uint32_t i = 0; i < chain->count; i++) add_row(&story, i);
 
     model_free(story.walk.model);
     uint32_t loss_steps = story.count_max + has_outlook - count_max;
@@ -437,12 +438,12 @@ static bool describe_proof(const struct recording *recording, const struct proof
     steps->cause = story.cause.rule;
     steps->has_summary = story.cause.rule != NULL;
     if (steps->has_summary) add_fault(&story);
-    proof_add_leader_changes(steps, recording);
+    chain_add_leader_changes(steps, recording);
     if (has_outlook) add_outlook(&story, rival, risk, harm);
     if (steps->has_summary) add_summary(&story, rival);
 
     bool fits = steps->count <= STORY_STEPS + 1 + loss_steps;
-    proof_add_remedy(steps, recording, proof, story.cause.rule);
+    chain_add_remedy(steps, recording, chain, story.cause.rule);
     if (story.cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] && recording_omits_noops(recording))
         explanation_append(
             &steps->step[steps->count - 1],
@@ -450,27 +451,27 @@ static bool describe_proof(const struct recording *recording, const struct proof
     return fits;
 }
 
-bool proof_explain(const struct recording *recording, struct explanation *steps)
+bool chain_explain(const struct recording *recording, struct explanation *steps)
 {
-    return proof_explain_with_key(recording, steps, 0);
+    return chain_explain_with_key(recording, steps, 0);
 }
 
-bool proof_explain_with_key(const struct recording *recording, struct explanation *steps,
+bool chain_explain_with_key(const struct recording *recording, struct explanation *steps,
                             char harm_key)
 {
-    struct proof proof;
-    proof_of_recording(recording, &proof);
-    if (proof.end == 0) return false;
+    struct causal_chain chain;
+    chain_of_recording(recording, &chain);
+    if (chain.end == 0) return false;
 
     snprintf(steps->title, sizeof(steps->title), "Why the run failed");
     uint32_t count_max = STORY_STEPS; /* leader changes may need steps of their own */
-    while (!describe_proof(recording, &proof, steps, count_max, harm_key) &&
+    while (!describe_chain(recording, &chain, steps, count_max, harm_key) &&
            count_max > STORY_STEPS / 2 + 1)
         count_max--;
     explanation_define_terms(steps);
 
     struct stall_report stall = stall_report_of_verdict(recording_violation(recording));
-    explanation_begin_with_stall(steps, recording, proof.end, &stall);
+    explanation_begin_with_stall(steps, recording, chain.end, &stall);
     return true;
 }
 
@@ -500,48 +501,48 @@ static bool is_said_by(const struct violation *violation, const struct raft_rule
     };
     for (size_t i = 0; i < COUNT(rows); i++)
         if (rows[i].reason == violation->reason && rows[i].rule == rule) return true;
-    return rule == proof_violated_rule(violation);
+    return rule == chain_violated_rule(violation);
 }
 
-/* Return the answer with which a proof ends, or a zeroed event. It has the time of its call,
+/* Return the answer with which a causal chain ends, or a zeroed event. It has the time of its call,
  * because the peer's work is over when the answer arrives. */
-static struct trace_event find_wrong_answer(const struct proof *proof)
+static struct trace_event find_wrong_answer(const struct causal_chain *chain)
 {
     struct trace_event none = { 0 };
-    struct trace_event answer = proof->count > 0 ? proof->row[proof->count - 1].event : none;
+    struct trace_event answer = chain->count > 0 ? chain->row[chain->count - 1].event : none;
     if (answer.kind != TRACE_CONFLICTING) return none;
 
-    for (uint32_t row = 0; row < proof->count; row++) {
-        const struct trace_event *call = &proof->row[row].event;
+    for (uint32_t row = 0; row < chain->count; row++) {
+        const struct trace_event *call = &chain->row[row].event;
         if (call->kind == TRACE_CALLED && call->extra == answer.extra)
             answer.time_ns = call->time_ns;
     }
     return answer;
 }
 
-struct known_mistake proof_known_mistake(const struct recording *recording)
+struct known_mistake chain_known_mistake(const struct recording *recording)
 {
     struct known_mistake known = { 0 };
-    struct proof proof;
-    proof_of_recording(recording, &proof);
-    if (proof.end == 0) return known;
+    struct causal_chain chain;
+    chain_of_recording(recording, &chain);
+    if (chain.end == 0) return known;
 
     struct mistake mistake = { 0 };
     struct model *model = recording_model(recording);
     uint32_t row = 0;
-    while (row < proof.count && !proof_find_mistake(recording, &proof, row, model, &mistake)) row++;
+    while (row < chain.count && !chain_find_mistake(recording, &chain, row, model, &mistake)) row++;
     model_free(model);
 
     /* if no step is known to be wrong, the search begins at the wrong answer */
-    known.event = find_wrong_answer(&proof);
+    known.event = find_wrong_answer(&chain);
 
     struct out action = { mistake.action, sizeof(mistake.action), 0 };
-    if (row == proof.count) mistake.rule = proof_check_stop(recording, &proof, &action);
+    if (row == chain.count) mistake.rule = chain_check_stop(recording, &chain, &action);
     if (mistake.rule == NULL || is_said_by(recording_violation(recording), mistake.rule))
         return known;
 
     snprintf(known.text, sizeof(known.text), "%s", mistake.action);
-    if (row == proof.count || mistake.event.kind == TRACE_CONFLICTING) return known;
+    if (row == chain.count || mistake.event.kind == TRACE_CONFLICTING) return known;
 
     /* a peer that receives a message or times out may only be the victim */
     const struct trace_event *event = &mistake.event;

@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_reasons.c - compares each event of a proof with the earlier events and
- * with the peers' logs, and says what Raft requires at that point. */
-#include "replay/explain/proof/proof_reasons.h"
+/* replay/explain/causal_chain/chain_reasons.c - compares each event of a causal chain with the
+ * earlier events and with the peers' logs, and says what Raft requires at that point. */
+#include "replay/explain/causal_chain/chain_reasons.h"
 
 #include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
@@ -16,10 +16,10 @@
 #include <stdio.h>
 #include <string.h>
 
-/* An event of the proof, and the cluster just after it. */
+/* An event of the causal chain, and the cluster just after it. */
 struct moment {
     struct out *out;
-    struct proof_walk *walk;
+    struct chain_walk *walk;
     uint32_t row;
     const struct trace_event *event;
     const struct cluster_state *state;
@@ -40,13 +40,13 @@ static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64
     return own->published && state_peer_knows(own, STATE_LOG) && own->page.last_index < index;
 }
 
-/* Return the last earlier event of a kind in the proof, or NULL. If `self` is not 0, that peer
- * must have reported it. */
+/* Return the last earlier event of a kind in the causal chain, or NULL. If `self` is not 0, that
+ * peer must have reported it. */
 static const struct trace_event *find_earlier(const struct moment *now, uint32_t kind,
                                               uint32_t self)
 {
     for (uint32_t row = now->row; row > 0; row--) {
-        const struct trace_event *event = &now->walk->proof->row[row - 1].event;
+        const struct trace_event *event = &now->walk->chain->row[row - 1].event;
         if (event->kind == kind && (self == 0 || event->self == self)) return event;
     }
     return NULL;
@@ -89,7 +89,7 @@ static void explain_vote(const struct moment *now)
 static void explain_following(const struct moment *now)
 {
     uint64_t vote = now->state->peer[now->event->self].page.voted_for;
-    bool voted_twice = now->walk->proof->ignored == FAILURE_ONE_VOTE ||
+    bool voted_twice = now->walk->chain->ignored == FAILURE_ONE_VOTE ||
                        recording_failure(now->walk->recording) == FAILURE_ONE_VOTE;
     if (vote != 0 && voted_twice)
         out_add(now->out,
@@ -115,7 +115,7 @@ static void explain_late_vote(const struct moment *now)
     struct trace_event event;
 
     out_add(now->out, " Like most replies, it arrives too late, after its election has ended");
-    for (uint64_t at = now->walk->proof->row[now->row].position;
+    for (uint64_t at = now->walk->chain->row[now->row].position;
          at > 0 && recording_event(recording, --at, &event);) {
         bool is_request = event.kind == TRACE_BECAME_CANDIDATE && event.self == vote->self &&
                           event.term == vote->term;
@@ -147,12 +147,12 @@ static bool logs_differ(const struct cluster_state *state, uint64_t index)
 /* Name the index of the failure, and the index at which the logs diverge if that is lower. */
 static void explain_watched_index(const struct moment *now)
 {
-    const struct proof_walk *walk = now->walk;
+    const struct chain_walk *walk = now->walk;
     uint64_t first = now->index;
-    recording_show(walk->recording, walk->proof->end, walk->model);
+    recording_show(walk->recording, walk->chain->end, walk->model);
     while (first > 1 && now->index - first < UINT16_MAX && logs_differ(now->state, first - 1))
         first--;
-    recording_show(walk->recording, walk->proof->row[now->row].position, walk->model);
+    recording_show(walk->recording, walk->chain->row[now->row].position, walk->model);
     if (first < now->index)
         out_add(
             now->out,
@@ -168,7 +168,7 @@ static peer_set find_voters(const struct moment *now)
 {
     struct trace_event vote;
     peer_set voters = 0;
-    for (uint64_t at = now->walk->proof->row[now->row].position;
+    for (uint64_t at = now->walk->chain->row[now->row].position;
          at > 0 && recording_event(now->walk->recording, --at, &vote);) {
         bool is_for_winner = vote.kind == TRACE_VOTE_GRANTED && vote.other == now->event->self &&
                              vote.term == now->event->term;
@@ -233,7 +233,7 @@ static void explain_append(const struct moment *now)
         if (other != term && other != 0) rival = id;
     }
     if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_STORE_FIRST) &&
-        now->row + 1 == now->walk->proof->count)
+        now->row + 1 == now->walk->chain->count)
         out_add(now->out, " It must store entry %llu on disk before it acknowledges it.", U(index));
     else if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_LOG_MATCHING))
         out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
@@ -250,19 +250,20 @@ static void explain_append(const struct moment *now)
                 "committed.",
                 rival, U(index), U(state_term_at(state, rival, index)));
     else if (summary_cut_off(state, now->event->self) != NULL &&
-             !now->walk->proof->by_stale_leader[now->row])
+             !now->walk->chain->by_stale_leader[now->row])
         out_add(now->out,
                 " To commit entry %llu, a majority must store it, but leader %u is cut off.",
                 U(index), now->event->self);
     else out_add(now->out, " To commit entry %llu, a majority must store it.", U(index));
 }
 
-/* Return true if the leader's next commit in the proof is for an entry of an earlier term. */
+/* Return true if the leader's next commit in the causal chain is for an entry of an earlier
+ * term. */
 static bool commits_old_entry(const struct moment *now)
 {
-    const struct proof *proof = now->walk->proof;
-    for (uint32_t row = now->row + 1; row < proof->count; row++) {
-        const struct trace_event *event = &proof->row[row].event;
+    const struct causal_chain *chain = now->walk->chain;
+    for (uint32_t row = now->row + 1; row < chain->count; row++) {
+        const struct trace_event *event = &chain->row[row].event;
         if (event->kind == TRACE_COMMITTED && event->self == now->event->self)
             return event->index_term != 0 && event->index_term < event->term;
     }
@@ -279,7 +280,7 @@ static bool explain_ack(const struct moment *now, const struct message_event *ac
     uint64_t match = leader->followers[ack->from].match_index;
     bool is_late = ack->granted ? message_event_last_index(ack) < match : ack->prev_index <= match;
     bool still_leads = leader->role == LEADER && leader->term == ack->term;
-    bool is_last_row = now->row + 1 == now->walk->proof->count;
+    bool is_last_row = now->row + 1 == now->walk->chain->count;
     if (is_late && match > 0 && still_leads && is_last_row) {
         out_add(now->out,
                 " But peer %u has already acknowledged entry %llu, so the leader must ignore this "
@@ -384,7 +385,7 @@ static void explain_commit(const struct moment *now)
     else if (term != 0 && newer != 0 && newer != term)
         out_add(now->out, " But leader %u already has a different entry %llu, of term %llu.",
                 state->leader, U(index), U(newer));
-    else if (!breaks(now, FAILURE_COMMIT_QUORUM) || now->row + 1 < now->walk->proof->count)
+    else if (!breaks(now, FAILURE_COMMIT_QUORUM) || now->row + 1 < now->walk->chain->count)
         out_add(now->out, " Entry %llu is now committed, so every later leader must have it.",
                 U(index));
     if (earlier == 0) now->walk->committed_term = term;
@@ -403,12 +404,12 @@ static void explain_deletion(const struct moment *now)
     if (now->walk->loss == NULL) now->walk->loss = now->event;
 }
 
-bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const char *subject)
+bool chain_add_lost_write(struct out *out, const struct chain_walk *walk, const char *subject)
 {
     const struct violation *violation = recording_violation(walk->recording);
     if (walk->loss == NULL || violation->reason != VIOLATION_COMMITS_SECOND_ENTRY) return false;
     const struct preview_entry *command =
-        entries_find(recording_texts(walk->recording), walk->loss->self, walk->proof->index,
+        entries_find(recording_texts(walk->recording), walk->loss->self, walk->chain->index,
                      walk->committed_term);
     if (command == NULL || preview_is_noop(command) || preview_is(command, OPERATION_GET))
         return false;
@@ -426,7 +427,7 @@ static void explain_operation(const struct moment *now)
     if (now->event->kind == TRACE_CALLED)
         out_add(now->out, is_read ? " It must see every write that was answered before now."
                                   : " It must take effect at most once, before its answer.");
-    else if (now->walk->proof->by_stale_leader[now->row])
+    else if (now->walk->chain->by_stale_leader[now->row])
         out_add(now->out, " It cannot know what a newer leader has written.");
     else if (is_read) out_add(now->out, " Compare this value with the earlier writes.");
     else out_add(now->out, " Every later read must reflect this operation.");
@@ -437,7 +438,7 @@ static void explain_stop(const struct moment *now)
     peer_set running = state_running(now->state);
     peer_set stopped = peers_up_to(now->state->slots) & ~running;
     if (now->event->kind == TRACE_KILLED && now->event->is_power_cut &&
-        now->walk->proof->ignored == FAILURE_STORE_FIRST)
+        now->walk->chain->ignored == FAILURE_STORE_FIRST)
         out_add(now->out, " Peer %u loses the writes that it has not synced.", now->event->other);
     if (peer_count(stopped) > 1) {
         out_add(now->out, " ");
@@ -518,12 +519,12 @@ static bool explain(const struct moment *now)
     return false;
 }
 
-bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
+bool chain_add_reason(struct out *out, struct chain_walk *walk, uint32_t row)
 {
-    const struct trace_event *event = &walk->proof->row[row].event;
+    const struct trace_event *event = &walk->chain->row[row].event;
     const struct cluster_state *state = &walk->model->cluster;
-    uint64_t position = walk->proof->row[row].position;
-    struct moment now = { out, walk, row, event, state, walk->proof->index, 0 };
+    uint64_t position = walk->chain->row[row].position;
+    struct moment now = { out, walk, row, event, state, walk->chain->index, 0 };
     recording_show(walk->recording, position - (position > 0), walk->model);
     if (event->self > state->slots || event->other > state->slots) return false;
     now.old_term = state_term_at(state, event->self, now.index);
@@ -531,7 +532,7 @@ bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
     return explain(&now);
 }
 
-struct message_name proof_message_name(const struct message_event *message)
+struct message_name chain_message_name(const struct message_event *message)
 {
     struct message_name name;
     const struct message_words *words = message_words_of(message);
@@ -540,7 +541,7 @@ struct message_name proof_message_name(const struct message_event *message)
     return name;
 }
 
-void proof_explain_message(struct out *out, const struct proof_walk *walk,
+void chain_explain_message(struct out *out, const struct chain_walk *walk,
                            const struct message_event *message)
 {
     if (message->kind != MESSAGE_APPEND_REPLY || message->is_from_node ||
@@ -550,10 +551,10 @@ void proof_explain_message(struct out *out, const struct proof_walk *walk,
                                 text, sizeof(text));
         if (message->event == TRACE_SENT)
             out_add(out, "Peer %u sends %s to peer %u: %s.", message->from,
-                    proof_message_name(message).text, message->to, text);
+                    chain_message_name(message).text, message->to, text);
         else
             out_add(out, "Peer %u receives %s from peer %u: %s.", message->to,
-                    proof_message_name(message).text, message->from, text);
+                    chain_message_name(message).text, message->from, text);
         return;
     }
 

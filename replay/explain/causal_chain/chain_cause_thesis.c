@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_cause_thesis.c - recognizes mistakes in pre-votes, check-quorum,
- * membership changes, ReadIndex and leases. */
-#include "replay/explain/proof/proof_cause_internal.h"
+/* replay/explain/causal_chain/chain_cause_thesis.c - recognizes mistakes in pre-votes,
+ * check-quorum, membership changes, ReadIndex and leases. */
+#include "replay/explain/causal_chain/chain_cause_internal.h"
 
 #include "replay/model/summary/quorum_text.h"
 

@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_leaders.c - finds past elections in the events, and possible ones in
- * the logs. */
-#include "replay/explain/proof/proof_leaders.h"
+/* replay/explain/causal_chain/chain_leaders.c - finds past elections in the events, and possible
+ * ones in the logs. */
+#include "replay/explain/causal_chain/chain_leaders.h"
 
 #include "replay/model/replay.h"
 #include "replay/model/summary/quorum_text.h"
@@ -40,7 +40,7 @@ static uint64_t describe_wins(struct out *out, const struct recording *recording
     return last;
 }
 
-void proof_add_leader_changes(struct explanation *steps, const struct recording *recording)
+void chain_add_leader_changes(struct explanation *steps, const struct recording *recording)
 {
     for (uint32_t i = 0; i + 1 < steps->count; i++) {
         struct explanation_step *from = &steps->step[i], step = { .index = from->index };
@@ -55,22 +55,22 @@ void proof_add_leader_changes(struct explanation *steps, const struct recording 
 
 /* ---- lost elections ---- */
 
-bool proof_explain_lost_elections(struct out *out, const struct recording *recording,
-                                  const struct proof *proof, uint32_t row)
+bool chain_explain_lost_elections(struct out *out, const struct recording *recording,
+                                  const struct causal_chain *chain, uint32_t row)
 {
     const struct recording_header *header = recording_get_header(recording);
     struct trace_event event;
     uint64_t won = 0, last = 0;
     peer_set losers = 0;
-    uint32_t candidate = proof->row[row].event.self;
-    if (proof->row[row].event.kind != TRACE_BECAME_CANDIDATE ||
+    uint32_t candidate = chain->row[row].event.self;
+    if (chain->row[row].event.kind != TRACE_BECAME_CANDIDATE ||
         !failure_is_unmet(violation_kind(&header->violation)))
         return false;
 
     for (uint64_t at = recording_first(recording);
-         at < proof->end && recording_event(recording, at, &event); at++) {
+         at < chain->end && recording_event(recording, at, &event); at++) {
         if (event.kind == TRACE_BECAME_LEADER) {
-            if (at > proof->row[row].position) return false;
+            if (at > chain->row[row].position) return false;
             won = MAX_OF(won, event.term);
             losers = 0;
         } else if (event.kind == TRACE_BECAME_CANDIDATE && event.term > won) {
@@ -80,8 +80,8 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     }
     if (losers == 0 || last < won + 2) return false;
 
-    while (++row < proof->count)
-        if (proof->row[row].event.kind == TRACE_BECAME_CANDIDATE) return true;
+    while (++row < chain->count)
+        if (chain->row[row].event.kind == TRACE_BECAME_CANDIDATE) return true;
     summary_name_peers(out, losers);
     out_add(out, " lose%s %llu elections in terms %llu-%llu.", peer_count(losers) == 1 ? "s" : "",
             U(last - won), U(won + 1), U(last));
@@ -143,18 +143,18 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
     else out_add(out, "%u's log is at least as up to date.", rival);
 }
 
-uint32_t proof_explain_rival(struct out *out, const struct recording *recording,
-                             const struct proof *proof)
+uint32_t chain_explain_rival(struct out *out, const struct recording *recording,
+                             const struct causal_chain *chain)
 {
-    if (recording_failure(recording) != FAILURE_COMMIT_QUORUM || proof->count == 0 ||
-        proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
+    if (recording_failure(recording) != FAILURE_COMMIT_QUORUM || chain->count == 0 ||
+        chain->row[chain->count - 1].event.kind != TRACE_COMMITTED)
         return 0;
 
     struct model *model = recording_model(recording);
-    recording_show(recording, proof->end, model);
-    uint32_t leader = proof->row[proof->count - 1].event.self;
-    uint32_t rival = find_rival(&model->cluster, leader, proof->index);
-    if (rival != 0) describe_rival(out, &model->cluster, leader, rival, proof->index);
+    recording_show(recording, chain->end, model);
+    uint32_t leader = chain->row[chain->count - 1].event.self;
+    uint32_t rival = find_rival(&model->cluster, leader, chain->index);
+    if (rival != 0) describe_rival(out, &model->cluster, leader, rival, chain->index);
     model_free(model);
     return rival;
 }

@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_rules.c - the texts of the rules. Each fits in one step of an
+/* replay/explain/causal_chain/chain_rules.c - the texts of the rules. Each fits in one step of an
  * explanation. */
-#include "replay/explain/proof/proof_rules.h"
+#include "replay/explain/causal_chain/chain_rules.h"
 
 const struct raft_rule raft_rules[MUST_COUNT] = {
     [MUST_ONE_VOTE] = {
@@ -332,13 +332,13 @@ static const char *find_general_remedy(const struct violation *violation)
     return remedies[violation_kind(violation)];
 }
 
-void proof_add_remedy(struct explanation *steps, const struct recording *recording,
-                      const struct proof *proof, const struct raft_rule *cause)
+void chain_add_remedy(struct explanation *steps, const struct recording *recording,
+                      const struct causal_chain *chain, const struct raft_rule *cause)
 {
     const char *remedy =
         cause != NULL ? cause->remedy : find_general_remedy(recording_violation(recording));
     if (remedy == NULL) return;
-    struct explanation_step step = { .position = proof->end, .index = proof->index };
+    struct explanation_step step = { .position = chain->end, .index = chain->index };
     struct out out = explanation_add_step(steps, recording, step);
     out_add(&out, "In correct Raft, %s", remedy);
 }

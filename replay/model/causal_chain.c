@@ -1,10 +1,12 @@
-/* replay/model/proof.c - recognizes the events of a proof in merged rows and lines. */
-#include "replay/model/proof.h"
+/* replay/model/causal_chain.c - recognizes the events of a causal chain in merged rows and
+ * lines. */
+#include "replay/model/causal_chain.h"
 
-bool proof_contains(const struct proof *proof, const struct trace_event *event, peer_set peers)
+bool chain_contains(const struct causal_chain *chain, const struct trace_event *event,
+                    peer_set peers)
 {
-    for (uint32_t i = 0; i < proof->count; i++) {
-        const struct trace_event *own = &proof->row[i].event;
+    for (uint32_t i = 0; i < chain->count; i++) {
+        const struct trace_event *own = &chain->row[i].event;
         if (own->kind != event->kind || own->term != event->term || own->other != event->other ||
             own->a != event->a || own->b != event->b || !peer_in(peers, own->self))
             continue;

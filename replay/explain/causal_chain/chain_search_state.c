@@ -1,6 +1,6 @@
-/* replay/explain/proof/proof_search_state.c - finds the events that led to the cluster's last
- * state. A proof uses them if the failure names no entry or vote. */
-#include "replay/explain/proof/proof_search_internal.h"
+/* replay/explain/causal_chain/chain_search_state.c - finds the events that led to the cluster's
+ * last state. A causal chain uses them if the failure names no entry or vote. */
+#include "replay/explain/causal_chain/chain_search_internal.h"
 
 #include "base/events/trace_text.h"
 #include "fault/command_event.h"
@@ -11,7 +11,7 @@ void search_add(struct search *search, uint64_t position)
 {
     uint64_t *found = search->found;
     uint32_t at = 0;
-    if (search->count == PROOF_MAX) memmove(found, found + 1, --search->count * sizeof(*found));
+    if (search->count == CHAIN_MAX) memmove(found, found + 1, --search->count * sizeof(*found));
     while (at < search->count && found[at] < position) at++;
     if (at < search->count && found[at] == position) return;
     memmove(found + at + 1, found + at, (search->count++ - at) * sizeof(*found));
@@ -60,7 +60,7 @@ bool search_add_last_request(struct search *search, uint64_t at, uint64_t self, 
 
 /* ---- failed plans ---- */
 
-/* What the search for the proof of a failed plan has seen, going back in time. */
+/* What the search for the causal chain of a failed plan has seen, going back in time. */
 struct later_events {
     peer_set processes;              /* peers that were stopped or started */
     peer_set kind[TRACE_KIND_COUNT]; /* for each kind of event, the peers that it was about */
@@ -152,7 +152,7 @@ static void add_first_candidacy(struct search *search, uint64_t at, uint64_t ter
     for (uint64_t i = recording_first(search->recording); i < at; i++) {
         if (!recording_event(search->recording, i, &event)) continue;
         if (event.kind != TRACE_BECAME_CANDIDATE || event.term != term) continue;
-        if (search->count < PROOF_MAX) search_add(search, i);
+        if (search->count < CHAIN_MAX) search_add(search, i);
         return;
     }
 }
@@ -170,7 +170,7 @@ static void add_snapshot_of(struct search *search, uint64_t at, uint32_t kind, u
     }
 }
 
-/* Add what led to an event in the proof of a failed plan. */
+/* Add what led to an event in the causal chain of a failed plan. */
 static void add_cause(struct search *search, uint64_t at, const struct trace_event *event)
 {
     if (event->kind == TRACE_STEPPED_DOWN && event->term > event->old_term)
@@ -231,10 +231,10 @@ void search_failed_plan(struct search *search)
     struct later_events later = { .are_votes_late = late_at != 0 };
     struct trace_event event;
     for (uint64_t at = search->end;
-         at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);) {
+         at > 0 && search->count < CHAIN_MAX && recording_event(search->recording, --at, &event);) {
         if (!explains_plan(&later, &event)) continue;
         search_add(search, at);
-        if (search->count + 2 <= PROOF_MAX) add_cause(search, at, &event);
+        if (search->count + 2 <= CHAIN_MAX) add_cause(search, at, &event);
     }
 }
 
@@ -243,7 +243,7 @@ void search_open_faults(struct search *search)
     struct later_events later = { 0 };
     struct trace_event event;
     for (uint64_t at = search->end;
-         at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);)
+         at > 0 && search->count < CHAIN_MAX && recording_event(search->recording, --at, &event);)
         if (explains_plan(&later, &event) && trace_topic(event.kind) == TOPIC_FAULT)
             search_add(search, at);
 }

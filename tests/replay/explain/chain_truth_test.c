@@ -1,9 +1,9 @@
-/* tests/replay/explain/proof_truth_test.c - explanations and merged events claim only what the
+/* tests/replay/explain/chain_truth_test.c - explanations and merged events claim only what the
  * recording shows. */
 #include "base/text.h"
+#include "replay/explain/causal_chain/chain_search.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/election.h"
-#include "replay/explain/proof/proof_search.h"
-#include "replay/explain/proof/proof_steps.h"
 #include "replay/model/replay.h"
 #include "replay/model/summary/summary.h"
 #include "tests/harness/group.h"
@@ -155,17 +155,17 @@ static void check_voters(const struct claims *claims, const struct recording *re
     EXPECT(claims, (named & ~granted) == 0);
 }
 
-/* The events pane marks the plan line of each fault in the proof. */
+/* The events pane marks the plan line of each fault in the causal chain. */
 static void check_plan_lines(const struct recording *recording)
 {
-    struct proof proof;
-    proof_of_recording(recording, &proof);
-    for (uint32_t row = 0; row < proof.count; row++) {
+    struct causal_chain chain;
+    chain_of_recording(recording, &chain);
+    for (uint32_t row = 0; row < chain.count; row++) {
         const char *line = recording_reproducer(recording, REPRODUCER_PLAN);
         char verb[128] = "";
-        if (proof.plan_line[row] == 0) continue;
-        for (uint32_t i = 1; i < proof.plan_line[row]; i++) line = strchr(line, '\n') + 1;
-        feed_describe(&(struct out){ verb, sizeof(verb), 0 }, &proof.row[row].event, peer_bit(0));
+        if (chain.plan_line[row] == 0) continue;
+        for (uint32_t i = 1; i < chain.plan_line[row]; i++) line = strchr(line, '\n') + 1;
+        feed_describe(&(struct out){ verb, sizeof(verb), 0 }, &chain.row[row].event, peer_bit(0));
         verb[strcspn(verb, " ")] = '\0';
         if (strcmp(verb, "kill") == 0 && memmem(line, strcspn(line, "\n"), "power-", 6) != NULL)
             snprintf(verb, sizeof(verb), "power-cut");
@@ -181,7 +181,7 @@ static const char *check_steps(const char *path)
     struct out out = { all, sizeof(all), 0 };
     struct explanation steps;
     struct recording *recording = load_recording(path);
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     check_plan_lines(recording);
     struct model *now = recording_model(recording), *at_cause = recording_model(recording);
     recording_show(recording, steps.step[0].position, at_cause);
@@ -377,7 +377,7 @@ static void step_shows_where_a_vote_must_be_kept(void **state)
     UNUSED(state);
     struct recording *recording = record_bug("vote-forgotten");
     struct explanation steps = { 0 };
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     assert_contains(steps.step[explanation_find_cause(&steps) - 1].text,
                     "Peer 3 <<LEADER_KNOWN other=1 term=2>>. It must keep its vote");
     recording_free(recording);
@@ -401,7 +401,7 @@ static void late_votes_are_not_explained_as_split_votes(void **state)
     struct recording *recording = load_recording(sandbox_path("a.rec"));
     struct explanation steps;
 
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     assert_true(has_step_about(recording, &steps, TRACE_RECEIVED));
     assert_false(has_step_about(recording, &steps, TRACE_VOTE_REJECTED_VOTED));
     recording_free(recording);
@@ -429,5 +429,5 @@ int main(void)
     TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true", "*_with_other_seeds");
     TESTS_IN(BOTH_RUNS, "steps_of_failing_seeds_*");
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("proof_truth");
+    return group_run("chain_truth");
 }

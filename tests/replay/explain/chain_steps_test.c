@@ -1,9 +1,9 @@
-/* tests/replay/explain/proof_steps_test.c - how the dashboard explains a failed run. */
+/* tests/replay/explain/chain_steps_test.c - how the dashboard explains a failed run. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "replay/explain/proof/proof_rules.h"
-#include "replay/explain/proof/proof_steps.h"
+#include "replay/explain/causal_chain/chain_rules.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/stories.h"
@@ -14,23 +14,23 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     UNUSED(state);
     struct recording *recording = record_bug("commit-by-counting");
     struct explanation steps;
-    assert_true(proof_explain(recording, &steps));
+    assert_true(chain_explain(recording, &steps));
     assert_phrases(steps.step[steps.count - 1].text,
                    (const char *[]){ "In correct Raft, ", "own term", "all earlier ones", "5.4.2",
                                      "no noop", "not the bug", NULL });
     /* without a cause, only a broken property gets such a step */
-    struct proof proof = { .end = 1 };
+    struct causal_chain chain = { .end = 1 };
     steps.count = 0;
     recording_set_violation(recording,
                             &VIOLATION(STEP_FAILED, .line = 1, .headline = "wait leader"));
-    proof_add_remedy(&steps, recording, &proof, NULL);
+    chain_add_remedy(&steps, recording, &chain, NULL);
     assert_int_equal(steps.count, 0);
     recording_set_violation(recording, &VIOLATION(TWO_LEADERS, .peer = 1, .other = 2, .term = 2));
-    proof_add_remedy(&steps, recording, &proof, NULL);
+    chain_add_remedy(&steps, recording, &chain, NULL);
     assert_non_null(strstr(steps.step[0].text, "at most one leader (section 5.2)."));
     for (size_t i = 0; i < MUST_COUNT; i++) { /* no text may lose its section */
         steps.count = 0;
-        proof_add_remedy(&steps, recording, &proof, &raft_rules[i]);
+        chain_add_remedy(&steps, recording, &chain, &raft_rules[i]);
         assert_string_equal(steps.step[0].text + strlen("In correct Raft, "), raft_rules[i].remedy);
     }
     recording_free(recording);
@@ -121,7 +121,7 @@ int main(void)
         cmocka_unit_test(every_violation_is_saved_and_has_a_text),
     };
     frames_open();
-    int failed = cmocka_run_group_tests_name("proof_steps", tests, NULL, NULL);
+    int failed = cmocka_run_group_tests_name("chain_steps", tests, NULL, NULL);
     frames_close();
     return failed;
 }

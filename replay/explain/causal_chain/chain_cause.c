@@ -1,14 +1,14 @@
-/* replay/explain/proof/proof_cause.c - compares what a peer does with what it knew at that
+/* replay/explain/causal_chain/chain_cause.c - compares what a peer does with what it knew at that
  * moment. */
-#include "replay/explain/proof/proof_cause.h"
+#include "replay/explain/causal_chain/chain_cause.h"
 
 #include "base/events/operation_event.h"
 #include "base/events/state_member.h"
 #include "base/events/trace_text.h"
 #include "base/text.h"
+#include "replay/explain/causal_chain/chain_cause_internal.h"
+#include "replay/explain/causal_chain/chain_reasons.h"
 #include "replay/explain/explanation.h"
-#include "replay/explain/proof/proof_cause_internal.h"
-#include "replay/explain/proof/proof_reasons.h"
 #include "replay/model/counted_vote.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
@@ -31,7 +31,7 @@ uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t se
 
 bool suspect_has_failed(const struct suspect *now, enum failure_kind rule)
 {
-    return recording_failure(now->recording) == rule || now->proof->ignored == rule;
+    return recording_failure(now->recording) == rule || now->chain->ignored == rule;
 }
 
 /* Return true if the peer, a follower, resets its timer because of the message that it answers. */
@@ -343,7 +343,7 @@ static const struct raft_rule *check_sync(const struct suspect *now)
     if (!follows_write || write.extra == 0 || write.time_ns != sent.time_ns) return NULL;
 
     out_add(now->out, "peer %u sends %s before its write is synced", sent.from,
-            proof_message_name(&sent).text);
+            chain_message_name(&sent).text);
     return &raft_rules[MUST_SYNC_FIRST];
 }
 
@@ -363,7 +363,7 @@ static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
 static const struct raft_rule *check_ack(const struct suspect *now)
 {
     struct message_event ack;
-    uint64_t index = now->proof->index;
+    uint64_t index = now->chain->index;
     if (!message_event_decode(now->event, &ack) || !ack.granted || ack.is_from_node) return NULL;
     if (ack.kind == MESSAGE_SNAPSHOT_REPLY) return check_snapshot_ack(now, &ack);
     if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
@@ -426,10 +426,10 @@ static const struct raft_rule *check_data(const struct suspect *now)
 {
     const struct trace_event *read = now->event;
     const struct trace_event *write =
-        proof_missed_operation(now->proof, recording_violation(now->recording));
+        chain_missed_operation(now->chain, recording_violation(now->recording));
     struct trace_event event = { 0 };
     struct suspect call = *now;
-    if (write == NULL || now->proof->ignored != FAILURE_NONE) return NULL;
+    if (write == NULL || now->chain->ignored != FAILURE_NONE) return NULL;
 
     while (event.kind != TRACE_CALLED || event.extra != read->extra)
         if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
@@ -508,51 +508,51 @@ static const struct raft_rule *check(const struct suspect *now, bool is_last)
     }
 }
 
-bool proof_find_mistake(const struct recording *recording, const struct proof *proof, uint32_t row,
-                        struct model *model, struct mistake *mistake)
+bool chain_find_mistake(const struct recording *recording, const struct causal_chain *chain,
+                        uint32_t row, struct model *model, struct mistake *mistake)
 {
-    const struct trace_event *event = &proof->row[row].event;
+    const struct trace_event *event = &chain->row[row].event;
     const struct cluster_state *state = &model->cluster;
-    uint64_t position = proof->row[row].position;
+    uint64_t position = chain->row[row].position;
     struct out out = { mistake->action, sizeof(mistake->action), 0 };
     recording_show(recording, position - (position > 0), model);
     if (event->self == 0 || event->self > state->slots || event->other > state->slots) return false;
 
-    uint64_t index = event->kind == TRACE_SNAPSHOT_INSTALLED ? event->snapshot_index : proof->index;
+    uint64_t index = event->kind == TRACE_SNAPSHOT_INSTALLED ? event->snapshot_index : chain->index;
     uint64_t old_term = state_term_at(state, event->self, index);
 
     recording_show(recording, position, model);
     struct out fields = { mistake->fields, sizeof(mistake->fields), 0 };
-    struct suspect now = { recording, proof, event,   state,          position,
+    struct suspect now = { recording, chain, event,   state,          position,
                            old_term,  &out,  &fields, &mistake->event };
     mistake->event = *event;
-    mistake->rule = check(&now, row + 1 == proof->count);
+    mistake->rule = check(&now, row + 1 == chain->count);
     return mistake->rule != NULL;
 }
 
-const struct trace_event *proof_missed_operation(const struct proof *proof,
+const struct trace_event *chain_missed_operation(const struct causal_chain *chain,
                                                  const struct violation *violation)
 {
     uint64_t number = violation->missed_operation;
-    for (uint32_t i = 0; i < proof->count; i++)
-        if (proof->row[i].event.kind == TRACE_CONFLICTING && proof->row[i].event.extra == number)
-            return &proof->row[i].event;
+    for (uint32_t i = 0; i < chain->count; i++)
+        if (chain->row[i].event.kind == TRACE_CONFLICTING && chain->row[i].event.extra == number)
+            return &chain->row[i].event;
     return NULL;
 }
 
-const struct raft_rule *proof_check_stop(const struct recording *recording,
-                                         const struct proof *proof, struct out *out)
+const struct raft_rule *chain_check_stop(const struct recording *recording,
+                                         const struct causal_chain *chain, struct out *out)
 {
     struct trace_event event;
-    bool is_internal_error = recording_event(recording, proof->end, &event) &&
+    bool is_internal_error = recording_event(recording, chain->end, &event) &&
                              event.kind == TRACE_UNSAFE && event.failure == FAILURE_INTERNAL_ERROR;
     if (!is_internal_error || event.other == 0) return NULL;
 
     return suspect_check_stop(
-        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL, NULL });
+        &(struct suspect){ recording, chain, &event, NULL, chain->end, 0, out, NULL, NULL });
 }
 
-const struct raft_rule *proof_violated_rule(const struct violation *violation)
+const struct raft_rule *chain_violated_rule(const struct violation *violation)
 {
     switch (violation->reason) {
     case VIOLATION_TOO_FEW_VOTES: return &raft_rules[MUST_WIN_MAJORITY];
@@ -581,7 +581,7 @@ const struct raft_rule *proof_violated_rule(const struct violation *violation)
     }
 }
 
-const char *proof_risk(const struct violation *violation)
+const char *chain_risk(const struct violation *violation)
 {
     static const char *const risks[FAILURE_KIND_COUNT] = {
         [FAILURE_ELECTION_SAFETY] = "Another candidate could win the same term.",

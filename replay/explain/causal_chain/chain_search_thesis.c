@@ -1,7 +1,7 @@
-/* replay/explain/proof/proof_search_thesis.c - finds the events behind a broken rule about
+/* replay/explain/causal_chain/chain_search_thesis.c - finds the events behind a broken rule about
  * configurations, check-quorum, reads or leases. If a run has continued to the harm, only the rule
  * and its moment are known, so each search starts from that moment. */
-#include "replay/explain/proof/proof_search_internal.h"
+#include "replay/explain/causal_chain/chain_search_internal.h"
 
 typedef bool event_filter(const struct trace_event *event);
 

@@ -1,10 +1,11 @@
-/* replay/explain/proof/proof_search.c - searches the recording for what a violation names. */
-#include "replay/explain/proof/proof_search.h"
+/* replay/explain/causal_chain/chain_search.c - searches the recording for what a violation
+ * names. */
+#include "replay/explain/causal_chain/chain_search.h"
 
 #include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command_event.h"
-#include "replay/explain/proof/proof_search_internal.h"
+#include "replay/explain/causal_chain/chain_search_internal.h"
 #include "replay/model/counted_vote.h"
 #include "replay/model/replay.h"
 #include "replay/model/summary/summary.h"
@@ -111,7 +112,7 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
     }
 }
 
-static bool is_proof(struct search *search, const struct trace_event *event)
+static bool is_in_chain(struct search *search, const struct trace_event *event)
 {
     if (event->self > PEER_MAX) return false;
     if (trace_ignored_rule(event) != FAILURE_NONE) return true;
@@ -140,9 +141,9 @@ static void add_restart(struct search *search, uint64_t from, uint64_t to, uint6
     }
 }
 
-/* Add the vote that `count` counts at position `at`. It may be from another term. If the proof has
- * an earlier vote of that voter, also add the events between the two at which the voter may have
- * forgotten it: a restart, a pre-vote or the first message from the leader. */
+/* Add the vote that `count` counts at position `at`. It may be from another term. If the causal
+ * chain has an earlier vote of that voter, also add the events between the two at which the voter
+ * may have forgotten it: a restart, a pre-vote or the first message from the leader. */
 static void add_vote(struct search *search, uint64_t at, const struct trace_event *count)
 {
     struct trace_event event;
@@ -203,7 +204,8 @@ static void search_recording(struct search *search)
 {
     struct trace_event event;
     for (uint64_t at = recording_first(search->recording); at < search->end; at++) {
-        if (!recording_event(search->recording, at, &event) || !is_proof(search, &event)) continue;
+        if (!recording_event(search->recording, at, &event) || !is_in_chain(search, &event))
+            continue;
         search_add(search, at);
         if (event.kind == TRACE_VOTE_COUNTED) add_vote(search, at, &event);
         if (trace_ignored_rule(&event) == FAILURE_LEADER_COMPLETENESS) add_election(search, at);
@@ -270,7 +272,7 @@ static uint32_t find_plan_line(const struct recording *recording, uint64_t posit
 /* ---- results ---- */
 
 /* Make a row for each event that was found, with the lanes as they were at that moment. */
-static void make_rows(struct proof *proof, const struct search *search)
+static void make_rows(struct causal_chain *chain, const struct search *search)
 {
     struct model *model = recording_model(search->recording);
     const struct space_time *diagram = &model->space_time;
@@ -281,14 +283,14 @@ static void make_rows(struct proof *proof, const struct search *search)
 
         row.peers = peer_bit(row.event.self);
         row.first_ns = row.event.time_ns;
-        proof->plan_line[proof->count] = find_plan_line(search->recording, row.position);
+        chain->plan_line[chain->count] = find_plan_line(search->recording, row.position);
 
         bool is_peer = row.event.self != 0 && row.event.self <= model->cluster.slots;
         bool changes_role =
             row.event.kind == TRACE_BECAME_LEADER || row.event.kind == TRACE_STEPPED_DOWN;
-        proof->by_stale_leader[proof->count] =
+        chain->by_stale_leader[chain->count] =
             is_peer && !changes_role && summary_is_stale_leader(&model->cluster, row.event.self);
-        proof->row[proof->count++] = row;
+        chain->row[chain->count++] = row;
     }
     model_free(model);
 }
@@ -325,31 +327,32 @@ static void search_violation(struct search *search)
             search, add_acks(search, search->end, violation->peer, peer_bit(violation->other), 0));
 }
 
-static void find_ignored_rule(const struct recording *recording, uint64_t end, struct proof *proof)
+static void find_ignored_rule(const struct recording *recording, uint64_t end,
+                              struct causal_chain *chain)
 {
     struct trace_event event;
     for (uint64_t at = end; at > 0 && recording_event(recording, --at, &event);) {
-        proof->ignored = trace_ignored_rule(&event);
-        if (proof->ignored == FAILURE_NONE) continue;
-        proof->ignored_at = at;
+        chain->ignored = trace_ignored_rule(&event);
+        if (chain->ignored == FAILURE_NONE) continue;
+        chain->ignored_at = at;
         return;
     }
 }
 
 /* Add the messages that may have broken the ignored rule. Its mark follows them by 1 ns. */
-static void search_ignored_rule(struct search *search, const struct proof *proof)
+static void search_ignored_rule(struct search *search, const struct causal_chain *chain)
 {
     struct trace_event mark, event;
     struct message_event reply;
-    uint64_t at = proof->ignored_at;
-    if (proof->ignored == FAILURE_NONE || !recording_event(search->recording, at, &mark)) return;
+    uint64_t at = chain->ignored_at;
+    if (chain->ignored == FAILURE_NONE || !recording_event(search->recording, at, &mark)) return;
 
     while (at > 0 && recording_event(search->recording, --at, &event) &&
            event.time_ns + 1 >= mark.time_ns) {
         if (event.kind == TRACE_ON_DISK && event.extra != 0)
-            search_add_last(search, at, proof->ignored_at, TRACE_SENT, event.self, 0);
+            search_add_last(search, at, chain->ignored_at, TRACE_SENT, event.self, 0);
 
-        if (proof->ignored == FAILURE_MATCH_INDEX && event.kind == TRACE_RECEIVED &&
+        if (chain->ignored == FAILURE_MATCH_INDEX && event.kind == TRACE_RECEIVED &&
             message_event_decode(&event, &reply) && reply.kind == MESSAGE_SNAPSHOT_REPLY) {
             search_add(search, at);
             search_add_last(search, 0, at, TRACE_SNAPSHOT_SENDING, reply.to, reply.from);
@@ -358,9 +361,9 @@ static void search_ignored_rule(struct search *search, const struct proof *proof
     }
 }
 
-/* Fill `proof` for a violation. Return false if its event is missing. */
-static bool find_proof(const struct recording *recording, const struct violation *violation,
-                       struct proof *proof)
+/* Fill `chain` for a violation. Return false if its event is missing. */
+static bool find_chain(const struct recording *recording, const struct violation *violation,
+                       struct causal_chain *chain)
 {
     struct search search = { .recording = recording, .violation = violation };
     bool is_plan = failure_is_unmet(violation_kind(violation));
@@ -372,31 +375,31 @@ static bool find_proof(const struct recording *recording, const struct violation
     else if (is_rule(&search, FAILURE_INTERNAL_ERROR)) search_failed_check(&search);
     else search_violation(&search);
 
-    find_ignored_rule(recording, search.end, proof);
-    search_ignored_rule(&search, proof);
-    if (proof->ignored != FAILURE_NONE)
-        search_thesis_rule(&search, proof->ignored, proof->ignored_at, PEER_NONE);
+    find_ignored_rule(recording, search.end, chain);
+    search_ignored_rule(&search, chain);
+    if (chain->ignored != FAILURE_NONE)
+        search_thesis_rule(&search, chain->ignored, chain->ignored_at, PEER_NONE);
     else search_thesis_rule(&search, violation_kind(violation), search.end, violation->peer);
 
-    proof->end = search.end;
-    proof->index = search.index;
-    make_rows(proof, &search);
+    chain->end = search.end;
+    chain->index = search.index;
+    make_rows(chain, &search);
     return true;
 }
 
-void proof_search(struct model *model)
+void chain_search(struct model *model)
 {
     const struct violation *violation = &model->cluster.page.first_violation;
-    if (model->proof.is_known || violation->reason == VIOLATION_NONE || model->recording == NULL)
+    if (model->chain.is_known || violation->reason == VIOLATION_NONE || model->recording == NULL)
         return;
 
     /* a live cluster publishes the violation before the event */
-    model->proof.is_known = find_proof(model->recording, violation, &model->proof) || model->past;
+    model->chain.is_known = find_chain(model->recording, violation, &model->chain) || model->past;
 }
 
-void proof_of_recording(const struct recording *recording, struct proof *proof)
+void chain_of_recording(const struct recording *recording, struct causal_chain *chain)
 {
     const struct violation *violation = recording_violation(recording);
-    *proof = (struct proof){ .is_known = true };
-    if (violation->reason != VIOLATION_NONE) find_proof(recording, violation, proof);
+    *chain = (struct causal_chain){ .is_known = true };
+    if (violation->reason != VIOLATION_NONE) find_chain(recording, violation, chain);
 }

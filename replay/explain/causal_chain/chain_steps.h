@@ -1,0 +1,23 @@
+/* replay/explain/causal_chain/chain_steps.h - the causal chain of a failure, as the steps of an
+ * explanation.
+ * Owns   the text of each step, and which events of a long causal chain get no step.
+ * Leaves the choice of events to replay/explain/causal_chain/chain_search.h, their reasons to
+ *        chain_reasons.h, the mistakes to chain_cause.h, and playing the steps
+ *        to viz/view/playback.h. */
+#ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_STEPS_H
+#define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_STEPS_H
+
+#include "fault/plan/known_mistake.h"
+#include "replay/explain/explanation.h"
+
+/* Fill `steps` with a summary, if the cause is known, then the main events of the causal chain, the
+ * broken rule or the unmet expectation, and what correct Raft does instead. Return false if the
+ * recording contains no failure. */
+bool chain_explain(const struct recording *recording, struct explanation *steps);
+/* Do the same, but offer a key instead of a shell command to see the harm, unless it is 0. */
+bool chain_explain_with_key(const struct recording *recording, struct explanation *steps,
+                            char harm_key);
+/* Return the cause that these steps would name, for a verdict. */
+struct known_mistake chain_known_mistake(const struct recording *recording);
+
+#endif
