@@ -591,11 +591,12 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
     /* An SVG drawing reads the color numbers from the palette, so no color pairs are needed.
      * Text also depends on the colors: only 256 colors have half blocks and thin outlines. */
     bool has_colors = options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT;
-    bool is_film = has_colors && !dump->svg && scene.live == NULL;
-    if (dump->svg || is_film) theme = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };
+    bool is_exported = has_colors && !dump->svg && scene.live == NULL;
+    if (dump->svg || is_exported)
+        theme = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };
     view_init(view, scene.live != NULL ? scene.live : scene.past, theme);
     if (scene.live == NULL) open_replay(view, &scene, options);
-    view->is_film = is_film;
+    view->is_exported = is_exported;
     view->rows = dump->rows;
     view->columns = dump->columns;
     read_cluster(&scene, view);

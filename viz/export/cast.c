@@ -4,7 +4,7 @@
 
 #include "viz/export/cells.h"
 #include "viz/export/export_file.h"
-#include "viz/export/film.h"
+#include "viz/export/frames.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@ struct cast {
     bool has_begun;
     uint64_t begin_ms, end_ms; /* playback times of the first frame and of the newest frame */
     struct style style;        /* the terminal's current style */
-    struct screen_cell cell[FILM_ROWS][FILM_COLUMNS]; /* the previous frame */
+    struct screen_cell cell[FRAME_ROWS][FRAME_COLUMNS]; /* the previous frame */
 };
 
 static void put_style(FILE *file, const struct style *style)
@@ -31,7 +31,7 @@ static void put_style(FILE *file, const struct style *style)
 static void put_row(struct cast *cast, WINDOW *window, int y, FILE *file)
 {
     struct screen_cell new;
-    for (int x = 0, cursor = -1; x < FILM_COLUMNS; x += new.width) {
+    for (int x = 0, cursor = -1; x < FRAME_COLUMNS; x += new.width) {
         struct screen_cell *old = &cast->cell[y][x];
         new = cell_read(window, y, x);
         if (wcscmp(new.text, old->text) == 0 && style_equal(&new.style, &old->style)) continue;
@@ -41,7 +41,7 @@ static void put_row(struct cast *cast, WINDOW *window, int y, FILE *file)
         fprintf(file, "%ls", new.text);
         cast->style = new.style;
         *old = new;
-        if (new.width == 2 && x + 1 < FILM_COLUMNS) old[1] = (struct screen_cell){ 0 };
+        if (new.width == 2 && x + 1 < FRAME_COLUMNS) old[1] = (struct screen_cell){ 0 };
         cursor = x + new.width;
     }
 }
@@ -55,7 +55,7 @@ static void put_event(struct cast *cast, uint64_t at_ms, const char *kind, const
     json_decref(event);
 }
 
-static void add_frame(void *context, const struct film_frame *frame)
+static void add_frame(void *context, const struct export_frame *frame)
 {
     struct cast *cast = context;
     char *text = NULL;
@@ -64,19 +64,19 @@ static void add_frame(void *context, const struct film_frame *frame)
     CHECK_ALLOCATED(changes);
     if (!cast->has_begun) fputs("\033[?25l\033[2J", changes); /* hide cursor, clear screen */
     cast->has_begun = true;
-    for (int y = 0; y < FILM_ROWS; y++) put_row(cast, frame->window, y, changes);
+    for (int y = 0; y < FRAME_ROWS; y++) put_row(cast, frame->window, y, changes);
     fclose(changes);
     cast->end_ms = cast->begin_ms + frame->at_ms;
     put_event(cast, cast->end_ms, "o", text);
-    if (frame->mark == FILM_PAGE) put_event(cast, cast->end_ms, "m", frame->page->title);
-    else if (frame->mark != FILM_NO_MARK) put_event(cast, cast->end_ms, "m", frame->caption);
+    if (frame->mark == FRAME_MARK_PAGE) put_event(cast, cast->end_ms, "m", frame->page->title);
+    else if (frame->mark != FRAME_MARK_NONE) put_event(cast, cast->end_ms, "m", frame->caption);
     free(text);
 }
 
 static void put_header(FILE *file, const char *title)
 {
-    json_t *header = json_pack("{si, si, si, ss}", "version", 2, "width", FILM_COLUMNS, "height",
-                               FILM_ROWS, "title", title);
+    json_t *header = json_pack("{si, si, si, ss}", "version", 2, "width", FRAME_COLUMNS, "height",
+                               FRAME_ROWS, "title", title);
     if (header != NULL) json_dumpf(header, file, JSON_COMPACT);
     fputc('\n', file);
     json_decref(header);
@@ -93,7 +93,7 @@ err_t cast_write(const char *path, struct recording *const *recordings, size_t c
         for (size_t i = 0; err == ERR_OK && i < count; i++) {
             struct selection shown = wanted;
             cast->begin_ms = cast->end_ms;
-            err = film_paint(recordings[i], &shown, true, add_frame, cast);
+            err = frames_paint(recordings[i], &shown, true, add_frame, cast);
             if (i == 0 || shown.detail < selection->detail) *selection = shown;
         }
         put_event(cast, cast->end_ms, "o", "\033[0m\033[?25h\r\n"); /* restore the terminal */

@@ -1,6 +1,6 @@
 /* viz/export/cast.h - writes a recording as an asciicast (version 2), the format that asciinema and
  * other terminal players use. Each election and each fault gets a marker.
- * Leaves the frames to viz/export/film.h. */
+ * Leaves the frames to viz/export/frames.h. */
 #ifndef VIZ_EXPORT_CAST_H
 #define VIZ_EXPORT_CAST_H
 

@@ -30,7 +30,7 @@ enum screen_trait {
     NO_LOGS = 1 << 5,   /* the logs would only distract */
     EXPLAINED = 1 << 6, /* a step of an explanation is above the keys */
     LESSON = 1 << 7,
-    FILM = 1 << 8,
+    EXPORTED = 1 << 8,
     BIG = 1 << 9,
     ZOOM = 1 << 10,
     HELP = 1 << 11,
@@ -255,12 +255,12 @@ static const struct arrangement {
     { GRAPHS, MANY | HELP, 120, TALL_SCREEN, BOXED,
       { STACK(TABS, { AREA_PEER_STRIP, ONE_ROW }, PANE, CURRENT) } },
 
-    /* narrow screens; lessons and films need a wider diagram for their labels */
+    /* narrow screens; lessons and exports need a wider diagram for their labels */
     { HOME | LESSON, MANY | HELP, 0, 0, BARE, { STACK(TABS, { REST(1), DIAGRAM_AND_LOGS }) } },
-    { HOME, MANY | FILM | EXPLAINED | HELP, 0, 0, BOXED,
+    { HOME, MANY | EXPORTED | EXPLAINED | HELP, 0, 0, BOXED,
       { STACK(TABS, { BY(tall_home_height), DIAGRAM_AND_LOGS },
               { REST(LIST_ROWS), STACK(EVENTS) }) } },
-    { HOME, MANY | FILM | LESSON, 0, 0, BOXED,
+    { HOME, MANY | EXPORTED | LESSON, 0, 0, BOXED,
       { STACK(TABS, { BY(short_home_height), DIAGRAM_AND_LOGS }, { AREA_LATEST, ONE_ROW }) } },
     { GRAPHS, HELP, 0, 0, BOXED, { STACK(TABS, PANE) } },
 
@@ -455,7 +455,8 @@ static unsigned find_traits(const struct model *model, const struct view *view)
     return HOME * (view->pane == PANE_CLUSTER) | GRAPHS * (view->pane == PANE_NUMBERS) |
            PAGE * (pane_rows[view->pane].page_columns > 0) | MANY * has_many | FIGURE * is_figure |
            NO_LOGS * (has_many || (is_lesson && has_idle_logs)) | LESSON * is_lesson |
-           FILM * view->is_film | BIG * view->big_type | ZOOM * view->zoom | HELP * view->help;
+           EXPORTED * view->is_exported | BIG * view->big_type | ZOOM * view->zoom |
+           HELP * view->help;
 }
 
 const struct view *layout_view(const struct area *all, const struct view *view, struct view *copy)
@@ -473,7 +474,7 @@ struct paint_options layout_options(const struct view *view)
     return (struct paint_options){ .shows_details = view->zoom,
                                    .spells_out = is_lesson,
                                    .omits_remarks = is_lesson,
-                                   .omits_keys = view->is_film,
+                                   .omits_keys = view->is_exported,
                                    .has_callouts = view->help,
                                    .turns_pages = is_lesson,
                                    .is_distant = view->big_type };

@@ -30,7 +30,7 @@ bool strip_is_returning(const struct view *view)
 
 bool strip_is_preparing(const struct view *view)
 {
-    if (view->strip.lesson.state == LESSON_NONE || view->is_film) return false;
+    if (view->strip.lesson.state == LESSON_NONE || view->is_exported) return false;
     return !strip_is_active(view) || strip_is_returning(view);
 }
 
@@ -224,7 +224,7 @@ const struct strip_page *strip_answered(const struct view *view)
 
 bool strip_has_solution(const struct view *view)
 {
-    if (!strip_is_active(view) || strip_is_returning(view) || view->is_film) return false;
+    if (!strip_is_active(view) || strip_is_returning(view) || view->is_exported) return false;
     return strip_shown(&view->strip)->page.solution[0] != '\0' &&
            view->playback.explanation.count == 0;
 }

@@ -104,7 +104,7 @@ struct view {
     uint64_t at;            /* number of the current event in the recording; see also `playback` */
     uint64_t opened_at;     /* the value of `at` when the dashboard opened */
     bool replay;            /* there is no live cluster, only a recording */
-    bool is_film;           /* the frames are exported, so the panes offer no keys */
+    bool is_exported;       /* the frames are exported, so the panes offer no keys */
     bool help;
     uint32_t help_top;
     struct playback playback;

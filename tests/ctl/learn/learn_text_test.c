@@ -530,7 +530,7 @@ static void key_toggles_between_an_exercise_and_its_answer(void **state)
     add_page(view, model, "Look.");
     assert_true(shows(model, view, "Look."));
     assert_false(shows(model, view, "a answer"));
-    view->is_film = true;
+    view->is_exported = true;
     add_page(view, model, "with answer \"Peer 9 wins.\"\nWho wins?");
     assert_false(shows(model, view, "a answer"));
     free(view);

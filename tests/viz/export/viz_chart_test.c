@@ -15,7 +15,7 @@
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"
-#include "viz/export/film.h"
+#include "viz/export/frames.h"
 #include "viz/paint/paint.h"
 
 enum { PEERS = 5 };
@@ -342,7 +342,7 @@ static void drawing_of_a_long_run_is_short(void **state)
  * colors and cursor positions. */
 struct screen {
     int y, x;
-    char text[FILM_ROWS][FILM_COLUMNS][4]; /* a character in UTF-8 */
+    char text[FRAME_ROWS][FRAME_COLUMNS][4]; /* a character in UTF-8 */
 };
 
 static void screen_write(struct screen *screen, const char *text)
@@ -355,21 +355,21 @@ static void screen_write(struct screen *screen, const char *text)
         }
         for (length = 1; (text[length] & 0xc0) == 0x80;) length++;
         if (*text < ' ' && length == 1) continue;
-        assert_true(screen->x <= FILM_COLUMNS && screen->y <= FILM_ROWS && length <= 3);
+        assert_true(screen->x <= FRAME_COLUMNS && screen->y <= FRAME_ROWS && length <= 3);
         snprintf(screen->text[screen->y - 1][screen->x++ - 1], 4, "%.*s", length, text);
     }
 }
 
-static char last_frame[FILM_ROWS * (FILM_COLUMNS * 3 + 1) + 1];
+static char last_frame[FRAME_ROWS * (FRAME_COLUMNS * 3 + 1) + 1];
 static uint64_t marks;
 
-static void keep_frame(void *context, const struct film_frame *frame)
+static void keep_frame(void *context, const struct export_frame *frame)
 {
     UNUSED(context);
     FILE *file = fmemopen(last_frame, sizeof(last_frame), "w");
     frame_write(frame->window, file);
     fclose(file);
-    marks += frame->mark != FILM_NO_MARK;
+    marks += frame->mark != FRAME_MARK_NONE;
 }
 
 static void asciicast_contains_all_frames_and_markers(void **state)
@@ -378,7 +378,7 @@ static void asciicast_contains_all_frames_and_markers(void **state)
     static struct screen screen;
     struct selection selection = SELECTION_ALL;
     struct export_options exports = { .cast = sandbox_path("a.cast") };
-    assert_int_equal(film_paint(kept.recording, &selection, true, keep_frame, NULL), ERR_OK);
+    assert_int_equal(frames_paint(kept.recording, &selection, true, keep_frame, NULL), ERR_OK);
     assert_int_equal(export_write(&exports, &kept.recording, 1), ERR_OK);
     FILE *file = fopen(exports.cast, "re");
     json_t *head = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL), *event;
@@ -397,9 +397,9 @@ static void asciicast_contains_all_frames_and_markers(void **state)
     fclose(file);
     assert_int_equal(marks, 0);
     const char *wanted = last_frame;
-    for (int y = 0; y < FILM_ROWS; y++, wanted = strchr(wanted, '\n') + 1) {
-        char row[FILM_COLUMNS * 3 + 1] = "";
-        for (int x = 0; x < FILM_COLUMNS; x++) strcat(row, screen.text[y][x]);
+    for (int y = 0; y < FRAME_ROWS; y++, wanted = strchr(wanted, '\n') + 1) {
+        char row[FRAME_COLUMNS * 3 + 1] = "";
+        for (int x = 0; x < FRAME_COLUMNS; x++) strcat(row, screen.text[y][x]);
         size_t length = strcspn(wanted, "\n");
         assert_memory_equal(row, wanted, length);
         assert_int_equal(strspn(row + length, " "), strlen(row + length));

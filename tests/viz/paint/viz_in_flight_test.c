@@ -188,7 +188,7 @@ static void messages_do_not_cover_each_other(void **state)
     struct view *view = new_view(model, false);
     state_derive(&model->cluster);
     type_keys(view, model, "\xf3");
-    view->is_film = true; /* twenty labels need the whole width, so omit the sidebar */
+    view->is_exported = true; /* twenty labels need the whole width, so omit the sidebar */
     char *frame = frame_text(model, view, 80, 24), name[sizeof("+") + 2 * 11];
     for (int from = 1; from <= 5; from++)
         for (int to = 1; to <= 5; to++) {

@@ -33,7 +33,7 @@ static peer_set candidates_of(const struct cluster_state *cluster, uint64_t term
     return candidates;
 }
 
-void chapters_add(struct chapters *chapters, uint64_t number, const struct film_frame *frame,
+void chapters_add(struct chapters *chapters, uint64_t number, const struct export_frame *frame,
                   const char *text)
 {
     const struct cluster_state *cluster = &frame->model->cluster;
@@ -43,7 +43,7 @@ void chapters_add(struct chapters *chapters, uint64_t number, const struct film_
                                          chapters->split_count, sizeof(*chapters->splits));
         chapters->splits[chapters->split_count++] = (struct split_frame){ term, number };
     }
-    if (frame->mark == FILM_NO_MARK) return;
+    if (frame->mark == FRAME_MARK_NONE) return;
 
     struct chapter chapter = { .frame = number,
                                .time_ns = frame->time_ns,
@@ -70,9 +70,9 @@ static bool is_simultaneous(const struct chapter *earlier, const struct chapter 
 /* Return true if a lost write would only repeat a chapter since the last write. */
 static bool repeats_loss(const struct chapters *chapters, const struct chapter *next)
 {
-    if (next->mark != FILM_LOST_WRITE) return false;
+    if (next->mark != FRAME_MARK_LOST_WRITE) return false;
 
-    for (uint64_t i = chapters->count; i-- > 0 && chapters->chapter[i].mark != FILM_WRITE;)
+    for (uint64_t i = chapters->count; i-- > 0 && chapters->chapter[i].mark != FRAME_MARK_WRITE;)
         if (strcmp(chapters->chapter[i].text, next->text) == 0) return true;
     return false;
 }

@@ -1,14 +1,15 @@
-/* viz/export/web/chapters.h - the table of contents of a film: its elections, faults and writes.
+/* viz/export/web/chapters.h - the table of contents of a web page: its elections, faults and
+ * writes.
  * Owns   which marked frames share a chapter, and the wording of elections.
- * Leaves marking and describing single frames to viz/export/film.h. */
+ * Leaves marking and describing single frames to viz/export/frames.h. */
 #ifndef VIZ_EXPORT_WEB_CHAPTERS_H
 #define VIZ_EXPORT_WEB_CHAPTERS_H
 
-#include "viz/export/film.h"
+#include "viz/export/frames.h"
 
 struct chapter {
     uint64_t frame, time_ns;
-    enum film_mark mark;
+    enum frame_mark mark;
     char text[384];
     bool is_timeout; /* a command makes a peer time out */
 
@@ -27,7 +28,7 @@ struct chapters {
 };
 
 /* Call this for every frame, in order. `text` describes frame `number`, if it has a mark. */
-void chapters_add(struct chapters *chapters, uint64_t number, const struct film_frame *frame,
+void chapters_add(struct chapters *chapters, uint64_t number, const struct export_frame *frame,
                   const char *text);
 /* Merge the chapters after the last frame. Simultaneous candidates share one with the commands that
  * made them time out, and a lost write has one for all peers that delete it. */

@@ -17,7 +17,7 @@
 #include "viz/export/cells.h"
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
-#include "viz/export/film.h"
+#include "viz/export/frames.h"
 #include "viz/export/phase_report.h"
 #include "viz/export/web/chapters.h"
 #include "viz/export/web/web_operations.h"
@@ -37,8 +37,9 @@ enum { PAUSE_MS = 1000 }; /* between two recordings */
 
 /* These are also classes in web_page.css. */
 static const char *const mark_names[] = {
-    [FILM_NO_MARK] = "", [FILM_ELECTION] = "e", [FILM_FAULT] = "f",     [FILM_FAILURE] = "x",
-    [FILM_PAGE] = "p",   [FILM_WRITE] = "w",    [FILM_LOST_WRITE] = "l"
+    [FRAME_MARK_NONE] = "",       [FRAME_MARK_ELECTION] = "e", [FRAME_MARK_FAULT] = "f",
+    [FRAME_MARK_FAILURE] = "x",   [FRAME_MARK_PAGE] = "p",     [FRAME_MARK_WRITE] = "w",
+    [FRAME_MARK_LOST_WRITE] = "l"
 };
 
 struct page {
@@ -50,7 +51,7 @@ struct page {
     struct chapters chapters;
     uint32_t styles;
     struct style style[STYLES_MAX];
-    char *row[FILM_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
+    char *row[FRAME_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
     const struct selection *selection;
     uint32_t topics; /* one bit for each row of `topics` that a frame has shown */
 };
@@ -58,22 +59,22 @@ struct page {
 /* What the title of a run can mention, from ordinary to remarkable. A frame shows a topic if it has
  * this mark, and its event has this verb. The split vote has no mark of its own. */
 static const struct {
-    enum film_mark mark;
+    enum frame_mark mark;
     enum verb verb;
     const char *name;
 } topics[] = {
-    { FILM_ELECTION, VERB_COUNT, "an election" },
-    { FILM_WRITE, VERB_COUNT, "a write" },
-    { FILM_FAULT, VERB_DELAY, "delayed messages" },
-    { FILM_FAULT, VERB_DROP, "lost messages" },
-    { FILM_FAULT, VERB_SLOW_DISK, "a slow disk" },
-    { FILM_FAULT, VERB_FAIL_DISK, "a failed disk" },
-    { FILM_FAULT, VERB_PAUSE, "a paused peer" },
-    { FILM_FAULT, VERB_KILL, "a crash" },
-    { FILM_FAULT, VERB_ISOLATE, "an isolated peer" },
-    { FILM_FAULT, VERB_PARTITION, "a partition" },
-    { FILM_NO_MARK, VERB_COUNT, "a split vote" },
-    { FILM_LOST_WRITE, VERB_COUNT, "a lost write" },
+    { FRAME_MARK_ELECTION, VERB_COUNT, "an election" },
+    { FRAME_MARK_WRITE, VERB_COUNT, "a write" },
+    { FRAME_MARK_FAULT, VERB_DELAY, "delayed messages" },
+    { FRAME_MARK_FAULT, VERB_DROP, "lost messages" },
+    { FRAME_MARK_FAULT, VERB_SLOW_DISK, "a slow disk" },
+    { FRAME_MARK_FAULT, VERB_FAIL_DISK, "a failed disk" },
+    { FRAME_MARK_FAULT, VERB_PAUSE, "a paused peer" },
+    { FRAME_MARK_FAULT, VERB_KILL, "a crash" },
+    { FRAME_MARK_FAULT, VERB_ISOLATE, "an isolated peer" },
+    { FRAME_MARK_FAULT, VERB_PARTITION, "a partition" },
+    { FRAME_MARK_NONE, VERB_COUNT, "a split vote" },
+    { FRAME_MARK_LOST_WRITE, VERB_COUNT, "a lost write" },
 };
 
 /* ---- JSON ---- */
@@ -131,7 +132,7 @@ static char *row_text(struct page *page, WINDOW *window, int y)
     CHECK_ALLOCATED(row);
 
     struct screen_cell cell;
-    for (int x = 0; x < FILM_COLUMNS; x += cell.width) {
+    for (int x = 0; x < FRAME_COLUMNS; x += cell.width) {
         cell = cell_read(window, y, x);
         if (x == 0 || !style_equal(&cell.style, &last))
             fprintf(row, "%lc", (wint_t)(FIRST_STYLE + style_number(page, &cell.style)));
@@ -150,7 +151,7 @@ static char *row_text(struct page *page, WINDOW *window, int y)
 static json_t *rows_json(struct page *page, WINDOW *window)
 {
     json_t *rows = json_array();
-    for (int y = 0; y < FILM_ROWS; y++) {
+    for (int y = 0; y < FRAME_ROWS; y++) {
         char *row = row_text(page, window, y);
         bool is_same = page->row[y] != NULL && strcmp(page->row[y], row) == 0;
         json_array_append_new(rows, text_json(is_same ? "" : row));
@@ -194,18 +195,18 @@ static const char *failure_verdict(const struct recording *recording)
 }
 
 /* Outside of lessons, the reason for a failure has its own place on the page. */
-static const char *caption_of(const struct film_frame *frame)
+static const char *caption_of(const struct export_frame *frame)
 {
-    bool shows_verdict = frame->mark == FILM_FAILURE && frame->page == NULL;
+    bool shows_verdict = frame->mark == FRAME_MARK_FAILURE && frame->page == NULL;
     const char *verdict = shows_verdict ? failure_verdict(frame->model->recording) : NULL;
     return verdict != NULL ? verdict : frame->caption;
 }
 
-static void add_topics(struct page *page, const struct film_frame *frame)
+static void add_topics(struct page *page, const struct export_frame *frame)
 {
     uint64_t term;
     for (size_t i = 0; i < COUNT(topics); i++) {
-        bool is_shown = topics[i].mark == FILM_NO_MARK
+        bool is_shown = topics[i].mark == FRAME_MARK_NONE
                             ? summary_split_vote(&frame->model->cluster, &term) != 0
                             : frame->mark == topics[i].mark &&
                                   command_event_verb(&frame->event) == topics[i].verb;
@@ -214,7 +215,7 @@ static void add_topics(struct page *page, const struct film_frame *frame)
 }
 
 /* Write each frame at once, because the values of all frames would need too much memory. */
-static void add_frame(void *context, const struct film_frame *frame)
+static void add_frame(void *context, const struct export_frame *frame)
 {
     struct page *page = context;
     const char *caption = caption_of(frame);
@@ -235,7 +236,7 @@ static void add_frame(void *context, const struct film_frame *frame)
     json_object_set_new(json, "panesEnd", json_integer(frame->panes_end));
     set_text(json, "mark", mark_names[frame->mark]);
     set_text(json, "caption", caption);
-    if (frame->mark == FILM_PAGE && frame->page != NULL) {
+    if (frame->mark == FRAME_MARK_PAGE && frame->page != NULL) {
         set_text(json, "headline", frame->page->headline);
         json_object_set_new(json, "page", lesson_json(frame->page));
     }
@@ -544,7 +545,7 @@ static err_t add_recordings(struct page *page, struct recording *const *recordin
     fputs("{\"frames\":[", page->text);
     for (size_t i = 0; err == ERR_OK && i < count; i++) {
         struct selection shown = wanted;
-        err = film_paint(recordings[i], &shown, false, add_frame, page);
+        err = frames_paint(recordings[i], &shown, false, add_frame, page);
         if (err == ERR_OK) err = add_diagram(page, recordings[i], &shown);
         if (i == 0 || shown.detail < selection->detail) *selection = shown;
         page->begin_ms = page->end_ms + PAUSE_MS;
@@ -573,7 +574,7 @@ err_t web_page_write(const char *path, struct recording *const *recordings, size
     err = add_recordings(&page, recordings, count, selection);
     fclose(page.text);
     if (err == ERR_OK) put_page(file, &page, text, size);
-    for (int y = 0; y < FILM_ROWS; y++) free(page.row[y]);
+    for (int y = 0; y < FRAME_ROWS; y++) free(page.row[y]);
     free(text);
 
     err_t close_err = export_close("--html", path, file);

@@ -901,10 +901,10 @@ const loading = document.body.appendChild(make("iframe", {hidden: ""}));
 loading.contentDocument.open();
 
 unpack(byId("frames").textContent)
-    .then(film => {
-      frames = readFrames(film.frames);
-      diagrams = film.diagrams;
-      addChapters(film.chapters);
+    .then(content => {
+      frames = readFrames(content.frames);
+      diagrams = content.diagrams;
+      addChapters(content.chapters);
       addPlan();
       addExplanation();
       addOperations();

@@ -5,7 +5,7 @@
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
 #include "viz/export/cells.h"
-#include "viz/export/film.h"
+#include "viz/export/frames.h"
 #include "viz/model/repair.h"
 #include "viz/paint/diagram/message_position.h"
 #include "viz/paint/paint.h"
@@ -132,7 +132,7 @@ static json_t *commands_json(const struct model *model, uint32_t id, uint64_t fi
 /* A lesson shows commands only in short logs, and not if it explains the repair of a log. */
 static bool has_commands(const struct model *model, const struct view *view)
 {
-    if (!strip_is_active(view)) return film_has_few_entries(model->recording);
+    if (!strip_is_active(view)) return frames_have_few_entries(model->recording);
     return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
 }
 
@@ -331,7 +331,7 @@ json_t *web_state_json(const struct model *model, const struct view *view)
         json_object_set_new(state, "hidesLogs", json_true());
     if (model->numbers.phases.counts_answers && model->numbers.has_load_calls)
         json_object_set_new(state, "answers", json_integer((json_int_t)model->numbers.successes));
-    else if (!strip_is_active(view) && !film_has_few_entries(model->recording))
+    else if (!strip_is_active(view) && !frames_have_few_entries(model->recording))
         json_object_set_new(state, "commits", json_integer((json_int_t)cluster->commit_index));
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
