@@ -1,6 +1,6 @@
 /* node/peer_status.h - the state of a running peer, as the simulator's checkers see it.
- * Leaves filling it to node/peer.h for Ringside's own node, and to host/report/mirror.h for a
- *        user's node. */
+ * Leaves filling it to node/peer.h for Ringside's own node, and to host/report/reported_state.h for
+ *        a user's node. */
 #ifndef NODE_PEER_STATUS_H
 #define NODE_PEER_STATUS_H
 

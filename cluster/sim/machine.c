@@ -370,10 +370,10 @@ static err_t damage_peer(struct machine *machine, enum disk_damage damage)
 static err_t start_node(struct machine *machine, struct boot *boot)
 {
     struct world *world = machine->world;
-    struct session_peer config = { .mirror = { .self = machine->id,
-                                               .slots = world->slots,
-                                               .voters = peer_count(world->oracle.initial.voters),
-                                               .observer = machine_node_observer(machine) },
+    struct session_peer config = { .reported = { .self = machine->id,
+                                                 .slots = world->slots,
+                                                 .voters = peer_count(world->oracle.initial.voters),
+                                                 .observer = machine_node_observer(machine) },
                                    .is_restart = machine->starts > 1,
                                    .net = machine_net(machine),
                                    .on_kill_point = reach_kill_point,

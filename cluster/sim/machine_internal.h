@@ -13,7 +13,7 @@ void machine_publish_event(struct machine *machine, struct trace_event event);
 void machine_publish_entries(struct machine *machine, const struct disk_save *save);
 
 /* cluster/sim/machine_node.c */
-struct mirror_observer machine_node_observer(struct machine *machine);
+struct reported_state_observer machine_node_observer(struct machine *machine);
 
 /* cluster/sim/machine_network.c */
 struct net machine_net(struct machine *machine);

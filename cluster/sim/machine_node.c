@@ -27,17 +27,17 @@ static uint64_t find_unreported_write(struct oracle *oracle, uint32_t id,
 }
 
 /* Write the term, the vote, and the entries from index `from` on. */
-static void write_state(struct machine *machine, const struct mirror *mirror, uint64_t from,
-                        enum entry_source source)
+static void write_state(struct machine *machine, const struct reported_state *reported,
+                        uint64_t from, enum entry_source source)
 {
     struct oracle *oracle = &machine->world->oracle;
     struct disk_contents *disk = &oracle->disks[machine->id];
-    const struct node_state *now = &mirror->reporter.now;
+    const struct node_state *now = &reported->reporter.now;
     uint32_t count = (uint32_t)(now->end.index + 1 - from);
     struct entry *entries = xcalloc(count + 1, sizeof(*entries));
     for (uint32_t i = 0; i < count; i++) {
-        struct entry_id id = { node_log_term(&mirror->reporter.log, from + i), from + i };
-        entries[i] = reported_texts_get(&mirror->texts, id);
+        struct entry_id id = { node_log_term(&reported->reporter.log, from + i), from + i };
+        entries[i] = reported_texts_get(&reported->texts, id);
     }
 
     struct disk_save save = { .has_term_and_vote = true,
@@ -72,9 +72,9 @@ static uint64_t find_durable_index(const struct oracle *oracle, uint32_t id,
     return index;
 }
 
-static bool shows_voters(const struct mirror *mirror)
+static bool shows_voters(const struct reported_state *reported)
 {
-    state_set members = reporter_members(&mirror->reporter);
+    state_set members = reporter_members(&reported->reporter);
     return (members & STATE_BIT(VOTERS)) != 0 || (members & STATE_ANY_CHANGES) == 0;
 }
 
@@ -89,21 +89,21 @@ static peer_set find_unmatched(const struct reporter *reporter, uint32_t leader)
     return unmatched;
 }
 
-static void check_report(void *context, const struct mirror *mirror,
+static void check_report(void *context, const struct reported_state *reported,
                          const struct report_effect *effect)
 {
     struct machine *machine = context;
     struct oracle *oracle = &machine->world->oracle;
-    const struct node_log *log = &mirror->reporter.log;
+    const struct node_log *log = &reported->reporter.log;
     if (log->last > INDEX_MAX)
         ORACLE_REPORT(oracle, INDEX_TOO_HIGH, .peer = machine->id, .index = log->last,
                       .last_index = INDEX_MAX);
     /* once a node has withdrawn its log, the copies lack entries that the others commit */
     bool is_withdrawn = safety_node_problems(oracle->safety) >> PROBLEM_LOG_WITHDRAWN & 1;
-    if (oracle->violated || is_withdrawn || !reporter_has_log(&mirror->reporter)) return;
+    if (oracle->violated || is_withdrawn || !reporter_has_log(&reported->reporter)) return;
 
-    struct peer_status status = mirror_status(mirror);
-    uint64_t durable = find_durable_index(oracle, machine->id, &mirror->reporter.now);
+    struct peer_status status = reported_state_status(reported);
+    uint64_t durable = find_durable_index(oracle, machine->id, &reported->reporter.now);
     bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
     if (is_replaced && log->base > 0)
         oracle_write_node_snapshot(oracle, &status,
@@ -113,13 +113,13 @@ static void check_report(void *context, const struct mirror *mirror,
     uint64_t from = effect->log.added_from != 0 ? effect->log.added_from : log->last + 1;
     if (is_replaced) from = find_unreported_write(oracle, machine->id, log);
     enum entry_source source = status.role == LEADER ? ENTRIES_CREATED : ENTRIES_RECEIVED;
-    write_state(machine, mirror, from, effect->is_new_log ? ENTRIES_LOADED : source);
+    write_state(machine, reported, from, effect->is_new_log ? ENTRIES_LOADED : source);
     if (durable < log->last) oracle->disks[machine->id].unsynced_from = durable + 1;
 
     bool is_first_to_commit = status.commit_index > oracle->committed.count;
     oracle_check_commits(oracle, &status, machine->commit_seen);
-    if (is_first_to_commit && shows_voters(mirror))
-        oracle_check_knowledge(oracle, &status, find_unmatched(&mirror->reporter, machine->id));
+    if (is_first_to_commit && shows_voters(reported))
+        oracle_check_knowledge(oracle, &status, find_unmatched(&reported->reporter, machine->id));
     oracle_note_configuration(oracle, machine->id, &status.configuration);
     machine->commit_seen = status.commit_index;
 }
@@ -132,7 +132,7 @@ static void publish_event(void *context, const struct trace_event *event)
     machine_publish_event(machine, stamped);
 }
 
-struct mirror_observer machine_node_observer(struct machine *machine)
+struct reported_state_observer machine_node_observer(struct machine *machine)
 {
-    return (struct mirror_observer){ publish_event, check_report, machine };
+    return (struct reported_state_observer){ publish_event, check_report, machine };
 }

@@ -9,7 +9,7 @@
 #include "fault/command_event.h"
 #include "fault/random/situation_watch.h"
 #include "host/node/protocol.h"
-#include "host/report/mirror.h"
+#include "host/report/reported_state.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +20,7 @@ enum { TIMELINE_BYTES_MAX = 256 << 20 };
 enum { STEP_NS = 100 }; /* between two lines of a look, so that a recording keeps their order */
 
 struct followed_peer {
-    struct mirror mirror;
+    struct reported_state reported;
     uint64_t starts;
     bool is_alive;
     uint64_t sent[PEER_MAX + 1];
@@ -204,16 +204,16 @@ static bool start_peer(struct course_feed *feed, uint64_t id, uint64_t count)
     struct followed_peer *peer = &feed->peer[id];
     peer->is_alive = true;
     if (peer->starts++ > 0) {
-        mirror_close(&peer->mirror);
+        reported_state_close(&peer->reported);
         publish(feed, &(struct trace_event){ .kind = TRACE_RESTARTED, .other = (uint8_t)id });
     }
-    mirror_open(&peer->mirror,
-                &(struct mirror_config){ .self = (uint32_t)id,
-                                         .slots = (uint32_t)count,
-                                         .voters = (uint32_t)count,
-                                         .observer = { publish, .context = feed },
-                                         .incarnation = peer->starts },
-                feed->hashes);
+    reported_state_open(&peer->reported,
+                        &(struct reported_state_config){ .self = (uint32_t)id,
+                                                         .slots = (uint32_t)count,
+                                                         .voters = (uint32_t)count,
+                                                         .observer = { publish, .context = feed },
+                                                         .incarnation = peer->starts },
+                        feed->hashes);
     return true;
 }
 
@@ -278,11 +278,11 @@ static bool end_message(struct course_feed *feed, uint64_t number, const char *f
 
 static void take_report(struct course_feed *feed, uint32_t id, const struct state_report *report)
 {
-    struct mirror *mirror = &feed->peer[id].mirror;
+    struct reported_state *reported = &feed->peer[id].reported;
     record_entries(feed, id, report);
-    mirror_apply_report(mirror, report, feed->last_sender[id]);
-    if (!reporter_has_log(&mirror->reporter)) mirror_start(mirror);
-    feed->findings.coverage.reported |= reporter_members(&mirror->reporter);
+    reported_state_apply_report(reported, report, feed->last_sender[id]);
+    if (!reporter_has_log(&reported->reporter)) reported_state_start(reported);
+    feed->findings.coverage.reported |= reporter_members(&reported->reporter);
 }
 
 static void take_failure(struct course_feed *feed, uint32_t id, const char *text)
@@ -298,7 +298,7 @@ static void take_failure(struct course_feed *feed, uint32_t id, const char *text
 static void withdraw_log(struct course_feed *feed, uint32_t id)
 {
     struct violation *broken = &feed->findings.broken;
-    reporter_withdraw_log(&feed->peer[id].mirror.reporter);
+    reporter_withdraw_log(&feed->peer[id].reported.reporter);
     if (broken->reason == VIOLATION_NONE || !safety_excuses(feed->safety, broken)) return;
 
     narrate_failure(feed, "-- WITHDRAWN, because the log was misread: ", broken);
@@ -423,7 +423,7 @@ void course_feed_diagnose(struct course_feed *feed, struct violation *failure)
     if (feed->findings.peers == 0) return;
 
     for (uint32_t id = 1; id <= feed->findings.peers; id++) {
-        struct peer_status status = mirror_status(&feed->peer[id].mirror);
+        struct peer_status status = reported_state_status(&feed->peer[id].reported);
         if (feed->peer[id].is_alive) sim_backend_copy_status(&diagnosis.facts.peer[id], &status);
         else diagnosis.facts.peer[id].is_dead = true;
     }
@@ -452,7 +452,7 @@ void course_feed_close(struct course_feed *feed, const struct violation *failure
     }
 
     for (uint32_t id = 1; id <= PEER_MAX; id++)
-        if (feed->peer[id].starts > 0) mirror_close(&feed->peer[id].mirror);
+        if (feed->peer[id].starts > 0) reported_state_close(&feed->peer[id].reported);
     safety_free(feed->safety);
     evidence_free(feed->evidence);
     log_hashes_free(feed->hashes);

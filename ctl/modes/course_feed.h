@@ -10,7 +10,7 @@
  *   end NUMBER FATE  a message is `received`, `lost`, `cut`, or meets a `dead` peer
  *   stop             the test waits for a debugger
  * Owns   the events that follow from these lines, the first broken rule, and the timeline.
- * Leaves reports to host/report/mirror.h, and the rules to check/safety/safety.h.
+ * Leaves reports to host/report/reported_state.h, and the rules to check/safety/safety.h.
  * Always (CF1) the reports of one look have no order, so the checker gets all votes and logs before
  *              the elections and commits that rest on them
  *        (CF2) the test can print any bytes. A line that is not valid counts as a print. */

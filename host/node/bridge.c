@@ -100,7 +100,7 @@ static uint64_t publish(struct bridge *bridge)
 {
     struct status_page *page = &bridge->page;
     uint64_t real_ns = page->published_ns = real_now_ns();
-    reporter_fill_page(&bridge->session.mirror.reporter, page);
+    reporter_fill_page(&bridge->session.reported.reporter, page);
     page->node_traits = bridge->session.traits;
     page->proposals = bridge->session.requests;
     page->answers = bridge->session.replies;
@@ -112,7 +112,7 @@ static uint64_t publish(struct bridge *bridge)
     if (bridge->previewed_entries == bridge->session.reported_entries) return TIME_NEVER;
     if (real_ns < bridge->preview_ns + PREVIEW_NS) return bridge->preview_ns + PREVIEW_NS;
     latch_write(region_preview_page(bridge->region, bridge->config->self),
-                &bridge->session.mirror.reporter.preview, PREVIEW_PAGE_WORDS);
+                &bridge->session.reported.reporter.preview, PREVIEW_PAGE_WORDS);
     bridge->previewed_entries = bridge->session.reported_entries;
     bridge->preview_ns = real_ns;
     return TIME_NEVER;
@@ -140,7 +140,7 @@ static void on_problem(void *context, const struct session_problem *problem)
     struct trace_event event = { .kind = TRACE_NODE_PROBLEM,
                                  .self = (uint8_t)bridge->config->self,
                                  .extra = problem->kind,
-                                 .term = bridge->session.mirror.reporter.now.term };
+                                 .term = bridge->session.reported.reporter.now.term };
     trace_event_set_characters(&event, problem->detail);
     write_event(bridge, &event);
 }
@@ -348,12 +348,12 @@ static struct session_peer describe_peer(struct bridge *bridge)
     const struct bridge_config *config = bridge->config;
     uint32_t voters = settings_voters(&region_config(config->region)->settings, bridge->peers);
     return (struct session_peer){
-        .mirror = { .self = config->self,
-                    .slots = bridge->peers,
-                    .voters = voters,
-                    .observer = { .on_event = write_event, .context = bridge },
-                    .incarnation = config->incarnation,
-                    .is_polled = config->is_server },
+        .reported = { .self = config->self,
+                      .slots = bridge->peers,
+                      .voters = voters,
+                      .observer = { .on_event = write_event, .context = bridge },
+                      .incarnation = config->incarnation,
+                      .is_polled = config->is_server },
         .net = { .state = bridge, .send = send_packet, .receive = receive_packet },
         .is_restart = config->incarnation > 1,
         .on_kill_point = reach_kill_point,
@@ -487,11 +487,11 @@ static uint64_t end_turn(struct bridge *bridge)
     bridge->net.flush(bridge->net.state);
     if (!bridge->session.is_ready) return MIN_OF(wake_ns, bridge->turn_ns + NS_PER_S);
     if (real_now_ns() < report_ns) wake_ns = MIN_OF(wake_ns, report_ns);
-    else if (!reporter_has_log(&bridge->session.mirror.reporter))
-        mirror_start(&bridge->session.mirror);
+    else if (!reporter_has_log(&bridge->session.reported.reporter))
+        reported_state_start(&bridge->session.reported);
 
     /* a plan must not begin before a server's first status, or its start event */
-    if (bridge->config->is_server && !bridge->session.mirror.reporter.has_started) return wake_ns;
+    if (bridge->config->is_server && !bridge->session.reported.reporter.has_started) return wake_ns;
 
     uint64_t publish_ns = publish(bridge);
     if (bridge->throttled_until_ns > bridge->turn_ns)

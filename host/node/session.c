@@ -17,7 +17,7 @@ static const uint64_t SEED_MASK = (1ull << 53) - 1; /* JSON numbers are exact up
 
 static uint32_t self(const struct session *session)
 {
-    return session->config.peer.mirror.self;
+    return session->config.peer.reported.self;
 }
 
 static bool declares(const struct session *session, state_set member)
@@ -29,7 +29,7 @@ static bool declares(const struct session *session, state_set member)
 
 static void close_incarnation(struct session *session)
 {
-    if (self(session) != PEER_NONE) mirror_close(&session->mirror);
+    if (self(session) != PEER_NONE) reported_state_close(&session->reported);
     node_disk_close(session->disk);
     loopback_clear(&session->loopback);
     deferred_work_clear(&session->deferred);
@@ -44,7 +44,7 @@ err_t session_start(struct session *session, const struct session_config *config
         .config = *config, .child = child, .wake_ms = TIME_NEVER, .stored_ns = TIME_NEVER
     };
     session->trial = node_trial_start(config->trial);
-    mirror_open(&session->mirror, &config->peer.mirror, config->files->hashes);
+    reported_state_open(&session->reported, &config->peer.reported, config->files->hashes);
 
     err_t err = node_disk_open(&config->disk, &session->disk);
     if (err == ERR_OK && child == NULL) err = child_start(&config->child, &session->child);
@@ -178,7 +178,7 @@ void session_advance(struct session *session, uint64_t now_ns, const struct sess
     if (session->config.is_virtual) session->deferred.slow_disk = faults->slow_disk;
 
     set_disk_faults(session);
-    node_disk_trace(session->disk, &session->mirror.reporter); /* a slow sync may have failed */
+    node_disk_trace(session->disk, &session->reported.reporter); /* a slow sync may have failed */
     if (session_write_due_ns(session) <= now_ns) session->stored_ns = TIME_NEVER;
 }
 
@@ -203,7 +203,7 @@ void session_on_file_call(struct session *session)
 {
     set_disk_faults(session);
     bool survives = node_disk_serve(session->disk, child_listener(session->child));
-    node_disk_trace(session->disk, &session->mirror.reporter);
+    node_disk_trace(session->disk, &session->reported.reporter);
     if (!survives) reach_kill_point(session, KILL_BEFORE_WRITE);
 
     bool retries_forever =
@@ -241,20 +241,20 @@ static void send_message(struct session *session, const struct protocol_message 
 static void send_reply(struct session *session, const struct protocol_message *reply)
 {
     struct packet packet = protocol_reply(self(session), reply);
-    packet.frame.client.leader = mirror_status(&session->mirror).leader;
+    packet.frame.client.leader = reported_state_status(&session->reported).leader;
     send_packet(session, &packet);
     session->replies += reply->outcome == CHANGE_PENDING;
 }
 
 static void process_report(struct session *session, const struct state_report *report)
 {
-    struct mirror *mirror = &session->mirror;
-    mirror_apply_report(mirror, report, session->sender);
+    struct reported_state *reported = &session->reported;
+    reported_state_apply_report(reported, report, session->sender);
     session->reported_entries += report->entry_count;
 
-    if (mirror->has_stored) reach_kill_point(session, KILL_AFTER_WRITE);
-    if (mirror->has_committed) reach_kill_point(session, KILL_AFTER_RAFT_COMMIT);
-    if (mirror->has_stored) block_after_report(session);
+    if (reported->has_stored) reach_kill_point(session, KILL_AFTER_WRITE);
+    if (reported->has_committed) reach_kill_point(session, KILL_AFTER_RAFT_COMMIT);
+    if (reported->has_stored) block_after_report(session);
 }
 
 static void process_init_ok(struct session *session, const struct protocol_message *message)
@@ -264,7 +264,7 @@ static void process_init_ok(struct session *session, const struct protocol_messa
     node_disk_begin(session->disk, child_listener(session->child), message->declares_sync);
 
     struct violation mismatch = VIOLATION(NODE_PROBLEM, .signature = PROBLEM_NONE);
-    if (reporter_declare(&session->mirror.reporter, message->traits.members) != ERR_OK)
+    if (reporter_declare(&session->reported.reporter, message->traits.members) != ERR_OK)
         fail(session, mismatch, err_context());
     if (message->has_unsafe_quorums)
         fail(session, mismatch,
@@ -328,7 +328,8 @@ static enum node_problem begin_work(struct session *session, const struct protoc
     if (session->is_finishing) {
         char id[24];
         snprintf(id, sizeof(id), "%lld", (long long)message->work.id);
-        traffic_meter_add_message(&session->traffic, self(session), id, &session->mirror.reporter);
+        traffic_meter_add_message(&session->traffic, self(session), id,
+                                  &session->reported.reporter);
     }
 
     if (deferred_work_begin(&session->deferred, message->work, session->now_ns))
@@ -359,12 +360,12 @@ static enum node_problem process_message(struct session *session,
 
     /* in real time, nothing else marks the end of the first reports */
     bool is_sent = kind == PROTOCOL_FORWARD || kind == PROTOCOL_REPLY;
-    if (is_sent && !session->config.is_virtual) mirror_start(&session->mirror);
-    if (is_sent || kind == PROTOCOL_IDLE) reporter_settle(&session->mirror.reporter);
+    if (is_sent && !session->config.is_virtual) reported_state_start(&session->reported);
+    if (is_sent || kind == PROTOCOL_IDLE) reporter_settle(&session->reported.reporter);
 
     if (kind == PROTOCOL_FORWARD || kind == PROTOCOL_LOOPBACK)
         traffic_meter_add_message(&session->traffic, message->to, message->text,
-                                  &session->mirror.reporter);
+                                  &session->reported.reporter);
 
     switch (kind) {
     case PROTOCOL_INIT_OK:
@@ -377,7 +378,7 @@ static enum node_problem process_message(struct session *session,
         return protocol_problem(PROBLEM_TOO_FAST, "its own queue is full");
     case PROTOCOL_REPLY: return match_reply(session, message);
     case PROTOCOL_STATE: process_report(session, &message->state); break;
-    case PROTOCOL_WITHDRAW: reporter_withdraw_log(&session->mirror.reporter); break;
+    case PROTOCOL_WITHDRAW: reporter_withdraw_log(&session->reported.reporter); break;
     case PROTOCOL_BEGIN: return begin_work(session, message);
     case PROTOCOL_WARNING: process_warning(session, message); break;
     case PROTOCOL_NOTE: process_note(session, message->note); break;
@@ -403,7 +404,7 @@ static enum node_problem process_line(struct session *session, const char *line,
 {
     struct protocol_message message;
     enum node_problem problem =
-        protocol_decode(self(session), session->config.peer.mirror.slots, line, length, &message);
+        protocol_decode(self(session), session->config.peer.reported.slots, line, length, &message);
 
     if (!session->is_ready && message.error_text != NULL) {
         const char *text = message.error_text[0] != '\0' ? message.error_text : "no text";
@@ -442,8 +443,8 @@ static char *encode_init(const struct session *session)
 {
     const struct session_config *config = &session->config;
     return protocol_init(&(struct protocol_init){ .self = self(session),
-                                                  .peers = config->peer.mirror.slots,
-                                                  .voters = config->peer.mirror.voters,
+                                                  .peers = config->peer.reported.slots,
+                                                  .voters = config->peer.reported.voters,
                                                   .directory = config->disk.directory,
                                                   .is_restart = config->peer.is_restart,
                                                   .now_ms = protocol_time(session),
@@ -492,7 +493,7 @@ static char *accept_packet(struct session *session, const struct packet *packet)
     }
     if (frame->kind == MESSAGE_NODE || message_is_raft(frame->kind)) return NULL;
 
-    traffic_meter_add_request(&session->traffic, &session->mirror.reporter);
+    traffic_meter_add_request(&session->traffic, &session->reported.reporter);
     session->requests += frame->kind == MESSAGE_CLIENT_REQUEST;
     char *line = session->is_ready ? encode_request(session, packet) : NULL;
     if (line == NULL) reject_request(session, frame);

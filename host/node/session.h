@@ -20,7 +20,7 @@
 #include "host/node/node_trial.h"
 #include "host/node/traffic_meter.h"
 #include "host/process/child.h"
-#include "host/report/mirror.h"
+#include "host/report/reported_state.h"
 #include "node/network/net.h"
 
 struct session_problem {
@@ -31,7 +31,7 @@ struct session_problem {
 };
 /* The node's place in a cluster. */
 struct session_peer {
-    struct mirror_config mirror;
+    struct reported_state_config reported;
     struct net net;
     bool is_restart; /* true if the node has run in this cluster before */
     /* Return true if the node is killed at this point. Can be NULL. */
@@ -65,7 +65,7 @@ struct session {
     struct session_config config;
     struct node_child *child;
     struct node_disk *disk;
-    struct mirror mirror;
+    struct reported_state reported;
     struct loopback loopback;
     struct traffic_meter traffic;
     struct deferred_work deferred;

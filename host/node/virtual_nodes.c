@@ -193,7 +193,7 @@ state_set virtual_nodes_members(const struct virtual_nodes *nodes)
 
 static void remember_members(struct virtual_nodes *nodes, const struct session *session)
 {
-    nodes->members |= reporter_members(&session->mirror.reporter);
+    nodes->members |= reporter_members(&session->reported.reporter);
     nodes->traits.members = (uint32_t)nodes->members;
 }
 
@@ -491,13 +491,13 @@ const struct session *virtual_nodes_session(const struct virtual_nodes *nodes, u
 
 struct peer_status virtual_nodes_status(const struct virtual_nodes *nodes, uint32_t id)
 {
-    return mirror_status(&nodes->node[id].session.mirror);
+    return reported_state_status(&nodes->node[id].session.reported);
 }
 
 err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer *peer,
                           uint64_t now_ns, uint64_t random)
 {
-    uint32_t id = peer->mirror.self;
+    uint32_t id = peer->reported.self;
     struct node *node = &nodes->node[id];
     struct session *session = &node->session;
     if (!is_reusable(nodes, node)) stop_node(node);
@@ -539,7 +539,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
     virtual_nodes_turn(nodes, id, now_ns, &(struct session_faults){ 0 });
     if (session->end == SESSION_DAMAGED) return ERR_CORRUPT;
 
-    mirror_start(&session->mirror);
+    reported_state_start(&session->reported);
     if (session->is_ready) nodes->traits = session->traits;
     remember_members(nodes, session);
     return ERR_OK;

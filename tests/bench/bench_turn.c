@@ -98,7 +98,7 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     if (err != ERR_OK) return err;
 
     struct session_peer config = {
-        .mirror = { .self = 1, .slots = 1, .voters = 1, .observer.on_event = ignore_event },
+        .reported = { .self = 1, .slots = 1, .voters = 1, .observer.on_event = ignore_event },
         .net.receive = receive_nothing
     };
     virtual_nodes_begin(nodes, true);

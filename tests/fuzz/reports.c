@@ -55,10 +55,10 @@ static void read_configuration(struct fuzz_input *input, uint32_t peers,
     report->configuration.term = number_near(input, report->term);
 }
 
-static void send_report(struct fuzz_input *input, struct mirror *mirror, uint32_t peers)
+static void send_report(struct fuzz_input *input, struct reported_state *reported, uint32_t peers)
 {
-    const struct node_state *now = &mirror->reporter.now;
-    const struct node_log *log = &mirror->reporter.log;
+    const struct node_state *now = &reported->reporter.now;
+    const struct node_log *log = &reported->reporter.log;
     struct term_run runs[ROWS_MAX];
     struct state_entry entries[ROWS_MAX];
     struct state_report report = { .members = input_short(input),
@@ -73,26 +73,27 @@ static void send_report(struct fuzz_input *input, struct mirror *mirror, uint32_
     read_log(input, log, &report);
     if (state_has(&report, STATE_VOTERS)) read_configuration(input, peers, &report);
 
-    mirror_apply_report(mirror, &report, PEER_NONE);
+    reported_state_apply_report(reported, &report, PEER_NONE);
     CHECK(log->base < log->first && log->first <= log->last + 1); /* NL3 */
-    struct peer_status status = mirror_status(mirror);
-    if (mirror->reporter.has_state) CHECK(log_last(&status.log).index == log->last);
+    struct peer_status status = reported_state_status(reported);
+    if (reported->reporter.has_state) CHECK(log_last(&status.log).index == log->last);
 }
 
-static void start(struct machine *machine, struct mirror *mirror, struct log_hashes *hashes)
+static void start(struct machine *machine, struct reported_state *reported,
+                  struct log_hashes *hashes)
 {
     machine->commit_seen = 0;
-    struct mirror_config config = { .self = machine->id,
-                                    .slots = machine->world->slots,
-                                    .voters = machine->world->slots,
-                                    .observer = machine_node_observer(machine) };
-    mirror_open(mirror, &config, hashes);
+    struct reported_state_config config = { .self = machine->id,
+                                            .slots = machine->world->slots,
+                                            .voters = machine->world->slots,
+                                            .observer = machine_node_observer(machine) };
+    reported_state_open(reported, &config, hashes);
 }
 
 void fuzz_reports(const uint8_t *bytes, size_t length)
 {
     static struct world world;
-    static struct mirror mirrors[PEERS_MAX + 1];
+    static struct reported_state reported[PEERS_MAX + 1];
     struct fuzz_input input = { bytes, length };
     uint32_t peers = input_byte(&input) % PEERS_MAX + 1;
     struct log_hashes *hashes = log_hashes_new();
@@ -100,19 +101,19 @@ void fuzz_reports(const uint8_t *bytes, size_t length)
     peer_config_from_settings(&preset_find("fast")->settings, peers, &config);
     world_open(&world, &config, 0, 0, 1);
     oracle_set_program(&world.oracle, PROGRAM_NODE);
-    for (uint32_t id = 1; id <= peers; id++) start(&world.machines[id], &mirrors[id], hashes);
+    for (uint32_t id = 1; id <= peers; id++) start(&world.machines[id], &reported[id], hashes);
 
     while (input.left > 0) {
         uint8_t choice = input_byte(&input);
         uint32_t id = choice % peers + 1;
         if (choice >= 232) {
-            mirror_close(&mirrors[id]);
-            start(&world.machines[id], &mirrors[id], hashes);
+            reported_state_close(&reported[id]);
+            start(&world.machines[id], &reported[id], hashes);
         }
-        send_report(&input, &mirrors[id], peers);
+        send_report(&input, &reported[id], peers);
     }
 
-    for (uint32_t id = 1; id <= peers; id++) mirror_close(&mirrors[id]);
+    for (uint32_t id = 1; id <= peers; id++) reported_state_close(&reported[id]);
     world_close(&world);
     log_hashes_free(hashes);
 }

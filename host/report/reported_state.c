@@ -1,0 +1,76 @@
+/* host/report/reported_state.c - passes each report of a node to its reporter and its observer. */
+#include "host/report/reported_state.h"
+
+static void process_event(void *context, const struct trace_event *event)
+{
+    struct reported_state *reported = context;
+    reported->has_stored |= event->kind == TRACE_STORED;
+    reported->has_committed |= event->kind == TRACE_COMMITTED;
+    reported->observer.on_event(reported->observer.context, event);
+}
+
+struct peer_status reported_state_status(const struct reported_state *reported)
+{
+    const struct reporter *reporter = &reported->reporter;
+    struct peer_status status = { .self = reporter->config.self,
+                                  .log.first_index = 1,
+                                  .configuration = reporter->now.configuration };
+    if (!reporter->has_state) return status;
+
+    const struct node_log *log = &reporter->log;
+    status.log = (struct log){ .runs = log->runs,
+                               .count = (uint32_t)log->run_count,
+                               .capacity = (uint32_t)log->run_count,
+                               .first_index = log->first,
+                               .last_index = log->last,
+                               .base_term = node_log_term(log, log->first - 1) };
+
+    const struct node_state *now = &reporter->now;
+    status.role = (enum role)now->role;
+    status.leader = now->leader;
+    status.term = now->term;
+    status.durable_index = now->durable;
+    status.commit_index = now->commit;
+    status.last_applied = now->applied;
+    status.state_hash = node_log_hash(log, now->applied);
+    return status;
+}
+
+void reported_state_open(struct reported_state *reported,
+                         const struct reported_state_config *config, struct log_hashes *hashes)
+{
+    *reported = (struct reported_state){ .observer = config->observer };
+    reporter_open(&reported->reporter,
+                  &(struct reporter_config){ .self = config->self,
+                                             .peers = config->slots,
+                                             .voters = config->voters,
+                                             .incarnation = config->incarnation,
+                                             .is_polled = config->is_polled,
+                                             .hashes = hashes,
+                                             .emit = process_event,
+                                             .context = reported });
+}
+
+void reported_state_close(struct reported_state *reported)
+{
+    reported_texts_clear(&reported->texts);
+    reporter_close(&reported->reporter);
+}
+
+void reported_state_start(struct reported_state *reported)
+{
+    reporter_start(&reported->reporter);
+}
+
+void reported_state_apply_report(struct reported_state *reported, const struct state_report *report,
+                                 uint32_t cause)
+{
+    reported->has_stored = reported->has_committed = false;
+    reported_texts_add(&reported->texts, report);
+    struct report_effect effect = reporter_process(&reported->reporter, report, cause);
+    if (!reported->reporter.has_state) return;
+
+    if (reported->observer.on_report != NULL)
+        reported->observer.on_report(reported->observer.context, reported, &effect);
+    reported_texts_clear(&reported->texts);
+}
