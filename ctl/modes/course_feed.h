@@ -1,5 +1,5 @@
 /* ctl/modes/course_feed.h - reads the standard error of one of the course's tests.
- * Between the test's prints, host/go/course/onlooker.go writes lines that begin with a null byte
+ * Between the test's prints, host/go/course/observer.go writes lines that begin with a null byte
  * and the word "ringside":
  *   time NS          the prints from here on are made at this time
  *   look NS          the next lines tell what has happened until then; prints are not the test's

@@ -28,26 +28,26 @@ const (
 	blamesNewPeer = "a restarted peer may be blamed for what its predecessor applies"
 	isUnwatched   = "the safety rules are not checked, and there is no recording"
 
-	onlooker     = "_testing.Onlooker."
+	observer     = "_testing.Observer."
 	makeFunction = `Make\(\[\]\*labrpc\.ClientEnd,int,\*(\w+\.)?Persister,chan [^,]*(,\.\.\.[^,]*)?\)`
 	saveFunction = `Persister\.Save\w*\(\[\]byte`
 )
 
 var hooks = []hook{
-	{``, `ClientEnd\.Call\(string,[^,]*,[^,]*\)`, "if _end := " + onlooker + "RehearsedEnd($0); _end != nil { return _end.Call($1, $2, $3) };" +
-		"defer " + onlooker + "Call($0, $1, $2)(&$result)", isUnwatched},
-	{``, makeFunction, "defer " + onlooker + "Make($1, $2, $3, $4)(&$result)", isUnwatched},
-	{``, saveFunction, "defer " + onlooker + "Saved($0)", isUnwatched},
-	{``, `Server\.dispatch\(.*reqMsg\)`, "defer " + onlooker + "Dispatch($0, $last)(&$result)", isUnwatched},
-	{``, `Network\.Connect\(`, onlooker + "Connect($0, $1, $2)", isUnwatched},
-	{``, `Network\.Enable\([^,]*,bool\)`, onlooker + "Enable($1, $2)", isUnwatched},
-	{``, `Network\.AddServer\(`, onlooker + "AddServer($0, $1, $2)", isUnwatched},
-	{``, `Network\.DeleteServer\(`, onlooker + "DeleteServer($0, $1)", isUnwatched},
-	{``, `Network\.Reliable\(bool\)`, onlooker + "Reliable($0, $1)", ""},
-	{``, `Network\.LongReordering\(bool\)`, onlooker + "LongReordering($0, $1)", ""},
-	{``, `\w+\.Snapshot\(int,\[\]byte\)`, onlooker + "Snapshot($1, $2)", ""},
+	{``, `ClientEnd\.Call\(string,[^,]*,[^,]*\)`, "if _end := " + observer + "RehearsedEnd($0); _end != nil { return _end.Call($1, $2, $3) };" +
+		"defer " + observer + "Call($0, $1, $2)(&$result)", isUnwatched},
+	{``, makeFunction, "defer " + observer + "Make($1, $2, $3, $4)(&$result)", isUnwatched},
+	{``, saveFunction, "defer " + observer + "Saved($0)", isUnwatched},
+	{``, `Server\.dispatch\(.*reqMsg\)`, "defer " + observer + "Dispatch($0, $last)(&$result)", isUnwatched},
+	{``, `Network\.Connect\(`, observer + "Connect($0, $1, $2)", isUnwatched},
+	{``, `Network\.Enable\([^,]*,bool\)`, observer + "Enable($1, $2)", isUnwatched},
+	{``, `Network\.AddServer\(`, observer + "AddServer($0, $1, $2)", isUnwatched},
+	{``, `Network\.DeleteServer\(`, observer + "DeleteServer($0, $1)", isUnwatched},
+	{``, `Network\.Reliable\(bool\)`, observer + "Reliable($0, $1)", ""},
+	{``, `Network\.LongReordering\(bool\)`, observer + "LongReordering($0, $1)", ""},
+	{``, `\w+\.Snapshot\(int,\[\]byte\)`, observer + "Snapshot($1, $2)", ""},
 	// Since 2026, an annotation is an RPC to the tester.
-	{``, `RPCClnt\.RPCMarshall\(`, "if " + onlooker + "IsRehearsing() { return $result }", ""},
+	{``, `RPCClnt\.RPCMarshall\(`, "if " + observer + "IsRehearsing() { return $result }", ""},
 
 	{``, `ClientEnd\.Call\(`, "defer _testing.BeginRPC()()", "RPCs take no time, and busy clients can stop the clock"},
 	{`type Persister struct`, saveFunction, "_testing.CountSave($1)", "tests with long logs can be slow"},
@@ -163,16 +163,16 @@ func describeFunction(f *ast.FuncDecl) (signature string, names map[string]strin
 	return signature + "(" + strings.Join(kinds, ",") + ")", names
 }
 
-// onlookerSource returns what the main package needs to follow the Rafts of a test.
-func (p *program) onlookerSource() (imports, statements string) {
+// observerSource returns what the main package needs to follow the Rafts of a test.
+func (p *program) observerSource() (imports, statements string) {
 	raft := p.checked[p.Raft]
 	if raft == nil { // a lab without Raft
 		return "", ""
 	} else if p.Unwatched != "" {
-		return "", fmt.Sprintf("testing.Onlooker.Notes = []string{%q};", p.Unwatched)
+		return "", fmt.Sprintf("testing.Observer.Notes = []string{%q};", p.Unwatched)
 	}
 
 	imports = fmt.Sprintf(`"ringside/course"; raft %q;`, p.Raft)
-	return imports, fmt.Sprintf("m.IsRaftLab = %v; own := course.TesterLab(testing.Onlooker, %s); m.Lab = &own;",
+	return imports, fmt.Sprintf("m.IsRaftLab = %v; own := course.TesterLab(testing.Observer, %s); m.Lab = &own;",
 		p.Raft == p.Top, makeExpression(raft))
 }

@@ -217,7 +217,7 @@ func main() {
 
 func testsMain(p *program) string {
 	imports, statements := p.daemonSource()
-	moreImports, moreStatements := p.onlookerSource()
+	moreImports, moreStatements := p.observerSource()
 	imports = moreImports + imports
 
 	scope := p.checked[p.top().Path].Scope()

@@ -22,7 +22,7 @@ func asCommand(text string) command {
 	return command(text)
 }
 
-// readCommand takes the command of an entry. The Onlooker replaces it.
+// readCommand takes the command of an entry. The Observer replaces it.
 var readCommand = func(value reflect.Value) command {
 	if value.Kind() != reflect.String {
 		return ""

@@ -48,10 +48,10 @@ var result struct {
 	Preemptions [][2]any `json:"preemptions"` // the place and the time, in a trial without a limit
 }
 
-// Onlooker gets the calls that build/hooks.go adds.
-var Onlooker = new(course.Onlooker)
+// Observer gets the calls that build/hooks.go adds.
+var Observer = new(course.Observer)
 
-// lastLook keeps a failed test from cleaning up until the Onlooker has seen the peers.
+// lastLook keeps a failed test from cleaning up until the Observer has seen the peers.
 var lastLook sched.WaitGroup
 
 func fail(place, message string) {
@@ -159,7 +159,7 @@ var partName = regexp.MustCompile(`\d([A-D])$`)
 
 // rehearse spares the parts of the Raft lab that follow the test's, because they may be half written.
 func (m *M) rehearse() {
-	Onlooker.IsRecording, Onlooker.Witnesses = request.KeepsFiles, request.Witnesses
+	Observer.IsRecording, Observer.Witnesses = request.KeepsFiles, request.Witnesses
 	if m.Lab == nil {
 		return
 	}
@@ -169,7 +169,7 @@ func (m *M) rehearse() {
 		part = match[1]
 	}
 	result.OnlyElects = part == "A"
-	Onlooker.Rehearse(*m.Lab, part)
+	Observer.Rehearse(*m.Lab, part)
 	saves, savedBytes = 0, 0
 }
 
@@ -212,24 +212,24 @@ func (m *M) isOver() bool {
 }
 
 func (m *M) runInstant() {
-	if Onlooker.Begin(now); request.Debug != nil && now >= *request.Debug {
+	if Observer.Begin(now); request.Debug != nil && now >= *request.Debug {
 		request.Debug = nil
-		Onlooker.AwaitDebugger()
+		Observer.AwaitDebugger()
 	}
 	if sched.Run(); !m.isOver() {
-		Onlooker.Look()
+		Observer.Look()
 	}
 }
 
-// finish lets the Onlooker see the peers of a failed test, and then lets the test clean up.
+// finish lets the Observer see the peers of a failed test, and then lets the test clean up.
 func (m *M) finish() {
 	if sched.Failure != nil {
 		fail("", sched.Failure.Error())
 	}
-	Onlooker.End(m.isDone)
+	Observer.End(m.isDone)
 	lastLook.Done()
 	sched.Run()
-	result.Notes = Onlooker.Notes
+	result.Notes = Observer.Notes
 }
 
 func (m *M) conclude() {

@@ -15,9 +15,9 @@ import (
 	"ringside/sched"
 )
 
-// An Onlooker gets the calls that the builder adds to the tester and to Raft (build/hooks.go). It ignores them
+// An Observer gets the calls that the builder adds to the tester and to Raft (build/hooks.go). It ignores them
 // unless Rehearse was called.
-type Onlooker struct {
+type Observer struct {
 	IsRecording bool  // it also writes the messages, and the time of the test's prints
 	Witnesses   []int // the peers, from 1, whose changes get notes
 	Notes       []string
@@ -51,7 +51,7 @@ type takenSnapshot struct {
 }
 
 // TesterLab takes the function Make, in a program that has the course's own labrpc and Persister.
-func TesterLab[E, P, M any, R raft](o *Onlooker, makeRaft func([]*E, int, *P, chan M) R) Lab {
+func TesterLab[E, P, M any, R raft](o *Observer, makeRaft func([]*E, int, *P, chan M) R) Lab {
 	return NewLab(func(own []*labrpc.ClientEnd, me int, saved persister, applied chan M) R {
 		ends := make([]*E, len(own))
 		for i := range ends {
@@ -63,7 +63,7 @@ func TesterLab[E, P, M any, R raft](o *Onlooker, makeRaft func([]*E, int, *P, ch
 }
 
 // Rehearse learns where Raft keeps its state, with the lab up to a part. Call sched.Reset afterwards.
-func (o *Onlooker) Rehearse(lab Lab, last string) {
+func (o *Observer) Rehearse(lab Lab, last string) {
 	o.beginLook()
 	lab.part, o.rehearsed = part(last), map[any]*labrpc.ClientEnd{}
 	o.lab, o.network = lab, newNetwork()
@@ -75,26 +75,26 @@ func (o *Onlooker) Rehearse(lab Lab, last string) {
 }
 
 // IsRehearsing returns true while Raft runs without the tester.
-func (o *Onlooker) IsRehearsing() bool { return o.rehearsed != nil }
+func (o *Observer) IsRehearsing() bool { return o.rehearsed != nil }
 
 // RehearsedEnd returns the end that takes the calls of another one, or nil.
-func (o *Onlooker) RehearsedEnd(end any) *labrpc.ClientEnd { return o.rehearsed[end] }
+func (o *Observer) RehearsedEnd(end any) *labrpc.ClientEnd { return o.rehearsed[end] }
 
 // giveUp ends the reports for this run.
-func (o *Onlooker) giveUp(reason string) {
+func (o *Observer) giveUp(reason string) {
 	o.isActive = false
 	o.Notes = append(o.Notes, "the safety rules and the recording do not cover the whole test, because "+reason)
 }
 
 // contain keeps a panic of Ringside, or of RingsideState, from failing the test.
-func (o *Onlooker) contain() {
+func (o *Observer) contain() {
 	if value := recover(); value != nil {
 		o.giveUp(fmt.Sprint("reading Raft's state has failed: ", value))
 	}
 }
 
 // judge turns what would end a node into a broken rule.
-func (o *Onlooker) judge(m *incarnation, check func()) {
+func (o *Observer) judge(m *incarnation, check func()) {
 	if sched.Failure != nil {
 		return
 	}
@@ -107,7 +107,7 @@ func (o *Onlooker) judge(m *incarnation, check func()) {
 // ---- Hooks in Raft ----
 
 // Make is called at the start of Make. The result takes a pointer to Make's result.
-func (o *Onlooker) Make(ends any, me int, saved any, applyCh any) func(result any) {
+func (o *Observer) Make(ends any, me int, saved any, applyCh any) func(result any) {
 	m := o.join(reflect.ValueOf(ends), me)
 	if m == nil {
 		return func(any) {}
@@ -130,7 +130,7 @@ func (o *Onlooker) Make(ends any, me int, saved any, applyCh any) func(result an
 }
 
 // join returns nil for a Raft that is not followed.
-func (o *Onlooker) join(ends reflect.Value, me int) *incarnation {
+func (o *Observer) join(ends reflect.Value, me int) *incarnation {
 	if !o.isActive || !o.adopt(ends, me) {
 		return nil
 	}
@@ -156,7 +156,7 @@ func hasNumber(list []int, wanted int) bool {
 }
 
 // welcome runs when Make returns, before the peer gets an RPC.
-func (o *Onlooker) welcome(m *incarnation) {
+func (o *Observer) welcome(m *incarnation) {
 	if m.heldVote && !m.isVoteInField() {
 		m.peer.vote = fact{}
 	}
@@ -167,7 +167,7 @@ func (o *Onlooker) welcome(m *incarnation) {
 	sched.Watch.Send = o.onSend
 }
 
-func (o *Onlooker) kill(m *incarnation) {
+func (o *Observer) kill(m *incarnation) {
 	if !m.isAlive {
 		return
 	}
@@ -178,11 +178,11 @@ func (o *Onlooker) kill(m *incarnation) {
 }
 
 // living returns the peers whose Make has returned.
-func (o *Onlooker) living() []*incarnation {
+func (o *Observer) living() []*incarnation {
 	return filter(o.peers, func(m *incarnation) bool { return o.isActive && m != nil && m.isAlive && m.peer.raft != nil })
 }
 
-func (o *Onlooker) onWrite() {
+func (o *Observer) onWrite() {
 	for _, m := range o.living() {
 		if m.IsTrial() && sched.IsInUserCode() {
 			m.peer.witness.look()
@@ -191,7 +191,7 @@ func (o *Onlooker) onWrite() {
 }
 
 // onSend sees an ApplyMsg before it is delivered. So it cannot judge their order, which the tester does.
-func (o *Onlooker) onSend(channel uintptr, value any) {
+func (o *Observer) onSend(channel uintptr, value any) {
 	for _, m := range o.peers {
 		if m == nil || m.applyCh != channel {
 			continue
@@ -206,7 +206,7 @@ func (o *Onlooker) onSend(channel uintptr, value any) {
 }
 
 // Saved is called after each method that changes a Persister.
-func (o *Onlooker) Saved(saved any) {
+func (o *Observer) Saved(saved any) {
 	defer o.contain()
 	for _, m := range o.peers {
 		if o.isActive && m != nil && any(m.peer.persister) == saved {
@@ -217,7 +217,7 @@ func (o *Onlooker) Saved(saved any) {
 }
 
 // Snapshot is called before Raft gets a snapshot, whose format is unknown. So it notes the last entry now.
-func (o *Onlooker) Snapshot(index int, data []byte) {
+func (o *Observer) Snapshot(index int, data []byte) {
 	defer o.contain()
 	for _, m := range o.living() {
 		c, isApplied := m.peer.commands[index]
@@ -236,7 +236,7 @@ func (o *Onlooker) Snapshot(index int, data []byte) {
 // ---- Looks ----
 
 // Begin is called before the goroutines run at a new time.
-func (o *Onlooker) Begin(now time.Duration) {
+func (o *Observer) Begin(now time.Duration) {
 	if o.now = now; o.IsRecording {
 		o.write("time %d", now)
 		o.Flush()
@@ -244,7 +244,7 @@ func (o *Onlooker) Begin(now time.Duration) {
 }
 
 // Look is called when all goroutines are blocked. It waits for the end of a holdup, which may interrupt a change.
-func (o *Onlooker) Look() {
+func (o *Observer) Look() {
 	defer o.contain()
 	if !o.isActive || sched.IsHeldUp() {
 		return
@@ -266,7 +266,7 @@ func (o *Onlooker) Look() {
 }
 
 // End writes what is left. After a panic in the code under test, no state is read.
-func (o *Onlooker) End(hasCleanedUp bool) {
+func (o *Observer) End(hasCleanedUp bool) {
 	if failure := sched.Failure; o.isActive && !hasCleanedUp && (failure == nil || sched.HasHarnessPanicked) {
 		sched.Failure = nil
 		new(sched.Group).Go(sched.Settle)
@@ -282,19 +282,19 @@ func (o *Onlooker) End(hasCleanedUp bool) {
 	o.Flush()
 }
 
-func (o *Onlooker) beginLook() {
+func (o *Observer) beginLook() {
 	if o.write("look %d", o.now); o.IsRecording {
 		o.Flush()
 	}
 }
 
-func (o *Onlooker) writePending() {
+func (o *Observer) writePending() {
 	for ; len(o.pending) > 0; o.pending = o.pending[1:] {
 		o.pending[0]()
 	}
 }
 
-func (o *Onlooker) report(m *incarnation) {
+func (o *Observer) report(m *incarnation) {
 	if !o.isActive || !m.isAlive || m.peer.raft == nil || sched.Failure != nil {
 		return
 	}
@@ -310,7 +310,7 @@ func (o *Onlooker) report(m *incarnation) {
 }
 
 // findBase recognizes the persisted snapshot. Of several equal ones, it takes the one at which the log begins.
-func (o *Onlooker) findBase(m *incarnation) {
+func (o *Observer) findBase(m *incarnation) {
 	p := m.peer
 	if !m.reporter.hasNewSave && m.reporter.role != "" || len(p.guesses.log) == 0 {
 		return
@@ -347,7 +347,7 @@ func (o *Onlooker) findBase(m *incarnation) {
 // The lines share standard error with the test's prints, which keeps both in order.
 var stderr = os.Stderr
 
-func (o *Onlooker) write(format string, values ...any) {
+func (o *Observer) write(format string, values ...any) {
 	const bytesMax = 32 << 10
 	if o.unwritten = fmt.Appendf(o.unwritten, "\x00ringside "+format+"\n", values...); len(o.unwritten) > bytesMax {
 		o.Flush()
@@ -355,13 +355,13 @@ func (o *Onlooker) write(format string, values ...any) {
 }
 
 // Flush passes the lines to Ringside.
-func (o *Onlooker) Flush() {
+func (o *Observer) Flush() {
 	stderr.Write(o.unwritten)
 	o.unwritten = o.unwritten[:0]
 }
 
 // AwaitDebugger returns when Ringside has attached one.
-func (o *Onlooker) AwaitDebugger() {
+func (o *Observer) AwaitDebugger() {
 	o.write("stop")
 	o.Flush()
 	os.Stdin.Read(make([]byte, 1))
@@ -369,11 +369,11 @@ func (o *Onlooker) AwaitDebugger() {
 
 // A lineWriter takes whole lines of the node protocol.
 type lineWriter struct {
-	onlooker *Onlooker
+	observer *Observer
 	peer     int
 }
 
 func (w lineWriter) Write(line []byte) (int, error) {
-	w.onlooker.write("node %d %s", w.peer, bytes.TrimSpace(line))
+	w.observer.write("node %d %s", w.peer, bytes.TrimSpace(line))
 	return len(line), nil
 }

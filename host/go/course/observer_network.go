@@ -1,6 +1,6 @@
 package course
 
-// This file follows the tester's network (package labrpc) for the Onlooker: RPCs, cuts and crashes.
+// This file follows the tester's network (package labrpc) for the Observer: RPCs, cuts and crashes.
 
 import (
 	"fmt"
@@ -57,7 +57,7 @@ func (n *network) wireOf(end reflect.Value) *wire {
 }
 
 // adopt returns true if the ends lead to the peers of the first cluster.
-func (o *Onlooker) adopt(ends reflect.Value, me int) bool {
+func (o *Observer) adopt(ends reflect.Value, me int) bool {
 	const peersMax = 16
 	var names []string
 	for i := 0; i < ends.Len() && !ends.Index(i).IsNil() && o.wireOf(ends.Index(i)) != nil; i++ {
@@ -93,7 +93,7 @@ func (n *network) attach(m *incarnation, ends reflect.Value) {
 }
 
 // peerAt returns the living peer that has this name, or nil.
-func (o *Onlooker) peerAt(network, server any) *incarnation {
+func (o *Observer) peerAt(network, server any) *incarnation {
 	for _, m := range o.peers {
 		if o.isActive && m != nil && m.isAlive && network == o.own && m.server == fmt.Sprint(server) {
 			return m
@@ -104,34 +104,34 @@ func (o *Onlooker) peerAt(network, server any) *incarnation {
 
 // ---- Hooks in the methods of labrpc.Network with the same names ----
 
-func (o *Onlooker) Connect(network, end, server any) {
+func (o *Observer) Connect(network, end, server any) {
 	if o.isActive {
 		o.wires[fmt.Sprint(end)] = &wire{network: network, server: fmt.Sprint(server)}
 	}
 }
 
-func (o *Onlooker) Enable(end any, isEnabled bool) {
+func (o *Observer) Enable(end any, isEnabled bool) {
 	if w := o.wires[fmt.Sprint(end)]; w != nil {
 		w.isEnabled, o.hasChanged = isEnabled, true
 	}
 }
 
-func (o *Onlooker) AddServer(network, name, server any) {
+func (o *Observer) AddServer(network, name, server any) {
 	if m := o.peerAt(network, name); m != nil {
 		o.servers[server] = m
 	}
 }
 
-func (o *Onlooker) DeleteServer(network, name any) {
+func (o *Observer) DeleteServer(network, name any) {
 	if m := o.peerAt(network, name); m != nil {
 		o.kill(m)
 	}
 }
 
-func (o *Onlooker) Reliable(network any, yes bool)       { o.mannerOf(network).isUnreliable = !yes }
-func (o *Onlooker) LongReordering(network any, yes bool) { o.mannerOf(network).reorders = yes }
+func (o *Observer) Reliable(network any, yes bool)       { o.mannerOf(network).isUnreliable = !yes }
+func (o *Observer) LongReordering(network any, yes bool) { o.mannerOf(network).reorders = yes }
 
-func (o *Onlooker) mannerOf(network any) *manner {
+func (o *Observer) mannerOf(network any) *manner {
 	if !o.isActive {
 		return new(manner)
 	}
@@ -144,19 +144,19 @@ func (o *Onlooker) mannerOf(network any) *manner {
 // ---- Faults ----
 
 // add puts a line behind the faults that precede it.
-func (o *Onlooker) add(write func()) {
+func (o *Observer) add(write func()) {
 	o.noteLinks()
 	o.pending = append(o.pending, write)
 }
 
 // command writes a fault in the language of plans.
-func (o *Onlooker) command(verb string, arguments ...string) {
+func (o *Observer) command(verb string, arguments ...string) {
 	line := strings.TrimSpace(verb + " " + strings.Join(arguments, " "))
 	o.pending = append(o.pending, func() { o.write("do %s", line) })
 }
 
 // groups divides the living peers by whether they reach each other.
-func (o *Onlooker) groups() (groups [][]int) {
+func (o *Observer) groups() (groups [][]int) {
 next:
 	for me, m := range o.peers {
 		if m == nil || !m.isAlive {
@@ -181,7 +181,7 @@ func peerList(peers []int) (words []string) {
 }
 
 // noteLinks sums up the tester's calls, each of which changes only one end.
-func (o *Onlooker) noteLinks() {
+func (o *Observer) noteLinks() {
 	if !o.IsRecording || !o.hasChanged || o.peers == nil {
 		return
 	}
@@ -215,7 +215,7 @@ func (o *Onlooker) noteLinks() {
 	o.partition = partition
 }
 
-func (o *Onlooker) setIsolated(verb string, peers []int, isIsolated bool) {
+func (o *Observer) setIsolated(verb string, peers []int, isIsolated bool) {
 	changed := filter(peers, func(me int) bool { return o.isolated[me] != isIsolated })
 	for _, me := range changed {
 		o.isolated[me] = isIsolated
@@ -225,7 +225,7 @@ func (o *Onlooker) setIsolated(verb string, peers []int, isIsolated bool) {
 	}
 }
 
-func (o *Onlooker) noteLoss() {
+func (o *Observer) noteLoss() {
 	loss := "off"
 	if m := o.mannerOf(o.own); m.isUnreliable && m.reorders {
 		loss = "long"
@@ -244,7 +244,7 @@ func (o *Onlooker) noteLoss() {
 func methodOf(name string) string { return name[strings.LastIndex(name, ".")+1:] }
 
 // send returns the number of a message. Its sender's report precedes it, as with a node.
-func (o *Onlooker) send(m *incarnation, to int, b body) int {
+func (o *Observer) send(m *incarnation, to int, b body) int {
 	m.send(nodeName(to), b)
 	m.isBusy = true
 	o.add(func() {
@@ -260,14 +260,14 @@ func (o *Onlooker) send(m *incarnation, to int, b body) int {
 }
 
 // end says what has become of a message.
-func (o *Onlooker) end(message int, fate string) {
+func (o *Observer) end(message int, fate string) {
 	if o.IsRecording {
 		o.add(func() { o.write("end %d %s", message, fate) })
 	}
 }
 
 // obstacle returns why no message gets from one end of a wire to the other, or "".
-func (o *Onlooker) obstacle(w *wire) string {
+func (o *Observer) obstacle(w *wire) string {
 	if to := o.peers[w.to]; to == nil || !to.isAlive || !w.from.isAlive {
 		return "dead"
 	} else if !w.isEnabled {
@@ -277,7 +277,7 @@ func (o *Onlooker) obstacle(w *wire) string {
 }
 
 // Call is called at the start of ClientEnd.Call. The result takes a pointer to its result.
-func (o *Onlooker) Call(end any, method string, args any) (finish func(isAnswered *bool)) {
+func (o *Observer) Call(end any, method string, args any) (finish func(isAnswered *bool)) {
 	finish = func(*bool) {}
 	w := o.ends[end]
 	if w == nil || !o.isActive || !w.from.isAlive {
@@ -312,7 +312,7 @@ func (o *Onlooker) Call(end any, method string, args any) (finish func(isAnswere
 	}
 }
 
-func (o *Onlooker) finishCall(w *wire, c *followedCall, isAnswered bool) {
+func (o *Observer) finishCall(w *wire, c *followedCall, isAnswered bool) {
 	fate := o.obstacle(w)
 	if isAnswered && w.from.isAlive {
 		fate = "received"
@@ -328,7 +328,7 @@ func (o *Onlooker) finishCall(w *wire, c *followedCall, isAnswered bool) {
 }
 
 // endRequest does nothing if the request has ended already, or if its fate is "".
-func (o *Onlooker) endRequest(w *wire, c *followedCall, fate string) {
+func (o *Observer) endRequest(w *wire, c *followedCall, fate string) {
 	if fate != "" && w.take(func(other *followedCall) bool { return other == c }) != nil {
 		o.end(c.request, fate)
 	}
@@ -346,7 +346,7 @@ func (w *wire) take(fits func(*followedCall) bool) *followedCall {
 }
 
 // Dispatch is called at the start of Server.dispatch, with labrpc's reqMsg. The result takes a pointer to its replyMsg.
-func (o *Onlooker) Dispatch(server, message any) (finish func(result any)) {
+func (o *Observer) Dispatch(server, message any) (finish func(result any)) {
 	finish = func(any) {}
 	m := o.servers[server]
 	if m == nil || !o.isActive || !m.isAlive || m.peer.raft == nil {
@@ -377,7 +377,7 @@ func (o *Onlooker) Dispatch(server, message any) (finish func(result any)) {
 }
 
 // receive finds the call of a request by its contents, because the tester of 2026 passes it through sockets.
-func (o *Onlooker) receive(w *wire, request rpc) *followedCall {
+func (o *Observer) receive(w *wire, request rpc) *followedCall {
 	if o.IsRecording {
 		summary := fmt.Sprint(request.requestBody(0))
 		if c := w.take(func(c *followedCall) bool { return c.summary == summary }); c != nil {
