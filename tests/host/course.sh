@@ -186,7 +186,7 @@ dialects() {
 calm_plan() { printf 'cluster 3\nput a 1\nexpect leader within 15s\nexpect logs equal within 10s\n' >plan; }
 flaw() { variant -f "$root/tests/course/flaws/$1.sed"; }
 
-# Each flaw ends or misleads the rehearsal, but not this plan.
+# Each flaw ends or misleads the calibration, but not this plan.
 flaws() {
     calm_plan
     for script in "$root"/tests/course/flaws/*.sed; do
@@ -265,13 +265,13 @@ slow_service() {
     passes sim --part C --seeds 1..3 plan
 }
 
-failed_rehearsal() {
+failed_calibration() {
     calm_plan
     flaw panics-in-snapshot
     passes sim plan
-    says 'warning: .*rehearsal.*panic at raft.go:[0-9]*: not written yet'
+    says 'warning: .*calibration.*panic at raft.go:[0-9]*: not written yet'
 
-    # Gob meets each type only after the rehearsal, and so does labgob's cache.
+    # Gob meets each type only after the calibration, and so does labgob's cache.
     variant 's/^func (rf \*Raft) startElection.*/& if len(rf.peers) == 3 { return }/'
     sed -i -e 's/"io"/&; "sync"/; s/return gob.NewEncoder/for ; looks < 9; looks++ { lock.Lock(); lock.Unlock() }; &/' \
         -e '$a var looks, lock = 0, sync.Mutex{}' lab/labgob/labgob.go
@@ -315,7 +315,7 @@ no_declarations() {
     never_says half_commits
 }
 
-# Followers learn of commits only from snapshots, and then drop their whole log. The rehearsal has fewer peers.
+# Followers learn of commits only from snapshots, and then drop their whole log. The calibration has fewer peers.
 matching_snapshot() {
     variant -e 's/if args.LeaderCommit < reply.Index/if len(rf.peers) == 7 { return }; &/' \
         -e 's/prev < rf.First {/prev < rf.First || len(rf.peers) == 7 \&\& rf.First > 0 \&\& prev > rf.First {/' \
@@ -387,7 +387,7 @@ stale_term() {
 }
 
 second_vote() {
-    # only with seven peers, so that the rehearsal sees a correct Raft
+    # only with seven peers, so that the calibration sees a correct Raft
     variant 's/^\trf.Term++$/if len(rf.peers) != 7 || rf.VotedFor == -1 || rf.VotedFor == rf.me { rf.Term++ }/'
     printf 'cluster 7 preset fast\nput a 1\nkill leader\nput a 2\n' >plan
     fails sim --no-blame plan
@@ -451,6 +451,6 @@ races() {
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail allocated_log \
-    hidden_vote slow_service failed_rehearsal held_locks dated_votes no_declarations matching_snapshot small_letters \
+    hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

@@ -84,14 +84,14 @@ $a func (p *persistent) get() *persistent { return p }'
     variant "$behind_interface"
     passes plan
 
-    # After the rehearsal, the interface gets another type.
+    # After the calibration, the interface gets another type.
     variant -e "$behind_interface" \
         -e 's/^func (rf \*Raft) persist.*/& if rf.last() > 70 { rf.state = struct{ *persistent }{rf.state.get()} }/'
     passes plan
     expect '^unchecked: .*log-matching'
     expect 'stopped fitting'
 
-    # After the rehearsal, First no longer is the first index.
+    # After the calibration, First no longer is the first index.
     variant 's/rf.First, rf.snapshot = index,/rf.Low, rf.High, rf.snapshot = index%64, index\/64,/
 s/rf\.First/(rf.Low + 64*rf.High)/g; s/First int/Low, High int/'
     passes plan

@@ -281,7 +281,7 @@ recording() {
     for text in 'tester: isolate [123]$' 'tester: heal cuts' 'tester: kill 2 (me 1)' 'peer 2 (me 1) starts in term' \
         'FAIL: .*on purpose'; do says "^ *[0-9.]*  -- $text"; done
     awk 'NR > 1 { print $1 }' out | sort -c -n || fail 'the time goes back'
-    [ "$(grep -c 'leads$' out)" = "$(grep -c 'becomes leader' out)" ] || fail 'the rehearsal has printed'
+    [ "$(grep -c 'leads$' out)" = "$(grep -c 'becomes leader' out)" ] || fail 'the calibration has printed'
 
     exits 0 ringside play a.rec --dump events
     for text in 'TEST FAILED' 'peer 1 is me 0'; do says "$text"; done

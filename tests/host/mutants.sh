@@ -62,7 +62,7 @@ snapshots_are_read_or_named() {
 stalls_name_the_broken_step() {
     "$root/tests/mutants/stalls.py" "$root/build/release/ringside" raft.py
 
-    # in these labs, a rehearsal sees no successful reply or no applied entry
+    # in these labs, a calibration sees no successful reply or no applied entry
     "$root/tests/mutants/stalls.py" "$root/build/release/ringside" 'args.PrevLogIndex > rf.last() => true' \
         'go rf.apply(applyCh) => deleted'
 }

@@ -34,7 +34,7 @@ const (
 )
 
 var hooks = []hook{
-	{``, `ClientEnd\.Call\(string,[^,]*,[^,]*\)`, "if _end := " + observer + "RehearsedEnd($0); _end != nil { return _end.Call($1, $2, $3) };" +
+	{``, `ClientEnd\.Call\(string,[^,]*,[^,]*\)`, "if _end := " + observer + "CalibrationEnd($0); _end != nil { return _end.Call($1, $2, $3) };" +
 		"defer " + observer + "Call($0, $1, $2)(&$result)", isUnwatched},
 	{``, makeFunction, "defer " + observer + "Make($1, $2, $3, $4)(&$result)", isUnwatched},
 	{``, saveFunction, "defer " + observer + "Saved($0)", isUnwatched},
@@ -47,7 +47,7 @@ var hooks = []hook{
 	{``, `Network\.LongReordering\(bool\)`, observer + "LongReordering($0, $1)", ""},
 	{``, `\w+\.Snapshot\(int,\[\]byte\)`, observer + "Snapshot($1, $2)", ""},
 	// Since 2026, an annotation is an RPC to the tester.
-	{``, `RPCClnt\.RPCMarshall\(`, "if " + observer + "IsRehearsing() { return $result }", ""},
+	{``, `RPCClnt\.RPCMarshall\(`, "if " + observer + "IsCalibrating() { return $result }", ""},
 
 	{``, `ClientEnd\.Call\(`, "defer _testing.BeginRPC()()", "RPCs take no time, and busy clients can stop the clock"},
 	{`type Persister struct`, saveFunction, "_testing.CountSave($1)", "tests with long logs can be slow"},

@@ -1,7 +1,7 @@
 package course
 
 // This file learns what the student's RPCs mean. It compares their fields with what GetState, Start and ApplyMsg
-// have shown in a rehearsal. Raft may have bugs, so the field that agrees most often wins. If behavior leaves a
+// have shown in a calibration. Raft may have bugs, so the field that agrees most often wins. If behavior leaves a
 // question open, the name from Figure 2 decides.
 
 import (
@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// dialect is set once, by rehearse.
+// dialect is set once, by calibrate.
 var dialect struct {
 	methods     map[string]usage
 	hidesLeader bool // no RPC tells a follower who leads
@@ -93,7 +93,7 @@ func kindByName(method string) rpcKind {
 
 // ---- Evidence ----
 
-// An exchange is an RPC of the rehearsal, with the state of its sender.
+// An exchange is an RPC of the calibration, with the state of its sender.
 type exchange struct {
 	from, to       int
 	request, reply rpc // the reply has no data if the request was lost
@@ -113,15 +113,15 @@ type reign struct {
 	applied int // the last index that the leader has applied
 }
 
-func (r *rehearsal) isCampaign(e *exchange) bool {
-	won := r.reigns[e.term]
+func (c *calibration) isCampaign(e *exchange) bool {
+	won := c.reigns[e.term]
 	return won != nil && won.leader == e.from && e.mayWin && !e.isLeader
 }
 
 // carried returns the first index and the number of the entries in a request.
-func (r *rehearsal) carried(e *exchange) (first, count int) {
-	for c, at := range r.started {
-		if at.index == 0 || !bytes.Contains(e.request.data, []byte(c)) {
+func (c *calibration) carried(e *exchange) (first, count int) {
+	for proposal, at := range c.started {
+		if at.index == 0 || !bytes.Contains(e.request.data, []byte(proposal)) {
 			continue
 		}
 		if count++; count == 1 || at.index < first {
@@ -132,9 +132,9 @@ func (r *rehearsal) carried(e *exchange) (first, count int) {
 }
 
 // termAt returns the term of an entry in the log of a later term's leader.
-func (r *rehearsal) termAt(index, later int) int {
+func (c *calibration) termAt(index, later int) int {
 	for term := later; term > 0; term-- {
-		if won := r.reigns[term]; won != nil && won.first != 0 && won.first <= index {
+		if won := c.reigns[term]; won != nil && won.first != 0 && won.first <= index {
 			return term
 		}
 	}
@@ -158,7 +158,7 @@ type sample struct {
 
 // A lesson is the study of one method.
 type lesson struct {
-	*rehearsal
+	*calibration
 	usage
 	all, campaigns, orders []*exchange // orders are sent by a leader
 	samples                map[member][]sample
@@ -171,24 +171,24 @@ func (l *lesson) expect(m member, message rpc, value int) {
 // ---- Conclusions ----
 
 // learnDialect needs the cluster for more experiments.
-func (r *rehearsal) learnDialect() {
+func (c *calibration) learnDialect() {
 	methods, hasAppends := map[string]usage{}, false
-	for _, first := range r.exchanges {
+	for _, first := range c.exchanges {
 		name := first.request.method
 		if _, isKnown := methods[name]; !isKnown {
-			methods[name] = r.study(name)
+			methods[name] = c.study(name)
 			hasAppends = hasAppends || methods[name].kind == appendRPC
 		}
 	}
 
-	mayBeSilentLeader := len(r.reigns) > 0 && !r.isComplete
+	mayBeSilentLeader := len(c.reigns) > 0 && !c.isComplete
 	dialect.methods, dialect.hidesLeader = methods, !hasAppends && !mayBeSilentLeader
 }
 
-func (r *rehearsal) study(method string) usage {
-	l := lesson{rehearsal: r, usage: usage{locations: map[member]location{}}, samples: map[member][]sample{}}
-	l.all = withoutRetries(filter(r.exchanges, func(e *exchange) bool { return e.request.method == method }))
-	l.campaigns = filter(l.all, r.isCampaign)
+func (c *calibration) study(method string) usage {
+	l := lesson{calibration: c, usage: usage{locations: map[member]location{}}, samples: map[member][]sample{}}
+	l.all = withoutRetries(filter(c.exchanges, func(e *exchange) bool { return e.request.method == method }))
+	l.campaigns = filter(l.all, c.isCampaign)
 	l.orders = filter(l.all, func(e *exchange) bool { return e.isLeader })
 
 	l.kind = l.findKind(method)
@@ -459,7 +459,7 @@ func hasResults(kind rpcKind) bool {
 
 // dialectWarnings names the checks that lack an RPC.
 func dialectWarnings(p part) (warnings []string) {
-	const prefix = "not checked, because a rehearsal could not interpret the RPCs: "
+	const prefix = "not checked, because a calibration could not interpret the RPCs: "
 	if dialect.hidesLeader {
 		warnings = append(warnings, prefix+"whom a peer follows, and whether only leaders send entries")
 	}

@@ -1,62 +1,62 @@
 package course
 
-// This file compares the guesses with what a rehearsal shows, after each of its steps.
+// This file compares the guesses with what a calibration shows, after each of its steps.
 
 import (
 	"bytes"
 	"reflect"
 )
 
-func (r *rehearsal) check() {
+func (c *calibration) check() {
 	leader := fact{Peer: nobody}
-	for _, p := range r.peers {
+	for _, p := range c.peers {
 		term, isLeader, isKnown := p.getState()
-		r.label(p, isKnown)
+		c.label(p, isKnown)
 		if isKnown {
-			r.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
-			r.guesses.roles = filter(r.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
+			c.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
+			c.guesses.roles = filter(c.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
 		}
-		if isLeader && p.me != r.isolated && term > leader.Term {
+		if isLeader && p.me != c.isolated && term > leader.Term {
 			leader = fact{term, p.me}
 		}
 		if p.hasUsurped {
-			r.guesses.onlyLeadersAppend = false
+			c.guesses.onlyLeadersAppend = false
 		}
 		if p.raft != nil {
-			r.checkVote(p)
-			r.checkLog(p)
-			r.checkCommit(p)
-			r.guesses.hasSaved = r.guesses.hasSaved || len(p.persister.ReadRaftState()) > 0
-			r.guesses.showsCommands = r.guesses.showsCommands || r.showsCommands(p.persister.ReadRaftState())
+			c.checkVote(p)
+			c.checkLog(p)
+			c.checkCommit(p)
+			c.guesses.hasSaved = c.guesses.hasSaved || len(p.persister.ReadRaftState()) > 0
+			c.guesses.showsCommands = c.guesses.showsCommands || c.showsCommands(p.persister.ReadRaftState())
 		}
 	}
 
-	if r.leader = leader.Peer; r.hasLeader() {
+	if c.leader = leader.Peer; c.hasLeader() {
 		votes := 0
-		for voter := range r.peers {
-			if vote, found := r.votes[fact{leader.Term, voter}]; found && vote == leader.Peer {
+		for voter := range c.peers {
+			if vote, found := c.votes[fact{leader.Term, voter}]; found && vote == leader.Peer {
 				votes++
 			}
 		}
-		r.lacksVotes = r.lacksVotes || votes <= len(r.peers)/2
+		c.lacksVotes = c.lacksVotes || votes <= len(c.peers)/2
 	}
 }
 
 // checkLateAnswer runs as soon as GetState has got the lock. Some Rafts hold it whenever all goroutines are blocked.
-func (r *rehearsal) checkLateAnswer(p *peer) {
-	r.answered[p], r.isActive = true, true
-	if fitting := r.guesses.term.fitting(p.raft, func(guess int) bool { return guess == p.answer.term }); fitting != nil {
-		r.guesses.term = fitting
+func (c *calibration) checkLateAnswer(p *peer) {
+	c.answered[p], c.isActive = true, true
+	if fitting := c.guesses.term.fitting(p.raft, func(guess int) bool { return guess == p.answer.term }); fitting != nil {
+		c.guesses.term = fitting
 	}
 }
 
 // label adds the result of GetState to the requests that a peer has sent before, and to its reign.
-func (r *rehearsal) label(p *peer, isCurrent bool) {
-	term, isLeader, isKnown := p.answer.term, p.answer.isLeader, isCurrent || r.answered[p]
-	delete(r.answered, p)
+func (c *calibration) label(p *peer, isCurrent bool) {
+	term, isLeader, isKnown := p.answer.term, p.answer.isLeader, isCurrent || c.answered[p]
+	delete(c.answered, p)
 
-	mayWin := r.reigns[term] == nil
-	for _, e := range r.unlabeled {
+	mayWin := c.reigns[term] == nil
+	for _, e := range c.unlabeled {
 		switch {
 		case e.from != p.me:
 		case isCurrent || isKnown && e.isLate:
@@ -66,25 +66,25 @@ func (r *rehearsal) label(p *peer, isCurrent bool) {
 			e.isLate = true
 		}
 	}
-	r.unlabeled = filter(r.unlabeled, func(e *exchange) bool { return e.term == nobody })
+	c.unlabeled = filter(c.unlabeled, func(e *exchange) bool { return e.term == nobody })
 
 	if !isKnown || !isLeader {
 		return
 	}
 	if mayWin {
-		r.reigns[term] = &reign{leader: p.me}
+		c.reigns[term] = &reign{leader: p.me}
 	}
-	if r.reigns[term].applied = p.applied; term > r.term {
-		r.term, r.winner = term, p.me
+	if c.reigns[term].applied = p.applied; term > c.term {
+		c.term, c.winner = term, p.me
 	}
 }
 
 // showsCommands recognizes plain gob. Other formats may escape some commands, and compression spares the first.
-func (r *rehearsal) showsCommands(state []byte) bool {
+func (c *calibration) showsCommands(state []byte) bool {
 	const gobString, enough = "\x06string", 4
 	count := 0
-	for c := range r.started {
-		if bytes.Contains(state, []byte(c)) {
+	for proposal := range c.started {
+		if bytes.Contains(state, []byte(proposal)) {
 			count++
 		}
 	}
@@ -92,36 +92,36 @@ func (r *rehearsal) showsCommands(state []byte) bool {
 }
 
 // checkVote looks at each vote once, because some solutions overwrite it when they hear from the leader.
-func (r *rehearsal) checkVote(p *peer) {
+func (c *calibration) checkVote(p *peer) {
 	voter := fact{p.vote.Term, p.me}
-	if _, isChecked := r.votes[voter]; isChecked || p.vote.Term == 0 {
+	if _, isChecked := c.votes[voter]; isChecked || p.vote.Term == 0 {
 		return
 	}
-	r.votes[voter], r.hasGrants = p.vote.Peer, r.hasGrants || p.vote.Peer != p.me
+	c.votes[voter], c.hasGrants = p.vote.Peer, c.hasGrants || p.vote.Peer != p.me
 
 	switch term, _, isKnown := p.getState(); {
 	case !isKnown || term == p.vote.Term:
-		r.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
+		c.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
 	case term < p.vote.Term: // a pre-vote that looks like a vote
-		r.guesses.showsVotes = false
+		c.guesses.showsVotes = false
 	}
 }
 
 // checkLog relies on what Raft has just applied. A bug can change these entries later, or make Start miscount.
-func (r *rehearsal) checkLog(p *peer) {
+func (c *calibration) checkLog(p *peer) {
 	base := p.snapshotIndex()
-	r.guesses.log.keep(p.raft, func(guess raftLog) bool {
+	c.guesses.log.keep(p.raft, func(guess raftLog) bool {
 		log := guess.after(base)
-		hasGap := log.first > larger(base, p.applied)+1 && !r.hasRestarted // Raft may have lost its snapshot
-		return !hasGap && (log.disorder() == 0 || p.hasStaleTail(guess, log.disorder())) && p.hasAppliedFrom(log, r.checked[p]+1)
+		hasGap := log.first > larger(base, p.applied)+1 && !c.hasRestarted // Raft may have lost its snapshot
+		return !hasGap && (log.disorder() == 0 || p.hasStaleTail(guess, log.disorder())) && p.hasAppliedFrom(log, c.checked[p]+1)
 	})
-	r.guesses.log.doubt(p.raft, func(guess raftLog) bool {
+	c.guesses.log.doubt(p.raft, func(guess raftLog) bool {
 		log := guess.after(base)
 		reachesApplied := log.first <= larger(base, p.applied)+1 && log.last() >= p.applied
 		isWellFormed := log.disorder() == 0 && guess.at(0).command == ""
-		return reachesApplied && isWellFormed && p.hasAppliedFrom(log, 1) && r.agreesWithStart(log)
+		return reachesApplied && isWellFormed && p.hasAppliedFrom(log, 1) && c.agreesWithStart(log)
 	})
-	r.checked[p] = p.applied
+	c.checked[p] = p.applied
 }
 
 // hasStaleTail returns true if Raft has overwritten entries, and has failed to delete those from this index on. They
@@ -153,9 +153,9 @@ func (p *peer) hasAppliedFrom(log raftLog, first int) bool {
 	return true
 }
 
-func (r *rehearsal) agreesWithStart(log raftLog) bool {
+func (c *calibration) agreesWithStart(log raftLog) bool {
 	for i, e := range log.entries {
-		if started := r.started[e.command]; started.index != 0 && started != (position{log.first + i, e.term}) {
+		if started := c.started[e.command]; started.index != 0 && started != (position{log.first + i, e.term}) {
 			return false
 		}
 	}
@@ -163,14 +163,14 @@ func (r *rehearsal) agreesWithStart(log raftLog) bool {
 }
 
 // checkCommit expects that applied entries are committed, and that committed ones are also on another peer.
-func (r *rehearsal) checkCommit(p *peer) {
+func (c *calibration) checkCommit(p *peer) {
 	copied := 0
-	for _, other := range r.peers {
-		if log, _ := r.guesses.log.read(other.raft); other != p {
+	for _, other := range c.peers {
+		if log, _ := c.guesses.log.read(other.raft); other != p {
 			copied = larger(copied, larger(log.last(), other.snapshotIndex()))
 		}
 	}
-	r.guesses.commit.doubt(p.raft, func(guess int) bool {
+	c.guesses.commit.doubt(p.raft, func(guess int) bool {
 		return (guess >= p.applied || p.applied <= p.base.index) && guess <= copied
 	})
 }

@@ -43,34 +43,34 @@ func choose(columns []column, word string) (chosen column, isClear bool) {
 
 // findFollowerIndexes isolates one follower. When the leader then applies an entry, it has just learned that the other
 // follower has this entry.
-func (r *rehearsal) findFollowerIndexes() {
-	if !r.lab.part.hasLog() || !r.hasLeader() {
+func (c *calibration) findFollowerIndexes() {
+	if !c.lab.part.hasLog() || !c.hasLeader() {
 		return
 	}
 
-	leader, old := r.peers[r.leader], r.lastStarted
-	connected := (leader.me + 1) % len(r.peers)
-	r.isolated = (leader.me + 2) % len(r.peers)
+	leader, old := c.peers[c.leader], c.lastStarted
+	connected := (leader.me + 1) % len(c.peers)
+	c.isolated = (leader.me + 2) % len(c.peers)
 
 	matches := columnsOf(reflect.ValueOf(leader.raft), isTable, isInteger)
 	nexts := matches
 	for count := 1; count <= 2; count++ { // a counter would not follow both steps
-		c := r.propose(count)
-		isApplied := func() bool { return r.started[c].index > old && leader.applied >= r.started[c].index }
-		if !r.runFor(time.Second, isApplied) || r.leader != leader.me {
+		proposal := c.propose(count)
+		isApplied := func() bool { return c.started[proposal].index > old && leader.applied >= c.started[proposal].index }
+		if !c.runFor(time.Second, isApplied) || c.leader != leader.me {
 			return
 		}
 
-		last := r.lastStarted
-		matches = filter(matches, func(c column) bool {
-			return c.at(leader.raft, connected) == last && c.at(leader.raft, r.isolated) <= old
+		last := c.lastStarted
+		matches = filter(matches, func(field column) bool {
+			return field.at(leader.raft, connected) == last && field.at(leader.raft, c.isolated) <= old
 		})
-		nexts = filter(nexts, func(c column) bool { return c.at(leader.raft, connected) == last+1 })
+		nexts = filter(nexts, func(field column) bool { return field.at(leader.raft, connected) == last+1 })
 	}
 
 	match, hasMatch := choose(matches, "match")
 	if next, hasNext := choose(nexts, "next"); hasMatch && hasNext {
-		r.guesses.followers = &indexColumns{match, next}
+		c.guesses.followers = &indexColumns{match, next}
 	}
 }
 

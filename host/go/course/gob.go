@@ -67,7 +67,7 @@ func cutNumber(data []byte) (number int, rest []byte) {
 	return number, data[1+count:]
 }
 
-// numberTypes covers the RPCs that a rehearsal has not reached. It takes nil if Make has failed.
+// numberTypes covers the RPCs that a calibration has not reached. It takes nil if Make has failed.
 func numberTypes(r raft) {
 	for i := 0; r != nil && i < reflect.TypeOf(r).NumMethod(); i++ {
 		method := reflect.ValueOf(r).Method(i).Type()

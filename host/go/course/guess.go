@@ -1,6 +1,6 @@
 package course
 
-// This file lists the ways in which the Raft struct could store its state. The rehearsal rules them out.
+// This file lists the ways in which the Raft struct could store its state. The calibration rules them out.
 //
 // Its evidence has two strengths. Some behavior shows that a guess misreads the state, whatever the field is called
 // (keep). Other behavior could also come from a bug, so a field with the name from Figure 2 survives it (doubt).
@@ -125,10 +125,10 @@ type guesses struct {
 	replyIndexes       indexFields
 	followers          *indexColumns // nil if they are unknown
 
-	isLogTested       bool // the rehearsal has applied the entries after the first snapshot
+	isLogTested       bool // the calibration has applied the entries after the first snapshot
 	showsVotes        bool // in the RPCs. The field only tells whether a peer votes for itself, and remembers its vote
 	onlyLeadersAppend bool // and only in terms in which they have asked for votes
-	hasSaved          bool // in the rehearsal
+	hasSaved          bool // in the calibration
 	showsCommands     bool // the persisted state contains the text of each command
 }
 

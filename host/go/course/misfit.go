@@ -1,6 +1,6 @@
 package course
 
-// A guess that has survived the rehearsal can still be wrong. This file drops a guess for the log when it shows
+// A guess that has survived the calibration can still be wrong. This file drops a guess for the log when it shows
 // what a misreading explains better than a bug. Entries that are overwritten or deleted remain failures.
 
 import (

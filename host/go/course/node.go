@@ -30,28 +30,28 @@ type program struct {
 func Main(lab Lab) {
 	lab.part = part(os.Args[1])
 
-	f := rehearseQuietly(lab)
+	f := calibrateQuietly(lab)
 	ringside.Warnings = append(ringside.Warnings, f.describeFailure()...)
 	ringside.Warnings = append(ringside.Warnings, f.describeUnknowns(lab.part)...)
 	ringside.Drive(program{lab, f.guesses}.start)
 }
 
-func rehearseQuietly(lab Lab) findings {
+func calibrateQuietly(lab Lab) findings {
 	stdout, logOutput := os.Stdout, log.Writer()
-	os.Stdout = nil // the rehearsal's debug output would confuse the student
+	os.Stdout = nil // the calibration's debug output would confuse the student
 	log.SetOutput(io.Discard)
-	f := rehearse(lab)
+	f := calibrate(lab)
 	log.SetOutput(logOutput)
 	os.Stdout = stdout
 	return f
 }
 
-// describeFailure returns at most one text. The failure ends no run, whose plan may lack the rehearsal's faults.
+// describeFailure returns at most one text. The failure ends no run, whose plan may lack the calibration's faults.
 func (f findings) describeFailure() []string {
 	if f.failure == nil {
 		return nil
 	}
-	return []string{"Raft has failed in Ringside's rehearsal with three peers: " + f.failure.Error()}
+	return []string{"Raft has failed in Ringside's calibration with three peers: " + f.failure.Error()}
 }
 
 func (f findings) describeUnknowns(p part) (warnings []string) {

@@ -16,17 +16,17 @@ import (
 )
 
 // An Observer gets the calls that the builder adds to the tester and to Raft (build/hooks.go). It ignores them
-// unless Rehearse was called.
+// unless Calibrate was called.
 type Observer struct {
 	IsRecording bool  // it also writes the messages, and the time of the test's prints
 	Witnesses   []int // the peers, from 1, whose changes get notes
 	Notes       []string
 
-	lab       Lab
-	guesses   guesses
-	warnings  []string                  // for a test that starts a cluster
-	rehearsed map[any]*labrpc.ClientEnd // by the tester's ends; nil except during the rehearsal
-	isActive  bool
+	lab             Lab
+	guesses         guesses
+	warnings        []string                  // for a test that starts a cluster
+	calibrationEnds map[any]*labrpc.ClientEnd // by the tester's ends; nil except during the calibration
+	isActive        bool
 
 	network
 	peers     []*incarnation // the latest incarnation of each peer, or nil
@@ -56,29 +56,29 @@ func TesterLab[E, P, M any, R raft](o *Observer, makeRaft func([]*E, int, *P, ch
 		ends := make([]*E, len(own))
 		for i := range ends {
 			ends[i] = new(E)
-			o.rehearsed[ends[i]] = own[i]
+			o.calibrationEnds[ends[i]] = own[i]
 		}
 		return makeRaft(ends, me, any(saved).(*P), applied)
 	}, func() persister { return any(new(P)).(persister) })
 }
 
-// Rehearse learns where Raft keeps its state, with the lab up to a part. Call sched.Reset afterwards.
-func (o *Observer) Rehearse(lab Lab, last string) {
+// Calibrate learns where Raft keeps its state, with the lab up to a part. Call sched.Reset afterwards.
+func (o *Observer) Calibrate(lab Lab, last string) {
 	o.beginLook()
-	lab.part, o.rehearsed = part(last), map[any]*labrpc.ClientEnd{}
+	lab.part, o.calibrationEnds = part(last), map[any]*labrpc.ClientEnd{}
 	o.lab, o.network = lab, newNetwork()
-	f := rehearseQuietly(lab)
+	f := calibrateQuietly(lab)
 	o.guesses, o.warnings = f.guesses, f.describeUnknowns(lab.part)
 	o.Notes = append(o.Notes, f.describeFailure()...) // only the tester decides
 	o.guesses.showsCommands, readCommand = false, describeCommand
-	o.rehearsed, o.isActive = nil, true
+	o.calibrationEnds, o.isActive = nil, true
 }
 
-// IsRehearsing returns true while Raft runs without the tester.
-func (o *Observer) IsRehearsing() bool { return o.rehearsed != nil }
+// IsCalibrating returns true while Raft runs without the tester.
+func (o *Observer) IsCalibrating() bool { return o.calibrationEnds != nil }
 
-// RehearsedEnd returns the end that takes the calls of another one, or nil.
-func (o *Observer) RehearsedEnd(end any) *labrpc.ClientEnd { return o.rehearsed[end] }
+// CalibrationEnd returns the end that takes the calls of another one, or nil.
+func (o *Observer) CalibrationEnd(end any) *labrpc.ClientEnd { return o.calibrationEnds[end] }
 
 // giveUp ends the reports for this run.
 func (o *Observer) giveUp(reason string) {

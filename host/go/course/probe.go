@@ -1,6 +1,6 @@
 package course
 
-// A rehearsal shows which fields agree with a value, but some do so by chance. The experiments in this file
+// A calibration shows which fields agree with a value, but some do so by chance. The experiments in this file
 // provoke the cases in which they differ.
 
 import (
@@ -10,26 +10,26 @@ import (
 	"ringside/sched"
 )
 
-const farAhead = 1000 // entries; no log of a rehearsal is that long
+const farAhead = 1000 // entries; no log of a calibration is that long
 
 // probe hands a request to a peer. It returns false if there is no reply.
-func (r *rehearsal) probe(from int, to *peer, request rpc) (reply rpc, isAnswered bool) {
+func (c *calibration) probe(from int, to *peer, request rpc) (reply rpc, isAnswered bool) {
 	if sched.Failure != nil || to.raft == nil || from == to.me {
 		return reply, false
 	}
-	to.Go(func() { reply, r.isActive = to.handle(from, request.method, request.data), true })
-	isAnswered = r.runUntil(func() bool { return reply.data != nil })
+	to.Go(func() { reply, c.isActive = to.handle(from, request.method, request.data), true })
+	isAnswered = c.runUntil(func() bool { return reply.data != nil })
 	return reply, isAnswered
 }
 
 // bystander returns a connected peer other than the given one, a follower if possible.
-func (r *rehearsal) bystander(other int) *peer {
-	for _, p := range r.peers {
-		if p.me != other && p.me != r.isolated && p.me != r.winner {
+func (c *calibration) bystander(other int) *peer {
+	for _, p := range c.peers {
+		if p.me != other && p.me != c.isolated && p.me != c.winner {
 			return p
 		}
 	}
-	return r.peers[r.winner]
+	return c.peers[c.winner]
 }
 
 // provokeRefusals sends requests that each have one flaw. It expects that a leader has just been elected.
@@ -74,29 +74,29 @@ func (l *lesson) provokeRefusals() (refusals []rpc) {
 
 // doubtLateCommits slows the leader's service down, as runs do, and doubts the guesses that are not the first to reach
 // a new entry. The applied index would make a new leader seem to commit old entries.
-func (r *rehearsal) doubtLateCommits() {
+func (c *calibration) doubtLateCommits() {
 	const steps = 4 // the service holds one entry, and Raft offers it the next
 
-	leader, follower := r.peers[r.leader], r.bystander(r.leader)
+	leader, follower := c.peers[c.leader], c.bystander(c.leader)
 	leader.choosePause = func() time.Duration { return servicePauseMax }
 
-	for step := 0; step < steps && r.leader == leader.me; step++ {
-		c := r.propose(1)
-		hasReached := func(index int) bool { return r.started[c].index > 0 && index >= r.started[c].index }
+	for step := 0; step < steps && c.leader == leader.me; step++ {
+		proposal := c.propose(1)
+		hasReached := func(index int) bool { return c.started[proposal].index > 0 && index >= c.started[proposal].index }
 		isCommitted := func() bool {
-			return hasReached(follower.applied) || r.guesses.commit.undoubted().fitting(leader.raft, hasReached) != nil
+			return hasReached(follower.applied) || c.guesses.commit.undoubted().fitting(leader.raft, hasReached) != nil
 		}
 
-		if r.runFor(time.Second, isCommitted) && r.leader == leader.me {
-			r.guesses.commit.doubt(leader.raft, hasReached)
+		if c.runFor(time.Second, isCommitted) && c.leader == leader.me {
+			c.guesses.commit.doubt(leader.raft, hasReached)
 		}
 	}
 }
 
 // doubtCopiedCommits sends an append that a follower must refuse. Its commit index then reaches only those fields
 // that copy the leader's.
-func (r *rehearsal) doubtCopiedCommits() {
-	appends := filter(r.exchanges, func(e *exchange) bool { return e.request.kind == appendRPC && e.from == r.leader })
+func (c *calibration) doubtCopiedCommits() {
+	appends := filter(c.exchanges, func(e *exchange) bool { return e.request.kind == appendRPC && e.from == c.leader })
 	if len(appends) == 0 {
 		return
 	}
@@ -106,7 +106,7 @@ func (r *rehearsal) doubtCopiedCommits() {
 	prev, hasPrev := locations[prevLogIndex]
 	commit, hasCommit := locations[leaderCommit]
 	if hasPrev && hasCommit {
-		r.probe(r.leader, r.bystander(r.leader), request.with(prev, farAhead).with(commit, farAhead))
+		c.probe(c.leader, c.bystander(c.leader), request.with(prev, farAhead).with(commit, farAhead))
 	}
 }
 
@@ -127,11 +127,11 @@ func (known indexFields) suspect(reply rpc, last int) {
 }
 
 // confirmSavedIndexes holds back each suspected field. If the leader commits anyway, the field promises nothing.
-func (r *rehearsal) confirmSavedIndexes() {
+func (c *calibration) confirmSavedIndexes() {
 	const patience = 600 * time.Millisecond // several heartbeats
 
-	suspects := r.guesses.replyIndexes
-	r.hasSuspects = true
+	suspects := c.guesses.replyIndexes
+	c.hasSuspects = true
 
 	var names []string
 	for name := range suspects {
@@ -140,14 +140,14 @@ func (r *rehearsal) confirmSavedIndexes() {
 	sort.Strings(names)
 
 	for _, name := range names {
-		if r.tamper = nil; !r.reconnect() {
+		if c.tamper = nil; !c.reconnect() {
 			return
 		}
 
-		at, leader, last := location{name, suspects[name]}, r.peers[r.leader], r.lastStarted
-		r.tamper = func(reply rpc) rpc { return reply.with(at, smaller(reply.read(at), last)) }
-		r.propose(1)
-		if r.runFor(patience, func() bool { return leader.applied > last }) {
+		at, leader, last := location{name, suspects[name]}, c.peers[c.leader], c.lastStarted
+		c.tamper = func(reply rpc) rpc { return reply.with(at, smaller(reply.read(at), last)) }
+		c.propose(1)
+		if c.runFor(patience, func() bool { return leader.applied > last }) {
 			delete(suspects, name)
 		}
 	}

@@ -35,7 +35,7 @@ type service struct {
 
 	appliesSnapshots bool // in the course's way; until 2020, each student invented one
 
-	checksOrder bool // in part D, but not in the rehearsal
+	checksOrder bool // in part D, but not in the calibration
 	latest      int  // the index of the last ApplyMsg. Unlike applied, it goes back with an old snapshot
 
 	watched      int // the index of an entry that Snapshot should discard, or 0

@@ -130,7 +130,7 @@ func Main(m *M) {
 	}
 
 	sched.IsHarness = m.isHarness
-	m.rehearse()
+	m.calibrate()
 
 	for _, text := range append(m.Warnings, sched.EarlyWarnings...) {
 		warn(text)
@@ -157,8 +157,8 @@ func Main(m *M) {
 
 var partName = regexp.MustCompile(`\d([A-D])$`)
 
-// rehearse spares the parts of the Raft lab that follow the test's, because they may be half written.
-func (m *M) rehearse() {
+// calibrate spares the parts of the Raft lab that follow the test's, because they may be half written.
+func (m *M) calibrate() {
 	Observer.IsRecording, Observer.Witnesses = request.KeepsFiles, request.Witnesses
 	if m.Lab == nil {
 		return
@@ -169,7 +169,7 @@ func (m *M) rehearse() {
 		part = match[1]
 	}
 	result.OnlyElects = part == "A"
-	Observer.Rehearse(*m.Lab, part)
+	Observer.Calibrate(*m.Lab, part)
 	saves, savedBytes = 0, 0
 }
 

@@ -1,2 +1,2 @@
-# The rehearsal ends at its first snapshot.
+# The calibration ends at its first snapshot.
 s/^func (rf \*Raft) Snapshot(.*/& panic("not written yet")/

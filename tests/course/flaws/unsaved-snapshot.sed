@@ -1,3 +1,3 @@
-# The rehearsal fails at its restart, before it can test the unusual name of the vote's result.
+# The calibration fails at its restart, before it can test the unusual name of the vote's result.
 s/state.Bytes(), rf.snapshot)/state.Bytes(), nil)/
 s/VoteGranted/VotedForMe/g
