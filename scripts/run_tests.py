@@ -24,7 +24,7 @@ TAIL_LINES = 60
 
 SOURCES = "tests/host/*.sh", "tests/shm/*.sh", "tests/**/*_test.c"
 # These spend all their time in Chromium or in hundreds of seeds, so `make test` runs them only by name.
-ONLY_LONG = "web_slides web_picture chrome_trace episode".split()
+ONLY_LONG = "web_slides web_picture chrome_trace scenario".split()
 # These start first, so that no CPU is idle while the last programs sleep.
 LONGEST = """transcripts endings course server_plans course_grade libraries mutants virtual_nodes lab2c lab2d lab2b server
     server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live

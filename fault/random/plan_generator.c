@@ -138,7 +138,7 @@ void emit_move(struct plan_generator *plan, const struct move *moves, size_t cou
     if (chosen == NULL) return;
 
     if (chosen->aim != REACHED_NOTHING)
-        fprintf(plan->file, "# an episode that aims at %s\n", situation_name(chosen->aim));
+        fprintf(plan->file, "# a scenario that aims at %s\n", situation_name(chosen->aim));
     if (chosen->lines != NULL) emit(plan, "%s", chosen->lines);
     if (chosen->print != NULL) chosen->print(plan);
 }

@@ -1,5 +1,5 @@
 /* fault/random/plan_generator.h - private declarations of the generator behind
- * fault/random/random_plan.h. A plan consists of moves: actions, requests, episodes and endings.
+ * fault/random/random_plan.h. A plan consists of moves: actions, requests, scenarios and endings.
  * Each move is a row with a weight and the traits that it needs. All times suit election timeouts
  * of 150 to 300 ms. */
 #ifndef FAULT_RANDOM_PLAN_GENERATOR_H
@@ -38,7 +38,7 @@ struct plan_generator {
     uint64_t action_swarm, strike_swarm;
     struct link_faults network, client_network; /* an action can override them on some links */
     bool uses_ranks;
-    bool has_opening; /* then all peers start as voters */
+    bool has_prelude; /* then all peers start as voters */
     bool has_rounds;  /* likewise */
     bool is_idle;     /* the safety phase has no load, so moves must make their own writes */
     peer_set removable;
@@ -64,7 +64,7 @@ struct move {
     const char *lines;
     void (*print)(struct plan_generator *plan);
     bool is_in_every_swarm;
-    enum situation aim; /* of an episode; a comment in the plan names it */
+    enum situation aim; /* of a scenario; a comment in the plan names it */
 };
 
 static inline bool has(const struct plan_generator *plan, uint32_t traits)
@@ -132,8 +132,8 @@ static inline uint32_t generator_new_key(struct plan_generator *plan)
     return FIRST_KEY + plan->keys_used++;
 }
 
-/* ---- fault/random/random_opening.c: scenes for a cluster that has had no fault yet ---- */
-void generator_print_opening(struct plan_generator *plan, uint64_t seed,
+/* ---- fault/random/random_prelude.c: scenes for a cluster that has had no fault yet ---- */
+void generator_print_prelude(struct plan_generator *plan, uint64_t seed,
                              const struct node_traits *node);
 
 /* ---- fault/random/random_action.c: faults at random times ---- */
@@ -144,10 +144,10 @@ void generator_print_skew(struct plan_generator *plan);
 /* Remove all faults except for skew. */
 void generator_print_repair(struct plan_generator *plan);
 
-/* ---- fault/random/random_episode.c: faults right after events ---- */
+/* ---- fault/random/random_scenario.c: faults right after events ---- */
 /* Ask the target for changes or transfers, which it may refuse. */
 void generator_print_requests(struct plan_generator *plan);
-void generator_print_episode(struct plan_generator *plan);
+void generator_print_scenario(struct plan_generator *plan);
 void generator_print_needless_snapshot(struct plan_generator *plan);
 
 /* ---- fault/random/random_rounds.c: one chosen leader after another ---- */

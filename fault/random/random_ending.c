@@ -192,11 +192,11 @@ static void print_bare_quorum(struct plan_generator *plan)
 
 /* ---- endings; each starts with known voters, a leader and no faults ---- */
 
-static void print_episode_and_lasting_faults(struct plan_generator *plan)
+static void print_scenario_and_lasting_faults(struct plan_generator *plan)
 {
     uint32_t traits = plan->traits;
     set_traits(plan, ALL_CHANGES, false);
-    generator_print_episode(plan);
+    generator_print_scenario(plan);
     plan->traits = traits;
 
     print_bare_quorum(plan);
@@ -390,7 +390,7 @@ enum { FREE_CHANGES = JOINT_CHANGES | REJOINS | IGNORES_REMOVED };
 
 static const struct move endings[] = {
     { 3, TWO_VOTERS, .print = print_bare_quorum },
-    { 6, ROLES, .print = print_episode_and_lasting_faults },
+    { 6, ROLES, .print = print_scenario_and_lasting_faults },
     { 2, THREE_VOTERS | ROLES | TURNS | RESTARTS, .print = print_deaf_leader },
     { 1, FIVE_VOTERS | ROLES | TURNS, .print = print_deaf_leader },
     { 1, THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING,

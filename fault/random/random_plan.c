@@ -60,7 +60,7 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed)
     if (program_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
     plan->has_rounds &= has(plan, ROUNDS_NEED);
-    bool needs_all_voters = plan->has_opening || plan->has_rounds;
+    bool needs_all_voters = plan->has_prelude || plan->has_rounds;
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
@@ -154,9 +154,9 @@ static void print_mixed_moves(struct plan_generator *plan)
 {
     static const uint32_t shares[] = { 0, 15, 40, 80 };
     bool has_requests = has(plan, CHANGES) || has(plan, TRANSFERS);
-    bool has_episodes = has(plan, ROLES) && (has_requests || chance(plan, 60));
-    uint32_t episodes = has_episodes ? PICK(plan, shares) : 0;
-    if (plan->is_idle) episodes = MAX_OF(episodes, 40u);
+    bool has_scenarios = has(plan, ROLES) && (has_requests || chance(plan, 60));
+    uint32_t scenarios = has_scenarios ? PICK(plan, shares) : 0;
+    if (plan->is_idle) scenarios = MAX_OF(scenarios, 40u);
     uint32_t requests = has_requests ? random_between(plan, 0, 60) : 0;
     uint32_t gap_ms = choose_pace(plan);
 
@@ -168,10 +168,10 @@ static void print_mixed_moves(struct plan_generator *plan)
     while ((plan->at_ms += random_between(plan, 1, 2 * gap_ms)) < plan->end_ms) {
         plan->is_timed = true;
         plan->target = "leader";
-        if (chance(plan, episodes)) {
+        if (chance(plan, scenarios)) {
             end_timed_lines(plan);
             if (chance(plan, plan->is_idle ? 90 : 60)) print_recovery(plan);
-            generator_print_episode(plan);
+            generator_print_scenario(plan);
         } else if (chance(plan, requests)) {
             generator_print_requests(plan);
         } else if (plan->is_idle && chance(plan, 25)) {
@@ -292,11 +292,11 @@ static const struct move safety_phases[] = {
     { 4, REAL_TIME | CLIENTS | THREE_VOTERS, .print = print_depositions },
 };
 
-/* The phase is a round of its own, so that its times count from the end of the opening. */
-static void print_opening_and_safety_phase(struct plan_generator *plan, uint64_t seed,
+/* The phase is a round of its own, so that its times count from the end of the prelude. */
+static void print_prelude_and_safety_phase(struct plan_generator *plan, uint64_t seed,
                                            const struct node_traits *node)
 {
-    generator_print_opening(plan, seed, node);
+    generator_print_prelude(plan, seed, node);
 
     plan->at_ms = 0;
     emit(plan, "repeat 1");
@@ -318,8 +318,8 @@ static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
     rng_seed(&plan.rng, seed, 7, 0);
 
     plan.load_keys = 4;
-    plan.has_opening = seed % 10 == 5;
-    plan.has_rounds = seed % 7 == 0 && !plan.has_opening && !has(&plan, REAL_TIME);
+    plan.has_prelude = seed % 10 == 5;
+    plan.has_rounds = seed % 7 == 0 && !plan.has_prelude && !has(&plan, REAL_TIME);
     plan.peers = choose_size(&plan, seed);
     plan.peers = MAX_OF(plan.peers, node->peers_min);
     struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
@@ -335,7 +335,7 @@ static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
 
     print_cluster(&plan, seed);
     if (phase.print != NULL) phase.print(&plan, node);
-    else if (plan.has_opening) print_opening_and_safety_phase(&plan, seed, node);
+    else if (plan.has_prelude) print_prelude_and_safety_phase(&plan, seed, node);
     else if (plan.has_rounds) generator_print_rounds(&plan);
     else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
 

@@ -14,7 +14,7 @@
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
  * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
  * then elect a leader, commit and agree within a time limit. Every tenth plan begins with an
- * opening: scenes that other faults would spoil, such as a stretch in which the leader must stay.
+ * prelude: scenes that other faults would spoil, such as a stretch in which the leader must stay.
  * In about every seventh, the safety phase consists of rounds with chosen leaders.
  *
  * All plans come from the same tables (fault/random/plan_generator.h). Ringside's Raft differs from

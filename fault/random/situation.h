@@ -1,8 +1,8 @@
 /* fault/random/situation.h - the situations in which Raft's bugs live, and which ones runs reach.
  * Owns   their table, to which programs each applies, and the tally of a range of seeds.
- * Leaves recognizing them to fault/random/situation_watch.h, and aiming at them to the episodes
+ * Leaves recognizing them to fault/random/situation_watch.h, and aiming at them to the scenarios
  *        of random plans. docs/simulation.md describes each situation. Reaching all of them is
- *        only a minimum, so tests also judge each episode by a bug that it must find. */
+ *        only a minimum, so tests also judge each scenario by a bug that it must find. */
 #ifndef FAULT_RANDOM_SITUATION_H
 #define FAULT_RANDOM_SITUATION_H
 

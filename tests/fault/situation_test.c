@@ -1,5 +1,5 @@
 /* tests/fault/situation_test.c - each situation is recognized, but not its nearest miss, and ranges
- * of seeds report them. episode_test.c checks that random plans reach them. */
+ * of seeds report them. scenario_test.c checks that random plans reach them. */
 #include "cluster/sim/runner.h"
 #include "fault/random/random_plan.h"
 #include "fault/random/situation_watch.h"

@@ -135,13 +135,13 @@ static void stale_vote_explains_two_winners(void **state)
                  value_after(found.out, "# recording: ringside play "));
 }
 
-/* ---- the opening of a plan ---- */
+/* ---- the prelude of a plan ---- */
 
 #define FLAWED "tests/host/programs/variant.py flawed "
 
-static const struct opening_row {
+static const struct prelude_row {
     const char *name, *node, *sed, *seed, *failure;
-} openings[] = {
+} preludes[] = {
     { "needless elections fail", FLAWED "ignores-heartbeats", NULL, "5", "expect elections < 2" },
     { "needless elections fail without roles", FLAWED "ignores-heartbeats role", NULL, "5",
       "terms have begun" },
@@ -161,9 +161,9 @@ static const struct opening_row {
       "early commit" },
 };
 
-static void opening_gives_verdict(void **state)
+static void prelude_gives_verdict(void **state)
 {
-    const struct opening_row *row = *state;
+    const struct prelude_row *row = *state;
     const char *node = row->sed != NULL ? changed_template(row->sed) : row->node;
     struct output output = RUN("sim", "--node", node, "--seeds", row->seed, "--no-shrink");
 
@@ -539,7 +539,7 @@ int main(void)
         add_replay(bugs.gl_pathv[i]);
         add_search(bugs.gl_pathv[i]);
     }
-    GROUP_ROWS_WITH(openings, name, opening_gives_verdict, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(preludes, name, prelude_gives_verdict, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);

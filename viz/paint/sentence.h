@@ -19,7 +19,7 @@ struct sentence {
     char text[SENTENCE_MAX];
     int key_begin, key_end; /* the offsets of the words that get the color */
     int rows;
-    bool ends_episode; /* the last of its rows is empty */
+    bool ends_paragraph; /* the last of its rows is empty */
 };
 
 /* How to write a sentence. A zeroed struct gives all details, and no subject. */

@@ -3,9 +3,9 @@
 
 #include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/election.h"
-#include "replay/explain/episode.h"
 #include "replay/explain/lag.h"
 #include "replay/explain/lost_entry.h"
+#include "replay/explain/scope.h"
 #include "replay/explain/stuck_entry.h"
 #include "replay/model/replay.h"
 #include "viz/view/past.h"
@@ -93,13 +93,13 @@ static void remove_known_steps(struct explanation *explanation, uint64_t positio
     snprintf(explanation->title, sizeof(explanation->title), "What happens next: the harm");
 }
 
-/* Explain the newest election, lost write, stuck entry or lagging follower of the episode that is
+/* Explain the newest election, lost write, stuck entry or lagging follower of the scope that is
  * shown. The cause of a stall comes first. */
-static bool explain_episode(const struct view *view, const struct recording *recording,
-                            const struct model *shown, struct explanation *explanation)
+static bool explain_scope(const struct view *view, const struct recording *recording,
+                          const struct model *shown, struct explanation *explanation)
 {
     struct recording *part =
-        view->past ? recording_until(recording, episode_end(recording, view->at)) : NULL;
+        view->past ? recording_until(recording, scope_end(recording, view->at)) : NULL;
     if (part != NULL) recording = part;
     election_explain(recording, explanation);
     lost_entry_explain(recording, explanation);
@@ -125,7 +125,7 @@ bool playback_explain(struct view *view, const struct recording *recording,
         return true;
     }
     if (!chain_explain_with_key(recording, &explanation, view->harm == HARM_OFFERED ? 'n' : 0) &&
-        !explain_episode(view, recording, shown, &explanation))
+        !explain_scope(view, recording, shown, &explanation))
         return false;
     if (view->harm == HARM_SHOWN)
         snprintf(explanation.title, sizeof(explanation.title), "Second recording: the harm");

@@ -17,12 +17,12 @@ static const char faults[] = "at 1s kill 1\n"
                              "at 6s restart 3\n"
                              "wait 1s\n";
 
-static const struct episode_row {
+static const struct moment_row {
     const char *name;
     uint64_t time_ms;
     enum event_search next; /* the kind of event to go to from there, or FIND_ANY to stay */
     const char *title;
-} episode_rows[] = {
+} moment_rows[] = {
     { "a quiet moment explains how the leader won", 2500, FIND_ANY, "How peer 2 won term 2" },
     { "a kill explains the next election", 900, FIND_FAULT, "How peer 2 won term 2" },
     { "a candidacy explains its election", 2900, FIND_ELECTION, "How peer 3 won term 3" },
@@ -34,7 +34,7 @@ static const struct episode_row {
 
 static void moment_is_explained(void **state)
 {
-    const struct episode_row *row = *state;
+    const struct moment_row *row = *state;
     struct replay replay = replay_open(record_faults(faults));
     struct view *view = replay.view;
     past_show(view, replay.recording,
@@ -52,6 +52,6 @@ static void moment_is_explained(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(episode_rows, name, moment_is_explained);
-    return group_run("episodes");
+    GROUP_ROWS(moment_rows, name, moment_is_explained);
+    return group_run("moment");
 }

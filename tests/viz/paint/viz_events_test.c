@@ -61,7 +61,7 @@ static void assert_pane(const struct model *model, const struct view *view, cons
     free(text);
 }
 
-static void side_pane_shows_episodes_without_details(void **state)
+static void side_pane_shows_paragraphs_without_details(void **state)
 {
     UNUSED(state);
     struct model *model = scene_story();
@@ -81,7 +81,7 @@ static void side_pane_shows_episodes_without_details(void **state)
     free(model);
 }
 
-static void forced_timeout_begins_an_episode(void **state)
+static void forced_timeout_begins_a_paragraph(void **state)
 {
     UNUSED(state);
     struct model *model = scene_story();
@@ -336,8 +336,8 @@ static void candidate_that_sees_a_higher_term_has_a_line(void **state)
 
 int main(void)
 {
-    GROUP_TEST(side_pane_shows_episodes_without_details);
-    GROUP_TEST(forced_timeout_begins_an_episode);
+    GROUP_TEST(side_pane_shows_paragraphs_without_details);
+    GROUP_TEST(forced_timeout_begins_a_paragraph);
     GROUP_TEST(key_f_opens_the_details);
     GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
     GROUP_TEST(only_the_key_word_has_a_color);

@@ -13,8 +13,8 @@
 #include <string.h>
 
 enum { BUSY_EVENTS = 100, COLUMNS_MIN = 27 };
-enum { ROOMY_ROWS = 16 };   /* below this height, each event is limited to one row */
-enum { EPISODE_ROWS = 12 }; /* from this height on, an empty row separates episodes */
+enum { ROOMY_ROWS = 16 };     /* below this height, each event is limited to one row */
+enum { PARAGRAPH_ROWS = 12 }; /* from this height on, an empty row separates paragraphs */
 
 /* Return the column at which the sentences begin. It leaves room for the newest time. */
 static int indent_of(const struct feed *feed)
@@ -248,7 +248,7 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
             if (sentence->is_in_chain) put_glyph(area, row, 0, INK_BAD, GLYPH_CHAIN);
             put_sentence(area, row, indent, sentence, part, length);
         }
-        if (sentence->ends_episode) next_ns = 0;
+        if (sentence->ends_paragraph) next_ns = 0;
     }
     if (y > area->rows) /* a single long failure; a zoomed pane shows all of it */
         put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
@@ -261,7 +261,7 @@ struct event_list {
     bool hides_minor;
 };
 
-/* Return true for a command of the user or the plan. A group of commands begins an episode. */
+/* Return true for a command of the user or the plan. One or more commands begin a paragraph. */
 static bool is_command(const struct sentence *sentence)
 {
     if (sentence->kind == TRACE_TIMEOUT_FORCED) return true;
@@ -303,8 +303,8 @@ static void collect_events(struct event_list *list, const struct area *area,
 {
     int frequent_rows = room_for_frequent(model, view, area->rows);
     bool filtered = view->filter[0] != L'\0';
-    bool has_gaps =
-        !filtered && area->rows >= EPISODE_ROWS && room_for_minor(area, model, view) == area->rows;
+    bool has_gaps = !filtered && area->rows >= PARAGRAPH_ROWS &&
+                    room_for_minor(area, model, view) == area->rows;
 
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
@@ -355,9 +355,9 @@ static void collect_events(struct event_list *list, const struct area *area,
         *same_kind += sentence->rows;
         if (frequent) frequent_rows -= sentence->rows;
         if (minor) list->minor_rows += sentence->rows;
-        sentence->ends_episode =
+        sentence->ends_paragraph =
             has_gaps && list->count > 0 && is_command(sentence - 1) && !is_command(sentence);
-        sentence->rows += sentence->ends_episode;
+        sentence->rows += sentence->ends_paragraph;
         list->rows += sentence->rows;
         list->count++;
     }

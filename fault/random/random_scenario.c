@@ -1,4 +1,4 @@
-/* fault/random/random_episode.c - generates episodes: provoke a rare event, await it, strike at
+/* fault/random/random_scenario.c - generates scenarios: provoke a rare event, await it, strike at
  * once, and repeat. Many states last for only one round trip, so faults at random times hardly ever
  * hit them, let alone several in a row. */
 #include "fault/random/plan_generator.h"
@@ -224,7 +224,7 @@ static const struct move events[] = {
     { 2, TRANSFERS, "transfer follower nowait", .print = await_transfer },
 };
 
-/* ---- episodes ---- */
+/* ---- scenarios ---- */
 
 static void print_chain(struct plan_generator *plan)
 {
@@ -498,7 +498,7 @@ static void print_figure_8_with_snapshot(struct plan_generator *plan)
     print_figure_8(plan);
 }
 
-static const struct move episodes[] = {
+static const struct move scenarios[] = {
     { 20, ROLES, .print = print_chain, .aim = REACHED_TWO_LEADERS },
     { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_unanswered_leader,
       .aim = REACHED_INHERITED_ENTRIES },
@@ -522,7 +522,7 @@ static const struct move episodes[] = {
 };
 
 /* A load would spoil these. */
-static const struct move idle_episodes[] = {
+static const struct move idle_scenarios[] = {
     { 2, THREE_VOTERS | VOTES | LOGS, .print = print_figure_8, .aim = REACHED_FIGURE_8 },
     { 2, THREE_VOTERS | VOTES | LOGS | SNAPSHOTS, .print = print_figure_8_with_snapshot,
       .aim = REACHED_FIGURE_8_WITH_SNAPSHOT },
@@ -530,11 +530,11 @@ static const struct move idle_episodes[] = {
       .aim = REACHED_OVERTAKEN_TIMEOUT_NOW },
 };
 
-void generator_print_episode(struct plan_generator *plan)
+void generator_print_scenario(struct plan_generator *plan)
 {
     plan->target = "leader";
     if (plan->is_idle && chance(plan, 60))
-        emit_move(plan, idle_episodes, COUNT(idle_episodes), ALL_MOVES);
-    else emit_move(plan, episodes, COUNT(episodes), ALL_MOVES);
-    fputs("# the end of the episode\n", plan->file);
+        emit_move(plan, idle_scenarios, COUNT(idle_scenarios), ALL_MOVES);
+    else emit_move(plan, scenarios, COUNT(scenarios), ALL_MOVES);
+    fputs("# the end of the scenario\n", plan->file);
 }

@@ -1,4 +1,4 @@
-/* tests/fault/episode_test.c - each episode of random plans often reaches the situation that it
+/* tests/fault/scenario_test.c - each scenario of random plans often reaches the situation that it
  * aims at, wherever it stands in a plan, and a few hundred seeds reach all situations. */
 #include "base/raft/time_scale.h"
 #include "cluster/sim/runner.h"
@@ -12,18 +12,18 @@
 
 /* The weakest is two-leaders with etcd, at about 10%: check-quorum soon ends the older leader. */
 enum { LINES_MAX = 20000, SAMPLES_MIN = 5, PERCENT_MIN = 9 };
-/* An episode may end with its last fault, and leave the effect to the cluster. */
+/* A scenario may end with its last fault, and leave the effect to the cluster. */
 static const uint64_t AFTERMATH_NS = 500 * NS_PER_MS;
 
 struct scorer {
     struct situation_watch watch;
-    struct episode {
+    struct scenario {
         enum situation aim;
         uint32_t first_line;
     } by_line[LINES_MAX];
     uint32_t line; /* the highest so far, because `every` runs its line again */
-    struct episode current;
-    uint64_t until_ns[SITUATION_END]; /* while an episode can still score; 0 if none can */
+    struct scenario current;
+    uint64_t until_ns[SITUATION_END]; /* while a scenario can still score; 0 if none can */
 
     uint32_t tries[SITUATION_END], hits[SITUATION_END];
     struct reach_tally tally;
@@ -38,24 +38,24 @@ static enum situation find_situation(const char *name)
     return REACHED_NOTHING;
 }
 
-static void find_episodes(struct scorer *scorer, char *text)
+static void find_scenarios(struct scorer *scorer, char *text)
 {
-    struct episode episode = { 0 };
+    struct scenario scenario = { 0 };
     for (uint32_t line = 1; text != NULL; line++) {
         const char *words = strsep(&text, "\n");
         char name[64];
-        if (sscanf(words, "# an episode that aims at %63s", name) == 1)
-            episode = (struct episode){ find_situation(name), line };
-        else if (words[0] == '#') episode = (struct episode){ 0 };
+        if (sscanf(words, "# a scenario that aims at %63s", name) == 1)
+            scenario = (struct scenario){ find_situation(name), line };
+        else if (words[0] == '#') scenario = (struct scenario){ 0 };
 
         assert_true(line < LINES_MAX);
-        scorer->by_line[line] = episode;
+        scorer->by_line[line] = scenario;
     }
 }
 
 static void enter_line(struct scorer *scorer, uint32_t line, uint64_t now_ns)
 {
-    struct episode next = scorer->by_line[line];
+    struct scenario next = scorer->by_line[line];
     scorer->line = line;
     if (next.first_line == scorer->current.first_line) return;
 
@@ -110,7 +110,7 @@ static void run_seed(struct scorer *scorer, struct virtual_nodes *nodes, struct 
     assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
     if (election_ms != 0) plan_scale(&plan, USUAL_ELECTION_MS, election_ms);
     memset(scorer, 0, offsetof(struct scorer, tries));
-    find_episodes(scorer, text);
+    find_scenarios(scorer, text);
     free(text);
 
     struct run_result result;
@@ -127,9 +127,9 @@ static void run_seed(struct scorer *scorer, struct virtual_nodes *nodes, struct 
     if (result.end != PLAN_DONE) fail_msg("seed %llu: %s", U(seed), result.failure);
 }
 
-/* `aims` is the number of different situations that the episodes of this program aim at. */
-static void check_episodes(struct virtual_nodes *nodes, struct virtual_nodes *repaired,
-                           uint64_t seeds, uint32_t aims)
+/* `aims` is the number of different situations that the scenarios of this program aim at. */
+static void check_scenarios(struct virtual_nodes *nodes, struct virtual_nodes *repaired,
+                            uint64_t seeds, uint32_t aims)
 {
     static struct scorer scorer;
     memset(&scorer, 0, sizeof(scorer));
@@ -141,7 +141,7 @@ static void check_episodes(struct virtual_nodes *nodes, struct virtual_nodes *re
     for (uint32_t i = SITUATION_FIRST; i < SITUATION_END; i++) {
         if (!(scorer.tally.applicable & situation_bit(i))) continue;
 
-        print_message("%-24s %4llu seeds, %4u of %4u episodes\n", situation_name(i),
+        print_message("%-24s %4llu seeds, %4u of %4u scenarios\n", situation_name(i),
                       U(scorer.tally.runs[i]), scorer.hits[i], scorer.tries[i]);
         weak += 100 * scorer.hits[i] < PERCENT_MIN * scorer.tries[i];
         never += scorer.tally.runs[i] == 0;
@@ -152,15 +152,15 @@ static void check_episodes(struct virtual_nodes *nodes, struct virtual_nodes *re
     assert_int_equal(tried, aims);
 }
 
-static void episodes_work_with_our_raft(void **state)
+static void scenarios_work_with_our_raft(void **state)
 {
     UNUSED(state);
-    check_episodes(NULL, NULL, 400, 10);
+    check_scenarios(NULL, NULL, 400, 10);
 }
 
-/* Only this program has slow applies, which some episodes need. It must not prevent the elections
+/* Only this program has slow applies, which some scenarios need. It must not prevent the elections
  * that they aim at, so a few seeds fail. */
-static void episodes_work_with_etcd(void **state)
+static void scenarios_work_with_etcd(void **state)
 {
     UNUSED(state);
     char path[PATH_MAX];
@@ -177,7 +177,7 @@ static void episodes_work_with_etcd(void **state)
     snprintf(command, sizeof(command), "'%s'", path);
     assert_int_equal(virtual_nodes_open(program, &repaired), ERR_OK);
 
-    check_episodes(nodes, repaired, 300, 13);
+    check_scenarios(nodes, repaired, 300, 13);
     virtual_nodes_close(repaired);
     virtual_nodes_close(nodes);
 }
@@ -185,9 +185,9 @@ static void episodes_work_with_etcd(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(episodes_work_with_our_raft),
-        cmocka_unit_test(episodes_work_with_etcd),
+        cmocka_unit_test(scenarios_work_with_our_raft),
+        cmocka_unit_test(scenarios_work_with_etcd),
     };
     GROUP_TESTS(tests);
-    return group_run("episode");
+    return group_run("scenario");
 }

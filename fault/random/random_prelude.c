@@ -1,4 +1,4 @@
-/* fault/random/random_opening.c - generates the opening of a plan: scenes that any earlier fault or
+/* fault/random/random_prelude.c - generates the prelude of a plan: scenes that any earlier fault or
  * a load would spoil. */
 #include "fault/random/plan_generator.h"
 
@@ -93,7 +93,7 @@ static void print_late_cas(struct plan_generator *plan, bool has_two_sessions)
     emit(plan, "wait 300ms\nget %u expect any result", key);
 }
 
-void generator_print_opening(struct plan_generator *plan, uint64_t seed,
+void generator_print_prelude(struct plan_generator *plan, uint64_t seed,
                              const struct node_traits *node)
 {
     /* Each of these scenes needs a new cluster, so they take turns. */

@@ -1,6 +1,6 @@
-/* replay/explain/episode.c - searches forward for the win, fault or election that ends an
- * episode. */
-#include "replay/explain/episode.h"
+/* replay/explain/scope.c - searches forward for the win, fault or election that ends the scope
+ * of an explanation. */
+#include "replay/explain/scope.h"
 
 #include "replay/model/replay.h"
 
@@ -22,7 +22,7 @@ static bool has_leader(const struct recording *recording, uint64_t position)
     return result;
 }
 
-uint64_t episode_end(const struct recording *recording, uint64_t position)
+uint64_t scope_end(const struct recording *recording, uint64_t position)
 {
     struct trace_event event;
     uint64_t end = recording_end(recording);

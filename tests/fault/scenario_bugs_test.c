@@ -1,5 +1,5 @@
-/* tests/fault/episode_bugs_test.c - each episode of random plans finds a bug. Episodes are cut out
- * of their plans, so that no other fault can find it for them. */
+/* tests/fault/scenario_bugs_test.c - each scenario of random plans finds a bug. Scenarios are cut
+ * out of their plans, so that no other fault can find it for them. */
 #include "base/raft/time_scale.h"
 #include "cluster/sim/runner.h"
 #include "fault/random/random_plan.h"
@@ -13,8 +13,8 @@
 
 #define BACKGROUND "/usr/bin/python3 -BS tests/host/programs/background.py"
 #define ETCD "etcd's adapter"
-#define BEGIN "# an episode that aims at "
-#define END "# the end of the episode"
+#define BEGIN "# a scenario that aims at "
+#define END "# the end of the scenario"
 
 enum { SEEDS = 5000, TRIES_MAX = 100 };
 
@@ -157,7 +157,7 @@ static bool passes(const struct program *program, const char *text)
 
 /* ---- tests ---- */
 
-/* Return true if the run fails, and needs both the bug and the episode at `begin` for that. */
+/* Return true if the run fails, and needs both the bug and the scenario at `begin` for that. */
 static bool finds_bug(const struct program *buggy, const struct program *correct, const char *text,
                       const char *begin)
 {
@@ -180,7 +180,7 @@ static bool is_worth_a_try(const struct row *row, const char *text, const char *
            partition < strstr(begin, END);
 }
 
-static void episode_finds_its_bug(void **state)
+static void scenario_finds_its_bug(void **state)
 {
     const struct row *row = *state;
     struct program buggy = open_program(row, true), correct = open_program(row, false);
@@ -212,7 +212,7 @@ static bool has_row(const char *aim)
     return false;
 }
 
-static void each_episode_has_a_bug(void **state)
+static void each_scenario_has_a_bug(void **state)
 {
     UNUSED(state);
     struct node_traits traits = { .is_virtual = true, .members = UINT32_MAX };
@@ -226,10 +226,10 @@ static void each_episode_has_a_bug(void **state)
 
 int main(void)
 {
-    GROUP_TEST(each_episode_has_a_bug);
-    GROUP_ROWS(rows, aim, episode_finds_its_bug);
+    GROUP_TEST(each_scenario_has_a_bug);
+    GROUP_ROWS(rows, aim, scenario_finds_its_bug);
 
-    TESTS_IN(SHORT_RUN, "each_episode_has_a_bug", "figure-8");
+    TESTS_IN(SHORT_RUN, "each_scenario_has_a_bug", "figure-8");
     TESTS_IN(LONG_RUN, "*");
-    return group_run("episode_bugs");
+    return group_run("scenario_bugs");
 }
