@@ -24,7 +24,7 @@ struct grade {
     struct path_list labs, adapters; /* the submissions; at most one list is used */
     struct plan_files plans;
     bool no_sandbox;
-    struct jail jail; /* what all submissions may read */
+    struct sandbox sandbox; /* what all submissions may read */
 
     struct grade_suite suite;
     struct test *tests; /* the same, for the loop */
@@ -127,15 +127,18 @@ static err_t grade_program(struct grade *grade, const char *executable)
     for (int i = 0; i < GRADE_PARTS && executable != NULL; i++)
         parts[i].program.command = commands[i] = shared_options_go_command(&parts[i], executable);
 
-    struct jail jail = grade->jail; /* a copy, so that no submission can read another's program */
-    for (size_t i = 0; i < jail.readable_count; i++) jail.readable[i] = xstrdup(jail.readable[i]);
-    grade->report.jail = grading.runner.jail = grade->no_sandbox ? NULL : &jail;
+    struct sandbox sandbox =
+        grade->sandbox; /* a copy, so that no submission can read another's program */
+    for (size_t i = 0; i < sandbox.readable_count; i++)
+        sandbox.readable[i] = xstrdup(sandbox.readable[i]);
+    grade->report.sandbox = grading.runner.sandbox = grade->no_sandbox ? NULL : &sandbox;
 
-    err_t err = grade->no_sandbox ? ERR_OK : jail_allow_command(&jail, parts->program.command);
+    err_t err =
+        grade->no_sandbox ? ERR_OK : sandbox_allow_command(&sandbox, parts->program.command);
     if (err == ERR_OK) err = run_jobs(&grading);
 
-    grade->report.jail = NULL;
-    jail_free(&jail);
+    grade->report.sandbox = NULL;
+    sandbox_free(&sandbox);
     for (int i = 0; i < GRADE_PARTS; i++) free(commands[i]);
     end_grading(&grading);
     return err;
@@ -183,7 +186,7 @@ static err_t grade_submissions(struct grade *grade)
     grade->report.tap = tap_open(stdout, false);
     grade->report.has_sandbox = !grade->no_sandbox;
     if (!grade->no_sandbox &&
-        child_check_jail(&(struct jail){ .memory_bytes = MEMORY_BYTES }) != ERR_OK)
+        child_check_sandbox(&(struct sandbox){ .memory_bytes = MEMORY_BYTES }) != ERR_OK)
         return err_prefix(ERR_SYSTEM,
                           "the sandbox is unavailable (if you trust the node, add --no-sandbox)");
 
@@ -194,9 +197,9 @@ static err_t grade_submissions(struct grade *grade)
 
 /* ---- the command line ---- */
 
-static err_t parse_allow(const char *path, void *jail)
+static err_t parse_allow(const char *path, void *sandbox)
 {
-    return jail_allow(jail, path);
+    return sandbox_allow(sandbox, path);
 }
 
 static err_t add_path(const char *path, void *context)
@@ -304,9 +307,9 @@ static const struct option_row option_rows[] = {
     { INCLUDES(grade, options, test_options, test_option_rows) },
     { .heading = "Sandbox" },
     { "allow", 0, "PATH", "let nodes read PATH, besides the files that COMMAND names; repeatable",
-      PARSES(grade, jail, parse_allow) },
+      PARSES(grade, sandbox, parse_allow) },
     { "memory", 0, "SIZE", "memory limit for each node in the sandbox (default: 1G)",
-      SETS_BYTES(grade, jail.memory_bytes) },
+      SETS_BYTES(grade, sandbox.memory_bytes) },
     { "no-sandbox", 0, NULL,
       "run the compiler and the nodes with all your permissions, and without limits",
       SETS_FLAG(grade, no_sandbox) },
@@ -333,7 +336,7 @@ const struct syntax grade_syntax = {
 
 int grade_main(int argc, char **argv)
 {
-    struct grade grade = { test_options_default(), .jail.memory_bytes = MEMORY_BYTES };
+    struct grade grade = { test_options_default(), .sandbox.memory_bytes = MEMORY_BYTES };
     struct path_list *lists[] = { &grade.labs, &grade.adapters };
     for (size_t i = 0; i < COUNT(lists); i++)
         lists[i]->paths = xcalloc((size_t)argc, sizeof(char *));
@@ -342,6 +345,6 @@ int grade_main(int argc, char **argv)
     int code = first < 0 ? suite_refuse(&grade.options)
                          : run(&grade, argv + first, (size_t)(argc - first));
     for (size_t i = 0; i < COUNT(lists); i++) free(lists[i]->paths);
-    jail_free(&grade.jail);
+    sandbox_free(&grade.sandbox);
     return code;
 }

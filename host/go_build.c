@@ -6,8 +6,8 @@
 #include "base/progress_line.h"
 #include "base/text.h"
 #include "host/node/node_files.h"
-#include "host/process/jail.h"
 #include "host/process/reaper.h"
+#include "host/process/sandbox.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -42,8 +42,8 @@ enum { GO_MINOR_MIN = 19, OUTPUT_SIZE = 1024, POLL_MS = 50, CACHE_PATH_MAX = PAT
 struct script {
     const char *directory; /* in a sandbox, the script can write only here */
     const char *text;
-    const char *arguments[4]; /* ends with NULL */
-    const struct jail *jail;  /* NULL for no sandbox */
+    const char *arguments[4];      /* ends with NULL */
+    const struct sandbox *sandbox; /* NULL for no sandbox */
 };
 
 /* Unlike out_shell_word(), which writes for people, keep control characters as they are. */
@@ -71,7 +71,7 @@ _Noreturn static void exec_script(const struct script *script)
     sigprocmask(SIG_SETMASK, &none, NULL);
     close_range(STDERR_FILENO + 1, ~0u, 0);
     if (chdir(script->directory) != 0) _exit(EXIT_FAILURE);
-    if (script->jail != NULL) jail_exec(script->jail, script->directory, text);
+    if (script->sandbox != NULL) sandbox_exec(script->sandbox, script->directory, text);
     execl("/bin/sh", "sh", "-c", text, NULL);
     _exit(EXIT_FAILURE);
 }
@@ -231,21 +231,22 @@ static err_t copy_sources(const struct build *build)
 }
 
 /* Let the sandbox read the path that `command` prints. */
-static err_t allow_output(struct jail *jail, const char *command, char path[OUTPUT_SIZE])
+static err_t allow_output(struct sandbox *sandbox, const char *command, char path[OUTPUT_SIZE])
 {
-    if (run_script(&(struct script){ "/", .text = command }, path)) return jail_allow(jail, path);
+    if (run_script(&(struct script){ "/", .text = command }, path))
+        return sandbox_allow(sandbox, path);
     return err_set(ERR_SYSTEM, "cannot find Go's files: %s", path);
 }
 
 static err_t compile_in_sandbox(const struct build *build)
 {
-    struct jail jail = { .memory_bytes = COMPILER_MEMORY_BYTES };
+    struct sandbox sandbox = { .memory_bytes = COMPILER_MEMORY_BYTES };
     char root[OUTPUT_SIZE], go[OUTPUT_SIZE];
-    err_t err = jail_allow(&jail, build->builder);
-    if (err == ERR_OK) err = allow_output(&jail, "realpath \"$(go env GOROOT)\"", root);
+    err_t err = sandbox_allow(&sandbox, build->builder);
+    if (err == ERR_OK) err = allow_output(&sandbox, "realpath \"$(go env GOROOT)\"", root);
     if (err == ERR_OK)
         err = allow_output(
-            &jail,
+            &sandbox,
             "realpath -e \"$(go env GOROOT)/bin/go\" 2>/dev/null || realpath \"$(command -v go)\"",
             go);
 
@@ -255,10 +256,10 @@ static err_t compile_in_sandbox(const struct build *build)
         "export GOROOT=\"$1\" PATH=\"${2%/*}:$PATH\" GOCACHE=\"$PWD/cache\" "
         "GOMAXPROCS=2; " IN_MODULE "exec ../../builder compile",
         { root, go },
-        &jail,
+        &sandbox,
     };
     err = err == ERR_OK ? run_step(&script, ERR_INPUT) : ERR_SYSTEM;
-    jail_free(&jail);
+    sandbox_free(&sandbox);
     return err;
 }
 

@@ -53,7 +53,7 @@ struct cluster_config {
     bool hides_stderr;     /* never print it, because the verdict quotes why a peer has ended */
     const struct bug *bug; /* the bug to inject into all peers (node/bugs/bug.h), or NULL */
     struct program_under_test program;
-    const struct jail *jail; /* the sandbox for users' nodes, or NULL */
+    const struct sandbox *sandbox; /* for users' nodes, or NULL */
 };
 
 struct child {

@@ -80,7 +80,7 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .incarnation = cluster->children[peer].incarnation,
         .supervisor_eventfd = cluster->eventfd,
         .command = cluster->config.program.command,
-        .jail = cluster->config.jail,
+        .sandbox = cluster->config.sandbox,
         .files = &cluster->node_files,
         .seed = cluster->config.seed,
         .is_server = program_has(cluster->config.program.kind, SENDS_PACKETS),

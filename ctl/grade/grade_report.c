@@ -73,11 +73,11 @@ void grade_report_select(struct grade_report *report, const char *name)
 static void print_heading(const struct grade_report *report)
 {
     if (report->submission.name != NULL) print_folder("folder: ", &report->submission);
-    if (report->jail == NULL) return;
+    if (report->sandbox == NULL) return;
 
     printf("sandbox: nodes can read the system");
-    for (size_t i = 0; i < report->jail->readable_count; i++)
-        print_path(", ", report->jail->readable[i]);
+    for (size_t i = 0; i < report->sandbox->readable_count; i++)
+        print_path(", ", report->sandbox->readable[i]);
     printf(" (--allow adds more)\n\n");
 }
 
@@ -265,7 +265,7 @@ static void print_brief_remarks(struct grade_report *report, const struct summar
     if (!has_failed && summary->stop == STOP_NONE)
         report_unchecked(report->submission.coverage, &report->tap);
 
-    bool may_lack_files = report->jail != NULL && !program_has(report->program->kind, HAS_PARTS);
+    bool may_lack_files = report->sandbox != NULL && !program_has(report->program->kind, HAS_PARTS);
     if (has_failed && total[GRADE_PASSED] == 0 && may_lack_files)
         printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
 

@@ -23,8 +23,8 @@ struct grade_report {
     bool is_summary; /* each submission has one row, instead of one for each test */
     bool has_sandbox;
     const struct program_under_test *program;
-    struct tap tap;          /* if it is brief, the rows look like those of `run` and `sim` */
-    const struct jail *jail; /* that of the running tests, or NULL */
+    struct tap tap;                /* if it is brief, the rows look like those of `run` and `sim` */
+    const struct sandbox *sandbox; /* that of the running tests, or NULL */
     struct grade_submission submission;
     int code; /* the worst exit code so far */
 };

@@ -163,7 +163,7 @@ static err_t begin_test(struct grade_runner *runner, const struct grade_test *te
     bool has_seeds = test->first_seed != 0;
     struct virtual_program program = { .command = options_of(runner)->program.command,
                                        .kind = options_of(runner)->program.kind,
-                                       .jail = runner->jail,
+                                       .sandbox = runner->sandbox,
                                        .ignores_reset = !has_seeds };
     err_t err = virtual_nodes_open(program, &runner->nodes);
     if (err == ERR_OK && has_seeds) runner->traits = probe(runner);
@@ -176,7 +176,7 @@ static void run_in_real_time(const struct grade_runner *runner, struct job_outco
     enum { ATTEMPTS = 3 };
     const struct grade_test *test = runner->test;
     struct run_config config = { .shared = *options_of(runner),
-                                 .jail = runner->jail,
+                                 .sandbox = runner->sandbox,
                                  .keeps = KEEPS_EVIDENCE,
                                  .checks_machine = true };
 

@@ -12,7 +12,7 @@
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/summary.h"
 #include "host/node/virtual_nodes.h"
-#include "host/process/jail.h"
+#include "host/process/sandbox.h"
 
 /* Later verdicts are worse. */
 enum grade_verdict { GRADE_PASSED, GRADE_NOT_CHECKED, GRADE_FAILED, GRADE_VERDICT_COUNT };
@@ -22,7 +22,7 @@ enum { GRADE_PARTS = 4 };
 struct grade_runner {
     const struct grade_suite *suite;
     struct shared_options parts[GRADE_PARTS]; /* select the node for the tests of each part */
-    const struct jail *jail;                  /* NULL without a sandbox */
+    const struct sandbox *sandbox;            /* NULL without a sandbox */
     bool skips_evidence;                      /* a simulated failure is not recorded */
 
     /* Each worker keeps the nodes of its current test. Initially zero. */

@@ -331,7 +331,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .bug = config->shared.bug,
                      .program = config->shared.program,
                      .settings = plan->settings,
-                     .jail = config->jail,
+                     .sandbox = config->sandbox,
                      .hides_stderr = config->hides_stderr,
                      .given = plan->given,
                      .log_limit = plan->log_limit },

@@ -23,8 +23,8 @@ struct run_config {
     const char *name; /* name of the cluster, or NULL to run without a control socket */
     /* Without a recording path, a recording is saved only if the plan fails. */
     struct shared_options shared;
-    const struct jail *jail; /* the sandbox for users' nodes, or NULL */
-    int expected_code;       /* a plan that demonstrates a bug is expected to fail */
+    const struct sandbox *sandbox; /* for users' nodes, or NULL */
+    int expected_code;             /* a plan that demonstrates a bug is expected to fail */
     enum run_keeps keeps;
     bool checks_machine;        /* if a step fails, take a second for cluster/live/starvation.h */
     bool hides_stderr;          /* see struct cluster_config */

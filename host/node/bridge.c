@@ -376,7 +376,7 @@ static err_t start_program(struct bridge *bridge)
     struct session_config session = {
         .peer = describe_peer(bridge),
         .child = { .command = config->command,
-                   .jail = config->jail,
+                   .sandbox = config->sandbox,
                    .directory = config->paths.files,
                    .log = config->paths.log,
                    .joins_group = true,

@@ -11,7 +11,7 @@
 #define HOST_NODE_BRIDGE_H
 
 #include "host/node/node_files.h"
-#include "host/process/jail.h"
+#include "host/process/sandbox.h"
 #include "shm/region.h"
 
 /* The time in which a server must answer `init`, once it has read the message. */
@@ -23,7 +23,7 @@ struct bridge_config {
     uint64_t incarnation;
     int supervisor_eventfd;
     const char *command;
-    const struct jail *jail; /* the sandbox, or NULL */
+    const struct sandbox *sandbox; /* NULL for no sandbox */
     struct node_paths paths;
     const struct node_files *files;
     uint64_t seed;

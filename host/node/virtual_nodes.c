@@ -38,7 +38,7 @@ struct node {
 };
 struct virtual_nodes {
     char *command;
-    const struct jail *jail;
+    const struct sandbox *sandbox;
     enum program_kind program;
     bool ignores_reset;
     struct node_files files;
@@ -80,8 +80,8 @@ err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **
     if (err != ERR_OK) return err;
     struct virtual_nodes *nodes = xcalloc(1, sizeof(*nodes));
     /* an untrusted program could fill the memory with files */
-    err = program.jail != NULL ? node_files_open(NULL, 0, &nodes->files)
-                               : node_files_open_in_memory(&nodes->files);
+    err = program.sandbox != NULL ? node_files_open(NULL, 0, &nodes->files)
+                                  : node_files_open_in_memory(&nodes->files);
     if (err != ERR_OK) {
         free(nodes);
         return err;
@@ -92,7 +92,7 @@ err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **
     cpu_pin_open(&nodes->pin);
     nodes->command = xstrdup(program.command);
     nodes->program = MAX_OF(program.kind, PROGRAM_NODE);
-    nodes->jail = program.jail;
+    nodes->sandbox = program.sandbox;
     nodes->ignores_reset = program.ignores_reset;
     *result = nodes;
     return ERR_OK;
@@ -511,7 +511,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
     struct session_config config = {
         .peer = *peer,
         .child = { .command = nodes->command,
-                   .jail = nodes->jail,
+                   .sandbox = nodes->sandbox,
                    .directory = directory,
                    .keep = { nodes->files.janitor.fd },
                    .stops_file_calls = true,

@@ -24,8 +24,8 @@ struct virtual_nodes;
 
 struct virtual_program {
     const char *command;
-    const struct jail *jail; /* the sandbox, which must outlive the nodes, or NULL */
-    enum program_kind kind;  /* if it is not set, PROGRAM_NODE */
+    const struct sandbox *sandbox; /* must outlive the nodes; can be NULL */
+    enum program_kind kind;        /* if it is not set, PROGRAM_NODE */
     bool ignores_reset; /* true if each restart gets a new process, so that no memory survives */
 };
 /* Return ERR_INPUT if the program cannot be executed, or ERR_STORAGE if the directory for the

@@ -79,7 +79,8 @@ static void run_shell(const struct child_config *config)
     char *script;
     bool is_single = strpbrk(command, ";&|(){}`\n") == NULL;
     int length = asprintf(&script, "%s%s", is_single ? "exec env " : "", command);
-    if (length > 0 && config->jail != NULL) jail_exec(config->jail, config->directory, script);
+    if (length > 0 && config->sandbox != NULL)
+        sandbox_exec(config->sandbox, config->directory, script);
     if (length > 0) execl("/bin/sh", "sh", "-c", script, (char *)NULL);
 }
 
@@ -176,10 +177,11 @@ err_t child_start(const struct child_config *config, struct node_child **result)
     return ERR_OK;
 }
 
-err_t child_check_jail(const struct jail *jail)
+err_t child_check_sandbox(const struct sandbox *sandbox)
 {
     struct node_child *child = NULL;
-    err_t err = child_start(&(struct child_config){ .command = "echo", .jail = jail }, &child);
+    err_t err =
+        child_start(&(struct child_config){ .command = "echo", .sandbox = sandbox }, &child);
     if (child == NULL) return err;
 
     const char *line;

@@ -14,16 +14,16 @@
 
 #include "base/base.h"
 #include "base/err.h"
-#include "host/process/jail.h"
 #include "host/process/panic_scanner.h"
+#include "host/process/sandbox.h"
 #include <sys/types.h>
 
 #define CHILD_LOG_BYTES (16u << 20)
 
 struct child_config {
-    const char *command;     /* the command that `sh -c` runs in the current directory */
-    const struct jail *jail; /* the sandbox, or NULL */
-    const char *directory;   /* the directory that is writable in the sandbox, or NULL */
+    const char *command;           /* the command that `sh -c` runs in the current directory */
+    const struct sandbox *sandbox; /* NULL for no sandbox */
+    const char *directory;         /* the directory that is writable in the sandbox, or NULL */
     /* File for the program's stderr, or NULL to discard it. When it exceeds CHILD_LOG_BYTES, it is
      * renamed to *.old, and a new file is started. */
     const char *log;
@@ -45,7 +45,7 @@ struct node_child;
  * expands or looks up in PATH are not checked. */
 err_t child_check_path(const char *command);
 /* Run an empty command in a sandbox. Return ERR_SYSTEM with the reason if that fails. Blocks. */
-err_t child_check_jail(const struct jail *jail);
+err_t child_check_sandbox(const struct sandbox *sandbox);
 err_t child_start(const struct child_config *config, struct node_child **child);
 /* Kill the program and all processes that it has forked. Then free everything. */
 void child_stop(struct node_child *child);

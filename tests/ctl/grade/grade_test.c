@@ -1,5 +1,5 @@
 /* tests/ctl/grade/grade_test.c - `grade` passes correct nodes, fails flawed ones, and says what it
- * did not check. tests/host/jail_test.c tests the sandbox. */
+ * did not check. tests/host/node_sandbox_test.c tests the sandbox. */
 #include "base/exit_code.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/bubblewrap.h"

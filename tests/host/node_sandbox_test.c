@@ -1,5 +1,5 @@
-/* tests/host/jail_test.c - attacks that succeed with `grade --no-sandbox` fail in the sandbox, and
- * faults still work there. */
+/* tests/host/node_sandbox_test.c - attacks that succeed with `grade --no-sandbox` fail in the
+ * sandbox, and faults still work there. */
 #include "base/exit_code.h"
 #include "tests/harness/bubblewrap.h"
 #include "tests/harness/group.h"
@@ -221,5 +221,5 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "memory_of_all_processes_counts", "faults work in real time");
     TESTS_IN(SHORT_RUN, "*");
-    return group_run("jail");
+    return group_run("node_sandbox");
 }

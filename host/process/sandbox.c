@@ -1,5 +1,5 @@
-/* host/process/jail.c - builds bubblewrap's command line and seccomp filter (JA1..JA4). */
-#include "host/process/jail.h"
+/* host/process/sandbox.c - builds bubblewrap's command line and seccomp filter (JA1..JA4). */
+#include "host/process/sandbox.h"
 
 #include "base/text.h"
 #include "host/node/node_files.h"
@@ -28,12 +28,12 @@ static const char *const system_directories[] = { "/usr", "/bin", "/sbin", "/lib
 
 /* ---- readable files ---- */
 
-static bool is_readable(const struct jail *jail, const char *path)
+static bool is_readable(const struct sandbox *sandbox, const char *path)
 {
     for (size_t i = 0; i < COUNT(system_directories); i++)
         if (path_is_inside(path, system_directories[i])) return true;
-    for (size_t i = 0; i < jail->readable_count; i++)
-        if (path_is_inside(path, jail->readable[i])) return true;
+    for (size_t i = 0; i < sandbox->readable_count; i++)
+        if (path_is_inside(path, sandbox->readable[i])) return true;
     return false;
 }
 
@@ -49,21 +49,22 @@ static bool contains_clusters(const char *directory)
     return false;
 }
 
-err_t jail_allow(struct jail *jail, const char *path)
+err_t sandbox_allow(struct sandbox *sandbox, const char *path)
 {
     char real[PATH_MAX];
     if (realpath(path, real) == NULL) return err_set(ERR_INPUT, "%s: %s", path, strerror(errno));
-    if (is_readable(jail, real)) return ERR_OK;
+    if (is_readable(sandbox, real)) return ERR_OK;
 
     if (contains_clusters(real))
         return err_set(ERR_INPUT,
                        "nodes must not read %s, which contains the files of other clusters "
                        "(expected the directory of one submission)",
                        real);
-    if (jail->readable_count == JAIL_PATHS_MAX)
-        return err_set(ERR_INPUT, "too many readable paths (expected at most %d)", JAIL_PATHS_MAX);
+    if (sandbox->readable_count == SANDBOX_PATHS_MAX)
+        return err_set(ERR_INPUT, "too many readable paths (expected at most %d)",
+                       SANDBOX_PATHS_MAX);
 
-    jail->readable[jail->readable_count++] = xstrdup(real);
+    sandbox->readable[sandbox->readable_count++] = xstrdup(real);
     return ERR_OK;
 }
 
@@ -75,17 +76,17 @@ static bool follows_link(const char *path)
     return fd < 0;
 }
 
-static err_t allow_word(struct jail *jail, const char *word)
+static err_t allow_word(struct sandbox *sandbox, const char *word)
 {
     char real[PATH_MAX];
     struct stat status;
     bool exists = realpath(word, real) != NULL && stat(real, &status) == 0;
     bool is_file = exists && (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode));
-    if (!is_file || is_readable(jail, real)) return ERR_OK;
+    if (!is_file || is_readable(sandbox, real)) return ERR_OK;
 
     if (follows_link(word))
         return err_set(ERR_INPUT, "%s leads through a symbolic link (expected a real path)", word);
-    return jail_allow(jail, word);
+    return sandbox_allow(sandbox, word);
 }
 
 /* Copy the next word of a shell command, without its quotes. Return the rest of the command. */
@@ -103,20 +104,20 @@ static const char *next_word(const char *at, struct out *word)
     return at;
 }
 
-err_t jail_allow_command(struct jail *jail, const char *command)
+err_t sandbox_allow_command(struct sandbox *sandbox, const char *command)
 {
     err_t err = ERR_OK;
     while (err == ERR_OK && *command != '\0') {
         char word[PATH_MAX] = "";
         command = next_word(command, &(struct out){ word, sizeof(word), 0 });
-        err = allow_word(jail, word);
+        err = allow_word(sandbox, word);
     }
     return err;
 }
 
-void jail_free(struct jail *jail)
+void sandbox_free(struct sandbox *sandbox)
 {
-    while (jail->readable_count > 0) free(jail->readable[--jail->readable_count]);
+    while (sandbox->readable_count > 0) free(sandbox->readable[--sandbox->readable_count]);
 }
 
 /* ---- system calls ---- */
@@ -221,7 +222,7 @@ static void add_system(struct words *words)
     ADD(words, "--symlink", "fd/2", "/dev/stderr");
 }
 
-static void add_own_files(struct words *words, const struct jail *jail, const char *directory)
+static void add_own_files(struct words *words, const struct sandbox *sandbox, const char *directory)
 {
     char current[PATH_MAX];
     ADD(words, "--size");
@@ -229,17 +230,17 @@ static void add_own_files(struct words *words, const struct jail *jail, const ch
     ADD(words, "--tmpfs", "/tmp");
     if (getcwd(current, sizeof(current)) != NULL) ADD(words, "--dir", current, "--chdir", current);
 
-    for (size_t i = 0; i < jail->readable_count; i++)
-        ADD(words, "--ro-bind", jail->readable[i], jail->readable[i]);
+    for (size_t i = 0; i < sandbox->readable_count; i++)
+        ADD(words, "--ro-bind", sandbox->readable[i], sandbox->readable[i]);
     if (directory != NULL) ADD(words, "--bind", directory, directory);
     ADD(words, "--remount-ro", "/");
 }
 
 /* The limits are set inside the user namespace, where only the node's own threads count. */
-static void add_limits(struct words *words, const struct jail *jail)
+static void add_limits(struct words *words, const struct sandbox *sandbox)
 {
     ADD(words, "/usr/bin/prlimit", "--core=0");
-    add_number(words, "--data=", jail->memory_bytes);
+    add_number(words, "--data=", sandbox->memory_bytes);
     add_number(words, "--nproc=", WATCHDOG_THREADS);
     add_number(words, "--fsize=", FILE_BYTES);
     add_number(words, "--nofile=", OPEN_FILES);
@@ -261,10 +262,10 @@ _Noreturn static void exit_with_error(const char *action)
     _exit(127);
 }
 
-void jail_exec(const struct jail *jail, const char *directory, const char *script)
+void sandbox_exec(const struct sandbox *sandbox, const char *directory, const char *script)
 {
     static struct words words, environment;
-    if (!watchdog_start(jail->memory_bytes)) exit_with_error("start the watchdog");
+    if (!watchdog_start(sandbox->memory_bytes)) exit_with_error("start the watchdog");
     int filter = export_filter();
     if (filter < 0) exit_with_error("build the seccomp filter");
 
@@ -273,8 +274,8 @@ void jail_exec(const struct jail *jail, const char *directory, const char *scrip
     ADD(&words, "--die-with-parent", "--cap-drop", "ALL", "--seccomp");
     add_number(&words, "", (uint64_t)filter);
     add_system(&words);
-    add_own_files(&words, jail, directory);
-    add_limits(&words, jail);
+    add_own_files(&words, sandbox, directory);
+    add_limits(&words, sandbox);
     ADD(&words, "/bin/sh", "-c", script);
 
     add_environment(&environment);
