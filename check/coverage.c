@@ -49,7 +49,7 @@ state_set coverage_withdrawn(struct coverage coverage)
     return program_has(coverage.program, HAS_PARTS) ? log : log | STATE_BIT(APPLIED);
 }
 
-bool coverage_excuses(struct coverage coverage, enum failure_kind kind)
+bool coverage_tolerates(struct coverage coverage, enum failure_kind kind)
 {
     bool may_concern_log = kind == FAILURE_CONSISTENT_REPORTS || kind == FAILURE_SNAPSHOT_MATCHING;
     state_set needs = may_concern_log ? STATE_BIT(LOG) : 0;

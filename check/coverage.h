@@ -51,7 +51,7 @@ bool coverage_is_partial(struct coverage coverage);
 /* Return the members that are unknown for all nodes, because one node has withdrawn its log. */
 state_set coverage_withdrawn(struct coverage coverage);
 /* Return true if a violation of this kind may rest on such members. */
-bool coverage_excuses(struct coverage coverage, enum failure_kind kind);
+bool coverage_tolerates(struct coverage coverage, enum failure_kind kind);
 void coverage_merge(struct coverage *sum, struct coverage other);
 
 /* Append the names of members: "`role`, `commit` and `log`". */

@@ -52,14 +52,14 @@ bool ignore_list_passes(struct ignore_list *list, const struct violation *violat
 
     struct failure_id id = failure_id_of(violation);
     if (contains(list, id.text)) return false; /* (IG2) */
-    if (!ignore_list_excuses(list, violation_kind(violation), id, false)) return false;
+    if (!ignore_list_tolerates(list, violation_kind(violation), id, false)) return false;
 
     if (list->first_passed.text[0] == '\0') list->first_passed = id;
     return true;
 }
 
-bool ignore_list_excuses(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
-                         bool is_early)
+bool ignore_list_tolerates(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
+                           bool is_early)
 {
     if (list == NULL) return false;
 

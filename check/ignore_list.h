@@ -30,8 +30,8 @@ struct ignored *ignore_list_add(struct ignore_list *list, const char *name);
 /* Return true if a checker must not report the violation, because the run continues. */
 bool ignore_list_passes(struct ignore_list *list, const struct violation *violation);
 /* Return true if the failure that has ended a run is ignored. */
-bool ignore_list_excuses(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
-                         bool is_early);
+bool ignore_list_tolerates(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
+                           bool is_early);
 
 /* Return the sums of all items, without a name. */
 struct ignored ignore_list_total(const struct ignore_list *list);

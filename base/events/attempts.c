@@ -19,7 +19,7 @@ void attempt_list_add(struct attempt_list *list, const struct attempts *added)
     } else {
         sum->tried += added->tried;
         sum->worked += added->worked;
-        sum->excused += added->excused;
+        sum->tolerated += added->tolerated;
         sum->is_disturbed |= added->is_disturbed;
     }
 
@@ -58,7 +58,7 @@ bool attempts_are_runs(const struct attempts *attempts)
 bool attempts_are_in_vain(const struct attempts *attempts)
 {
     uint64_t unlucky = attempts->is_disturbed && !attempts->is_required ? UNLUCKY_ATTEMPTS : 0;
-    return attempts->worked == 0 && attempts->tried > attempts->excused + unlucky;
+    return attempts->worked == 0 && attempts->tried > attempts->tolerated + unlucky;
 }
 
 void attempts_describe(struct out *out, const struct attempts *attempts)

@@ -20,7 +20,7 @@ struct attempts {
     bool is_required;  /* without a success, nothing was tested; otherwise, that is a warning */
     bool is_disturbed; /* by faults, in at least one run */
     uint64_t tried, worked;
-    uint64_t excused;               /* failures that the plan expects, or that its end has caused */
+    uint64_t tolerated;             /* failures that the plan expects, or that its end has caused */
     char error[ATTEMPT_ERROR_SIZE]; /* the last one of a run; "" if unknown, or after a success */
 };
 /* A zeroed struct is an empty list. Each name occurs once. */
@@ -39,7 +39,7 @@ uint64_t attempt_list_worked(const struct attempt_list *list, const char *name);
 const struct attempts *attempt_list_find_lack(const struct attempt_list *list);
 
 bool attempts_are_runs(const struct attempts *attempts); /* ATTEMPT_RUN */
-/* Return true if nothing has worked, and some failure has no excuse. */
+/* Return true if nothing has worked, and some failure is not tolerated. */
 bool attempts_are_in_vain(const struct attempts *attempts);
 /* Append "writes never worked (tried 16 times); the last error was ...". */
 void attempts_describe(struct out *out, const struct attempts *attempts);

@@ -19,7 +19,7 @@ static void add_kind(struct attempts *sum, const struct attempts *kind)
 {
     sum->tried += kind->tried;
     sum->worked += kind->worked;
-    sum->excused += kind->excused;
+    sum->tolerated += kind->tolerated;
     if (sum->error[0] == '\0') memcpy(sum->error, kind->error, sizeof(sum->error));
 }
 
@@ -46,7 +46,7 @@ struct history_attempts history_count_attempts(const struct history *history,
         snprintf(kind->name, sizeof(kind->name), "%s", operation_name(op));
         quote_error(kind, &history->errors.of[op], outcomes[op]);
         kind->worked = outcomes[op][HISTORY_OK];
-        kind->excused = expected.of[op];
+        kind->tolerated = expected.of[op];
         if (op != OPERATION_CAS) add_kind(op == OPERATION_GET ? &all.reads : &all.writes, kind);
     }
 

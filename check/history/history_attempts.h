@@ -13,7 +13,7 @@ struct history_attempts {
     struct attempts read_back;              /* the reads, without those that found no value */
 };
 
-/* `expected` has the failures that are excused. */
+/* `expected` has the failures that are tolerated. */
 struct history_attempts history_count_attempts(const struct history *history,
                                                struct expected_failures expected);
 

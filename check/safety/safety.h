@@ -83,7 +83,7 @@ void safety_ignore(struct safety *safety, struct ignore_list *ignored);
 /* Return a bit for each enum node_problem in the events so far. */
 uint32_t safety_node_problems(const struct safety *safety);
 /* Return true if the violation may rest on a log that a node has withdrawn. */
-bool safety_excuses(const struct safety *safety, const struct violation *violation);
+bool safety_tolerates(const struct safety *safety, const struct violation *violation);
 /* Check one event. Return true and fill `violation` if it contradicts an earlier one. Events from
  * the supervisor (self 0) never do. */
 bool safety_check_event(struct safety *safety, const struct trace_event *event,

@@ -36,10 +36,10 @@ uint32_t safety_node_problems(const struct safety *safety)
     return safety->node_problems;
 }
 
-bool safety_excuses(const struct safety *safety, const struct violation *violation)
+bool safety_tolerates(const struct safety *safety, const struct violation *violation)
 {
-    return coverage_excuses((struct coverage){ .problems = safety->node_problems },
-                            violation_kind(violation));
+    return coverage_tolerates((struct coverage){ .problems = safety->node_problems },
+                              violation_kind(violation));
 }
 
 bool safety_has_half_commits(const struct safety *safety)

@@ -4,7 +4,7 @@
  * Leaves counting and comparing the messages to host/node/traffic_meter.h.
  * Always (MS1) heartbeats and the messages that clients' requests cause drain away
  *        (MS2) the buckets of a follower are emptied whenever it makes progress. A leader's own
- *              progress does not excuse its exchange with a follower that is stuck
+ *              progress does not empty the buckets of a follower that is stuck
  *        (MS3) messages that a node has left unanswered raise the limits, because it may answer
  *              them all at once
  *        (MS4) all pairs share the limit for repeats, so a large cluster takes no longer to fail

@@ -194,9 +194,9 @@ static peer_set awaited_peers(const struct diagnosis *diagnosis)
 
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
         bool is_unreachable = finding_is_cut(link_obstacle(diagnosis, diagnosis->leader, id).kind);
-        bool is_excused = is_unreachable && question->skips_unreachable;
+        bool is_exempt = is_unreachable && question->skips_unreachable;
         bool is_done = compares_logs && !is_behind(diagnosis, id) && is_unreachable;
-        if (is_excused || is_done) awaited &= ~peer_bit(id);
+        if (is_exempt || is_done) awaited &= ~peer_bit(id);
     }
     return awaited;
 }

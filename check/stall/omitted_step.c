@@ -176,7 +176,7 @@ static struct refusal last_votes(const struct pair *pair)
 }
 
 /* Users' nodes give no reason for a refusal. Look for one that is not the voter's mistake. */
-static struct finding excuse_voter(const struct pair *pair)
+static struct finding find_good_reason(const struct pair *pair)
 {
     const struct message_event *request = &pair->exchange->requests.last;
     uint64_t last_term = pair->facts->peer[pair->actor].last_term;
@@ -200,8 +200,8 @@ static struct finding vote_is_granted(const struct pair *pair)
         return FINDING(NO_VOTE, pair->id, .other = pair->actor);
     if (votes.times.count < REPETITIONS_MIN) return nothing;
 
-    struct finding excuse = votes.reason == FINDING_REFUSES ? excuse_voter(pair) : nothing;
-    if (excuse.kind != FINDING_NONE) return excuse;
+    struct finding reason = votes.reason == FINDING_REFUSES ? find_good_reason(pair) : nothing;
+    if (reason.kind != FINDING_NONE) return reason;
 
     bool is_newer = facts_has_newer_log(pair->facts, pair->id, pair->actor);
     if (votes.reason == FINDING_REFUSES_LOG && !is_newer) votes.reason = FINDING_REFUSES_GOOD_LOG;
@@ -581,7 +581,7 @@ enum step_trait {
     QUORUM = 1 << 5, /* the others; enough of them suffice, unless the caller needs more (DG1) */
     NEEDED = 1 << 6, /* only the others that the caller needs */
 
-    IS_ROBUST = 1 << 7,    /* neither a delay nor the labs' unreliable network excuses it */
+    IS_ROBUST = 1 << 7,    /* checked despite delays and the labs' unreliable network */
     BLAMES_ACTOR = 1 << 8, /* the finding's subject is only the victim */
     IS_TIMED = 1 << 9,     /* the actor's slow clock matters, and so does its rival's fast one */
 };
@@ -617,7 +617,8 @@ static const struct expected_step {
     { client_is_answered, REPLICATES | SELF },
 };
 
-/* Return true if the step is checked for this peer, and no fault would excuse it (DG2). */
+/* Return true if the step is checked for this peer, and no fault would explain its omission
+ * (DG2). */
 static bool concerns(const struct expected_step *step, const struct pair *pair, peer_set needed)
 {
     const struct cluster_facts *facts = pair->facts;

@@ -23,7 +23,7 @@ peer_set support_of(const struct diagnosis *diagnosis, obstacle_finder *find, ui
 /* Return true if `set` is a quorum for `asker`, or for the cluster if `asker` is 0. */
 bool support_suffices(const struct diagnosis *diagnosis, uint32_t asker, peer_set set);
 /* Return true if `asker` and a quorum can work together, as far as `find` is concerned. Diagnoses,
- * expectations, excuses and explanations all ask this. It needs only the facts. */
+ * expectations and explanations all ask this. It needs only the facts. */
 bool support_has_majority(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker);
 /* Return true if any correct Raft would serve its clients. This also needs only the facts. */
 bool support_can_serve(const struct diagnosis *diagnosis);
@@ -49,7 +49,7 @@ struct handicap {
 };
 /* Return the worst handicap of peer `id` when it answers `asker`, which may be LINK_CLIENTS. */
 struct handicap support_handicap(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id);
-/* Return true if a fault from facts_faults() is too mild to excuse a peer, or to be listed. */
+/* Return true if a fault from facts_faults() is too mild to explain a stall, or to be listed. */
 bool support_is_harmless(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id,
                          const struct finding *fault);
 /* Return true if all faults between the two are harmless. */

@@ -24,7 +24,7 @@ struct starvation_watch {
     } wait;
 };
 
-/* Begin another wait. Earlier starvation does not excuse it. */
+/* Begin another wait. Starvation during earlier waits does not count. */
 void starvation_begin_wait(struct starvation_watch *watch, bool keeps_leader);
 /* Call this often. It does not block. */
 void starvation_poll(struct starvation_watch *watch, const struct cluster *cluster);

@@ -299,7 +299,7 @@ static void withdraw_log(struct course_feed *feed, uint32_t id)
 {
     struct violation *broken = &feed->findings.broken;
     reporter_withdraw_log(&feed->peer[id].reported.reporter);
-    if (broken->reason == VIOLATION_NONE || !safety_excuses(feed->safety, broken)) return;
+    if (broken->reason == VIOLATION_NONE || !safety_tolerates(feed->safety, broken)) return;
 
     narrate_failure(feed, "-- WITHDRAWN, because the log was misread: ", broken);
     broken->reason = VIOLATION_NONE;

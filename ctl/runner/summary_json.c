@@ -45,7 +45,7 @@ static json_t *pack_attempts(const struct attempt_list *list)
                                    item->is_disturbed, "error", error);
         set_number(packed, "tried", item->tried);
         set_number(packed, "worked", item->worked);
-        set_number(packed, "excused", item->excused);
+        set_number(packed, "excused", item->tolerated);
         json_object_set_new(object, item->name, packed);
     }
     return object;
@@ -192,7 +192,7 @@ static void unpack_attempts(struct attempt_list *list, json_t *object)
                                  .is_disturbed = json_is_true(json_object_get(packed, "disturbed")),
                                  .tried = get_number(packed, "tried", 0),
                                  .worked = get_number(packed, "worked", 0),
-                                 .excused = get_number(packed, "excused", 0) };
+                                 .tolerated = get_number(packed, "excused", 0) };
 
         snprintf(item.name, sizeof(item.name), "%s", name);
         snprintf(item.error, sizeof(item.error), "%s", error != NULL ? error : "");

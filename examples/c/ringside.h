@@ -119,7 +119,7 @@ struct rs_adapter {
 /* Run the node until its input ends. `argv` is not used. */
 __attribute__((noreturn)) void rs_main(char **argv, const struct rs_adapter *adapter);
 
-/* Fail the run, because the library has a bug. Unlike an exit, a disk fault cannot excuse this. */
+/* Fail the run, because the library has a bug. This is never tolerated, even after a disk fault. */
 __attribute__((noreturn, format(printf, 1, 2))) void rs_fail(const char *format, ...);
 
 /* Report now, and send the messages so far. Use this for a state that ends before its event does,

@@ -107,7 +107,7 @@ void conditions_free(struct conditions *conditions)
     *conditions = (struct conditions){ 0 };
 }
 
-/* ---- excuses ---- */
+/* ---- tolerated failures ---- */
 
 /* A plan waits for its load at the end, but not for the operations of `every`. */
 static bool is_open_at_end(const struct operation *operation)

@@ -1,6 +1,6 @@
 /* fault/plan/conditions.h - when a plan expects that the cluster cannot serve its clients.
  * Owns   these stalls, and the rule that says whether an operation may fail (docs/verdicts.md). A
- *        fault alone excuses nothing, and nothing is excused while a majority can work. If a step
+ *        fault alone is not enough: no failure is tolerated while a majority can work. If a step
  *        expects a stall while none can, the stall lasts from the loss of the majority until the
  *        next repair. All times are on the history's clock.
  * Leaves majorities to check/stall/support.h, and counting to fault/plan/run_result.h. */

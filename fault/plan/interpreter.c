@@ -154,7 +154,7 @@ static void count_attempt(struct interpreter *run, const struct command *command
     enum verb verb = command->verb;
     bool is_fault = command_is_fault(command);
     bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
-    run->result.excuses.is_disturbed |= is_fault || shifts_time;
+    run->result.tolerance.is_disturbed |= is_fault || shifts_time;
     run->has_asked_question |= verb == VERB_ELECTABLE;
     run->has_unawaited_changes |= verb_is_change(verb);
 
@@ -317,7 +317,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
                                   .reason = "no answer in time" };
     }
     if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
-        run->result.excuses.operations.of[verb_operation(step->command->verb)]++;
+        run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
     if (step->no_answer) {
         expect_stall(run);
         check_no_answer(run, step, &answer);
@@ -456,7 +456,7 @@ static bool run_change(struct interpreter *run, const struct step *step)
     }
 
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
-    run->result.excuses.is_disturbed |= answer.outcome != CHANGE_DONE;
+    run->result.tolerance.is_disturbed |= answer.outcome != CHANGE_DONE;
     run->transfers.worked += step->command->verb == VERB_TRANSFER && answer.outcome == CHANGE_DONE;
     if (answer.outcome == CHANGE_DONE) return confirm_change(run, step);
 
@@ -679,7 +679,7 @@ static bool poll_check(struct interpreter *run, struct verdict *verdict)
 {
     if (!run->checking) run->unchecked = run->has_load = false;
 
-    struct expected_failures expected = run->result.excuses.operations;
+    struct expected_failures expected = run->result.tolerance.operations;
     run->checking = !run->backend->check_history(run->backend->state, expected, verdict);
     if (run->checking) poll_again_soon(run);
     return !run->checking;
@@ -1225,7 +1225,7 @@ static void decide_result(struct interpreter *run)
 
     struct attempts plan = { ATTEMPT_EMPTY_PLAN, true, .tried = plan_is_empty(run->plan) };
     struct attempts election = { ATTEMPT_FIRST_ELECTION, true, .tried = shows_elections,
-                                 .worked = has_elected, .excused = may_lack_election };
+                                 .worked = has_elected, .tolerated = may_lack_election };
     attempt_list_add(&run->result.attempts, &plan);
     attempt_list_add(&run->result.attempts, &election);
 

@@ -51,12 +51,12 @@ static double seconds(uint64_t cluster_ns)
 }
 
 /* If the failure is ignored, say so, let the plan end, and return true. */
-static bool excuse(struct interpreter *run, enum failure_kind kind, struct failure_id id,
-                   const char *reason)
+static bool ignore_failure(struct interpreter *run, enum failure_kind kind, struct failure_id id,
+                           const char *reason)
 {
     bool halts_peers = !failure_is_found_by_plan(kind);
     bool skips_steps = run->phase == PHASE_STEPS && run->pc + 1 < run->plan->count;
-    if (!ignore_list_excuses(run->backend->ignored, kind, id, halts_peers || skips_steps))
+    if (!ignore_list_tolerates(run->backend->ignored, kind, id, halts_peers || skips_steps))
         return false;
 
     if (run->result.end == PLAN_RUNNING) run->result.end = PLAN_DONE;
@@ -95,7 +95,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
         run->backend->add_node_problems(run->backend->state, &out, &words);
 
     enum failure_kind kind = violation_kind(violation);
-    if (excuse(run, kind, id, reason)) return;
+    if (ignore_failure(run, kind, id, reason)) return;
 
     const struct step *step = interpreter_current_step(run);
     struct run_result *result = &run->result;
@@ -279,10 +279,10 @@ static bool could_elect(const struct interpreter *run)
 void interpreter_pass_step(struct interpreter *run, const struct step *step)
 {
     char name[640];
-    run->result.excuses.expects_absence |= expects_absence(step);
+    run->result.tolerance.expects_absence |= expects_absence(step);
 
     /* Without faults, a limit such as `elections < 2` is meant for a cluster that works. */
-    bool is_hindered = run->result.excuses.is_disturbed && run->conditions.is_harsh;
+    bool is_hindered = run->result.tolerance.is_disturbed && run->conditions.is_harsh;
     bool is_mere_limit = step->kind == STEP_EXPECT && step->number > 1 && !is_hindered;
     if (expects_absence(step) && !is_mere_limit && could_elect(run))
         run->expects_no_election = true;

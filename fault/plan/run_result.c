@@ -64,7 +64,7 @@ static bool is_empty_on_purpose(const struct run_result *result, const struct hi
                                 struct expected_failures blocked)
 {
     struct history_attempts operations = history_count_attempts(history, blocked);
-    return result->linearizable == LINEARIZABLE_EMPTY && result->excuses.expects_absence &&
+    return result->linearizable == LINEARIZABLE_EMPTY && result->tolerance.expects_absence &&
            history->count > 0 && !attempts_are_in_vain(&operations.reads) &&
            !attempts_are_in_vain(&operations.writes);
 }
@@ -72,8 +72,8 @@ static bool is_empty_on_purpose(const struct run_result *result, const struct hi
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions)
 {
-    struct expected_failures of_steps = result->excuses.operations;
-    struct expected_failures expected = of_steps, excused = of_steps;
+    struct expected_failures of_steps = result->tolerance.operations;
+    struct expected_failures expected = of_steps, tolerated = of_steps;
     bool has_ignored = ignore_list_total(&result->ignored).runs > 0; /* it may be the true cause */
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
@@ -87,20 +87,20 @@ void run_result_count_operations(struct run_result *result, const struct history
 
         bool is_cut_off = !has_ignored && conditions_cut_off(conditions, operation);
         expected.of[operation->op] += is_expected;
-        excused.of[operation->op] += is_expected || is_cut_off;
+        tolerated.of[operation->op] += is_expected || is_cut_off;
     }
     if (is_empty_on_purpose(result, history, expected)) result->unchecked_history[0] = '\0';
 
     struct attempt_list *list = &result->attempts;
-    struct history_attempts operations = history_count_attempts(history, excused);
+    struct history_attempts operations = history_count_attempts(history, tolerated);
     attempt_list_add(list, &operations.reads);
     attempt_list_add(list, &operations.writes);
     if (operations.writes.worked > 0) attempt_list_add(list, &operations.read_back);
     for (size_t op = 0; op < OPERATION_COUNT; op++) attempt_list_add(list, &operations.kinds[op]);
 
     for (struct attempts *item = list->items; item < list->items + list->count; item++) {
-        item->is_disturbed = result->excuses.is_disturbed;
-        item->excused = MIN_OF(item->excused, item->tried - item->worked);
+        item->is_disturbed = result->tolerance.is_disturbed;
+        item->tolerated = MIN_OF(item->tolerated, item->tried - item->worked);
     }
 }
 
@@ -132,7 +132,7 @@ void run_result_check_comeback(struct run_result *result, const struct history *
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation)
 {
     struct failure_id id = failure_id_of(violation);
-    if (ignore_list_excuses(&result->ignored, violation_kind(violation), id, true)) {
+    if (ignore_list_tolerates(&result->ignored, violation_kind(violation), id, true)) {
         if (result->end == PLAN_RUNNING) result->end = PLAN_DONE;
         return;
     }

@@ -40,7 +40,7 @@ struct idle_line {
 };
 
 /* What a plan says about the attempts that may fail in it. */
-struct excuses {
+struct tolerance {
     struct expected_failures operations;
     bool is_disturbed;    /* the plan has faults, so any few attempts may fail */
     bool expects_absence; /* it has said that something must not happen */
@@ -57,7 +57,7 @@ struct run_result {
     struct reach reach;
 
     struct attempt_list attempts; /* complete after run_result_count_operations() */
-    struct excuses excuses;
+    struct tolerance tolerance;
     bool has_planned_enospc; /* `fail-disk enospc` has run */
     bool expects_answers;    /* the plan has a load, or an operation that may succeed */
     bool needs_answer;       /* the peers report no elections, so only an answer shows any work */
@@ -110,8 +110,8 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
 
 /* Compute the latencies from the history. */
 void run_result_latency(struct run_result *result, const struct history *history);
-/* Add the history of a finished run to `attempts`, and apply the excuses. Call this once, after all
- * other attempts have been added. */
+/* Add the history of a finished run to `attempts`, and count the tolerated failures. Call this
+ * once, after all other attempts have been added. */
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions);
 /* Complete `comeback` from the history of a finished run. */

@@ -277,7 +277,7 @@ uint64_t node_disk_failures(const struct node_disk *disk)
     return disk->failures;
 }
 
-bool node_disk_excuses_exit(const struct node_disk *disk, uint64_t now_ns)
+bool node_disk_tolerates_exit(const struct node_disk *disk, uint64_t now_ns)
 {
     if (disk->failures == 0) return false;
     return disk->error != 0 || now_ns < disk->recovered_ns + SHUTDOWN_NS;

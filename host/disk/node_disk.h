@@ -62,7 +62,7 @@ void node_disk_trace(struct node_disk *disk, const struct reporter *reporter);
 /* Return the number of injected errors. */
 uint64_t node_disk_failures(const struct node_disk *disk);
 /* Return true after such an error, until the node has long been using its disk again. */
-bool node_disk_excuses_exit(const struct node_disk *disk, uint64_t now_ns);
+bool node_disk_tolerates_exit(const struct node_disk *disk, uint64_t now_ns);
 /* Return true if the node's files have ever been corrupted or wiped. */
 bool node_disk_is_damaged(const struct node_disk *disk);
 

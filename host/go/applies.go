@@ -18,7 +18,7 @@ type step struct {
 
 type applyChecker struct {
 	steps     []step // not checked yet
-	violation error  // the first one. Unlike a panic, it cannot be excused by a failed disk
+	violation error  // the first one. Unlike a panic, it is not tolerated after a disk has failed
 }
 
 var applies applyChecker

@@ -57,7 +57,7 @@ struct bridge {
     /* true if the program's last output caused a problem; suppresses a second report about its
      * silence */
     bool last_output_was_bad;
-    bool has_saved_panic, has_excused_crash;
+    bool has_saved_panic, has_tolerated_crash;
     uint64_t turn_ns; /* real time at which the current turn began */
 };
 
@@ -333,12 +333,12 @@ static void save_panic(struct bridge *bridge)
     save_file(bridge->config->paths.panic, panic, strlen(panic));
 }
 
-static void warn_about_excused_crash(struct bridge *bridge)
+static void warn_about_tolerated_crash(struct bridge *bridge)
 {
-    const char *crash = child_stderr(bridge->session.child)->excused_crash;
-    if (crash[0] == '\0' || bridge->has_excused_crash) return;
+    const char *crash = child_stderr(bridge->session.child)->tolerated_crash;
+    if (crash[0] == '\0' || bridge->has_tolerated_crash) return;
 
-    bridge->has_excused_crash = true;
+    bridge->has_tolerated_crash = true;
     node_warnings_add(bridge->config->files->warnings,
                       "a server that joins, leaves or has left has crashed %s", crash);
 }
@@ -521,7 +521,7 @@ int bridge_run(const struct bridge_config *config)
         bool was_blocked = session_is_blocked(&bridge->session);
         bool has_more = serve_program(bridge);
         save_panic(bridge);
-        warn_about_excused_crash(bridge);
+        warn_about_tolerated_crash(bridge);
         stop_with_clock(bridge);
 
         bool was_paused = elapsed_ns > 2 * NS_PER_S;

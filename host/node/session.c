@@ -87,7 +87,7 @@ static void give_up(struct session *session, struct violation failure, const cha
         node_warnings_note(session->config.files->warnings,
                            "after its files were damaged, node n%u %s", self(session),
                            session->failure.detail);
-    } else if (node_disk_excuses_exit(session->disk, session->now_ns)) {
+    } else if (node_disk_tolerates_exit(session->disk, session->now_ns)) {
         session->end = SESSION_KILLED;
     }
 }

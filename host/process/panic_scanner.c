@@ -152,7 +152,7 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
 }
 
 /* An orderly exit can have any code, and some servers panic when they learn of their removal. */
-static void scan_excused_exit(struct panic_scanner *scanner, long code)
+static void scan_tolerated_exit(struct panic_scanner *scanner, long code)
 {
     static const int faults[] = { SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGSYS };
     bool is_crash = scanner->server.has_assertion;
@@ -163,7 +163,7 @@ static void scan_excused_exit(struct panic_scanner *scanner, long code)
     if (is_crash || code == 0 || !has_panic) return;
 
     const char *words = scanner->server.alarm[0] != '\0' ? scanner->server.alarm : scanner->reason;
-    struct out out = { scanner->excused_crash, sizeof(scanner->excused_crash), 0 };
+    struct out out = { scanner->tolerated_crash, sizeof(scanner->tolerated_crash), 0 };
     out_add(&out, "(panic): %s", words);
 }
 
@@ -185,14 +185,14 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
     if (strcmp(line, SCRIPT_MARK "starts the server") == 0) {
         struct panic_scanner fresh = { .has_server = true,
                                        .server.now_ns = scanner->server.now_ns };
-        memcpy(fresh.excused_crash, scanner->excused_crash, sizeof(fresh.excused_crash));
+        memcpy(fresh.tolerated_crash, scanner->tolerated_crash, sizeof(fresh.tolerated_crash));
         *scanner = fresh;
         return;
     }
     if (strcmp(line, SCRIPT_MARK "finds the server ready") == 0)
         scanner->server.has_survived = scanner->server.has_started = true;
     if (starts_with(line, EXIT_MARK))
-        scan_excused_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
+        scan_tolerated_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
     if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;
 
     const char *text = line + strspn(line, " \t");

@@ -18,8 +18,8 @@ struct panic_scanner {
     bool has_server; /* a script has started a server, and only the server's lines count */
     struct server_output server;
     /* how a server has panicked although its script goes on; kept when the server starts again */
-    char excused_crash[PANIC_LINE_SIZE];
-    int crash_code; /* the exit code of a crash that no script may excuse, or 0; ends the scan */
+    char tolerated_crash[PANIC_LINE_SIZE];
+    int crash_code; /* the exit code of a crash that no script may tolerate, or 0; ends the scan */
 
     /* private */
     char line[PANIC_LINE_SIZE];

@@ -101,14 +101,14 @@ def _exit_code(status):
     return os.WEXITSTATUS(status) if os.WIFEXITED(status) else 128 + os.WTERMSIG(status)
 
 
-def _start_server(command, log, excuses_exit):
+def _start_server(command, log, tolerates_exit):
     """Run the command below a process that adopts daemons, and return the ID of that process.
 
-    The script exits when the server does, unless excuses_exit(code) returns True.
+    The script exits when the server does, unless tolerates_exit(code) returns True.
     """
     def wait():
         code = _exit_code(os.waitpid(keeper, 0)[1])
-        if not excuses_exit(code):
+        if not tolerates_exit(code):
             os._exit(code)
 
     if not command:
@@ -401,9 +401,9 @@ class _Admin:
         self.members.follow_roster(may_join=False)
         return self.members.is_member
 
-    def launch(self, me, members, excuses_exit):
+    def launch(self, me, members, tolerates_exit):
         self.terms = _Terms(self.node)
-        return _start_server(self.functions["start"](me, members), self.log, excuses_exit)
+        return _start_server(self.functions["start"](me, members), self.log, tolerates_exit)
 
     def count_exit(self, code):
         os.write(self.log, b"\n%ssees a join or a removal end with code %d\n" % (_SCRIPT_MARK, code))

@@ -149,7 +149,7 @@ class Members:
 
     # ---- this peer's server ----
 
-    def excuses_exit(self, code):
+    def tolerates_exit(self, code):
         """A server may exit while it joins or leaves, and after its removal."""
         roster = self.read()
         if self.me.id in roster.members and self.me.id not in roster.open:
@@ -188,7 +188,7 @@ class Members:
 
         if not self.keeper:
             members = [self.peers[each] for each in sorted({*roster.members, id})]
-            self.keeper = self.server.launch(self.me, members, self.excuses_exit)
+            self.keeper = self.server.launch(self.me, members, self.tolerates_exit)
 
         if self.is_joining and id in roster.open and self.server.answers():
             self.mark(roster, id, "answered").touch()

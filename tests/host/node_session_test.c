@@ -59,9 +59,9 @@ static const struct row {
       "dropped lines: a node writes a line that is not JSON" },
 
     { "a slow sync blocks the node", SIM, "", SLOW_WRITE, EXIT_UNMET, "no answer in time" },
-    { "a recent disk error excuses an exit", SIM, "outlives-errors",
+    { "an exit soon after a disk error is tolerated", SIM, "outlives-errors",
       RECOVERY "put k 9999 expect any result\n" STAYS_DEAD, EXIT_OK, "" },
-    { "an old disk error excuses no exit", SIM, "outlives-errors",
+    { "an exit long after a disk error fails", SIM, "outlives-errors",
       RECOVERY "wait 11s\nput k 9999 expect any result\n", EXIT_UNSAFE, "the bug" },
     { "a slow sync ends", BOTH, "", "slow-disk 50ms\nput k 2222\n", EXIT_OK, "" },
     { "a slow sync has saved nothing yet", BOTH, "replies-early",

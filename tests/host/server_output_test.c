@@ -66,10 +66,10 @@ static void leaving_server_may_end_with_an_error_but_not_a_panic(void **state)
     UNUSED(state);
     struct panic_scanner scanner =
         scan("FATAL removed\n[script] sees a join or a removal end with code 1\n");
-    assert_string_equal(scanner.excused_crash, "");
+    assert_string_equal(scanner.tolerated_crash, "");
 
     scanner = scan("PANIC gap\nbye\n[script] sees a join or a removal end with code 1\n");
-    assert_string_equal(scanner.excused_crash, "(panic): PANIC gap");
+    assert_string_equal(scanner.tolerated_crash, "(panic): PANIC gap");
 }
 
 static void first_lines_matter_only_during_the_start(void **state)

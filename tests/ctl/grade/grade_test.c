@@ -36,8 +36,8 @@ static const struct verdict_row {
       "`role`" },
     { "hidden votes are not checked", "tests/host/programs/omits.py voted_for", "b1-agreement",
       "not checked", "`voted_for`" },
-    { "hidden state does not excuse a failure", FLAWED "hides-state deadlocks", "b1-agreement",
-      "failed", "value 99" },
+    { "a failure counts although the state is hidden", FLAWED "hides-state deadlocks",
+      "b1-agreement", "failed", "value 99" },
     { "a false empty log fails", FLAWED "claims-empty-log", "b1-agreement", "failed", "commit 2" },
 };
 

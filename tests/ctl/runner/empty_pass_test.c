@@ -37,7 +37,7 @@ static const struct row {
       EXIT_UNMET,
       NO_TABLE },
     { "every read fails", LOAD, { NODE "cannot-read" }, EXIT_UNMET, "reads never worked" },
-    { "a fault does not excuse many writes",
+    { "many failed writes count despite a fault",
       LOAD "pause 1\nresume 1\n",
       { NODE "cannot-write" },
       EXIT_UNMET,
@@ -47,7 +47,7 @@ static const struct row {
       { NODE "cannot-write" },
       EXIT_UNMET,
       " writes succeeded; the last error of a write was code 13: no table" },
-    { "an ignored step excuses no write",
+    { "failed writes count despite an ignored step",
       "cluster 1\nget a\npause 1\nresume 1\nput a 1\n",
       { NODE "cannot-write", "--ignore=unmet-expectation" },
       EXIT_UNMET,
@@ -131,22 +131,22 @@ static const struct row {
       { NODE "cannot-write", "--strict" },
       EXIT_OK,
       "" },
-    { "a later fault excuses no write",
+    { "failed writes count despite a later fault",
       "cluster 3\n" FEW_CLIENTS "wait 3s\nkill 1\nwait 3s\n",
       { NODE "drops-write", "--seeds=1..3" },
       EXIT_UNMET,
       NO_WRITES },
-    { "a harmless fault excuses no write",
+    { "failed writes count despite a harmless fault",
       "cluster 3\ndelay 1ms\n" FEW_CLIENTS "wait 3s\n",
       { NODE "drops-write" },
       EXIT_UNMET,
       NO_WRITES },
-    { "a dead minority excuses no write that is retried",
+    { "retried writes count despite a dead minority",
       "cluster 3\nkill 3\n" FEW_CLIENTS "wait 3s\n",
       { NODE "drops-write retries=true" },
       EXIT_UNMET,
       NO_WRITES },
-    { "heavy faults excuse no write",
+    { "failed writes count despite heavy faults",
       "cluster 3\ndrop 30%\nskew +10%\nkill 3\n" FEW_CLIENTS "wait 1s\n",
       { NODE "drops-write" },
       EXIT_UNMET,
@@ -161,17 +161,17 @@ static const struct row {
       { "--strict" },
       EXIT_OK,
       "" },
-    { "the end of the plan excuses no old write",
+    { "old failed writes count at the end of the plan",
       "cluster 1\nevery 100ms put a 1\nwait 3s\nget a\n",
       { NODE "drops-write" },
       EXIT_UNMET,
       NO_WRITES },
-    { "an expected stall excuses no earlier write",
+    { "failed writes count before an expected stall",
       "cluster 1\n" FEW_CLIENTS "wait 3s\npause 1\nresume 1\nexpect commits < 1 for 1s\n",
       { NODE "drops-write reports" },
       EXIT_UNMET,
       NO_WRITES },
-    { "an expected stall excuses no later write",
+    { "failed writes count after an expected stall",
       "cluster 1\nwait 100ms\nexpect commits < 1 for 1s\n" FEW_CLIENTS "wait 3s\n",
       { NODE "drops-write reports" },
       EXIT_UNMET,
@@ -270,7 +270,7 @@ static const struct fault_row {
     { "kill followers after-write", false },
 };
 
-static void stall_is_excused_only_without_a_majority(void **state)
+static void stall_is_tolerated_only_without_a_majority(void **state)
 {
     const struct fault_row *row = *state;
     char text[256];
@@ -285,7 +285,7 @@ static void stall_is_excused_only_without_a_majority(void **state)
         assert_contains(RUN("sim", "--no-shrink", FLAWED "never-commits", plan).out, NO_WRITES);
 }
 
-static void minority_does_not_excuse_a_missing_election(void **state)
+static void missing_election_fails_despite_a_minority(void **state)
 {
     UNUSED(state);
     const char *plan =
@@ -294,7 +294,7 @@ static void minority_does_not_excuse_a_missing_election(void **state)
     assert_contains(RUN("sim", FLAWED "never-elects", plan).out, NO_LEADER);
 }
 
-static void question_excuses_only_an_election_that_is_not_due(void **state)
+static void question_tolerates_only_an_election_that_is_not_due(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3\nwait 10ms\nelectable\n");
@@ -305,7 +305,7 @@ static void question_excuses_only_an_election_that_is_not_due(void **state)
     assert_contains(RUN("sim", FLAWED "never-elects", plan).out, NO_LEADER);
 }
 
-/* ---- excuses other than faults ---- */
+/* ---- stalls that are tolerated without faults ---- */
 
 #define LED "cluster 3\nwait leader\n"
 #define SHRUNK "cluster 3\nremove 3 on 1\n"
@@ -314,48 +314,49 @@ static void question_excuses_only_an_election_that_is_not_due(void **state)
 #define STUCK FLAWED "never-commits"
 
 /* No write succeeds in any of these runs. */
-static const struct excuse_row {
+static const struct tolerance_row {
     const char *name, *subcommand, *node, *plan;
-    bool is_excused;
-} excuse_rows[] = {
-    { "held messages are an excuse", "run", FLAWED, LED "hold on\n" STALL, true },
+    bool is_tolerated;
+} tolerance_rows[] = {
+    { "held messages explain a stall", "run", FLAWED, LED "hold on\n" STALL, true },
     { "released messages are none", "run", STUCK, LED "hold on\nhold off\n" STALL, false },
     { "a single peer needs no messages", "run", STUCK, "cluster 1\nwait leader\nhold on\n" STALL,
       false },
 
-    { "a stopped clock is an excuse", "sim", FLAWED, LED "kill leader\nrate 0\n" STALL, true },
-    { "a slow rate in real time is an excuse", "run", NULL,
+    { "a stopped clock explains a stall", "sim", FLAWED, LED "kill leader\nrate 0\n" STALL, true },
+    { "a slow rate in real time explains a stall", "run", NULL,
       "cluster 3 election 20s..30s\ntimeout 1\nwait leader\nkill 1\nrate 0.01\n"
       "every 1s put b 1\nexpect commits < 1 for 15ms\n",
       true },
     { "a slow rate in virtual time is none", "sim", STUCK, LED "rate 0.01\n" STALL, false },
     { "an earlier rate is none", "sim", STUCK, LED "rate 0\nrate 1\n" STALL, false },
 
-    { "slow clocks are an excuse", "sim", FLAWED, LED "skew -99%\nkill leader\n" STALL, true },
-    { "fast clocks are an excuse", "sim", FLAWED, "cluster 3\nskew +900%\ndelay 30ms\n" STALL,
+    { "slow clocks explain a stall", "sim", FLAWED, LED "skew -99%\nkill leader\n" STALL, true },
+    { "fast clocks explain a stall", "sim", FLAWED, "cluster 3\nskew +900%\ndelay 30ms\n" STALL,
       true },
     { "a follower's slow clock is none", "sim", STUCK, LED "skew -99% on follower\n" STALL, false },
     { "an isolated fast clock is none", "sim", STUCK,
       "cluster 3\nisolate 3\nskew +900% on 3\nwait leader\n" STALL, false },
 
-    { "unknown voters make any fault an excuse", "sim", PRIMARY, SHRUNK "kill 2\n" STALL, true },
+    { "with unknown voters, any fault explains a stall", "sim", PRIMARY, SHRUNK "kill 2\n" STALL,
+      true },
     { "unknown voters alone are none", "sim", PRIMARY "drops-write", SHRUNK STALL, false },
 
-    { "timers that never expire are an excuse", "sim", NULL, "cluster 3 preset hand\n" STALL,
+    { "timers that never expire explain a stall", "sim", NULL, "cluster 3 preset hand\n" STALL,
       true },
     { "a preset that nodes ignore is none", "sim", STUCK,
       "cluster 3 preset hand\nwait leader\n" STALL, false },
 };
 
-static void excuse_covers_only_what_it_explains(void **state)
+static void stall_is_tolerated_only_if_explained(void **state)
 {
-    const struct excuse_row *row = *state;
+    const struct tolerance_row *row = *state;
     struct output output = RUN(row->subcommand, sandbox_file("a.plan", row->plan), row->node);
 
-    int code = row->is_excused ? EXIT_OK : EXIT_UNMET;
+    int code = row->is_tolerated ? EXIT_OK : EXIT_UNMET;
     if (output.code != code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
     assert_null(strstr(output.out, "put_ok"));
-    if (!row->is_excused) assert_contains(output.out, NO_WRITES);
+    if (!row->is_tolerated) assert_contains(output.out, NO_WRITES);
 }
 
 /* ---- commands ---- */
@@ -482,8 +483,8 @@ static void folder_stands_for_all_plans_below_it(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        IN_SANDBOX(minority_does_not_excuse_a_missing_election),
-        IN_SANDBOX(question_excuses_only_an_election_that_is_not_due),
+        IN_SANDBOX(missing_election_fails_despite_a_minority),
+        IN_SANDBOX(question_tolerates_only_an_election_that_is_not_due),
         IN_SANDBOX(run_and_grade_need_a_write),
         IN_SANDBOX(short_ranges_of_correct_raft_have_no_warning),
         IN_SANDBOX(shards_add_up_their_attempts),
@@ -494,9 +495,9 @@ int main(void)
     };
     GROUP_ROWS_WITH(rows, name, verdict_follows_the_attempts, sandbox_setup,
                     sandbox_teardown_failed);
-    GROUP_ROWS_WITH(fault_rows, faults, stall_is_excused_only_without_a_majority, sandbox_setup,
+    GROUP_ROWS_WITH(fault_rows, faults, stall_is_tolerated_only_without_a_majority, sandbox_setup,
                     sandbox_teardown_failed);
-    GROUP_ROWS_WITH(excuse_rows, name, excuse_covers_only_what_it_explains, sandbox_setup,
+    GROUP_ROWS_WITH(tolerance_rows, name, stall_is_tolerated_only_if_explained, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
 

@@ -230,7 +230,7 @@ static void all_outputs_agree(void **state)
     /* a student's code that does not build is a result of the grading */
     if (cell->mode->style == GRADED && ending.cannot_start && cell->program->bit == COURSE)
         ending = (struct ending){ .code = EXIT_UNMET, .element = "<failure", .text = "not built" };
-    /* in real time, a busy machine excuses a failed step */
+    /* in real time, a failed step is tolerated on a busy machine */
     if (ending.code == EXIT_UNMET && strstr(output.err, "no verdict: ") != NULL)
         ending = (struct ending){ .code = EXIT_INPUT, "inconclusive", "<error", "too busy" };
     if (output.code != ending.code)

@@ -230,7 +230,7 @@ static void prompt_answers_show_that_time_was_not_lacking(void **state)
 }
 
 /* The node stops Ringside when it is asked for the key `freeze`. */
-static void standstill_excuses_only_its_own_wait(void **state)
+static void standstill_extends_only_its_own_wait(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 1\nget freeze\nexpect value a 1 within 2s");
@@ -277,7 +277,7 @@ int main(void)
     };
     const struct CMUnitTest long_tests[] = {
         KEEPING_FILES(prompt_answers_show_that_time_was_not_lacking),
-        KEEPING_FILES(standstill_excuses_only_its_own_wait),
+        KEEPING_FILES(standstill_extends_only_its_own_wait),
         KEEPING_FILES(only_stalled_peers_may_lose_their_leader),
         KEEPING_FILES(correct_raft_passes_random_plans),
     };
