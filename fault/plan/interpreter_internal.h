@@ -1,6 +1,7 @@
-/* fault/plan/interpreter_internal.h - private declarations of the interpreter.
- * fault/plan/interpreter.c runs the steps, and fault/plan/interpreter_report.c reports their
- * results. Only these two files include this header. */
+/* fault/plan/interpreter_internal.h - what the files of the interpreter share.
+ * interpreter.c goes through the steps of a plan, and passes each step to the file for its kind.
+ * The interpreter never blocks, so a function that runs a step is called at each poll until it
+ * returns true. Between polls, the state of the step is in struct interpreter. */
 #ifndef FAULT_PLAN_INTERPRETER_INTERNAL_H
 #define FAULT_PLAN_INTERPRETER_INTERNAL_H
 
@@ -10,6 +11,10 @@
 #include "fault/plan/transfer_watch.h"
 
 enum { MESSAGE_SIZE = 768 };
+/* the time limit of a wait for which the plan has chosen none */
+static const uint64_t WAIT_WITHIN_NS = 30 * NS_PER_S;
+/* interval between checks of an expectation */
+static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 
 struct round { /* a round of `repeat`, or the whole plan */
     uint64_t number, start_ns;
@@ -87,6 +92,93 @@ struct interpreter {
     struct step_effect *effects;
 };
 
+/* ---- interpreter.c ---- */
+
+/* Ask for a poll at this time on the plan's clock, unless an earlier one is due. */
+void interpreter_wake_at(struct interpreter *run, uint64_t plan_ns);
+/* Return true if this time has come. Otherwise, ask for a poll at that time. */
+bool interpreter_has_reached(struct interpreter *run, uint64_t plan_ns);
+/* Poll again soon, because the step is waiting for a change in the cluster rather than a
+ * deadline. */
+void interpreter_poll_again_soon(struct interpreter *run);
+/* Adapt a time limit that the plan has not chosen to the peers' election timeout. */
+uint64_t interpreter_patience_ns(const struct interpreter *run, uint64_t usual_ns);
+/* Return the time on the clock that stamps the operations of the history. */
+uint64_t interpreter_history_now(const struct interpreter *run);
+/* Return the cluster's totals, such as its commits and elections. */
+struct expect_counts interpreter_counts_now(const struct interpreter *run);
+
+/* ---- interpreter_command.c ---- */
+
+/* Return true if all members run, and no link between them is cut. */
+bool interpreter_is_cluster_whole(const struct expect_view *view);
+/* Show the current state of the cluster to `conditions` and `transfers`. */
+void interpreter_observe_conditions(struct interpreter *run);
+/* Note that the current step expects the cluster to make no progress. */
+void interpreter_expect_stall(struct interpreter *run);
+/* Tell `conditions` about a command that has had an effect. */
+void interpreter_update_conditions(struct interpreter *run, const struct command *command);
+/* Execute a command that completes immediately. If TAP output is enabled, describe the effect
+ * or the error in `outcome`. */
+err_t interpreter_execute(struct interpreter *run, const struct step *step,
+                          char outcome[MESSAGE_SIZE]);
+/* Execute a command. Return true when the step is done, whether it passed or failed. */
+bool interpreter_run_command(struct interpreter *run, const struct step *step);
+
+/* ---- interpreter_operation.c ---- */
+
+/* Start a client operation, and note that the history needs another check. */
+err_t interpreter_submit(struct interpreter *run, const struct command *command,
+                         struct pending_operation **pending);
+/* Get the result of the pending operation. Return false if there is none yet. */
+bool interpreter_get_answer(struct interpreter *run, struct answer *answer);
+/* Fail a command that has made no progress, with a diagnosis. */
+void interpreter_fail_command(struct interpreter *run, const struct step *step, bool has_timed_out,
+                              const char *symptom);
+/* Run a put, get, del, append or cas. Return true when the step is done, whether it passed or
+ * failed. */
+bool interpreter_run_operation(struct interpreter *run, const struct step *step);
+
+/* ---- interpreter_change.c ---- */
+
+/* Run a change or a transfer. Return true when the step is done, whether it passed or failed. */
+bool interpreter_run_change(struct interpreter *run, const struct step *step);
+
+/* ---- interpreter_background.c ---- */
+
+/* Stop the background commands that were started at this nesting depth or deeper. */
+void interpreter_end_backgrounds(struct interpreter *run, uint32_t depth);
+/* Run the command now, and then once per period in the background. */
+void interpreter_begin_background(struct interpreter *run, const struct step *step);
+/* Run the background commands that are due. */
+void interpreter_run_backgrounds(struct interpreter *run);
+
+/* ---- interpreter_expect.c ---- */
+
+/* Return true if a step compares logs to which `load` or `every` keeps adding entries. */
+bool interpreter_compares_growing_logs(const struct interpreter *run, const struct step *step);
+/* Note what a finished expectation says about the cluster's ability to serve. */
+void interpreter_end_expectation(struct interpreter *run, const struct step *step);
+/* Check an expectation. Return true when the step is done, whether it passed or failed. */
+bool interpreter_run_expect(struct interpreter *run, const struct step *step);
+
+/* ---- interpreter_history.c ---- */
+
+/* Check the history: for a step, or at the end of the run if `step` is NULL. Return true when the
+ * check is done, whether it passed or failed. */
+bool interpreter_run_check(struct interpreter *run, const struct step *step);
+/* End a run that a violation has halted (IN2). A wrong answer is worse than a crash, but a broken
+ * safety rule is closer to its cause. */
+void interpreter_end_halted(struct interpreter *run);
+
+/* ---- interpreter_report.c ---- */
+
+/* Add the answer to a question, such as `get`, to the result. A terminal shows no steps, so it
+ * would otherwise be lost. */
+void interpreter_keep_answer(struct run_result *result, const struct step *step,
+                             const char *answer);
+/* Fail the run, and show the two events that contradict each other, if there are any. */
+void interpreter_report_violation(struct interpreter *run, const struct violation *violation);
 /* Write the name of a step, such as "line 12: expect leader within 2s (round 3)". */
 void interpreter_name_step(const struct interpreter *run, const struct step *step, char *text,
                            size_t size);

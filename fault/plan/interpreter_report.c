@@ -398,3 +398,40 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     if (step.number <= view.slots) out_add(&out, "; the leader is peer %llu", U(step.number));
     else out_add(&out, "; no leader has a majority yet (add `wait leader` before this line)");
 }
+
+void interpreter_keep_answer(struct run_result *result, const struct step *step, const char *answer)
+{
+    static const char more[] = "-v shows more answers";
+    char question[256];
+    step_print(step, question, sizeof(question));
+
+    bool is_full = result->answers[result->answers_length] != '\0';
+    if (is_full) return;
+
+    struct out out = { result->answers, sizeof(result->answers), result->answers_length };
+    out_add(&out, "line %u: %s: %s\n", step->line, question, answer);
+    if (out.length + sizeof(more) <= out.size) result->answers_length = out.length;
+    else memcpy(result->answers + result->answers_length, more, sizeof(more));
+}
+
+static void comment_event(struct interpreter *run, const char *label,
+                          const struct trace_event *event)
+{
+    char text[256];
+    trace_event_text(event, text, sizeof(text));
+    tap_comment(run->tap, "%s: at %.6f peer %u %s", label, (double)event->time_ns / 1e9,
+                event->self, text);
+}
+
+void interpreter_report_violation(struct interpreter *run, const struct violation *violation)
+{
+    char name[64];
+    enum failure_kind kind = violation_kind(violation);
+    snprintf(name, sizeof(name), "%s: %s", failure_name(kind), failure_title(kind));
+    interpreter_fail_unsafe(run, name, violation);
+
+    if (run->tap != NULL && violation->second.self != 0) {
+        comment_event(run, "first", &violation->first);
+        comment_event(run, "second", &violation->second);
+    }
+}

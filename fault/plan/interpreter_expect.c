@@ -1,0 +1,293 @@
+/* fault/plan/interpreter_expect.c - runs `expect`, and `wait` with a condition: checks the
+ * condition until it holds or its time is over. fault/plan/expect.c evaluates it. */
+#include "fault/plan/interpreter_internal.h"
+
+#include <string.h>
+
+/* interval between gets while polling for a value */
+static const uint64_t GET_INTERVAL_NS = 20 * NS_PER_MS;
+/* how far members may be behind a load, if `logs equal` has no `within` */
+static const uint64_t LAG_NS = NS_PER_S;
+
+/* Poll the key with reads. Return true once a get returns the expected
+ * value. */
+static bool is_value_met(struct interpreter *run, const struct step *step)
+{
+    struct command get = { .verb = VERB_GET, .key = step->key };
+    struct answer answer;
+    if (run->pending == NULL) {
+        if (!interpreter_has_reached(run, run->next_call_ns)) return false;
+        if (interpreter_submit(run, &get, &run->pending) != ERR_OK) run->pending = NULL;
+        interpreter_poll_again_soon(run);
+        return false;
+    }
+    if (!interpreter_get_answer(run, &answer)) return false;
+    run->pending = NULL;
+    run->next_call_ns = run->now_ns + interpreter_patience_ns(run, GET_INTERVAL_NS);
+    interpreter_wake_at(run, run->next_call_ns);
+    run->has_read_value = answer.status == HISTORY_OK;
+    if (answer.status != HISTORY_OK) {
+        interpreter_answer_text(&get, &answer, run->observed, sizeof(run->observed));
+        return false;
+    }
+    snprintf(run->observed, sizeof(run->observed), "%.200s is %.200s", step->key,
+             answer.found ? answer.output : "absent");
+    if (step->value == NULL) return true;
+    return answer.found && strcmp(answer.output, step->value) == 0;
+}
+
+bool interpreter_compares_growing_logs(const struct interpreter *run, const struct step *step)
+{
+    bool is_growing = run->has_load;
+    for (size_t i = 0; i < run->background_count; i++) {
+        enum verb verb = run->backgrounds[i].step->command->verb;
+        is_growing |= verb_is_operation(verb) || verb == VERB_LOAD;
+    }
+    return is_growing && step->expect == EXPECT_LOGS_EQUAL;
+}
+
+/* Some leaders append an entry with each heartbeat, so their logs never rest. If entries seem to
+ * come without clients, it suffices that all members apply one that does not exist yet. */
+static void allow_for_own_entries(struct interpreter *run)
+{
+    enum { OWN_ENTRIES_MIN = 3 };
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    bool are_clients_done =
+        run->now_ns >= run->command_ns + interpreter_patience_ns(run, LAG_NS) / 2;
+    bool has_grown = view.counts.commits >= run->command_commits + OWN_ENTRIES_MIN;
+    if (!are_clients_done || !has_grown || program_has(view.coverage.program, OBEYS_SETTINGS))
+        return;
+
+    run->allows_lag = true;
+    run->lag_start_ns = run->now_ns;
+
+    uint64_t *index = &run->step_start_counts.commits;
+    for (uint32_t id = 1; id <= view.slots; id++)
+        if (peer_in(view.live, id)) *index = MAX_OF(*index, view.peer[id].last_index);
+}
+
+/* With `for`, the members must catch up with the load in one round after another. The last round
+ * begins when the time is over, so that it covers everything that was committed until then. */
+static bool keeps_up(struct interpreter *run, const struct step *step,
+                     const struct expect_view *view, bool are_equal)
+{
+    bool has_caught_up = are_equal || expect_keeps_up(view, run->step_start_counts.commits);
+    if (step->for_ns == 0) return has_caught_up;
+
+    uint64_t end_ns = run->step_start_ns + step->for_ns;
+    bool is_last_round = run->lag_start_ns >= end_ns;
+    if (!is_last_round && (has_caught_up || run->now_ns >= end_ns)) {
+        run->step_start_counts = view->counts;
+        run->lag_start_ns = run->now_ns;
+    }
+
+    run->must_catch_up = is_last_round ? !has_caught_up : !are_equal;
+    return has_caught_up || run->now_ns < run->lag_start_ns + interpreter_patience_ns(run, LAG_NS);
+}
+
+static bool is_met(struct interpreter *run, const struct step *step, bool last)
+{
+    struct expect_view view;
+    if (step->expect == EXPECT_VALUE) return is_value_met(run, step);
+    run->backend->observe(run->backend->state, &view);
+    run->must_catch_up = false;
+
+    /* the verdict says that the log was not checked */
+    state_set withdrawn = coverage_withdrawn(view.coverage);
+    if (withdrawn != 0 && (expect_unreported(&view, step) & withdrawn) != 0) return true;
+
+    /* a lab's adapter also looks for old entries in the Persister */
+    bool is_lab = program_has(view.coverage.program, HAS_PARTS);
+    if (is_lab && step->expect == EXPECT_LOG && expect_unreported(&view, step) != 0) return true;
+
+    const struct expect_counts *since = &run->rounds[run->depth].counts;
+    if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
+    if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
+    bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
+    if (run->allows_lag && expect_unreported(&view, step) == 0)
+        met = keeps_up(run, step, &view, met);
+
+    if (met) run->latest_counts = view.counts;
+    else if (last) run->result.unreported = expect_unreported(&view, step);
+    return met;
+}
+
+/* Return true if writes are refused or stay uncommitted. Call this after a read has succeeded. */
+static bool are_writes_stalled(const struct interpreter *run)
+{
+    if (run->backend->diagnose == NULL) return false;
+
+    struct diagnosis diagnosis;
+    run->backend->diagnose(run->backend->state, (struct question){ 0 }, &diagnosis);
+    const struct peer_facts *leader = &diagnosis.facts.peer[diagnosis.leader];
+    bool has_uncommitted = coverage_has(diagnosis.facts.coverage, STATE_BIT(COMMIT)) &&
+                           leader->last_index > leader->commit_index;
+    if (has_uncommitted && facts_has_old_proposal(&diagnosis.facts)) return true;
+
+    const struct peer_error *error = &diagnosis.facts.error;
+    return error->count > 0 && error->outcome == CHANGE_PENDING && !error->is_redirection;
+}
+
+static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
+{
+    const char *seen = run->observed[0] != '\0' ? run->observed : "no peer has answered the get";
+    if (run->has_read_value && are_writes_stalled(run)) {
+        struct question question = { .has_failed = true, .wait.kind = LIMIT_CLIENT };
+        interpreter_fail_stalled(run, step, question, seen);
+        return;
+    }
+    if (!expects_progress(step) || run->has_read_value || run->result.unreported != 0) {
+        interpreter_fail_step(run, step, seen);
+        return;
+    }
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool has_extra_leader = step->expect == EXPECT_ELECTIONS ||
+                            (step->expect == EXPECT_TERM && view.counts.term > step->number);
+    bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
+                           step->expect == EXPECT_TERM;
+    bool needs_entries = step->expect == EXPECT_COMMIT || step->expect == EXPECT_SNAPSHOTS;
+    bool has_own_period = step->for_ns > 0 || step->expect == EXPECT_VALUE;
+    uint64_t since_ns = has_own_period ? run->step_start_ns : run->rounds[run->depth].start_ns;
+    enum limit_kind limit = step->expect == EXPECT_VALUE ? LIMIT_CLIENT : LIMIT_PLAN;
+    struct question question = {
+        .peers = step->on | (step->expect == EXPECT_VOTERS ? step->peers : 0),
+        .needs_all = step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP,
+        .promotes = step->expect == EXPECT_VOTERS,
+        .skips_unreachable = step->expect == EXPECT_CAUGHT_UP,
+        .keeps_leader = has_extra_leader || (is_about_leader && step->for_ns > 0),
+        .needs_no_commit =
+            is_about_leader || step->expect == EXPECT_ELECTIONS || step->expect == EXPECT_CANDIDATE,
+        .needs_load = needs_entries && run->has_load,
+        .since_ns = run->cluster_start_ns + since_ns,
+        .leader = step->expect == EXPECT_LEADER ? (uint32_t)step->number : PEER_NONE,
+        .has_failed = true,
+        .wait = { limit, within_ns },
+    };
+    interpreter_fail_stalled(run, step, question, seen);
+}
+
+/* Check the current expectation between two polls. The plan goes on at the next poll. */
+static void check_after_turn(void *context)
+{
+    struct interpreter *run = context;
+    const struct step *step = interpreter_current_step(run);
+    if (run->is_decided || run->phase != PHASE_STEPS) return;
+
+    bool must_last = step->for_ns > 0;
+    run->is_decided = is_met(run, step, must_last) != must_last;
+}
+
+/* Poll again soon, and watch for states that do not last until then. */
+static void keep_watching(struct interpreter *run)
+{
+    struct event_watch *watch = run->backend->watch;
+    if (watch->after_turn == NULL) watch->seen = (struct sightings){ 0 };
+    watch->after_turn = check_after_turn;
+    watch->context = run;
+    interpreter_poll_again_soon(run);
+}
+
+/* Return true if the expectation has held at some time since the previous poll. */
+static bool has_held(const struct interpreter *run, const struct step *step)
+{
+    const struct event_watch *watch = run->backend->watch;
+    if (watch->after_turn == NULL) return false;
+    if (run->is_decided) return true;
+
+    if (step->expect == EXPECT_CANDIDATE) return watch->seen.candidates != 0;
+    if (step->expect != EXPECT_LEADER && step->expect != EXPECT_ONE_LEADER) return false;
+
+    peer_set wanted = step->number == 0 ? ~(peer_set)0 : peer_bit((uint32_t)step->number);
+    if (step->on == 0) return (watch->seen.followed & wanted) != 0;
+    return peer_count(step->on) == 1 && (watch->seen.leaders & wanted & step->on) != 0;
+}
+
+/* Return true if events show that the expectation has failed, and set run->observed. */
+static bool has_lapsed(struct interpreter *run, const struct step *step)
+{
+    const struct event_watch *watch = run->backend->watch;
+    if (watch->after_turn == NULL) return false;
+
+    peer_set leaders = step->on == 0 ? watch->seen.followed : watch->seen.leaders & step->on;
+    if (step->expect != EXPECT_NO_LEADER || leaders == 0) return false;
+
+    snprintf(run->observed, sizeof(run->observed), "peer %d led briefly", __builtin_ctzll(leaders));
+    return true;
+}
+
+/* Replace what was seen between two polls, unless the expectation is met again. */
+static void refresh_observation(struct interpreter *run, const struct step *step)
+{
+    struct expect_view view;
+    char observed[sizeof(run->observed)];
+    run->backend->observe(run->backend->state, &view);
+    if (!expect_holds(&view, step, &run->step_start_counts, observed, sizeof(observed)))
+        memcpy(run->observed, observed, sizeof(observed));
+}
+
+/* Check an expectation with `for`: it must be met until the time has elapsed. */
+static bool run_expect_for(struct interpreter *run, const struct step *step)
+{
+    /* if it still fails, describe the state that the diagnosis sees, and not an earlier one */
+    if (run->is_decided && step->expect == EXPECT_LEADER) refresh_observation(run, step);
+    if (run->is_decided || !is_met(run, step, true) || has_lapsed(run, step)) {
+        fail_expectation(run, step, 0);
+        return true;
+    }
+    if (!interpreter_has_reached(run, run->step_start_ns + step->for_ns) || run->must_catch_up) {
+        keep_watching(run);
+        return false;
+    }
+    interpreter_pass_step(run, step);
+    return true;
+}
+
+static bool expects_stall(const struct step *step)
+{
+    bool expects_no_commit = step->expect == EXPECT_COMMITS && step->number <= 1;
+    return step->kind == STEP_EXPECT && (step->expect == EXPECT_NO_LEADER || expects_no_commit);
+}
+
+void interpreter_end_expectation(struct interpreter *run, const struct step *step)
+{
+    bool has_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER;
+    if (!has_leader) return;
+
+    bool has_waited = step->for_ns == 0 && run->now_ns > run->step_start_ns;
+    if (has_waited) run->conditions.leader_ns = interpreter_history_now(run);
+    conditions_end_stall(&run->conditions, interpreter_history_now(run));
+}
+
+bool interpreter_run_expect(struct interpreter *run, const struct step *step)
+{
+    if (step->expect == EXPECT_LINEARIZABLE) return interpreter_run_check(run, step);
+
+    if (expects_stall(step)) interpreter_expect_stall(run);
+    if (step->expect == EXPECT_LOGS_EQUAL && !run->allows_lag) allow_for_own_entries(run);
+    if (step->for_ns > 0) return run_expect_for(run, step);
+
+    uint64_t within_ns = step->within_ns == WITHIN_DEFAULT
+                             ? interpreter_patience_ns(run, WAIT_WITHIN_NS)
+                             : step->within_ns;
+    if (within_ns == 0 && run->allows_lag) within_ns = interpreter_patience_ns(run, LAG_NS);
+
+    uint64_t until_ns = run->step_start_ns + within_ns;
+    if (is_met(run, step, run->now_ns >= until_ns) || has_held(run, step)) {
+        interpreter_pass_step(run, step);
+        return true;
+    }
+    /* Without `within`, wait for the answer to a single get, however long it takes. */
+    bool has_no_answer =
+        step->expect == EXPECT_VALUE && step->within_ns == 0 && run->observed[0] == '\0';
+    if (run->now_ns < until_ns || has_no_answer) {
+        if (!has_no_answer) interpreter_wake_at(run, until_ns);
+        if (step->expect != EXPECT_VALUE) keep_watching(run);
+        return false;
+    }
+    fail_expectation(run, step, within_ns);
+    return true;
+}

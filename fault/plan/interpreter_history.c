@@ -1,0 +1,106 @@
+/* fault/plan/interpreter_history.c - has the backend check the history of operations, and reports
+ * the verdict. */
+#include "fault/plan/interpreter_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define WHOLE_HISTORY "all operations of the run"
+
+/* Report a wrong answer, or the lost write that has caused it. */
+static void fail_history(struct interpreter *run, const char *name, const struct violation *wrong)
+{
+    if (wrong->missing.missed_ns == 0) {
+        interpreter_fail_unsafe(run, name, wrong);
+        return;
+    }
+
+    char faults[MESSAGE_SIZE];
+    fault_log_describe(&(struct out){ faults, sizeof(faults), 0 }, &run->faults, &wrong->missing);
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    uint64_t whole_ns =
+        interpreter_is_cluster_whole(&view) ? run->result.comeback.time_ns : TIME_NEVER;
+    bool is_lost = fault_log_shows_loss(&run->faults, &wrong->missing, view.coverage, whole_ns);
+
+    struct violation lost = *wrong;
+    lost.reason = VIOLATION_ACKNOWLEDGED_WRITE_LOST;
+    out_add(&(struct out){ lost.detail, sizeof(lost.detail), 0 },
+            "an acknowledged write was lost (%s): %s; %s", wrong->headline, wrong->detail, faults);
+    interpreter_fail_unsafe(run, name, is_lost ? &lost : wrong);
+
+    if (!is_lost && run->tap != NULL)
+        tap_comment(run->tap, "either the answer is stale, or a write was lost (%s); %s",
+                    wrong->headline, faults);
+}
+
+static void report_verdict(struct interpreter *run, const struct step *step,
+                           const struct verdict *verdict)
+{
+    char name[640] = WHOLE_HISTORY, first_line[sizeof(run->result.unchecked_history)];
+    if (verdict->err == ERR_OK) {
+        run->result.checked = true;
+        run->result.linearizable = verdict->linearizable;
+        bool is_met = verdict->linearizable == LINEARIZABLE_YES;
+        if (is_met && step != NULL) interpreter_trace_step(run, step, "ok");
+        if (is_met && run->tap == NULL) return;
+    }
+    const char *report = verdict->err == ERR_OK ? verdict->report : err_context();
+    snprintf(first_line, sizeof(first_line), "%.*s", (int)strcspn(report, "\n"), report);
+    if (step != NULL) interpreter_name_step(run, step, name, sizeof(name));
+    if (verdict->err != ERR_OK) {
+        interpreter_fail(run, name, first_line);
+        return;
+    }
+    if (verdict->linearizable == LINEARIZABLE_YES) {
+        tap_point(run->tap, true, "%s: %s", name, first_line);
+        return;
+    }
+    if (verdict->linearizable == LINEARIZABLE_NO) fail_history(run, name, &verdict->violation);
+    else if (step != NULL) interpreter_fail_step(run, step, first_line);
+    else if (run->result.expects_answers)
+        memcpy(run->result.unchecked_history, first_line, sizeof(first_line));
+    if (run->tap != NULL) tap_comment(run->tap, "%s", report);
+}
+
+/* Begin or continue a check of the history. Return true when it has a verdict. */
+static bool poll_check(struct interpreter *run, struct verdict *verdict)
+{
+    if (!run->checking) run->unchecked = run->has_load = false;
+
+    struct expected_failures expected = run->result.tolerance.operations;
+    run->checking = !run->backend->check_history(run->backend->state, expected, verdict);
+    if (run->checking) interpreter_poll_again_soon(run);
+    return !run->checking;
+}
+
+bool interpreter_run_check(struct interpreter *run, const struct step *step)
+{
+    struct verdict verdict = { .err = ERR_OK };
+    if (!poll_check(run, &verdict)) return false;
+
+    report_verdict(run, step, &verdict);
+    free(verdict.report);
+    return true;
+}
+
+void interpreter_end_halted(struct interpreter *run)
+{
+    struct verdict verdict = { .err = ERR_EMPTY };
+    if ((run->unchecked || run->checking) && !poll_check(run, &verdict)) return;
+
+    free(verdict.report);
+    if (verdict.err == ERR_OK) {
+        run->result.checked = true;
+        run->result.linearizable = verdict.linearizable;
+    }
+
+    bool is_wrong = verdict.err == ERR_OK && verdict.linearizable == LINEARIZABLE_NO;
+    bool is_rule = failure_is_rule(violation_kind(&run->halt));
+    if (is_rule) interpreter_report_violation(run, &run->halt);
+    if (is_wrong && run->result.end != PLAN_UNSAFE)
+        fail_history(run, WHOLE_HISTORY, &verdict.violation);
+    if (!is_rule) interpreter_report_violation(run, &run->halt);
+    run->phase = PHASE_END;
+}

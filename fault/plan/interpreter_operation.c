@@ -1,0 +1,142 @@
+/* fault/plan/interpreter_operation.c - runs a client operation of a plan, such as `put`: submits
+ * it, waits for the answer, and judges that. */
+#include "fault/plan/interpreter_internal.h"
+
+#include "base/raft/time_scale.h"
+#include "fault/change_order.h"
+
+#include <string.h>
+
+static const uint64_t ATTEMPT_INTERVAL_NS = 300 * NS_PER_MS; /* see may_try_again() */
+
+err_t interpreter_submit(struct interpreter *run, const struct command *command,
+                         struct pending_operation **pending)
+{
+    err_t err = run->backend->submit(run->backend->state, command, pending);
+    if (err == ERR_OK) run->unchecked = true;
+    return err;
+}
+
+bool interpreter_get_answer(struct interpreter *run, struct answer *answer)
+{
+    if (run->backend->get_answer(run->backend->state, run->pending, answer)) return true;
+    interpreter_poll_again_soon(run);
+    return false;
+}
+
+/* Decide whether `expect no answer` is met. Rejecting an operation as invalid counts as an answer,
+ * so the step fails. */
+static void check_no_answer(struct interpreter *run, const struct step *step,
+                            const struct answer *answer)
+{
+    char text[MESSAGE_SIZE] = "answered: ";
+    size_t used = strlen(text);
+    interpreter_answer_text(step->command, answer, text + used, sizeof(text) - used);
+    if (answer->unanswered || answer->status == HISTORY_UNKNOWN) interpreter_pass_step(run, step);
+    else interpreter_fail_step(run, step, text);
+}
+
+void interpreter_fail_command(struct interpreter *run, const struct step *step, bool has_timed_out,
+                              const char *symptom)
+{
+    uint64_t waited_ns = has_timed_out ? run->now_ns - run->step_start_ns : 0;
+    struct question question = command_question(step->command, waited_ns);
+    question.since_ns = run->cluster_start_ns + run->step_start_ns;
+    interpreter_fail_stalled(run, step, question, symptom);
+}
+
+static void fail_operation(struct interpreter *run, const struct step *step,
+                           const struct answer *answer)
+{
+    char text[MESSAGE_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    interpreter_answer_text(step->command, answer, text, sizeof(text));
+
+    /* a refusal by Ringside's Raft explains itself */
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    if (!answer->unanswered && program_has(view.coverage.program, SERVES_SESSIONS)) {
+        interpreter_fail_step(run, step, text);
+        return;
+    }
+
+    bool has_asked_wrong_peer =
+        answer->status == HISTORY_FAIL && answer->unanswered && step->command->groups > 0;
+    if (has_asked_wrong_peer) {
+        interpreter_add_leader(run, text, sizeof(text));
+    } else if (answer->unanswered) {
+        expect_add_uncommitted(&view, &out);
+        out_add(&out, "%s", answer->reason);
+    }
+    interpreter_fail_command(run, step, answer->unanswered && !has_asked_wrong_peer, text);
+}
+
+/* Return true if a server's client sends the step's write again after an unknown outcome. Each
+ * attempt is an operation of its own, because an earlier one may still take effect. */
+static bool may_try_again(const struct interpreter *run, const struct step *step)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool is_pinned = step->command->groups > 0;
+    if (!program_has(view.coverage.program, SENDS_PACKETS) || is_pinned) return false;
+
+    bool has_time =
+        run->now_ns - run->step_start_ns < interpreter_patience_ns(run, COMMAND_GIVE_UP_NS);
+    return has_time || run->failed_attempts + 1 < peer_count(view.live);
+}
+
+bool interpreter_run_operation(struct interpreter *run, const struct step *step)
+{
+    char text[MESSAGE_SIZE];
+    struct answer answer;
+    if (run->pending == NULL) {
+        if (!interpreter_has_reached(run, run->next_call_ns)) return false;
+        err_t err = interpreter_submit(run, step->command, &run->pending);
+        interpreter_poll_again_soon(run);
+        if (err == ERR_OK || err == ERR_FULL) return false;
+        if (err == ERR_DOWN && (step->no_answer || step->any_result))
+            interpreter_pass_step(run, step);
+        else interpreter_fail_step(run, step, err_context());
+        return true;
+    }
+    if (!interpreter_get_answer(run, &answer)) {
+        if (step->for_ns == 0 || !interpreter_has_reached(run, run->step_start_ns + step->for_ns))
+            return false;
+        answer = (struct answer){ .status = HISTORY_UNKNOWN,
+                                  .unanswered = true,
+                                  .reason = "no answer in time" };
+    }
+    if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
+        run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
+    if (step->no_answer) {
+        interpreter_expect_stall(run);
+        check_no_answer(run, step, &answer);
+        return true;
+    }
+    if (answer.status == HISTORY_UNKNOWN && step->command->verb != VERB_GET && !step->any_result &&
+        may_try_again(run, step)) {
+        run->pending = NULL;
+        run->failed_attempts++;
+        run->next_call_ns = run->now_ns + interpreter_patience_ns(run, ATTEMPT_INTERVAL_NS);
+        interpreter_wake_at(run, run->next_call_ns);
+        return false;
+    }
+    if (answer.status == HISTORY_FAIL && run->failed_attempts > 0) {
+        answer.status = HISTORY_UNKNOWN;
+        answer.reason = "the last attempt had no effect, but an earlier one may still take effect";
+    }
+    if (answer.status != HISTORY_OK && !step->any_result) {
+        fail_operation(run, step, &answer);
+        return true;
+    }
+
+    interpreter_answer_text(step->command, &answer, text, sizeof(text));
+    if (run->failed_attempts > 0)
+        out_add(&(struct out){ text, sizeof(text), strlen(text) },
+                " in attempt %u; an earlier one may still take effect", run->failed_attempts + 1);
+    if (run->tap != NULL && step->command->verb == VERB_GET)
+        interpreter_keep_answer(&run->result, step, text);
+    interpreter_trace_step(run, step, text);
+    interpreter_comment_step(run, step, text);
+    return true;
+}
