@@ -1,7 +1,14 @@
-/* cluster/live/starvation.h - finds out whether the machine is too busy for a cluster. A deadline
- * that such a cluster misses says nothing about its Raft.
- * Owns   the measurement, which covers only the peers and their descendants. So peers that are
- *        stuck or that spin do not count as starved merely because the load average is high. */
+/* cluster/live/starvation.h - finds out whether the machine is too busy to run a cluster in real
+ * time.
+ *
+ * If `expect leader within 2s` fails while the peers hardly get a CPU, the failure says nothing
+ * about their Raft. The load average cannot decide this, because it is also high if the peers
+ * themselves spin, and a peer can deadlock on a busy machine too. Both are real bugs. So we read
+ * the scheduler's statistics for the peers' own threads. A starved thread spends most of its time
+ * waiting for a CPU, while a spinning one runs and a deadlocked one sleeps. Waiting for the disk
+ * also counts as starvation.
+ *
+ * Owns   the measurement, which covers only the peers and the processes that they have started. */
 #ifndef CLUSTER_LIVE_STARVATION_H
 #define CLUSTER_LIVE_STARVATION_H
 

@@ -1,4 +1,14 @@
 /* ctl/runner/job_loop.h - the one loop that runs the jobs of `run`, `sim` and `grade`.
+ *
+ * A job is one test with one seed, and a command may have a million of them. The program under test
+ * can crash or hang in any job, so jobs usually run in worker processes. The loop gives each idle
+ * worker the next job, and replaces a worker that has died.
+ *
+ * Giving each worker a fixed share of the seeds would be simpler. But the failure that stops the
+ * command would then depend on the number of workers and on their speed. Here, seeds start in
+ * ascending order, and running jobs may finish after a failure. So if seeds 17 and 19 both fail,
+ * the result is seed 17, even if seed 19 ends first.
+ *
  * Owns   the order of the jobs, the worker processes, the progress line, and every reason to stop:
  *        a failure, the time limit, a signal or an error.
  * Leaves running one job to its caller, and counting the outcomes to ctl/runner/summary.h.

@@ -1,9 +1,19 @@
 /* ctl/runner/summary.h - the result of a command's jobs, for each test and in total.
- * Owns   counting jobs and shards, and the one decision whether a test has passed.
+ *
+ * A test has not passed merely because nothing has failed. A node that refuses every write breaks
+ * no rule, and neither does a shard that never ran. On the other hand, we cannot demand a
+ * successful write from each run, because with some seeds, a plan's faults may prevent all writes.
+ * So each job counts what it has tried and what has worked (base/events/attempts.h), and the
+ * verdict is about the sum. For example, a test whose writes have failed in all of its seeds is
+ * reported as untested.
+ *
+ * Owns   the sums over jobs and shards, and the decision whether a test has passed. No other module
+ *        makes that decision.
  * Leaves running the jobs to ctl/runner/job_loop.h, and the formats to ctl/runner/report.h,
  *        ctl/runner/summary_json.h and ctl/runner/junit.h.
- * Always (TV1) a test passes only if it has run in each of its shards, and none of its required
- *              attempts were all in vain
+ * Always (TV1) a test passes only if each of its shards has run it, and each required kind of
+ *              attempt, such as a write, has worked at least once or has had only tolerated
+ *              failures
  *        (TV2) a test that a signal or an error has cut short does not pass. */
 #ifndef CTL_RUNNER_SUMMARY_H
 #define CTL_RUNNER_SUMMARY_H

@@ -1,9 +1,18 @@
-/* fault/plan/conditions.h - when a plan expects that the cluster cannot serve its clients.
- * Owns   these stalls, and the rule that says whether an operation may fail (docs/verdicts.md). A
- *        fault alone is not enough: no failure is tolerated while a majority can work. If a step
- *        expects a stall while none can, the stall lasts from the loss of the majority until the
- *        next repair. All times are on the history's clock.
- * Leaves majorities to check/stall/support.h, and counting to fault/plan/run_result.h. */
+/* fault/plan/conditions.h - decides which failed client operations a run tolerates.
+ *
+ * A program that refuses every write breaks no safety rule, so a test fails if none of its writes
+ * has worked. But some plans test exactly that: they kill two of three peers, and expect no answer.
+ * We cannot tolerate all failures after a fault, because a broken program would then pass any plan
+ * that has faults.
+ *
+ * So an operation may fail only during an expected stall. That needs two things: no majority can
+ * work, and a step such as `expect no leader` says that the plan intends this. The stall then lasts
+ * from the loss of the majority until the next repair, such as `restart all`.
+ *
+ * Owns   the expected stalls of a run, and the rule that says whether an operation may fail
+ *        (docs/verdicts.md). All times are on the history's clock.
+ * Leaves the question whether a majority can work to check/stall/support.h, and counting the
+ *        failures to fault/plan/run_result.h. */
 #ifndef FAULT_PLAN_CONDITIONS_H
 #define FAULT_PLAN_CONDITIONS_H
 

@@ -1,4 +1,12 @@
-/* fault/plan/interpreter.h - runs one plan on a backend. The interpreter is polled and never waits.
+/* fault/plan/interpreter.h - runs one plan on a backend, which is a real or a simulated cluster.
+ *
+ * The obvious interpreter would sleep in `wait 2s`, and block until a `put` is answered. But its
+ * caller has other work in the meantime: the supervisor must keep reading the peers' traces, and in
+ * the simulator, no time passes unless the caller advances it. So the interpreter is a state
+ * machine that the caller polls. A poll runs steps until one has to wait, and notes when to poll
+ * again. For example, `expect leader within 2s` looks for a leader, and asks for another poll in 10
+ * ms if there is none yet.
+ *
  * Owns   the current position in the plan, commands that repeat in the background, and the result
  *        of each step.
  * Leaves the clock, commands, operations and the history check to the backend
@@ -8,7 +16,8 @@
  *        (IN2) after a violation, only the history is still checked; the peers keep their state
  *        (IN3) the same plan on the same backend causes the same calls, because the interpreter
  *              uses only the backend's clock
- *        (IN4) a run without any election was in vain, unless it has a result that needs none
+ *        (IN4) a run in which no election has happened counts as untested, unless the plan has a
+ *              result that needs no leader, such as the answer to `electable`
  *        (IN5) the run ends one poll after the last step, so that the events of that step are
  *              checked.
  *

@@ -1,7 +1,17 @@
-/* fault/random/plan_generator.h - private declarations of the generator behind
- * fault/random/random_plan.h. A plan consists of moves: actions, requests, scenarios and endings.
- * Each move is a row with a weight and the traits that it needs. All times suit election timeouts
- * of 150 to 300 ms. */
+/* fault/random/plan_generator.h - what the files of the generator of random plans share. Its
+ * interface is fault/random/random_plan.h.
+ *
+ * Random faults at random times find the easy bugs, but Raft's hard bugs need several rare steps in
+ * a row. In [R Fig.8], one leader after another must fail just after it has appended an entry, and
+ * each of these moments lasts for one round trip. So besides faults at random times, the generator
+ * writes scenarios: it provokes an event, waits for it with a line such as `await election`, and at
+ * once injects a fault such as `isolate actor`.
+ *
+ * The generator only prints text, and never sees the cluster. It builds a plan from moves, each of
+ * which prints a few lines: a fault, a request for a change, a scenario or an ending. A move is a
+ * row of a table, with a weight and the traits that it needs. For example, a move that kills a peer
+ * is chosen only for a program that can restart. All times in the moves suit election timeouts of
+ * 150 to 300 ms. */
 #ifndef FAULT_RANDOM_PLAN_GENERATOR_H
 #define FAULT_RANDOM_PLAN_GENERATOR_H
 

@@ -13,7 +13,7 @@
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
  * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
- * then elect a leader, commit and agree within a time limit. Every tenth plan begins with an
+ * then elect a leader, commit and agree within a time limit. Every tenth plan begins with a
  * prelude: scenes that other faults would spoil, such as a stretch in which the leader must stay.
  * In about every seventh, the safety phase consists of rounds with chosen leaders.
  *

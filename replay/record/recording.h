@@ -1,6 +1,16 @@
 /* replay/record/recording.h - a recording: the last few minutes of a cluster, event by event.
- * Owns   the events, the keyframes of the cluster between them, the limits for memory and time, and
- *        the file format.
+ *
+ * The dashboard can show the cluster as it was after any event, and can step backward. Storing the
+ * whole state after each event would take too much memory. Storing only the events would mean
+ * replaying them from the start for each step back, and the oldest could never be dropped.
+ *
+ * So a recording works like a video. It consists of blocks. Each block begins with a keyframe,
+ * which is the whole state of the cluster, and continues with up to BLOCK_EVENTS events. To get the
+ * state after an event, restore a keyframe before it, and apply the events in between. Because a
+ * block needs no earlier one, the oldest can be dropped. If a reader has missed events of a busy
+ * cluster, a new keyframe makes the state right again.
+ *
+ * Owns   the events, the keyframes, the limits for memory and time, and the file format.
  * Leaves the effect of events to replay/record/apply_event.h, and navigation to viz/view/past.h.
  * Always (RC1) memory is bounded: the oldest block is dropped first
  *        (RC2) what is shown at an event depends only on the recording and the event

@@ -1,12 +1,24 @@
 /* cluster/sim/checks/knowledge.h - what each of a user's nodes can know about the others' logs.
- * Owns   a vector clock for each node (Mattern 1989), which counts reports of new entries. A node
- *        can know of another's entry only if a chain of messages leads to it from that report.
- *        The contents of the messages do not matter, so acknowledgments may be relayed.
+ *
+ * A leader may commit an entry only after it has learned that a majority has stored it. A leader
+ * that commits without waiting for the replies is wrong, but looking at the disks often misses
+ * that: the followers may have stored the entry anyway. Ringside cannot count the acknowledgments
+ * either, because it does not understand the messages of a user's node.
+ *
+ * So we ask whether the news can have reached the leader at all. Each node has a vector clock
+ * (Mattern 1989), which ticks when the node reports new entries, and travels with its messages. If
+ * peer 2 reports entry 7, and no message has led from peer 2 to the leader since then, the leader
+ * cannot know that peer 2 has the entry. A path through other peers counts, so a design that relays
+ * acknowledgments passes.
+ *
+ * Owns   the vector clock of each node, and the tick at which it first reported each entry.
  * Leaves counting quorums to cluster/sim/checks/oracle.h.
- * Always (KN1) it errs toward knowledge: an entry counts from its first report, even if it is not
- *              durable yet, and a restart forgets nothing
- *        (KN2) once a follower has sent a message between its input and its report of new entries,
- *              acknowledgments may precede reports. From then on, all nodes may know everything. */
+ * Always (KN1) in doubt, a node is assumed to know, so that a correct node is not blamed. An entry
+ *              counts from its first report, even if it is not durable yet, and a restart forgets
+ *              nothing
+ *        (KN2) the check needs a follower to report new entries before it acknowledges them. Once
+ *              any follower has sent a message between receiving entries and reporting them, the
+ *              check is off: all nodes are assumed to know everything. */
 #ifndef CLUSTER_SIM_CHECKS_KNOWLEDGE_H
 #define CLUSTER_SIM_CHECKS_KNOWLEDGE_H
 

@@ -1,5 +1,15 @@
-/* cluster/sim/checks/oracle.h - the simulator's checker. It sees all disks and messages, and does
- * not rely on what peers report.
+/* cluster/sim/checks/oracle.h - the simulator's checker, which sees all disks and messages.
+ *
+ * A checker that reads only the peers' events must believe them. If a follower acknowledges an
+ * entry that it has not synced, its events look correct. Checking the clients' history does not
+ * help much either: the write is lost only if several more faults follow in the right order.
+ *
+ * In the simulator, every write and every message passes through our code. So the oracle keeps each
+ * peer's disk, and the one log that the cluster has committed, and compares each action with them.
+ * It finds the unsynced entry when the acknowledgment is sent, in the first run in which that
+ * happens. A user's node has its own files and messages. For such a node, the oracle builds the
+ * disk from its state reports, and can check less.
+ *
  * Owns   the committed log and the verdict. The simulator reports every write, message, commit,
  *        applied entry and reply in the order in which they happen. Checks:
  *        log-matching: entries with the same index and term are identical on all disks, and so are

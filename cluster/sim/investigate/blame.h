@@ -1,9 +1,21 @@
 /* cluster/sim/investigate/blame.h - finds the lines of a node's source that lead to a failure.
- * Owns   which changes matter for which rule, and the search for a necessary preemption.
+ *
+ * Suppose that two peers have won the same term. The trace shows both wins, but not the lines of
+ * the student's Go code that made them. So we repeat the failed run as a trial, in which each node
+ * notes the line of every change to its term, vote, role, log and commit index. The broken rule
+ * says which notes matter: here, the last change of each winner's role.
+ *
+ * A race also needs a goroutine to be preempted at the wrong place. A run has many preemptions, and
+ * almost all are harmless. We cannot test them one by one, because leaving one out changes the
+ * schedule of everything after it. Instead, a trial keeps the first N preemptions and denies the
+ * rest, and a binary search finds an N at which the run begins to fail.
+ *
+ * Owns   the table that says which notes matter for which rule, and the search for the preemption
+ *        that a failure needs.
  * Leaves collecting the lines to host/node/node_trial.h.
- * Always (BL1) a preemption is named only if the run fails with it, but neither without it nor with
- *              other orders of goroutines in its place. Up to that instant, these runs are equal.
- */
+ * Always (BL1) a preemption is named only if the run fails with it, passes without it, and also
+ *              passes with other orders of the goroutines in its place. All these runs are
+ *              identical up to that preemption. */
 #ifndef CLUSTER_SIM_INVESTIGATE_BLAME_H
 #define CLUSTER_SIM_INVESTIGATE_BLAME_H
 

@@ -1,7 +1,16 @@
-/* replay/explain/causal_chain/chain_cause.h - recognizes the events of a causal chain in which a
- * peer ignores a Raft rule.
+/* replay/explain/causal_chain/chain_cause.h - finds the mistake in a causal chain: the event in
+ * which a peer ignores a rule of Raft.
+ *
+ * The peer at which a safety rule breaks is often innocent. Suppose that a new leader lacks a
+ * committed entry. It may have counted its votes correctly, while the mistake was made by a voter
+ * whose own log was newer. So for each event of the chain, we restore the state of the cluster at
+ * that moment, and compare what the peer did with what it knew.
+ *
+ * It would be easier to print a stored story for each bug of the museum. But a user's node has no
+ * such story, and a run with a known bug can fail for another reason.
+ *
  * Owns   the description of each mistake, and the choice of the rule that it ignores.
- * Leaves events that are merely the results of a mistake to
+ * Leaves the events that merely follow from a mistake to
  *        replay/explain/causal_chain/chain_reasons.h.
  * Always (PF2) a mistake follows from the recorded events, never from the name of a bug. A correct
  *              peer is never blamed. */

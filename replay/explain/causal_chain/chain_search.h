@@ -1,6 +1,19 @@
 /* replay/explain/causal_chain/chain_search.h - finds the causal chain of a violation or a failed
  * plan in a recording.
- * Owns   the choice of events, based on the peers, terms and index that the violation names.
+ *
+ * A checker reports the moment at which a rule breaks, such as "two leaders in term 3". The mistake
+ * is usually much earlier: a peer has voted, restarted, forgotten its vote, and voted again.
+ * Showing the last events before the failure would miss that. Showing every event that happened
+ * before it, in Lamport's sense, would show nearly the whole run, because heartbeats connect all
+ * peers.
+ *
+ * So the search uses what the violation names: its peers, its terms and its log index. Each safety
+ * rule has a filter for the events that concern these. For two leaders, it selects the candidacies,
+ * counted votes and wins of that term. The search then follows each selected event back to its
+ * direct causes, such as the vote behind a counted vote, and a restart between two votes of one
+ * peer. The result has at most CHAIN_MAX events.
+ *
+ * Owns   the choice of these events.
  * Always (PF1) the causal chain depends only on the recording, not on the moment that is shown. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_SEARCH_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_SEARCH_H

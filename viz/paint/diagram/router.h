@@ -1,6 +1,14 @@
 /* viz/paint/diagram/router.h - routes and draws wires: lines between boxes that bend at right
  * angles.
- * Owns   the cells that boxes and wires occupy in an area.
+ *
+ * A shortest path for one wire after another gives an untidy picture: the first wire takes the best
+ * place, and later ones must cross it or go around it. So the router plans a fan, which is all
+ * wires from one box, as a whole. For each wire, it lists the routes with at most two bends, and
+ * gives each a cost for its length, its bends and the cells that it shares. It then searches for
+ * the cheapest combination, for a limited number of steps. For example, one wire of a leader may
+ * take a longer route so that it does not meet the next one.
+ *
+ * Owns   the record of which cells of an area are occupied by boxes and wires.
  * Leaves the position of boxes to viz/paint/diagram/placement.h, and the choice of wires to
  *        viz/paint/diagram/diagram_links.c.
  * Always (WS1) a wire stays inside the area and has at most two bends
