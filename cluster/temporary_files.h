@@ -1,5 +1,5 @@
-/* cluster/temporary_files.h - creates files in $TMPDIR or /tmp: artifacts, which are kept for
- * examining a failure, and unnamed files.
+/* cluster/temporary_files.h - creates files in $TMPDIR or /tmp. Artifacts are the files that stay
+ * after a failure, so that the user can examine it. Unnamed files disappear when they are closed.
  * Owns   the names of artifacts: ringside-KIND-XXXXXX.SUFFIX, or NAME-KIND.SUFFIX next to the
  *        user's NAME.rec. */
 #ifndef CLUSTER_TEMPORARY_FILES_H

@@ -1,5 +1,5 @@
 /* fault/change_order.h - turns a command such as `remove leader` into a request to one peer.
- * Owns   the choice of that peer, and when a request is tried again.
+ * Owns   the choice of the peer that gets the request, and the decision to send it again.
  * Leaves sending it to node/client/client.h, and executing it to node/core/membership.c.
  * Always (CHO1) a request is repeated only after a refusal, so it takes effect at most once. */
 #ifndef FAULT_CHANGE_ORDER_H

@@ -1,7 +1,8 @@
 /* fault/command.h - the table of verbs, and commands as values.
  * Owns   the commands that users and plans can give to a cluster: parsing, printing, help, and the
- *        effect of a command on link rules. The dashboard's keys, the command line and the control
- *        socket all use the table of verbs. All functions are pure and allocate no memory.
+ *        effect of a command on link rules. A verb is the first word of a command, such as `kill`.
+ *        The dashboard's keys, the command line and the control socket all use the same table of
+ *        verbs. All functions are pure and allocate no memory.
  * Leaves execution to fault/execute.h, times and order to fault/plan/plan.h, words, numbers and
  *        errors to fault/line_parser.h, and peer names to fault/selector.h.
  * Always (CO1) parsing the output of command_print returns the same command

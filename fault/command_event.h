@@ -1,6 +1,7 @@
-/* fault/command_event.h - commands as trace events, and the command that an event stands for.
- * Owns   `extra` of PLAN_STEP, LINKS_CHANGED and INJECTED events. Their text is only for people.
- * Leaves the rules of the links that a command has changed to base/events/link_rule.h. */
+/* fault/command_event.h - encodes a command in a trace event, and decodes it again.
+ * Owns   the field `extra` of the events PLAN_STEP, LINKS_CHANGED and INJECTED. These events also
+ *        contain the command's text, but that is only shown, and never parsed.
+ * Leaves the events that describe each changed link to base/events/link_rule.h. */
 #ifndef FAULT_COMMAND_EVENT_H
 #define FAULT_COMMAND_EVENT_H
 

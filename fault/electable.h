@@ -1,6 +1,7 @@
 /* fault/electable.h - which peers could win an election, judged by their logs [R §5.4.1].
- * Owns   the answer to the verb `electable`, and its wording. Links, terms and timers play no part:
- *        they only decide when a peer can ask for votes. All functions are pure. */
+ * Owns   the answer to the verb `electable`, and its wording. The answer ignores links, current
+ *        terms and timers, because they only decide when a peer gets to ask for votes. All
+ *        functions are pure. */
 #ifndef FAULT_ELECTABLE_H
 #define FAULT_ELECTABLE_H
 

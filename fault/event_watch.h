@@ -1,6 +1,8 @@
 /* fault/event_watch.h - lets a plan act right after an event, such as an election.
- * Owns   the events that `await` accepts, and the peer that the selector `actor` names.
- * Leaves the time limit to fault/plan/interpreter.h, and reporting events to its backends. */
+ * Owns   the list of events that `await` accepts, and the peer that has reported the awaited event.
+ *        Later lines of the plan call that peer `actor`.
+ * Leaves the time limit to fault/plan/interpreter.h. The backends pass each event to this
+ *        module. */
 #ifndef FAULT_EVENT_WATCH_H
 #define FAULT_EVENT_WATCH_H
 

@@ -1,7 +1,7 @@
 /* fault/load_mix.h - chooses the random operations of a load, for real processes and for the
  * simulator.
- * Owns   the choice of the next operation and its key, unique values to write, and the value that a
- *        cas expects.
+ * Owns   the choice of the next operation and its key, the values to write, which are unique, and
+ *        the value that a cas expects.
  * Leaves scheduling and recording operations to cluster/live/load/load_process.h and
  *        cluster/sim/workload.h.
  * Always (LI1) every kind of operation in the load can be chosen. A cas needs a value to expect. If

@@ -1,4 +1,5 @@
-/* fault/node_restrictions.h - commands that do not work with a user's nodes (--node). */
+/* fault/node_restrictions.h - refuses the commands and settings that cannot work with a user's
+ * nodes or servers. */
 #ifndef FAULT_NODE_RESTRICTIONS_H
 #define FAULT_NODE_RESTRICTIONS_H
 

@@ -1,4 +1,5 @@
-/* fault/settings_syntax.h - the words with which plans and options override a preset.
+/* fault/settings_syntax.h - the syntax with which plans and options change single settings of a
+ * preset, such as a timeout.
  * Owns   the table of settings, and parsing and printing their values.
  * Leaves checking their combination to base/raft/settings.h. */
 #ifndef FAULT_SETTINGS_SYNTAX_H

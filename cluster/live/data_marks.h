@@ -1,7 +1,8 @@
-/* cluster/live/data_marks.h - the file DIR/cluster, which says how far each peer's log had come at
- * the cluster's last start or clean stop. An older copy of a peer's directory cannot know that
- * itself.
- * Owns   the file's format: a single sector, so that a power failure cannot tear it.
+/* cluster/live/data_marks.h - the file DIR/cluster, which has a mark for each peer: how far its log
+ * had come at the cluster's last start or clean stop. If a peer's directory is replaced with an
+ * older copy, nothing in that copy shows that it is outdated, but the mark does.
+ * Owns   the file's format. It fits into a single sector, so that a power failure cannot leave it
+ *        half written.
  * Leaves opening and locking the file, and using the marks, to cluster/live/peer_stores.h. */
 #ifndef CLUSTER_LIVE_DATA_MARKS_H
 #define CLUSTER_LIVE_DATA_MARKS_H

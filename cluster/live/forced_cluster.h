@@ -1,6 +1,7 @@
 /* cluster/live/forced_cluster.h - `up --force-new-cluster`: makes one stopped peer the only voter,
- * after a majority is lost for good. Raft has no safe way to do this, so committed writes
- * that this peer lacks are lost, and its uncommitted entries become committed.
+ * after a majority is lost for good. Raft has no safe way to do this: committed writes that the
+ * survivor lacks are lost, and its uncommitted entries become committed. The other peers are
+ * banned, which means that they can never start with their old data again.
  * Owns   the order of the steps. After a crash between them, the command can be repeated.
  * Leaves remembering the banned peers to cluster/live/peer_stores.h.
  * Always (FNC1) all other peers are durably banned before the survivor's log changes. Otherwise,

@@ -1,6 +1,6 @@
 /* cluster/live/log_conflict.h - finds an index at which two peers have stored different entries.
- * The safety checker sees only hashes of logs. After a violation, all peers are paused, so their
- * logs can be read. */
+ * The safety checker sees only hashes, so it can tell that two logs differ, but not where. After a
+ * violation, all peers are paused, so this module can read the logs themselves. */
 #ifndef CLUSTER_LIVE_LOG_CONFLICT_H
 #define CLUSTER_LIVE_LOG_CONFLICT_H
 

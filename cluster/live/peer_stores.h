@@ -3,8 +3,8 @@
  *        that directory, and the descriptors of unnamed files.
  * Leaves the contents to node/storage/disk.h. Each peer refuses to start if its own data is
  *        missing, damaged, outdated or from a different cluster.
- * Always (PS1) empty logs are created only if no peer in the cluster has or had data, or for an ID
- *              that was never used
+ * Always (PS1) a peer gets an empty log only if no peer of the cluster has ever had data, or if its
+ *              ID has never been used. Otherwise, it could forget its votes and entries
  *        (PS2) a peer's mark (cluster/live/data_marks.h) never decreases. */
 #ifndef CLUSTER_LIVE_PEER_STORES_H
 #define CLUSTER_LIVE_PEER_STORES_H

@@ -5,7 +5,7 @@
  * Always (SU1) the loop never waits for a peer's reply. After it has killed or paused a process, it
  *              waits at most two seconds for the signal to take effect
  *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. Lessons
- *              turn this off, to show the consequences. */
+ *              turn the pause off, to show the consequences of a violation. */
 #ifndef CLUSTER_LIVE_SUPERVISOR_H
 #define CLUSTER_LIVE_SUPERVISOR_H
 

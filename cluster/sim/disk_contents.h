@@ -1,6 +1,7 @@
 /* cluster/sim/disk_contents.h - the contents of a simulated disk: the term, the vote and the log of
  * a peer.
- * Owns   the entries, and what a power cut can undo.
+ * Owns   the entries, and the record of the writes that are not synced yet, so that a power cut can
+ *        undo them.
  * Leaves checking each write to cluster/sim/checks/oracle.h, and delays and errors to
  *        cluster/sim/machine.h. */
 #ifndef CLUSTER_SIM_DISK_CONTENTS_H

@@ -1,4 +1,5 @@
-/* cluster/sim/given_disk.h - what a plan's `log` statement puts on a live or simulated disk. */
+/* cluster/sim/given_disk.h - turns a plan's `log` statement into a write to a peer's empty disk,
+ * which can be real or simulated. */
 #ifndef CLUSTER_SIM_GIVEN_DISK_H
 #define CLUSTER_SIM_GIVEN_DISK_H
 

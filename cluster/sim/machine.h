@@ -1,10 +1,11 @@
 /* cluster/sim/machine.h - one simulated machine: a peer, its disk, its network and its turns.
- * Owns   the disk and the network as the peer sees them, turns that a crash can interrupt anywhere,
- *        and additional checks after each turn.
+ * Owns   the disk and the network as the peer sees them, the peer's turns, and additional checks
+ *        after each turn. A turn is one iteration of the peer's event loop, and a crash can
+ *        interrupt it anywhere.
  * Leaves the order of events to cluster/sim/world.h.
- * Always (MC1) if a disk is slow, the effects of a turn after its write become visible only when
- *              the write is done. After a crash during the write, the write is either complete or
- *              lost, and the turn has no other effect. */
+ * Always (MC1) if a disk is slow, whatever a turn does after its write, such as sending a reply,
+ *              becomes visible only when the write is done. If the peer crashes during the write,
+ *              the write is either complete or lost, and the rest of the turn has no effect. */
 #ifndef CLUSTER_SIM_MACHINE_H
 #define CLUSTER_SIM_MACHINE_H
 

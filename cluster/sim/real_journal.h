@@ -1,13 +1,13 @@
-/* cluster/sim/real_journal.h - runs the real journal (node/storage/journal.h) next to a simulated
- * disk, on a file layer that loses unsynced data. The journal gets every call that the simulated
- * disk gets.
+/* cluster/sim/real_journal.h - tests the real journal (node/storage/journal.h) in simulated runs.
+ * The journal gets every call that the simulated disk gets, and its file layer loses unsynced data
+ * in a power cut.
  * Owns   the journal and its file, which is in memory and has small segments.
- * Checks that the journal loads and reads what the simulated disk contains. Otherwise, the run
- *        fails with JOURNAL.
+ * Checks that the journal loads and reads exactly what the simulated disk contains. Otherwise, the
+ *        run fails with the violation JOURNAL_DIFFERS.
  * Always (RJ1) the journal does not influence a run unless that check fails.
- * All functions accept NULL, and then do nothing. The journal retires if an entry does not fit into
- * a segment, or if the machine refuses a write. The counter journal_writes shows how much it
- * did. */
+ * All functions accept NULL, and then do nothing. The comparison ends for the rest of the run if an
+ * entry is too large for the small segments, or if the operating system refuses a write. The
+ * counter journal_writes shows how many writes were tested. */
 #ifndef CLUSTER_SIM_REAL_JOURNAL_H
 #define CLUSTER_SIM_REAL_JOURNAL_H
 

@@ -1,5 +1,5 @@
 /* cluster/sim/world_state.h - the state that all peers of a simulated cluster share.
- * Owns   virtual time, the network, and the disks (in the oracle).
+ * Owns   virtual time, the network, and the oracle, which holds the peers' disks.
  * Leaves the order of events to cluster/sim/world.h, and the peers to cluster/sim/machine.h. */
 #ifndef CLUSTER_SIM_WORLD_STATE_H
 #define CLUSTER_SIM_WORLD_STATE_H

@@ -1,10 +1,11 @@
-/* ctl/grade/grade_run.h - runs one job of `ringside grade`, in virtual time if the node supports
- * it, and judges a test when its jobs have ended.
+/* ctl/grade/grade_run.h - runs one job of `ringside grade`, and judges a test when all its jobs
+ * have ended. Jobs run in virtual time if the node supports that.
  * Owns   the decision between "passed", "failed" and "not checked".
- * Always (GR1) a test passes only if the nodes report all state that the rules of its part need,
- *              so hiding state never turns a failure into a pass;
- *        (GR2) except that a lab does not choose what Ringside can read. It is then judged by
- *              GetState, Start and applyCh, which it cannot hide. */
+ * Always (GR1) a test passes only if the nodes report all state that the rules of its part need, so
+ *              hiding state never turns a failure into a pass
+ *        (GR2) a lab (--course) is the exception, because its author does not choose which state
+ *              Ringside can read. If some state is unreadable, the lab is judged by GetState, Start
+ *              and applyCh, which it cannot hide. */
 #ifndef CTL_GRADE_GRADE_RUN_H
 #define CTL_GRADE_GRADE_RUN_H
 

@@ -1,8 +1,9 @@
 /* ctl/modes/course_feed.h - reads the standard error of one of the course's tests.
- * Between the test's prints, host/go/course/observer.go writes lines that begin with a null byte
- * and the word "ringside":
+ * The course's own tester runs the peers, so Ringside sees only what host/go/course/observer.go
+ * writes between the test's prints. The observer looks at all peers from time to time, and reports
+ * what has changed since its previous look. Its lines begin with a null byte and "ringside":
  *   time NS          the prints from here on are made at this time
- *   look NS          the next lines tell what has happened until then; prints are not the test's
+ *   look NS          a look begins at this time; prints during a look are not the test's
  *   start PEER COUNT a peer starts, in a cluster of COUNT
  *   kill PEER BUSY   it is killed; BUSY is 1 if it may have changed since its last report
  *   do COMMAND       the tester changes links, as this line of a plan would
@@ -11,8 +12,8 @@
  *   stop             the test waits for a debugger
  * Owns   the events that follow from these lines, the first broken rule, and the timeline.
  * Leaves reports to host/report/reported_state.h, and the rules to check/safety/safety.h.
- * Always (CF1) the reports of one look have no order, so the checker gets all votes and logs before
- *              the elections and commits that rest on them
+ * Always (CF1) the order of the changes within one look is unknown. So the checker gets all votes
+ *              and logs first, and then the elections and commits that depend on them
  *        (CF2) the test can print any bytes. A line that is not valid counts as a print. */
 #ifndef CTL_MODES_COURSE_FEED_H
 #define CTL_MODES_COURSE_FEED_H

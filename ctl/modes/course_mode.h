@@ -1,5 +1,6 @@
 /* ctl/modes/course_mode.h - runs the course's own Go tests with a range of seeds (sim --tests).
- * Owns   the process of each run, its verdict, and the files of a failure.
+ * Owns   the process in which a test runs with one seed, the verdict of that run, and the files
+ *        that a failure leaves.
  * Leaves finding and building the tests to host/go_build.h, virtual time to host/go/testing,
  *        the output to ctl/modes/course_feed.h, and the jobs to ctl/runner/suite.h.
  * Always (OT1) a run depends only on its test and its seed, not on the other selected tests. */

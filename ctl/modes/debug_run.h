@@ -1,5 +1,5 @@
-/* ctl/modes/debug_run.h - what --debug is like in all modes: the command that a failure prints, and
- * the end of a run under a debugger.
+/* ctl/modes/debug_run.h - the parts of --debug that all modes share: parsing the option, printing
+ * the command that debugs a failure, and ending a run under a debugger.
  * Leaves the debugger itself to host/process/debugger.h. */
 #ifndef CTL_MODES_DEBUG_RUN_H
 #define CTL_MODES_DEBUG_RUN_H

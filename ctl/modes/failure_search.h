@@ -1,5 +1,7 @@
-/* ctl/modes/failure_search.h - lets the user watch and stop the searches that follow a failure.
- * Owns   their time limits. A search that a limit or a signal stops returns what it has so far.
+/* ctl/modes/failure_search.h - shows the progress of the searches that follow a failure, such as
+ * shrinking its plan, and lets the user stop them.
+ * Owns   the time limits of these searches. If a limit or a signal stops a search, it returns the
+ *        best result so far.
  * Leaves the searches themselves to cluster/sim/investigate/. */
 #ifndef CTL_MODES_FAILURE_SEARCH_H
 #define CTL_MODES_FAILURE_SEARCH_H

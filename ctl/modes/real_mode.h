@@ -1,5 +1,6 @@
 /* ctl/modes/real_mode.h - runs plans on real processes.
- * Owns   finding out what nodes support, and the folder that each failed seed keeps.
+ * Owns   finding out which features a user's nodes support, and the folder in which a failed seed
+ *        leaves its files.
  * Leaves one run to ctl/modes/run_plan.h. */
 #ifndef CTL_MODES_REAL_MODE_H
 #define CTL_MODES_REAL_MODE_H

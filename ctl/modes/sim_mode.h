@@ -1,5 +1,6 @@
 /* ctl/modes/sim_mode.h - runs plans in virtual time, and explains their failures.
- * Owns   the order of an explanation: the smallest plan, the harm, the lines that matter.
+ * Owns   the order in which a failure is explained: its smallest plan, the harm that it does, and
+ *        the lines of the node's source that lead to it.
  * Leaves the files to ctl/modes/sim_record.h, and the searches to ctl/modes/failure_search.h. */
 #ifndef CTL_MODES_SIM_MODE_H
 #define CTL_MODES_SIM_MODE_H

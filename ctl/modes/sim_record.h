@@ -1,6 +1,7 @@
 /* ctl/modes/sim_record.h - simulates a plan and writes its files: those that the user has named,
  * and those that are kept after a failure.
- * Owns   the observer of such a run, and the search for a recording of a bug's harm.
+ * Owns   the observer that passes the run's events to these files, and the search for a run in
+ *        which a bug does visible harm.
  * Leaves the formats to ctl/runner/recorder.h. Nothing here prints. */
 #ifndef CTL_MODES_SIM_RECORD_H
 #define CTL_MODES_SIM_RECORD_H

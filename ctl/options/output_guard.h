@@ -1,8 +1,9 @@
 /* ctl/options/output_guard.h - refuses a command line whose output would destroy a file.
- * Owns   the rule: an output replaces a file with contents only if that file is an earlier output
- *        of the same kind, and not an input.
+ * Owns   this rule: an output may replace a file that is not empty only if the file is an earlier
+ *        output of the same kind, and is not also an input.
  * Leaves collecting the inputs and outputs to ctl/options/options.h.
- * Always (OG1) files are compared by identity, so links and other spellings make no difference
+ * Always (OG1) files are compared by device and inode, so a link or another spelling of a path does
+ *              not get around the rule
  *        (OG2) no file is created or changed. */
 #ifndef CTL_OPTIONS_OUTPUT_GUARD_H
 #define CTL_OPTIONS_OUTPUT_GUARD_H

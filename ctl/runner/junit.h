@@ -1,4 +1,5 @@
-/* ctl/runner/junit.h - a summary as JUnit XML, which CI systems display. Each test is a test case.
+/* ctl/runner/junit.h - writes a summary as JUnit XML, which CI systems display. Each test becomes a
+ * test case.
  * Always (JU1) the file is well formed, whatever a node has written. */
 #ifndef CTL_RUNNER_JUNIT_H
 #define CTL_RUNNER_JUNIT_H

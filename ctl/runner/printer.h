@@ -1,5 +1,5 @@
-/* ctl/runner/printer.h - decides what a reader sees of the results, and in which order. The runner
- * says what has happened, and never asks who reads it.
+/* ctl/runner/printer.h - decides which results are printed, and in which order. The runner only
+ * says what has happened, so it need not know whether a person or a program reads the output.
  * Owns   two printers. The brief one is for a terminal: a pass is one line, and a failure begins
  *        with its cause. The full one is for a pipe and for -v, and has all fields and notes.
  * Leaves the sentences that both use to ctl/runner/report.h, and margins, colors and escaping to

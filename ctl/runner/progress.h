@@ -1,5 +1,5 @@
-/* ctl/runner/progress.h - says on stderr how far the jobs have come. A terminal has one line that
- * changes, and a file gets a line every five seconds. */
+/* ctl/runner/progress.h - shows on stderr how many jobs have ended. In a terminal, it keeps
+ * updating one line. Otherwise, it prints a line every five seconds. */
 #ifndef CTL_RUNNER_PROGRESS_H
 #define CTL_RUNNER_PROGRESS_H
 

@@ -1,4 +1,5 @@
-/* ctl/runner/report.h - the parts of a summary: fields, remarks, distinct failures and the tally.
+/* ctl/runner/report.h - prints the parts of a summary: its fields, remarks, distinct failures and
+ * final counts.
  * Leaves their choice and order to ctl/runner/printer.h, and the fields of a single run to
  *        ctl/runner/result_print.h. */
 #ifndef CTL_RUNNER_REPORT_H

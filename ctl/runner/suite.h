@@ -2,8 +2,8 @@
  * Owns   the jobs that the options select, the files of --json and --junit, and the exit code.
  * Leaves the loop to ctl/runner/job_loop.h, the output to ctl/runner/report.h, and everything that
  *        differs between the ways to test to a mode in ctl/modes/.
- * Always (TV3) from suite_begin() on, these files never contain the result of an earlier
- *              command. */
+ * Always (TV3) once suite_begin() has run, the files of --json and --junit never contain the result
+ *              of an earlier command. So if this command crashes, CI does not read an old pass. */
 #ifndef CTL_RUNNER_SUITE_H
 #define CTL_RUNNER_SUITE_H
 

@@ -1,6 +1,6 @@
-/* ctl/runner/summary_json.h - a summary as JSON, and the sum of the files of all shards.
- * Owns   the format (docs/verdicts.md): the total, with the same members for each test in
- *        `results`. Files of version 1.0 have only the total. */
+/* ctl/runner/summary_json.h - writes a summary as JSON, and adds up the JSON files of all shards.
+ * Owns   the format (docs/verdicts.md). The top level has the total, and `results` has an object
+ *        with the same members for each test. Files of version 1.0 have only the total. */
 #ifndef CTL_RUNNER_SUMMARY_JSON_H
 #define CTL_RUNNER_SUMMARY_JSON_H
 

@@ -5,11 +5,11 @@
  *        to fault/plan/interpreter.h. The interpreter also checks `value` and `linearizable`,
  *        because they need operations.
  * Always (EX1) these functions change nothing
- *        (EX2) a dead or paused peer has no followers, follows no leader and reaches no peer,
- *              whatever its last state was
- *        (EX3) no expectation is met if there is nothing to check: `expect` needs a live peer, even
- *              to state that something does not happen, and `logs equal` needs two of them.
- *              A user's nodes must have reported the members that the expectation reads. */
+ *        (EX2) a dead or paused peer counts neither as a leader nor as a follower, and cannot reach
+ *              any peer, whatever its last state was
+ *        (EX3) an expectation fails if there is nothing to check. `expect` needs a live peer, even
+ *              to state that something does not happen, and `logs equal` needs two. With a user's
+ *              nodes, the state reports must contain the fields that the expectation reads. */
 #ifndef FAULT_PLAN_EXPECT_H
 #define FAULT_PLAN_EXPECT_H
 

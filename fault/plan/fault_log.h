@@ -1,6 +1,8 @@
-/* fault/plan/fault_log.h - the faults that a plan has injected, and the writes that they have cost.
- * Owns   the difference between a lost write and a stale read (docs/verdicts.md). It changes only
- *        the name of a failure: neither history is linearizable.
+/* fault/plan/fault_log.h - remembers the faults that a plan has injected, to explain a write that a
+ * later read has missed.
+ * Owns   the decision whether that write was lost, or the read was merely stale (docs/verdicts.md).
+ *        This changes only the name of the failure, because the history is not linearizable in
+ *        either case.
  * Leaves finding the write to check/history/missing_write.h. All times are on the history's
  *        clock. */
 #ifndef FAULT_PLAN_FAULT_LOG_H

@@ -1,5 +1,5 @@
 /* fault/plan/given_state.h - the terms, votes and logs with which a plan's peers start.
- * Owns   the `log` statement's arguments.
+ * Owns   the arguments of the `log` statement, which gives a peer this state.
  * Leaves the decision whether Raft can reach such a state to fault/plan/reachable.h. */
 #ifndef FAULT_PLAN_GIVEN_STATE_H
 #define FAULT_PLAN_GIVEN_STATE_H

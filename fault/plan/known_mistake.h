@@ -1,5 +1,5 @@
-/* fault/plan/known_mistake.h - the first mistake in a failed run, as a verdict names it. A checker
- * often sees only its consequence, on another peer.
+/* fault/plan/known_mistake.h - the first mistake that a peer has made in a failed run, for the
+ * verdict. A checker often sees only a later consequence of that mistake, on another peer.
  * Leaves finding it in a recording to replay/explain/causal_chain/chain_steps.h. */
 #ifndef FAULT_PLAN_KNOWN_MISTAKE_H
 #define FAULT_PLAN_KNOWN_MISTAKE_H

@@ -1,7 +1,7 @@
 /* fault/plan/leader_gaps.h - measures how long a cluster has no leader.
- * Owns   the definition of "no leader" that the summary of a run and the dashboard share: a cluster
- *        has no leader if `expect leader` would fail without the peers whose disks have failed. The
- *        time before the first leader does not count.
+ * Owns   the definition of "no leader" that the summary of a run and the dashboard share. A cluster
+ *        has no leader if `expect leader` would fail when the peers with failed disks are left out.
+ *        The time before the first leader does not count.
  * Leaves reading the state of peers to the caller. */
 #ifndef FAULT_PLAN_LEADER_GAPS_H
 #define FAULT_PLAN_LEADER_GAPS_H

@@ -1,7 +1,9 @@
 /* fault/plan/run_result.h - the result of one run of a plan, on real processes or in virtual time.
- * Owns   the type, the latencies, and the IDs of failed steps.
- * Leaves the verdict to fault/plan/interpreter.h, the other members to cluster/sim/runner.h and
- *        ctl/modes/run_plan.h, and printing to ctl/runner/result_print.h. */
+ * Owns   struct run_result, the latencies of the run's operations, and the failure ID of a failed
+ *        step.
+ * Leaves the verdict to fault/plan/interpreter.h, filling in the other members to
+ *        cluster/sim/runner.h and ctl/modes/run_plan.h, and printing to
+ *        ctl/runner/result_print.h. */
 #ifndef FAULT_PLAN_RUN_RESULT_H
 #define FAULT_PLAN_RUN_RESULT_H
 

@@ -1,5 +1,6 @@
-/* fault/plan/run_summary.h - the counters and the coverage in the summary of one run or of many.
- * Owns   their names and their order.
+/* fault/plan/run_summary.h - the part of a run's summary that has its counters, and says which
+ * rules could be checked. A range of runs has the same part.
+ * Owns   the names and the order of these fields.
  * Leaves the other fields to ctl/runner/result_print.h and ctl/runner/summary.h. */
 #ifndef FAULT_PLAN_RUN_SUMMARY_H
 #define FAULT_PLAN_RUN_SUMMARY_H

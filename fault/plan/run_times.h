@@ -1,5 +1,6 @@
-/* fault/plan/run_times.h - the statistics of one plan's times over many seeds, as YAML and JSON.
- * Owns   their names. A time without samples is omitted.
+/* fault/plan/run_times.h - collects the times that the runs of one plan have measured, and prints
+ * their statistics as YAML and JSON.
+ * Owns   the names of these statistics. A time that no run has measured is omitted.
  * Leaves percentiles to base/histogram.h. */
 #ifndef FAULT_PLAN_RUN_TIMES_H
 #define FAULT_PLAN_RUN_TIMES_H

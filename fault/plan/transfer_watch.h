@@ -1,10 +1,11 @@
-/* fault/plan/transfer_watch.h - sees whether transfers work if the plan does not wait for them.
- * Owns   when such a transfer counts as an attempt, and as a success.
- * Leaves the warning to base/events/attempts.h.
- * Always (TW1) a transfer has worked only if its target campaigns or leads before the next fault,
- *              because any peer may win after one
- *        (TW2) it has failed only if it had time, and its target was not seen to take over later.
- *              Other transfers do not count. */
+/* fault/plan/transfer_watch.h - finds out whether a leadership transfer has worked, if the plan
+ * goes on without waiting for its outcome.
+ * Owns   the rules that say when such a transfer counts as tried, and when as successful.
+ * Leaves the warning that transfers have never worked to base/events/attempts.h.
+ * Always (TW1) a transfer counts as successful only if its target becomes a candidate or the leader
+ *              before the next fault. After a fault, the target could win without any transfer
+ *        (TW2) a transfer counts as failed only if its deadline has passed without a fault, and its
+ *              target was not seen to take over later. All other transfers are not counted. */
 #ifndef FAULT_PLAN_TRANSFER_WATCH_H
 #define FAULT_PLAN_TRANSFER_WATCH_H
 

@@ -11,11 +11,12 @@
  * because some bugs appear only without a certain fault, and others only with it. Delays are either
  * the same on all links, or depend on a random ranking of the peers that changes from time to time
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
- * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
- * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
- * then elect a leader, commit and agree within a time limit. Every tenth plan begins with a
- * prelude: scenes that other faults would spoil, such as a stretch in which the leader must stay.
- * In about every seventh, the safety phase consists of rounds with chosen leaders.
+ * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, the plan
+ * repairs a majority of the peers, and the remaining peers' faults become permanent. The repaired
+ * peers must then elect a leader, commit and agree within a time limit. Every tenth plan begins
+ * with a prelude, whose checks need a cluster that has had no fault yet. For example, a prelude
+ * checks that the first leader stays for a while. In about every seventh plan, the safety phase
+ * consists of rounds, in each of which the plan chooses the leader.
  *
  * All plans come from the same tables (fault/random/plan_generator.h). Ringside's Raft differs from
  * a user's node only in its traits. */

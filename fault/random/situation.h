@@ -1,8 +1,11 @@
-/* fault/random/situation.h - the situations in which Raft's bugs live, and which ones runs reach.
- * Owns   their table, to which programs each applies, and the tally of a range of seeds.
- * Leaves recognizing them to fault/random/situation_watch.h, and aiming at them to the scenarios
- *        of random plans. docs/simulation.md describes each situation. Reaching all of them is
- *        only a minimum, so tests also judge each scenario by a bug that it must find. */
+/* fault/random/situation.h - the situations in which Raft's bugs tend to show, such as a split vote
+ * or a restart after a vote. Other simulators call them coverage points.
+ * Owns   the table of situations, which says for each one which programs can reach it, and the
+ *        counts of how many seeds have reached each.
+ * Leaves recognizing them to fault/random/situation_watch.h, and provoking them to the scenarios of
+ *        random plans. docs/simulation.md describes each situation. A run can reach a situation
+ *        without exposing a bug in it, so the tests also demand that each scenario finds a known
+ *        bug. */
 #ifndef FAULT_RANDOM_SITUATION_H
 #define FAULT_RANDOM_SITUATION_H
 

@@ -1,9 +1,10 @@
 /* fault/random/situation_watch.h - recognizes situations in the events of a run.
- * Owns   a summary of each peer, whose size does not depend on the run.
+ * Owns   a summary of each peer's past. Its size is fixed, however long the run is.
  * Leaves the table of situations to fault/random/situation.h.
- * Always (SW1) what the events don't show counts as not reached. Only the newest terms of a log
- *              are known, and none that a peer has only from a snapshot
- *        (SW2) an event may contain any bytes. */
+ * Always (SW1) a situation counts as reached only if the events show it. So some are missed: the
+ *              summary knows only the newest terms of a log, and not the terms of entries that a
+ *              peer has received in a snapshot
+ *        (SW2) events with any content are accepted. */
 #ifndef FAULT_RANDOM_SITUATION_WATCH_H
 #define FAULT_RANDOM_SITUATION_WATCH_H
 

@@ -1,4 +1,4 @@
-/* replay/explain/election.h - the last election of a recording, as a few steps with explanations.
+/* replay/explain/election.h - explains the last election of a recording in a few steps.
  * Owns   finding the election, combining its events into steps, and the text of each step.
  * Leaves playing the steps to viz/view/playback.h. */
 #ifndef REPLAY_EXPLAIN_ELECTION_H

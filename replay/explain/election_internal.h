@@ -1,5 +1,5 @@
-/* replay/explain/election_internal.h - what election.c, which groups the events of an election,
- * shares with election_text.c, which describes each group, and election_timer.c. */
+/* replay/explain/election_internal.h - what the files that explain an election share. election.c
+ * groups the events of the election, and election_text.c describes each group. */
 #ifndef REPLAY_EXPLAIN_ELECTION_INTERNAL_H
 #define REPLAY_EXPLAIN_ELECTION_INTERNAL_H
 

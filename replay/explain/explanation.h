@@ -1,7 +1,9 @@
-/* replay/explain/explanation.h - builds a story: a few moments of a recording, each with a text.
- * Owns   the order of the steps, which of them a long story loses, and where terms are defined.
+/* replay/explain/explanation.h - builds an explanation. Each of its steps is a moment of a
+ * recording, with a text.
+ * Owns   the order of the steps, the choice of the steps to drop if there are too many, and the
+ *        step in which a word such as "noop" is defined for the reader.
  * Leaves the wording of events to base/events/trace_text.h, and playing the steps to
- *        viz/view/playback.h. The explainers choose the moments and attach reasons: election.h,
+ *        viz/view/playback.h. These modules choose the moments and give the reasons: election.h,
  *        lost_entry.h, stuck_entry.h, lag.h and chain_steps.h. */
 #ifndef REPLAY_EXPLAIN_EXPLANATION_H
 #define REPLAY_EXPLAIN_EXPLANATION_H

@@ -1,4 +1,4 @@
-/* replay/explain/lag.h - why a follower lacks committed entries, as a few steps with explanations.
+/* replay/explain/lag.h - explains in a few steps why a follower lacks committed entries.
  * Owns   the choice of the follower, and the text of each step.
  * Leaves deleted entries to replay/explain/lost_entry.h, and playing the steps to
  *        viz/view/playback.h. */

@@ -1,4 +1,4 @@
-/* replay/explain/lost_entry.h - the deletion of a log entry, as a few steps with explanations.
+/* replay/explain/lost_entry.h - explains in a few steps why a log entry was deleted.
  * Owns   finding the events that led to the deletion, and the text of each step.
  * Leaves elections to replay/explain/election.h, and playing the steps to viz/view/playback.h. */
 #ifndef REPLAY_EXPLAIN_LOST_ENTRY_H

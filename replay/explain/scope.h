@@ -1,8 +1,9 @@
-/* replay/explain/scope.h - the scope of an explanation: the part of a recording that is needed to
- * explain one moment.
- * Owns   the rule for where that part ends.
- * Leaves the explanations to election.h, lost_entry.h and lag.h. Each
- *        of them explains the newest events of the recording that it gets. */
+/* replay/explain/scope.h - finds the part of a recording that is needed to explain one moment. For
+ * example, if the user looks at the middle of an election, the explanation must go on until the
+ * win, but must not describe a later election.
+ * Owns   the rule that says where this part, the scope, ends.
+ * Leaves the explanations to election.h, lost_entry.h and lag.h. Each of them explains the newest
+ *        events that it gets, so the caller cuts the recording off at the end of the scope. */
 #ifndef REPLAY_EXPLAIN_SCOPE_H
 #define REPLAY_EXPLAIN_SCOPE_H
 

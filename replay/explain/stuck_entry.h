@@ -1,5 +1,4 @@
-/* replay/explain/stuck_entry.h - why a leader cannot commit an entry, as a few steps with
- * explanations.
+/* replay/explain/stuck_entry.h - explains in a few steps why a leader cannot commit an entry.
  * Owns   the choice of the leader and the entry, and the text of each step.
  * Leaves followers that lack committed entries to replay/explain/lag.h, and playing the steps to
  *        viz/view/playback.h. */

@@ -1,5 +1,5 @@
 /* replay/model/counted_vote.h - finds the reply to RequestVote that a candidate has counted.
- * Owns   the choice between replies that arrive together.
+ * Owns   the choice of the reply, if several from the same voter have arrived in one turn.
  * Leaves judging the vote to replay/explain/causal_chain/chain_cause.h. */
 #ifndef REPLAY_MODEL_COUNTED_VOTE_H
 #define REPLAY_MODEL_COUNTED_VOTE_H

@@ -1,5 +1,5 @@
-/* replay/model/entries.h - which peers have stored, committed and applied an entry.
- * Leaves its command to replay/record/entry_texts.h, the choice of an entry to
+/* replay/model/entries.h - finds out which peers have stored, committed and applied a log entry.
+ * Leaves the entry's command to replay/record/entry_texts.h, the choice of an entry to
  *        viz/view/log_selection.h, and drawing to viz/paint/logs/entry_list.c. */
 #ifndef REPLAY_MODEL_ENTRIES_H
 #define REPLAY_MODEL_ENTRIES_H

@@ -1,17 +1,21 @@
-/* replay/model/feed.h - the newest events, with repeated ones combined into one line.
+/* replay/model/feed.h - the list of the newest events. Similar events share a line, such as the
+ * votes of three peers for one candidate.
  * Owns   the lines in time order, and the rules for combining events.
  * Leaves reading traces to replay/record/reader.h, and the full description of an event to
  *        base/events/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
- *              the same event, the line keeps its time. A report or write that comes much later
- *              gets a new line
+ *              the same event, the line keeps its time. But if that report comes much later, it
+ *              gets a new line, and so does a much later write
  *        (FD2) each leader change and each fault gets its own line, which is combined only with the
  *              same event on other peers. Except for lost messages, events of different terms are
  *              never combined
- *        (FD3) entries, commits, lost messages and candidates never push out rarer events
- *        (FD4) a single repair of a log keeps all its lines. Recurring repairs share one line
- *        (FD5) an event does not join another peer's line if that moves it above an earlier event
- *              of its own peer. Only frequent events may overtake each other. */
+ *        (FD3) when the list is full, frequent events never push out rarer ones. The frequent
+ *              events are entries, commits, lost messages and candidacies
+ *        (FD4) if a leader repairs a follower's log once, each step has its own line. If such
+ *              repairs recur, they share one line
+ *        (FD5) each peer's events stay in their order: an event does not join another peer's line
+ *              if it would then appear above an earlier event of its own peer. Only frequent events
+ *              may overtake each other. */
 #ifndef REPLAY_MODEL_FEED_H
 #define REPLAY_MODEL_FEED_H
 

@@ -1,8 +1,9 @@
-/* replay/model/model.h - everything that one frame shows of a cluster, live or recorded.
+/* replay/model/model.h - everything that is known about a live or recorded cluster at one moment.
+ * Explanations read it, and each frame of the dashboard shows it.
  * Owns   struct model: the state of the cluster, recent events, the timeline, the space-time
  *        diagram and statistics.
- * Leaves filling it to viz/model/live.h and replay/model/replay.h (recorded), the user's
- *        selection to viz/view/view.h, and drawing to viz/paint/paint.h. */
+ * Leaves filling it to viz/model/live.h (from a live cluster) and replay/model/replay.h (from a
+ *        recording), the user's selection to viz/view/view.h, and drawing to viz/paint/paint.h. */
 #ifndef REPLAY_MODEL_MODEL_H
 #define REPLAY_MODEL_MODEL_H
 

@@ -1,5 +1,6 @@
 /* replay/model/node_output.h - the last lines that users' nodes have written to stderr.
- * Owns   reading their logs, which host/process/child.h writes. Recordings do not contain them. */
+ * Owns   reading the files in which host/process/child.h stores that output. Recordings do not
+ *        contain it. */
 #ifndef REPLAY_MODEL_NODE_OUTPUT_H
 #define REPLAY_MODEL_NODE_OUTPUT_H
 

@@ -1,6 +1,7 @@
 /* replay/record/deleted_terms.h - the terms of the entries that peers have deleted.
- * Owns   the terms in each peer's log, as far as its events tell, and the newest deletions. A
- *        TRUNCATED event has only the term of its first entry.
+ * Owns   the terms in each peer's log, as far as its events show them, and the newest deletions. We
+ *        must follow the logs because a TRUNCATED event has only the term of the first deleted
+ *        entry.
  * Leaves deciding which deletions are shown to replay/model/entries.h. */
 #ifndef REPLAY_RECORD_DELETED_TERMS_H
 #define REPLAY_RECORD_DELETED_TERMS_H

@@ -2,7 +2,8 @@
  * Owns   the commands that peers publish on their preview pages (shm/preview_page.h). Recordings
  *        also contain them.
  * Leaves finding the peers that have an entry to replay/model/entries.h.
- * Always (J1) a command belongs to an index and a term, never to an index alone
+ * Always (J1) a command is stored under its index and its term, because entries of different terms
+ *             can have the same index
  *        (J2) all peers have the same command at an index and term [R §5.3], so one peer's command
  *             is shown for all. If safety is violated and the commands differ, each peer keeps its
  *             own

@@ -1,6 +1,8 @@
-/* replay/record/led_terms.h - the terms that have had a leader, and the color of each term.
- * Owns   a set of terms. It only grows. Until it is frozen, it does not depend on the order of its
- *        additions, so pages, events and recordings of one cluster lead to the same colors.
+/* replay/record/led_terms.h - the terms that have had a leader, and the color of each term. Each
+ * leader takes the next color, so terms without a leader use up none.
+ * Owns   the set of these terms, which only grows. The order in which terms are added does not
+ *        matter, so a cluster and its recording get the same colors. The exception is a live
+ *        dashboard, which freezes the colors that it has already shown.
  * Leaves the colors themselves to viz/paint/palette.h. */
 #ifndef REPLAY_RECORD_LED_TERMS_H
 #define REPLAY_RECORD_LED_TERMS_H

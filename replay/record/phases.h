@@ -3,9 +3,11 @@
  * Owns   the newest PHASES_MAX phases, their names and their statistics.
  * Leaves finding commits and their latencies to replay/record/numbers.h, and the table to
  *        viz/paint/panes/phase_table.h.
- * Always (PH1) the first phase begins with the first commit, so the first election costs nothing
- *        (PH2) a latency belongs to the phase in which the entry was appended, so a repair is not
- *              blamed for the backlog of a fault. */
+ * Always (PH1) the first phase begins with the first commit, so the first election does not count
+ *              as an outage
+ *        (PH2) an entry's latency counts for the phase in which the entry was appended. So the
+ *              entries that have waited during a fault do not make the phase after the repair look
+ *              slow. */
 #ifndef REPLAY_RECORD_PHASES_H
 #define REPLAY_RECORD_PHASES_H
 

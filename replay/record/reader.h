@@ -3,7 +3,8 @@
  *        are checked while they are read, because peers can write anything.
  * Leaves what only the dashboard needs to viz/model/live.h.
  * Always (RD1) the reader never writes to the region, and never blocks
- *        (RD2) a page that changes while it is read keeps its previous value in the state. */
+ *        (RD2) if a peer changes a page while the reader copies it, the state keeps the previous
+ *              copy. */
 #ifndef REPLAY_RECORD_READER_H
 #define REPLAY_RECORD_READER_H
 

@@ -1,4 +1,5 @@
-/* replay/record/state_facts.h - takes the facts for a diagnosis from the state of a cluster. */
+/* replay/record/state_facts.h - collects the facts that the diagnosis of a stall needs from a
+ * struct cluster_state. */
 #ifndef REPLAY_RECORD_STATE_FACTS_H
 #define REPLAY_RECORD_STATE_FACTS_H
 

@@ -1,4 +1,5 @@
-/* replay/record/timeline.h - the last few minutes in one line: terms, leaders and faults.
+/* replay/record/timeline.h - sums up the last few minutes for a single line of the screen: terms,
+ * leaders and faults.
  * Owns   a ring of cells. Each one covers half a second of real time in which the cluster clock
  *        ran.
  * Leaves drawing to viz/paint/timeline_bar.c.

@@ -1,8 +1,8 @@
 /* cluster/live/load/history_file.h - writes the history of all load clients to a file that other
  * programs can read.
- * Owns   the operations that clients send through the control socket, the unnamed file, and the
- *        child process that writes it. Writing a long history takes seconds, and the supervisor
- *        must not block.
+ * Owns   the operations that clients send through the control socket, the unnamed file that
+ *        receives the history, and the child process that writes it. A child is needed because
+ *        writing a long history takes seconds, and the supervisor must not block.
  * Leaves the operations of load clients to cluster/live/load/load_generator.h, and the format to
  *        check/history/history.h. */
 #ifndef CLUSTER_LIVE_LOAD_HISTORY_FILE_H

@@ -1,11 +1,12 @@
-/* cluster/live/load/load_records.h - the operations that the load processes of one client endpoint
- * record.
- * Owns   two unnamed files and their format. One process at a time appends to one of them. When
- *        that file is full, the supervisor empties the other, and the process continues there.
- * Leaves making sense of a history without its beginning to check/history/history_tail.h.
+/* cluster/live/load/load_records.h - stores the calls and returns of the load's operations, for one
+ * client endpoint.
+ * Owns   two unnamed files and their format. The endpoint's load process appends to one of them.
+ *        When that file is full, the supervisor empties the other, and the process continues there.
+ *        So a long run loses its oldest operations, instead of filling the disk.
+ * Leaves checking a history that has lost its beginning to check/history/history_tail.h.
  * Always (LR1) a record exists only once it is complete, so the writer can be killed at any time
- *        (LR2) only finished operations are lost. A write whose outcome is unknown is kept, because
- *              it can still take effect. */
+ *        (LR2) only finished operations are dropped. A write whose outcome is unknown is kept,
+ *              because it can still take effect. */
 #ifndef CLUSTER_LIVE_LOAD_LOAD_RECORDS_H
 #define CLUSTER_LIVE_LOAD_LOAD_RECORDS_H
 

@@ -1,13 +1,16 @@
-/* cluster/sim/checks/leader_checks.h - checks when leaders come and go. These rules need exact
- * clocks.
- * Owns   leader-stability: no member times out after several election timeouts with one leader and
- *          no faults. The paper's Raft promises no more. With pre-vote and check-quorum, a leader
- *          that is in contact with a quorum stays even under faults. That follows from two rules,
- *          which need no exception for late messages: a peer that has recently heard from a leader
- *          helps no rival, and such a leader does not step down on its own [T §4.2.3, §6.2]
- *        leader-without-quorum: with check-quorum, any other leader does step down
- *        pre-vote: a request changes no term and no vote [T §9.6]
- *        read-freshness: without a lease, a quorum follows the leader after a read begins [T §6.4]
+/* cluster/sim/checks/leader_checks.h - checks the rules about when a leader may be replaced. They
+ * need the exact time on each peer's clock, so only the simulator can check them.
+ * Owns   these checks:
+ *        leader-stability: once a cluster has had one leader and no faults for several election
+ *          timeouts, no member times out. The paper's Raft promises no more than that. With
+ *          pre-vote and check-quorum, a leader that is in contact with a quorum stays even under
+ *          faults. Late messages make that hard to check directly, so we check the two rules from
+ *          which it follows [T §4.2.3, §6.2]: a peer that has recently heard from a leader does not
+ *          support another candidate, and a leader that hears from a quorum does not step down
+ *        leader-without-quorum: with check-quorum, a leader that hears from no quorum steps down
+ *        pre-vote: a pre-vote request changes neither the receiver's term nor its vote [T §9.6]
+ *        read-freshness: without a lease, a leader answers a read only after a quorum has confirmed
+ *          its leadership since the read began [T §6.4]
  *        lease-safety: no leader is elected during the lease of an earlier one [T §6.4.1].
  * Leaves the verdict to cluster/sim/checks/oracle.h. */
 #ifndef CLUSTER_SIM_CHECKS_LEADER_CHECKS_H

@@ -15,8 +15,10 @@
  *        log-matching: entries with the same index and term are identical on all disks, and so are
  *          all entries before them
  *        commit-quorum: when an entry is committed, it is synced on a majority of disks, and it
- *          belongs to the leader's term. A user's node can also know of that majority
- *        commit-durability: from the term in which an entry is committed, no peer deletes it
+ *          belongs to the leader's term. A user's node must also have been able to learn of that
+ *          majority (cluster/sim/checks/knowledge.h)
+ *        commit-durability: no peer deletes a committed entry, once that peer has reached the term
+ *          in which the entry was committed
  *        leader-completeness: a new leader has all committed entries
  *        state-machine-safety: all peers commit and apply the same entries, and reach the same
  *          state as a model

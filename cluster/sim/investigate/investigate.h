@@ -1,7 +1,8 @@
-/* cluster/sim/investigate/investigate.h - examines a failed run: finds its smallest plan, and the
- * harm that follows if the run continues past the broken rule. Nothing here prints, writes files or
- * changes a verdict.
- * Owns   the choice of the runs to compare, and what counts as harm.
+/* cluster/sim/investigate/investigate.h - examines a failed run by running it again. It finds the
+ * smallest plan that fails in the same way. It also lets the run continue past the broken rule, to
+ * find the harm that follows, such as a lost write. Nothing here prints, writes files or changes a
+ * verdict.
+ * Owns   the choice of the runs to compare, and the decision whether a run has done harm.
  * Leaves the search for a smaller plan to cluster/sim/investigate/shrink.h. */
 #ifndef CLUSTER_SIM_INVESTIGATE_INVESTIGATE_H
 #define CLUSTER_SIM_INVESTIGATE_INVESTIGATE_H

@@ -1,5 +1,5 @@
 /* replay/explain/causal_chain/chain_harm.h - describes the failure at the end of a causal chain,
- * and the harm that it does.
+ * and the harm that it does, such as a lost write.
  * Leaves the events that lead to the failure to replay/explain/causal_chain/chain_steps.h. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_HARM_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_HARM_H

@@ -1,6 +1,7 @@
-/* replay/explain/causal_chain/chain_leaders.h - the elections that a causal chain does not contain.
- * Owns   the sentences about leader changes between two steps, lost elections, and the peer that
- *        could still win and overwrite a committed entry.
+/* replay/explain/causal_chain/chain_leaders.h - describes the elections that are not part of a
+ * causal chain, but that the reader needs to follow it.
+ * Owns   the sentences about leader changes between two steps, about elections that a peer has
+ *        lost, and about a peer that could still win and then overwrite a committed entry.
  * Leaves the elections in the causal chain to replay/explain/causal_chain/chain_steps.h. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_LEADERS_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_LEADERS_H

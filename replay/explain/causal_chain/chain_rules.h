@@ -1,6 +1,6 @@
-/* replay/explain/causal_chain/chain_rules.h - the rules of Raft that a peer can ignore, in plain
- * words.
- * Owns   what each rule requires, and what correct Raft does to keep it.
+/* replay/explain/causal_chain/chain_rules.h - states in plain words each rule of Raft that a faulty
+ * peer may ignore.
+ * Owns   two texts for each rule: what it requires, and how correct Raft keeps it.
  * Leaves recognizing an ignored rule to replay/explain/causal_chain/chain_cause.h. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_RULES_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_RULES_H

@@ -1,9 +1,9 @@
-/* replay/explain/causal_chain/chain_steps.h - the causal chain of a failure, as the steps of an
- * explanation.
- * Owns   the text of each step, and which events of a long causal chain get no step.
+/* replay/explain/causal_chain/chain_steps.h - turns the causal chain of a failure into the steps of
+ * an explanation.
+ * Owns   the text of each step, and the choice of the events to skip if the chain is long.
  * Leaves the choice of events to replay/explain/causal_chain/chain_search.h, their reasons to
- *        chain_reasons.h, the mistakes to chain_cause.h, and playing the steps
- *        to viz/view/playback.h. */
+ *        chain_reasons.h, the mistakes to chain_cause.h, and playing the steps to
+ *        viz/view/playback.h. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_STEPS_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_STEPS_H
 

@@ -1,7 +1,6 @@
-/* replay/model/summary/quorum_text.h - words a set of peers as a share of the voters, such as "2 of
- * 3".
- * Leaves choosing the configuration of peer `id` to state_configuration (replay/record/state.h).
- *        Learners and peers outside that configuration are in neither number. */
+/* replay/model/summary/quorum_text.h - says how many of the voters are in a set of peers, as in "2
+ * of 3". Learners and peers outside the configuration count in neither number.
+ * Leaves the choice of a peer's configuration to state_configuration (replay/record/state.h). */
 #ifndef REPLAY_MODEL_SUMMARY_QUORUM_TEXT_H
 #define REPLAY_MODEL_SUMMARY_QUORUM_TEXT_H
 

@@ -1,5 +1,6 @@
 /* replay/model/summary/stall_report.h - why the cluster on the screen makes no progress.
- * Owns   the moments at which the header, `v` and web pages report a stall.
+ * Owns   the decision when the dashboard's header, its explanations (the v key) and web pages
+ *        report a stall.
  * Leaves finding and wording the cause to check/stall/, which does the same for verdicts, failed
  *        commands and `status`. */
 #ifndef REPLAY_MODEL_SUMMARY_STALL_REPORT_H
