@@ -5,7 +5,7 @@
  * Always (TI1) keys and replies pass through the same parser. No key is lost, and a reply is
  *              recognized even if it arrives late or in pieces
  *        (TI2) no function waits for a reply
- *        (TI3) nothing between the brackets of a paste is a key, however slowly it arrives. */
+ *        (TI3) pasted text is never taken for key presses, however slowly it arrives. */
 #ifndef VIZ_TERMINAL_INPUT_H
 #define VIZ_TERMINAL_INPUT_H
 

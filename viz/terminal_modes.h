@@ -1,6 +1,7 @@
 /* viz/terminal_modes.h - switches the terminal between the dashboard and the shell.
- * Owns   bracketed paste, and job control. The handler of curses would not do: it ignores SIGTSTP
- *        during a frame, and races with the shell, which wakes up when the parent stops.
+ * Owns   bracketed paste, and job control. We cannot use the SIGTSTP handler of curses. It ignores
+ *        the signal while a frame is drawn. It also races with the shell, which takes over the
+ *        terminal as soon as our parent process stops.
  * Leaves crashes to viz/terminal_restore.h.
  * Always (TM1) Ctrl-Z arrives as a key. The job stops only after the terminal has been restored. */
 #ifndef VIZ_TERMINAL_MODES_H

@@ -1,4 +1,5 @@
-/* viz/export/phase_report.h - writes what each fault of a recording has cost, as text or HTML.
+/* viz/export/phase_report.h - writes the table of a recording's phases as text or HTML. The table
+ * shows how each fault has affected the commits.
  * Leaves the contents of the table to viz/paint/panes/phase_table.h. */
 #ifndef VIZ_EXPORT_PHASE_REPORT_H
 #define VIZ_EXPORT_PHASE_REPORT_H

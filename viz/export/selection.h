@@ -1,5 +1,5 @@
 /* viz/export/selection.h - selects the events of a recording that an export shows.
- * Owns the time range, and the order in which events are left out if there are too many. */
+ * Owns   the time range, and the order in which events are left out if there are too many. */
 #ifndef VIZ_EXPORT_SELECTION_H
 #define VIZ_EXPORT_SELECTION_H
 

@@ -1,5 +1,6 @@
 /* viz/input/commands.h - sends the user's commands and shows their replies.
- * Owns   `save`, and the messages about commands and their replies.
+ * Owns   the command `save`, and the messages that the dashboard shows about commands and their
+ *        replies.
  * Leaves creating commands to viz/input/keys.h, and executing them to options->send. */
 #ifndef VIZ_INPUT_COMMANDS_H
 #define VIZ_INPUT_COMMANDS_H

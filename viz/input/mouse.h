@@ -1,5 +1,6 @@
 /* viz/input/mouse.h - handles mouse clicks.
- * Leaves the targets to viz/paint/paint.h, and reading the mouse to viz/loop.c. */
+ * Leaves recording what is at each position to viz/paint/paint.h, and reading the mouse to
+ *        viz/loop.c. */
 #ifndef VIZ_INPUT_MOUSE_H
 #define VIZ_INPUT_MOUSE_H
 

@@ -1,5 +1,5 @@
 /* viz/input/split_vote.h - forces a split vote in a live cluster.
- * Owns   the commands that do so: they freeze the clock, hold all messages, and deliver the vote
+ * Owns   the commands that cause it. They stop the clock, hold all messages, and deliver the vote
  *        requests in the order that viz/model/tie.h has planned.
  * Leaves sending the commands and reading the cluster to the caller.
  * Always (SV1) the result does not depend on how quickly the peers run

@@ -1,8 +1,10 @@
 /* viz/model/live.h - updates a model from a live cluster, once per frame.
  * Owns   the decision to skip events under load, and the rate of commits.
  * Leaves reading shared memory to replay/record/reader.h, and the content to replay/model/model.h.
- * Always (RD3) the cost of a read is bounded: under load, routine events are counted, not added
- *        (RD4) a reader that was stopped for a moment catches up, unless the cluster is busy. */
+ * Always (RD3) the cost of a read is bounded. Under load, routine events are only counted, and do
+ *              not reach the model
+ *        (RD4) if the dashboard was stopped for a moment, it reads the events that have piled up,
+ *              unless the cluster is busy. */
 #ifndef VIZ_MODEL_LIVE_H
 #define VIZ_MODEL_LIVE_H
 

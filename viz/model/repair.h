@@ -1,4 +1,5 @@
-/* viz/model/repair.h - the messages that check and repair a follower's log [R §5.3].
+/* viz/model/repair.h - describes the messages with which a leader checks and repairs a follower's
+ * log [R §5.3].
  * Owns   the wording of the newest append request to a follower, and of the newest reply.
  * Leaves drawing to viz/paint/logs/log_figure.c and viz/export/web/web_picture.js. */
 #ifndef VIZ_MODEL_REPAIR_H

@@ -1,5 +1,6 @@
-/* viz/model/shared_faults.h - separates the faults that all links share from those of one link, so
- * that a pane can state them once. A cut is never a shared fault. */
+/* viz/model/shared_faults.h - separates the faults that all links have in common from those of
+ * single links. So a pane can mention a delay on all links once, and not for each link. A cut never
+ * counts as common. */
 #ifndef VIZ_MODEL_SHARED_FAULTS_H
 #define VIZ_MODEL_SHARED_FAULTS_H
 

@@ -6,8 +6,8 @@
  * Always (WR1) an operation is reported as lost only if its client sent it to a single peer, as for
  *              "put color red on 1", and a conflicting entry has been committed [R §5.4.3]. Other
  *              operations may have reached several leaders
- *        (WR2) a loss is reported when the peer has deleted the entry, so that the status agrees
- *              with the logs on the screen, and the user can predict it. */
+ *        (WR2) a lost operation is reported only when the peer has deleted its entry. So the status
+ *              agrees with the logs on the screen, and the user can see the loss coming. */
 #ifndef VIZ_MODEL_WRITES_H
 #define VIZ_MODEL_WRITES_H
 

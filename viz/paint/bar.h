@@ -1,6 +1,7 @@
-/* viz/paint/bar.h - a row of items of which only some may fit: the header, keys or a legend.
- * Owns   the colors, symbols and mouse targets of spans.
- * Leaves the choice of the items to base/spans.h. */
+/* viz/paint/bar.h - draws a row of items, such as the header, the key hints or a legend. If the row
+ * is too narrow, the less important items are left out.
+ * Owns   the colors, symbols and mouse targets of the row's spans, which are its pieces of text.
+ * Leaves the choice of the items that fit to base/spans.h. */
 #ifndef VIZ_PAINT_BAR_H
 #define VIZ_PAINT_BAR_H
 

@@ -1,4 +1,5 @@
-/* viz/paint/palette.h - colors and glyphs by role, one table each.
+/* viz/paint/palette.h - the tables of colors and glyphs. Drawing code names a role, such as
+ * "leader", and never a color or a character.
  * Owns   the color schemes (256 colors for dark and for light terminals, 8 colors, none) and two
  *        character sets (Unicode, ASCII).
  * Leaves their use to viz/paint/paint.h.

@@ -1,5 +1,6 @@
 /* viz/paint/sentence.h - the description of an event on the screen.
- * Owns   the details that the model adds to an event, and the order in which they are omitted.
+ * Owns   the details that the model adds to an event, and the order in which they are left out if
+ *        the line is too narrow.
  * Leaves placing events to viz/paint/panes/events_pane.c, viz/paint/latest_event.c and
  *        viz/paint/panes/lanes_pane.c. */
 #ifndef VIZ_PAINT_SENTENCE_H

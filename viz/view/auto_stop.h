@@ -1,5 +1,5 @@
-/* viz/view/auto_stop.h - stops the cluster clock at the moments of an election, which pass too
- * quickly to press a key.
+/* viz/view/auto_stop.h - stops the cluster clock at each important moment of an election, because
+ * these moments pass too quickly for the user to press a key.
  * Owns   view->auto_stop, and the message that gives the reason for a stop.
  * Leaves sending the command to viz/input/commands.h. */
 #ifndef VIZ_VIEW_AUTO_STOP_H

@@ -1,7 +1,8 @@
 /* viz/view/key_table.h - the table of the dashboard's own keys.
  * Owns   their characters, labels and help.
  * Leaves the keys of commands to fault/command.h, and the effect of keys to viz/input/keys.h.
- * Always (KA1) no key is in both tables. Keys of commands are looked up first. */
+ * Always (KA1) no key is both in this table and in the table of verbs. The table of verbs is
+ *              searched first. */
 #ifndef VIZ_VIEW_KEY_TABLE_H
 #define VIZ_VIEW_KEY_TABLE_H
 

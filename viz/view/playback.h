@@ -7,8 +7,8 @@
  *        (PY2) playback slows down while messages are in flight: elections are seconds apart, but
  *              messages take milliseconds
  *        (PY3) events recorded while the clock was stopped play one at a time
- *        (PY4) an explanation waits at its first step. If the user plays it, it rests at each step,
- *              so that the user can read the text, and stops at the last one. */
+ *        (PY4) an explanation waits at its first step. If the user plays the explanation, it pauses
+ *              at each step for long enough to read the text, and stops at the last step. */
 #ifndef VIZ_VIEW_PLAYBACK_H
 #define VIZ_VIEW_PLAYBACK_H
 

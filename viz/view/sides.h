@@ -1,5 +1,6 @@
-/* viz/view/sides.h - the sides of a partition, as the prompts for `partition` and for operations
- * offer them. A side is named by the peer that would receive its operations.
+/* viz/view/sides.h - the sides of a partition. The prompt uses them to predict the effect of
+ * `partition`, and to suggest where to send an operation. A side is identified by the peer that
+ * would receive its operations.
  * Leaves editing the prompt to viz/input/prompt_keys.h, and drawing it to
  *        viz/paint/prompt_line.c. */
 #ifndef VIZ_VIEW_SIDES_H

@@ -1,4 +1,5 @@
-/* viz/view/verb_line.h - applies a verb to the selection, as in `kill 3`.
+/* viz/view/verb_line.h - builds a command from a verb and the user's selection. For example, K with
+ * peer 3 selected becomes `kill 3`.
  * Owns   which peers, link or message a key acts on.
  * Leaves the table of verbs to fault/command.h. */
 #ifndef VIZ_VIEW_VERB_LINE_H

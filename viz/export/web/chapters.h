@@ -1,6 +1,6 @@
 /* viz/export/web/chapters.h - the table of contents of a web page: its elections, faults and
  * writes.
- * Owns   which marked frames share a chapter, and the wording of elections.
+ * Owns   the decision which frames belong to the same chapter, and the titles of elections.
  * Leaves marking and describing single frames to viz/export/frames.h. */
 #ifndef VIZ_EXPORT_WEB_CHAPTERS_H
 #define VIZ_EXPORT_WEB_CHAPTERS_H

@@ -1,5 +1,7 @@
-/* viz/export/web/web_operations.h - the client operations of a history that is not linearizable.
- * Owns   the choice of operations: those that conflict, and their neighbors on the same key.
+/* viz/export/web/web_operations.h - lists the client operations that a web page shows if the
+ * history is not linearizable.
+ * Owns   the choice of operations: those that contradict each other, and the ones on the same key
+ *        just before and after them.
  * Leaves placing their bars on the time axis to viz/export/web/web_page.js. */
 #ifndef VIZ_EXPORT_WEB_WEB_OPERATIONS_H
 #define VIZ_EXPORT_WEB_WEB_OPERATIONS_H

@@ -1,7 +1,7 @@
-/* viz/paint/diagram/diagram.h - the cluster diagram while it is being drawn, and the steps that
- * draw it.
+/* viz/paint/diagram/diagram.h - the state of the cluster diagram while it is being drawn, and the
+ * functions that draw its parts.
  * Owns   the record of the cells that marks and labels occupy.
- * Leaves the order of the steps to viz/paint/diagram/cluster_pane.c. */
+ * Leaves the order of the parts to viz/paint/diagram/cluster_pane.c. */
 #ifndef VIZ_PAINT_DIAGRAM_DIAGRAM_H
 #define VIZ_PAINT_DIAGRAM_DIAGRAM_H
 

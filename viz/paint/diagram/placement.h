@@ -1,9 +1,9 @@
 /* viz/paint/diagram/placement.h - arranges the peers' cards in a circle, for the cluster diagram.
- * Owns   the size and order of the cards, and the walls of a partition.
+ * Owns   the size and order of the cards, and the lines that separate the sides of a partition.
  * Leaves drawing to viz/paint/diagram/diagram.h.
  * Always (PM1) cards are inside the area and don't touch each other
- *        (PM2) the peers on each side of a partition are neighbors. If they already are, no card
- *              moves. */
+ *        (PM2) the peers on the same side of a partition are next to each other. If that is already
+ *              so when the partition begins, no card moves. */
 #ifndef VIZ_PAINT_DIAGRAM_PLACEMENT_H
 #define VIZ_PAINT_DIAGRAM_PLACEMENT_H
 

@@ -1,4 +1,4 @@
-/* viz/paint/panes/phase_table.h - the table that shows what each fault has cost.
+/* viz/paint/panes/phase_table.h - the table that shows how each fault has affected the commits.
  * Owns   the columns, the text of each cell, and the choice of cells to highlight. The numbers
  *        pane, web pages and --phases all show this table.
  * Leaves measuring to replay/record/phases.h. */
