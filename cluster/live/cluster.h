@@ -73,7 +73,7 @@ struct cluster {
     struct cluster_config config;
     uint32_t peers; /* peers 1..peers have been started; the other slots are spares */
     struct region *region;
-    /* files of users' nodes; used only if the program has RUNS_PROGRAM */
+    /* files of users' nodes; not used with Ringside's own Raft */
     struct node_files node_files;
     struct child packet_switch; /* only for servers */
     int switch_socket;          /* for packet_switch_join(), or -1 */
