@@ -25,15 +25,6 @@ static void put_value(struct out *out, const struct template_values *values, con
     values->put(out, values->context, name, unit);
 }
 
-static bool is_true(const struct template_values *values, struct template_name condition)
-{
-    const char *equals = memchr(condition.text, '=', condition.length);
-    if (equals == NULL) return values->number(values->context, condition) != 0;
-
-    condition.length = (size_t)(equals - condition.text);
-    return values->number(values->context, condition) == (uint64_t)(equals[1] - '0');
-}
-
 /* One side of a choice, inside all the choices that surround it. */
 struct branch {
     struct span span;
@@ -48,7 +39,8 @@ static struct branch enter(struct branch branch, const struct template_values *v
                         : name_is(condition, "more") ? SPAN_MORE
                                                      : 0;
 
-    if (detail == 0) branch.is_skipped |= is_true(values, condition) != is_yes;
+    if (detail == 0)
+        branch.is_skipped |= (values->number(values->context, condition) != 0) != is_yes;
     else if (values->is_bare && detail != SPAN_LONG) branch.is_skipped |= is_yes;
     else if (is_yes) branch.span.with |= detail;
     else branch.span.without |= detail;
@@ -57,7 +49,7 @@ static struct branch enter(struct branch branch, const struct template_values *v
 
 void template_expand(struct spans *spans, const char *text, const struct template_values *values)
 {
-    enum { DEPTH_MAX = 8 };
+    enum { DEPTH_MAX = 2 };
     struct branch now = { 0 }, outer[DEPTH_MAX];
     struct template_name conditions[DEPTH_MAX];
     int depth = 0;

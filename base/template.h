@@ -1,11 +1,13 @@
 /* base/template.h - the notation of the texts in Ringside's tables of events, violations and
  * findings: "[many?need|needs] {duration} to answer peer {other}".
- * Owns     {a} {a.ms}    a value, with an optional unit
- *          [a?yes|no]    a choice that depends on whether a number is not 0. "|no" is optional
- *          [a=2?yes|no]  a choice that depends on whether a number is this digit
- *          [why?text]    a detail that needs room: `why`, `long` or `more` (base/spans.h).
- *                        [long?text|short text] has a short form
- *          *words*       the key words, which may get a color
+ * Owns     {term} {deadline_ns.ms}  a value, with an optional unit
+ *          [other?yes|no]           a choice that depends on whether a number is not 0. "|no" is
+ *                                   optional
+ *          [why?text]               a detail that is shown if there is room: `why`, `long` or
+ *                                   `more` (base/spans.h). [long?text|short text] has a short form
+ *          *words*                  the key words, which may get a color
+ *        Choices nest at most two deep, because deeper ones cannot be read. Logic that needs more
+ *        belongs in C.
  * Leaves the names of values and units to each table. */
 #ifndef BASE_TEMPLATE_H
 #define BASE_TEMPLATE_H

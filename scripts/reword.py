@@ -8,9 +8,9 @@ Run it in a scratch clone, because it changes the two tables in place:
 import pathlib
 import re
 
-TABLES = [("base/events/trace_event.h", "#define TEXT_", "#define TRACE_ENUM"),
+TABLES = [("base/events/trace_words.c", "#define REJECTS_VOTE", "#define CLAUSE_ENUM"),
           ("base/events/violation.h", "#define VIOLATION_LIST", "#define VIOLATION_ENUM")]
-NOTATION = r"\{[^}]*\}|\[[a-z_=0-9]+\?"
+NOTATION = r"\{[^}]*\}|\[[a-z_]+\?"
 COMMANDS = r"\b(?:power-cut|slow-disk|kill|pause|resume|restart|skew|timeout(?= \{peers)|on(?= \{other))\b"
 TAUGHT = "pre-candidate"  # a lesson points at this term on the screen
 VOWELS = str.maketrans("aeiou", "eioua")

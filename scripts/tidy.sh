@@ -94,6 +94,12 @@ grep -nE '\b(str(case)?str|wcsstr|memmem)\(' $(echo "$screens" | grep -E "$reade
 # The name of a bug is only shown, in the header and in the titles of exports.
 { grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(replay/record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
   grep -nE 'cmp\(.*[>.]bug\b' $screens; } | sed 's|^|explain what has happened, not which bug is on: |' >>"$found"
+# The choices in a text (base/template.h) nest at most two deep. A choice can span several string literals.
+awk '{ for (rest = $0; match(rest, /"([^"\\]|\\.)*"/); rest = substr(rest, RSTART + RLENGTH))
+           for (i = RSTART; i < RSTART + RLENGTH; i++) {
+               character = substr(rest, i, 1)
+               if (character == "[" && ++depth == 3) print FILENAME ":" FNR ": choices nest more than two deep"
+               if (character == "]") depth-- } }' $(echo "$files" | grep '_words\.c$') >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
 grep -rn --include='*.c' 'doupdate()' viz | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"

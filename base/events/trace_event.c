@@ -22,11 +22,11 @@ enum topic topic_find(const char *name)
 
 const struct trace_row *trace_row(uint32_t kind)
 {
-#define TRACE_ROW(name, topic, weight, merging, traits, text)                                      \
-    { #name, TOPIC_##topic, WEIGHT_##weight, MERGE_##merging, traits, text },
+#define TRACE_ROW(name, topic, weight, merging, traits)                                            \
+    { #name, TOPIC_##topic, WEIGHT_##weight, MERGE_##merging, traits },
     static const struct trace_row rows[] = { TRACE_LIST(TRACE_ROW) };
 #undef TRACE_ROW
-    static const struct trace_row unknown = { .name = "?", .topic = TOPIC_COUNT, .text = "?" };
+    static const struct trace_row unknown = { .name = "?", .topic = TOPIC_COUNT };
     return kind < COUNT(rows) ? &rows[kind] : &unknown;
 }
 

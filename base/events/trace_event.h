@@ -1,8 +1,7 @@
 /* base/events/trace_event.h - the events with which peers and the supervisor record what happens in
- * a cluster.
- * Owns   the kinds of events with their descriptions, the topics that group them, and their fields.
- * Leaves filling in the descriptions to base/events/trace_text.h, and storing events to
- *        shm/trace.h. */
+ * a cluster. The checkers, the dashboard and the explanations all work from these events.
+ * Owns   the kinds of events, their fields, and the topics that group them.
+ * Leaves their wording to base/events/trace_words.h, and storing them to shm/trace.h. */
 #ifndef BASE_EVENTS_TRACE_EVENT_H
 #define BASE_EVENTS_TRACE_EVENT_H
 
@@ -54,205 +53,248 @@ enum trait {
     IS_CHORUS = 1 << 5   /* if several peers do the same, an explanation has one step for them */
 };
 
-#define TEXT_REJECTS_VOTE "reject{s} [long?vote request[to_many?s] from|peer[to_many?s]] {others}"
-#define TEXT_REJECTS_APPEND "reject{s} [long?append request from|peer] {other}"
-#define TEXT_STALE_TERM "[why?: stale term {a}][more?, current term is {term}]"
-#define TEXT_STORED_VOTE "[other?a vote for {other}|no vote]"
-
-/* X(name, topic, weight, merging, traits, text): the kinds of events. Traces, panes, web pages and
- * explanations all take their wording from here. base/events/trace_text.h explains the notation of
- * `text`. base/events/message_event.h describes SENT .. LOST_DEAD, which have a separate trace. */
+/* X(name, topic, weight, merging, traits): the kinds of events. The comment above a row says what
+ * the event means, and names its members of struct trace_event. "The peer" is `self`. Recordings
+ * store the numbers of the kinds, so add new rows at the end. */
+/* clang-format off */
 #define TRACE_LIST(X)                                                                              \
-    X(STARTED, FAULT, CONTEXT, EQUAL, IS_MAJOR,                                                    \
-      "[trace?starts: incarnation {incarnation}, [knows_term?term {term}|state unknown]"           \
-      "[knows_log?, log ends at index {b}[knows_last_term? (term {c})]]|"                          \
-      "start{s} in [knows_term?term {term}|an unknown state]"                                      \
-      "[b?[why?[long? with entries up to|, last entry] {b}]]"                                      \
-      "[other?[why?, [long?with a vote for|voted] {other}]|"                                       \
-      "[knows_vote?[term?[why?, [long?with ]no vote]]]]]")                                         \
-    X(REPORTS_MORE, DISK, CONTEXT, OWN, IS_HIDDEN, "reports more of its state")                    \
-    X(TIMEOUT_FORCED, TIMER, CONTEXT, OWN, 0,                                                      \
-      "[trace?starts an election on request|"                                                      \
-      "{is} forced to time out by a command[why?: timeout {peers}]]")                              \
-    X(BECAME_FOLLOWER, TERM, CONTEXT, EQUAL, 0, "become{s} follower[term? in term {term}]")        \
-    X(BECAME_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR,                                               \
-      "[c?[long?become{s}|time{s} out, now]|become{s}] *candidate[many?s]* in term {term}"         \
-      "[c?[long? after waiting {c.whole_ms} ms for a [extra?majority|leader]]]"                    \
-      "[more?, and [many?each ]votes for itself]")                                                 \
-    X(BECAME_LEADER, LEAD, MAIN, EQUAL, IS_MAJOR,                                                  \
-      "[term?[story?win{s}|become{s} *leader* of] term {term}|become{s} *leader*]"                 \
-      "[a?[why?: {a} of {b} votes suffice]]")                                                      \
-    X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR,                                                   \
-      "update{s} term from {a} to {term}[other?[why? (message from peer {other})]]")               \
-    X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR,                                                \
-      "*step{s} down*[a?[long? as leader of term {a}]][other?[why?: peer {other} has term "        \
-      "{term}]]")                                                                                  \
-    X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR, "follow{s} {other}[term? in term {term}]")     \
-    X(VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                                 \
-      "vote{s} for [story?peer ]{other} in term {term}")                                           \
-    X(VOTE_REJECTED_TERM, VOTE, CONTEXT, OWN, IS_PROBLEM, TEXT_REJECTS_VOTE TEXT_STALE_TERM)       \
-    X(VOTE_REJECTED_VOTED, VOTE, CONTEXT, OWN, IS_PROBLEM,                                         \
-      TEXT_REJECTS_VOTE "[why?: [long?already ]voted for {a}][more? (term {term})]")               \
-    X(VOTE_REJECTED_LOG, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                               \
-      TEXT_REJECTS_VOTE                                                                            \
-      "[why?[newer?, although {other}'s log is newer|: {other}'s log is behind]]"                  \
-      "[more? (it ends at index {b}, term {a}; this log at index {d}, term {c})]")                 \
-    X(VOTE_COUNTED, VOTE, FILLER, OWN, IS_MINOR,                                                   \
-      "receive{s} [own?its own vote|vote from {other}][old_vote? for term {c} in term {term}]"     \
-      "[why? (has [long?{a.votes}|{a}], needs {b})]")                                              \
-    X(VOTE_LATE, VOTE, CONTEXT, OWN, 0,                                                            \
-      "receive{s} vote from {other} [long?after winning the election|too late]")                   \
-    X(VOTE_REJECTION_RECEIVED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_MAJOR,                          \
-      "*get{s} no vote* from {other} in term {term}")                                              \
-    X(VOTE_STALE, VOTE, MAIN, OWN, 0, "ignore{s} vote from {other}" TEXT_STALE_TERM)               \
-    X(BECAME_PRE_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR,                                           \
-      "become{s} *pre-candidate[many?s]*[c?[long? after waiting {c.whole_ms} ms]]"                 \
-      "[more?; the term stays {term}]")                                                            \
-    X(PRE_VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                             \
-      "would vote for [story?peer ]{other} in term {a}")                                           \
-    X(PRE_VOTE_REJECTED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                               \
-      "*would not vote* for {other}[why?: [extra=1?term {a} has already begun]"                    \
-      "[extra=2?the leader is alive][extra=3?{other}'s log is behind]]")                           \
-    X(PRE_VOTE_COUNTED, VOTE, FILLER, OWN, IS_MINOR,                                               \
-      "receive{s} [own?its own pre-vote|pre-vote from {other}][why? (has {a}, needs {b})]")        \
-    X(VOTE_REJECTED_LEADER, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                            \
-      TEXT_REJECTS_VOTE "[why?: the leader is alive]")                                             \
-    X(QUORUM_LOST, LEAD, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
-      "*has not heard* from a majority[why? for {a.whole_ms} ms]")                                 \
-    X(LEADER_LOST, LEAD, CONTEXT, OWN, IS_MINOR,                                                   \
-      "lose{s} contact with leader {other}[why?, but cannot start an election]")                   \
-    X(TIMEOUT_NOW_SENT, LEAD, MAIN, OWN, IS_MAJOR,                                                 \
-      "tell{s} [story?peer ]{other} to take over[more? (TimeoutNow)]")                             \
-    X(TIMEOUT_NOW_OBEYED, LEAD, CONTEXT, OWN, 0,                                                   \
-      "start{s} an election[why? because leader {other} asks]")                                    \
-    X(CHANGE, MEMBER, MAIN, EQUAL, IS_MAJOR,                                                       \
-      "[extra=0?accepts|[extra=1?completes|[refused?refuses|gives up]]] \"{change}\""              \
-      "[extra=0?|[extra=1?|[why?: {extra.outcome}]]]")                                             \
-    X(CONFIGURED, MEMBER, MAIN, EQUAL, IS_MAJOR | IS_CHORUS,                                       \
-      "[extra=2?return{s} to|now use{s}] {configuration}[d?[more? (entry {d})]]")                  \
-    X(CONFIGURATION_LOADED, DISK, CONTEXT, OWN, IS_HIDDEN, "loads {configuration}")                \
-    X(READS_CONFIRMED, READ, CONTEXT, COUNTED, IS_MINOR,                                           \
-      "confirm{s} reads at index {a}[why? [extra=0?with a majority][extra=1?with its lease]"       \
-      "[extra=2?with leader {other}]]")                                                            \
-    X(LEASE, RESET, CONTEXT, OWN, IS_HIDDEN, "has [a?a lease until {a.ms} ms|no lease]")           \
-    X(APPENDED, APPEND, DETAIL, RANGE, IS_MINOR,                                                   \
-      "append{s} [range?{range}|{entries}][other? from leader {other}]")                           \
-    X(PROPOSED, APPEND, MAIN, RANGE, 0,                                                            \
-      "append{s} [range?{range}|{entries}]"                                                        \
-      "[story?[commands? ({commands})] in term {term}|"                                            \
-      "[extra?|[long? from [single?a client|clients]]]"                                            \
-      "[commands?[single?: {commands}|[why?: {commands}]]]]")                                      \
-    X(TRUNCATED, APPEND, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
-      "delete{s} {entries}[commands?[story? ({commands})|[why? ({commands})]]]"                    \
-      "[why?[long?[own?: no other peer asked for this|[extra?|: conflict[other?[more? with "       \
-      "leader {other}]]]]]]")                                                                      \
-    X(APPEND_REJECTED_TERM, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR | IS_CHORUS,               \
-      TEXT_REJECTS_APPEND TEXT_STALE_TERM)                                                         \
-    X(APPEND_REJECTED_SHORT, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR,                          \
-      TEXT_REJECTS_APPEND "[why?: lacks entry {a}][more?, because its own log ends at {b}]")       \
-    X(APPEND_REJECTED_PREV, APPEND, CONTEXT, OWN, IS_PROBLEM,                                      \
-      TEXT_REJECTS_APPEND "[why?: entry {a} has term {c}, not {b}]")                               \
-    X(BACKED_OFF, APPEND, CONTEXT, OWN, IS_MINOR,                                                  \
-      "move{s} next index for {other} back from {a} to {b}")                                       \
-    X(MATCH_BACK, APPEND, CONTEXT, OWN, 0, "move{s} match index for {other} back from {a} to {b}") \
-    X(COMMITTED, COMMIT, MAIN, RANGE, 0, "commit{s} [range?{range}|up to [story?entry ]{a}]")      \
-    X(COMMIT_LEARNED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                            \
-      "[range?learn{s} of commits {range}|advance{s} commit index to {a}]")                        \
-    X(APPLIED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                                   \
-      "[many?apply|applies] [range?{range}|entries up to {a}][trace?[b? (state {b.hex})]]")        \
-    X(SNAPSHOT_TAKEN, SNAPSHOT, CONTEXT, OWN, 0,                                                   \
-      "[extra?[many?have|has] a new|take{s} a] snapshot up to entry {a}"                           \
-      "[b?[more? (term {b}[c?, hash {c.hex}])]]")                                                  \
-    X(COMPACTED, SNAPSHOT, CONTEXT, OWN, 0,                                                        \
-      "delete{s} log entries up to {a}[why?, which are in its snapshot]")                          \
-    X(SNAPSHOT_SENDING, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
-      "send{s} a snapshot to {other}[why?: it needs entry {a}][more?, but the log starts at {b}]") \
-    X(SNAPSHOT_RECEIVED, SNAPSHOT, CONTEXT, OWN, 0,                                                \
-      "[many?have|has] received {a}% of a snapshot from {other}")                                  \
-    X(SNAPSHOT_FAILED, SNAPSHOT, CONTEXT, OWN, 0,                                                  \
-      "cannot write a snapshot[why? ({a.errno})][more?; will retry]")                              \
-    X(SNAPSHOT_INSTALLED, SNAPSHOT, CONTEXT, OWN, 0,                                               \
-      "install{s} a snapshot up to entry {a}[b?[more? (term {b}[c?, hash {c.hex}])]]")             \
-    X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM, "*cannot write* to disk[why? ({a.errno})]")     \
-    X(DISK_RESUMED, DISK, CONTEXT, OWN, 0, "write{s} to disk again after {a.ms} ms")               \
-    X(LOADED, DISK, CONTEXT, OWN, IS_HIDDEN, "loads {entries} of term {c} from disk")              \
-    X(WRITING, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
-      "starts writing to disk[why?: if killed mid-write, the changes that follow may be lost]")    \
-    X(STORED, DISK, CONTEXT, OWN, IS_HIDDEN,                                                       \
-      "has stored term {term}[other?, a vote for {other}]"                                         \
-      "[b?[why?, log up to {b}[c? of term {c}]]][d?[more? ({d.hex})]]")                            \
-    X(ON_DISK, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
-      "has term {term} and " TEXT_STORED_VOTE " on its disk")                                      \
-    X(PROMISED, DISK, CONTEXT, OWN, IS_HIDDEN,                                                     \
-      "sends promises for term {term}[why?: " TEXT_STORED_VOTE ", log up to {a}]")                 \
-    X(DROPPED_LOSS, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                 \
-      "lose{s} {messages} from {other}[why? (lossy link)]")                                        \
-    X(DROPPED_CUT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                  \
-      "lose{s} {messages} from {other}[why? (link is cut)]")                                       \
-    X(DROPPED_CORRUPT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                              \
-      "lose{s} {messages} from {other}[why?: wrong checksum]")                                     \
-    X(DROPPED_FULL, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                 \
-      "cannot send [repeated?{messages} ]to {other}[why?: the ring is full]")                      \
-    X(DUPLICATED, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                   \
-      "receive{s} {messages} from {other} twice[why? (duplicated)]")                               \
-    X(KILLED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                            \
-      "[trace?kills {other} (SIGKILL)|[a?power-cut|kill] {other}]")                                \
-    X(PAUSED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                            \
-      "[trace?pauses {other} (SIGSTOP)|pause {other}]")                                            \
-    X(RESUMED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                           \
-      "[trace?resumes {other} (SIGCONT)|resume {other}]")                                          \
-    X(RESTARTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "restart[trace?s] {other}")             \
-    X(DIED, FAULT, MAIN, EQUAL, IS_MAJOR,                                                          \
-      "[trace?detects that|peer] {other} has died[why?: {death}]")                                 \
-    X(LINKS_CHANGED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                     \
-      "{command}[trace?|[other?[why? (peer {other})]]]")                                           \
-    X(INJECTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "{command}")                             \
-    X(CLOCK_RATE, FAULT, MAIN, EQUAL, IS_ACTION,                                                   \
-      "[trace?sets the cluster clock to {a.x}|[a?run the clock at {a.x}|stop the clock]]")         \
-    X(SLOW_DISK, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                         \
-      "slow-disk {a.time}[extra? for {extra.work}] on {others}")                                   \
-    X(SKEWED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "skew {a.skew} on {other}")                \
-    X(UNSAFE, FAULT, MAIN, EQUAL, IS_MAJOR, "UNSAFE: {a.failure}[more? ({a.rule})]")               \
-    X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR, "line {line}: *{command}*")                          \
-    X(PLAN_FAILED, FAULT, MAIN, EQUAL, IS_MAJOR,                                                   \
-      "[extra?PLAN FAILED at line {extra}|FAILED][why?: {command}]")                               \
-    X(CALLED, PLAN, FILLER, EQUAL, IS_HIDDEN,                                                      \
-      "client calls {operation}[more? (operation {extra})]")                                       \
-    X(ANSWERED, PLAN, CONTEXT, EQUAL, IS_HIDDEN, "answers {operation}[more? (operation {extra})]") \
-    X(CONFLICTING, PLAN, MAIN, EQUAL, IS_MAJOR, "answers {operation}[more? (operation {extra})]")  \
-    X(RULE, LINK, MAIN, OWN, IS_HIDDEN, "sets the rule of link {other} > {a}")                     \
-    X(TIMER_RESET, RESET, CONTEXT, OWN, IS_HIDDEN,                                                 \
-      "resets its election timer[why?: next timeout at {a.ms} ms]")                                \
-    X(SENT, MESSAGE, CONTEXT, OWN, 0, "sends to {other}: {message}")                               \
-    X(HELD, MESSAGE, CONTEXT, OWN, 0, "link {other} > {self} delays a message[why?: {message}]")   \
-    X(RECEIVED, MESSAGE, FILLER, OWN, 0, "receives from {other}: {message}")                       \
-    X(LOST_LOSS, MESSAGE, CONTEXT, OWN, 0,                                                         \
-      "loses a message from {other}[why? (lossy link)][more?: {message}]")                         \
-    X(LOST_CUT, MESSAGE, CONTEXT, OWN, 0,                                                          \
-      "loses a message from {other}[why? (link is cut)][more?: {message}]")                        \
-    X(LOST_CORRUPT, MESSAGE, CONTEXT, OWN, 0,                                                      \
-      "loses a message from {other} with a wrong checksum[more?: {message}]")                      \
-    X(LOST_FULL, MESSAGE, CONTEXT, OWN, 0,                                                         \
-      "cannot send to {other}[why?, the ring is full][more?: {message}]")                          \
-    X(LOST_DEAD, MESSAGE, CONTEXT, OWN, 0,                                                         \
-      "is down and loses a message from {other}[more?: {message}]")                                \
-    X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR, "{problem}[why?: {characters}]")              \
-    X(ILLEGAL_STATE, FAULT, MAIN, EQUAL, IS_MAJOR, "report{s} a state that breaks {broken_rule}")  \
-    X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN, "begins to use {configuration}")               \
-    X(TRAFFIC, RESET, FILLER, OWN, IS_HIDDEN,                                                      \
-      "has [other?sent {a} messages to {other}|received {a} requests]")                            \
-    X(STOPPED_WAITING, RESET, FILLER, OWN, IS_HIDDEN,                                              \
-      "client [b?gives up on|stops waiting for] operation {extra} after {a.ms} ms")                \
-    X(FOLLOWER_INDEXES, RESET, FILLER, OWN, IS_HIDDEN,                                             \
-      "has match index {b} and next index {a} for {other}")                                        \
-    X(SNAPSHOT_IGNORED, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
-      "ignore{s} [long?a snapshot up to entry|snapshot] {a}[more? from {other}]"                   \
-      "[why?: [b?stale term {b}|[long?already ]committed up to {c}]]")
+    /* The peer has started in `term`, with a vote for `other`. Its log ends at last_index and     \
+     * last_term, and has the hash log_hash: 0 if that is unknown, and UNREPORTED if a user's node \
+     * has not reported its state. incarnation counts its starts, and extra is the number of       \
+     * entries that a snapshot has replaced. unreported is as in REPORTS_MORE, and 0 for           \
+     * Ringside's own Raft. */                                                                     \
+    X(STARTED, FAULT, CONTEXT, EQUAL, IS_MAJOR)                                                    \
+    /* A user's node has reported a part of its state for the first time. unreported has those of  \
+     * the first 32 STATE_BITs that are still unknown. reported has all known ones, or is 0 in     \
+     * recordings of version 1.0. */                                                               \
+    X(REPORTS_MORE, DISK, CONTEXT, OWN, IS_HIDDEN)                                                 \
+    /* A command has made the peer start an election. */                                           \
+    X(TIMEOUT_FORCED, TIMER, CONTEXT, OWN, 0)                                                      \
+    /* The peer has become a follower. */                                                          \
+    X(BECAME_FOLLOWER, TERM, CONTEXT, EQUAL, 0)                                                    \
+    /* The peer starts an election, with a log that ends at candidate_last_index and               \
+     * candidate_last_term. It has waited waited_ns for a leader (0 if the election was requested, \
+     * or the time is unknown). extra is 1 if it was already a candidate, so that the time counts  \
+     * from the start of its previous election. */                                                 \
+    X(BECAME_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR)                                               \
+    /* The peer has won with `votes` out of `voters`. Its log ends at leader_last_index and        \
+     * leader_last_term. extra is 1 if it appends an empty entry at once. */                       \
+    X(BECAME_LEADER, LEAD, MAIN, EQUAL, IS_MAJOR)                                                  \
+    /* The peer has moved from old_term to `term`, because of a message from `other`. extra is 1   \
+     * if a user's node is a candidate, but has not reported its own vote. */                      \
+    X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR)                                                   \
+    /* The leader of old_term has stepped down, because `other` has a newer term. `other` is 0 if  \
+     * the leader stays in its term, because it has lost its quorum or is no longer a voter. */    \
+    X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR)                                                \
+    /* The peer has learned that `other` is the leader. */                                         \
+    X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR)                                                \
+    /* The peer votes for `other`. */                                                              \
+    X(VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS)                                                 \
+    /* The peer rejects the candidate `other`, which is only in stale_term. */                     \
+    X(VOTE_REJECTED_TERM, VOTE, CONTEXT, OWN, IS_PROBLEM)                                          \
+    /* The peer rejects the candidate `other`, because it has given its vote to voted_for. */      \
+    X(VOTE_REJECTED_VOTED, VOTE, CONTEXT, OWN, IS_PROBLEM)                                         \
+    /* The peer rejects the candidate `other`, whose log ends at candidate_last_index and          \
+     * candidate_last_term. Its own log ends at voter_last_index and voter_last_term. */           \
+    X(VOTE_REJECTED_LOG, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS)                               \
+    /* The candidate counts the vote of `other`, and now has `votes` out of votes_needed. The vote \
+     * was given in vote_term (0 if that is unknown). */                                           \
+    X(VOTE_COUNTED, VOTE, FILLER, OWN, IS_MINOR)                                                   \
+    /* The vote of `other` arrives after the peer has won the election. */                         \
+    X(VOTE_LATE, VOTE, CONTEXT, OWN, 0)                                                            \
+    /* The candidate learns that `other` has rejected it. */                                       \
+    X(VOTE_REJECTION_RECEIVED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_MAJOR)                          \
+    /* The candidate ignores a reply of `other` from the election of stale_term. */                \
+    X(VOTE_STALE, VOTE, MAIN, OWN, 0)                                                              \
+    /* The peer asks for pre-votes. The fields are those of BECAME_CANDIDATE. */                   \
+    X(BECAME_PRE_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR)                                           \
+    /* The peer would vote for `other` in proposed_term. */                                        \
+    X(PRE_VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS)                                             \
+    /* The peer would not vote for `other` in proposed_term. extra: enum pre_vote_decision. */     \
+    X(PRE_VOTE_REJECTED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS)                               \
+    /* The peer counts a pre-vote. The fields are those of VOTE_COUNTED. */                        \
+    X(PRE_VOTE_COUNTED, VOTE, FILLER, OWN, IS_MINOR)                                               \
+    /* The peer rejects `other` as a candidate for proposed_term, because the leader is alive. */  \
+    X(VOTE_REJECTED_LEADER, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS)                            \
+    /* The leader has not heard from a majority for duration_ns. */                                \
+    X(QUORUM_LOST, LEAD, MAIN, OWN, IS_PROBLEM | IS_MAJOR)                                         \
+    /* The peer no longer hears from the leader `other`, but may not start an election. */         \
+    X(LEADER_LOST, LEAD, CONTEXT, OWN, IS_MINOR)                                                   \
+    /* The leader tells `other` to start an election, in order to hand over to it. */              \
+    X(TIMEOUT_NOW_SENT, LEAD, MAIN, OWN, IS_MAJOR)                                                 \
+    /* The peer starts an election, because the leader `other` has told it to. */                  \
+    X(TIMEOUT_NOW_OBEYED, LEAD, CONTEXT, OWN, 0)                                                   \
+    /* A request for change_kind with change_peers has been accepted or has ended. extra: enum     \
+     * change_outcome (base/raft/change.h), which is CHANGE_PENDING if it has been accepted. */    \
+    X(CHANGE, MEMBER, MAIN, EQUAL, IS_MAJOR)                                                       \
+    /* The peer now uses the configuration that trace_configuration() returns. The event follows   \
+     * the one that has changed the log. extra: enum configuration_source. */                      \
+    X(CONFIGURED, MEMBER, MAIN, EQUAL, IS_MAJOR | IS_CHORUS)                                       \
+    /* Like CONFIGURED, but it follows LOADED. If the latest configuration is in the log, an event \
+     * for the previous one comes first. */                                                        \
+    X(CONFIGURATION_LOADED, DISK, CONTEXT, OWN, IS_HIDDEN)                                         \
+    /* The peer may answer reads once it has applied `index`. extra: enum read_basis. */           \
+    X(READS_CONFIRMED, READ, CONTEXT, COUNTED, IS_MINOR)                                           \
+    /* The leader's lease lasts until deadline_ns, which is 0 if it has none. */                   \
+    X(LEASE, RESET, CONTEXT, OWN, IS_HIDDEN)                                                       \
+    /* The follower appends first_index..last_index of entry_term from the leader `other`. There   \
+     * is one event for each term among the entries. */                                            \
+    X(APPENDED, APPEND, DETAIL, RANGE, IS_MINOR)                                                   \
+    /* The leader appends first_index..last_index. extra: enum proposal_kind. */                   \
+    X(PROPOSED, APPEND, MAIN, RANGE, 0)                                                            \
+    /* The peer deletes first_index..last_index, of which the first has entry_term (0 if that is   \
+     * unknown). `other` is the leader that asked for this, or the peer itself. extra is 1 if a    \
+     * user's node reports no entries that replace them, so that the reason is unknown. */         \
+    X(TRUNCATED, APPEND, MAIN, OWN, IS_PROBLEM | IS_MAJOR)                                         \
+    /* The peer rejects an append from `other`, which is only in stale_term. */                    \
+    X(APPEND_REJECTED_TERM, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR | IS_CHORUS)               \
+    /* The peer rejects an append from `other` that follows prev_index, because its own log ends   \
+     * at last_index. */                                                                           \
+    X(APPEND_REJECTED_SHORT, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR)                          \
+    /* The peer rejects an append from `other` that follows prev_index and prev_term, because its  \
+     * own entry there has own_term. */                                                            \
+    X(APPEND_REJECTED_PREV, APPEND, CONTEXT, OWN, IS_PROBLEM)                                      \
+    /* The leader lowers its next index for `other` from old_index to new_index. */                \
+    X(BACKED_OFF, APPEND, CONTEXT, OWN, IS_MINOR)                                                  \
+    /* The leader lowers its match index for `other` from old_index to new_index. */               \
+    X(MATCH_BACK, APPEND, CONTEXT, OWN, 0)                                                         \
+    /* The leader commits up to `index`, whose entry has index_term. holders is the set of peers   \
+     * that are known to have the entry, and `peers` is the number of voters. */                   \
+    X(COMMITTED, COMMIT, MAIN, RANGE, 0)                                                           \
+    /* The peer learns that the entries up to `index` are committed. */                            \
+    X(COMMIT_LEARNED, COMMIT, CONTEXT, RANGE, IS_MINOR)                                            \
+    /* The peer has applied the entries up to applied_index. state_hash is 0 if it is unknown. */  \
+    X(APPLIED, COMMIT, CONTEXT, RANGE, IS_MINOR)                                                   \
+    /* The peer has taken a snapshot up to snapshot_index and snapshot_term, with snapshot_hash.   \
+     * extra is 1 if a user's node may have received the snapshot instead. */                      \
+    X(SNAPSHOT_TAKEN, SNAPSHOT, CONTEXT, OWN, 0)                                                   \
+    /* The peer deletes the entries up to `index`, which are in its snapshot. */                   \
+    X(COMPACTED, SNAPSHOT, CONTEXT, OWN, 0)                                                        \
+    /* The leader sends a snapshot to `other`, which needs next_index, because its own log begins  \
+     * at log_first_index. */                                                                      \
+    X(SNAPSHOT_SENDING, SNAPSHOT, CONTEXT, OWN, 0)                                                 \
+    /* The peer has received `percent` of a snapshot from `other`. */                              \
+    X(SNAPSHOT_RECEIVED, SNAPSHOT, CONTEXT, OWN, 0)                                                \
+    /* The peer cannot write a snapshot. `error` is the errno value. */                            \
+    X(SNAPSHOT_FAILED, SNAPSHOT, CONTEXT, OWN, 0)                                                  \
+    /* The peer installs a snapshot, with the fields of SNAPSHOT_TAKEN. extra is 1 if it has also  \
+     * deleted entries that follow the snapshot. Users' nodes report TRUNCATED for that            \
+     * instead. */                                                                                 \
+    X(SNAPSHOT_INSTALLED, SNAPSHOT, CONTEXT, OWN, 0)                                               \
+    /* The peer cannot write to its disk. `error` is the errno value. */                           \
+    X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM)                                                 \
+    /* The peer can write again, after duration_ns. */                                             \
+    X(DISK_RESUMED, DISK, CONTEXT, OWN, 0)                                                         \
+    /* The peer has read first_index..last_index of entry_term from its disk. After STARTED, there \
+     * is one event for each of the log's newest terms, oldest first. */                           \
+    X(LOADED, DISK, CONTEXT, OWN, IS_HIDDEN)                                                       \
+    /* The events that follow are published before their disk write completes. If the peer is      \
+     * killed before the next STORED, they may be undone (node/peer.h, U4). */                     \
+    X(WRITING, DISK, CONTEXT, OWN, IS_HIDDEN)                                                      \
+    /* A disk write is done. The disk has `term`, a vote for `other`, and a log that ends at       \
+     * last_index and last_term, with log_hash (0 if that is unknown). first_index is the first    \
+     * index that was written, or 0. extra is the duration in microseconds of real time, or 0 if   \
+     * the write was simulated. */                                                                 \
+    X(STORED, DISK, CONTEXT, OWN, IS_HIDDEN)                                                       \
+    /* The disk really holds `term` and a vote for `other`. A bug can make this differ from        \
+     * STORED, which is what the peer believes. Users' nodes do not have this event. extra is 1 if \
+     * a simulated disk has just completed a write without a sync. */                              \
+    X(ON_DISK, DISK, CONTEXT, OWN, IS_HIDDEN)                                                      \
+    /* The peer is about to send votes or acknowledgments, so its disk must have `term`, the vote  \
+     * for `other`, and the log up to `index`. The event is omitted if nothing new is promised. */ \
+    X(PROMISED, DISK, CONTEXT, OWN, IS_HIDDEN)                                                     \
+    /* A message from `other` is lost: at random, on a cut link, or because of a wrong             \
+     * checksum. */                                                                                \
+    X(DROPPED_LOSS, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                 \
+    X(DROPPED_CUT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                  \
+    X(DROPPED_CORRUPT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                              \
+    /* A message to `other` is dropped, because the ring is full. */                               \
+    X(DROPPED_FULL, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                 \
+    /* A message from `other` arrives twice. */                                                    \
+    X(DUPLICATED, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                   \
+    /* A command kills `other`. is_power_cut is 1 for `power-cut`. */                              \
+    X(KILLED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \
+    /* A command pauses or resumes `other`. */                                                     \
+    X(PAUSED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \
+    X(RESUMED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                           \
+    /* A command restarts `other`. In a live cluster, pid is its new process. */                   \
+    X(RESTARTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                         \
+    /* `other` has ended. If signal_number is 0, it has exited with exit_code. Otherwise,          \
+     * by_command is 1 if a command has sent the signal. was_writing is 1 if a simulated node had  \
+     * begun a write, and not synced it. */                                                        \
+    X(DIED, FAULT, MAIN, EQUAL, IS_MAJOR)                                                          \
+    /* A command changes links (fault/command_event.h). `other` is the peer that `leader` or a     \
+     * similar word stands for, or 0. */                                                           \
+    X(LINKS_CHANGED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                     \
+    /* Any command that has no event of its own (fault/command_event.h). */                        \
+    X(INJECTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                          \
+    /* The cluster clock now runs at rate_ppm, which is 0 if it is stopped. */                     \
+    X(CLOCK_RATE, FAULT, MAIN, EQUAL, IS_ACTION)                                                   \
+    /* The disks of the peers in the set `disks` now take duration_ns. extra says which work is    \
+     * slow (base/raft/disk_work.h). Older recordings have one event for each peer, which is in    \
+     * `other`. */                                                                                 \
+    X(SLOW_DISK, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                         \
+    /* The clock of `other` now runs at rate_ppm. */                                               \
+    X(SKEWED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \
+    /* A checker has found a violation, whose enum failure_kind is in `failure`. The event marks   \
+     * the time, and the facts are stored outside the trace. */                                    \
+    X(UNSAFE, FAULT, MAIN, EQUAL, IS_MAJOR)                                                        \
+    /* A plan executes the statement that trace_event_command() returns, at trace_line_of(). */    \
+    X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR)                                                      \
+    /* A plan has failed at line `extra`, or 0. trace_event_command() returns the reason. */       \
+    X(PLAN_FAILED, FAULT, MAIN, EQUAL, IS_MAJOR)                                                   \
+    /* A client calls the operation with the number `extra` (base/events/operation_event.h), and   \
+     * tries the peer `other` first (0 if that is unknown). The supervisor writes this event and   \
+     * the next for its own operations. Recordings of plans get all operations from the history    \
+     * instead (ctl/runner/recorder.h). */                                                         \
+    X(CALLED, PLAN, FILLER, EQUAL, IS_HIDDEN)                                                      \
+    /* The peer `other` answers the operation. Recordings have that peer in `self`                 \
+     * (replay/record/reader.c). It is 0 if and only if the answer is an error. */                 \
+    X(ANSWERED, PLAN, CONTEXT, EQUAL, IS_HIDDEN)                                                   \
+    /* This replaces ANSWERED if the answer shows that the history is not linearizable. */         \
+    X(CONFLICTING, PLAN, MAIN, EQUAL, IS_MAJOR)                                                    \
+    /* A link has a new rule (base/events/link_rule.h). */                                         \
+    X(RULE, LINK, MAIN, OWN, IS_HIDDEN)                                                            \
+    /* The peer has reset its election timer at reset_ns. The timer runs out at deadline_ns. */    \
+    X(TIMER_RESET, RESET, CONTEXT, OWN, IS_HIDDEN)                                                 \
+    /* SENT .. LOST_DEAD follow single messages, in a separate trace. See                          \
+     * base/events/message_event.h. */                                                             \
+    X(SENT, MESSAGE, CONTEXT, OWN, 0)                                                              \
+    X(HELD, MESSAGE, CONTEXT, OWN, 0)                                                              \
+    X(RECEIVED, MESSAGE, FILLER, OWN, 0)                                                           \
+    X(LOST_LOSS, MESSAGE, CONTEXT, OWN, 0)                                                         \
+    X(LOST_CUT, MESSAGE, CONTEXT, OWN, 0)                                                          \
+    X(LOST_CORRUPT, MESSAGE, CONTEXT, OWN, 0)                                                      \
+    X(LOST_FULL, MESSAGE, CONTEXT, OWN, 0)                                                         \
+    X(LOST_DEAD, MESSAGE, CONTEXT, OWN, 0)                                                         \
+    /* A user's node has made the mistake in `extra` (base/events/node_problem.h).                 \
+     * trace_event_set_characters() has stored a quote. */                                         \
+    X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR)                                               \
+    /* A user's node reports a state that breaks a rule. See violation_to_illegal_state() in       \
+     * base/events/violation.h. */                                                                 \
+    X(ILLEGAL_STATE, FAULT, MAIN, EQUAL, IS_MAJOR)                                                 \
+    /* A user's node switches to trace_configuration() at an unknown moment before the next        \
+     * CONFIGURED. */                                                                              \
+    X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN)                                                \
+    /* A user's node has sent `messages` to `other`, of which new_messages differed from its       \
+     * recent ones. If `other` is 0, it has received that many requests from clients. */           \
+    X(TRAFFIC, RESET, FILLER, OWN, IS_HIDDEN)                                                      \
+    /* Operation `extra` of the load has no definite answer after duration_ns. gave_up is 1 if the \
+     * client gave up, and 0 if the load or the run has ended. */                                  \
+    X(STOPPED_WAITING, RESET, FILLER, OWN, IS_HIDDEN)                                              \
+    /* A user's node has changed its match_index or next_index for `other`. An unknown index is 0, \
+     * and extra is 1 if the next index is known. */                                               \
+    X(FOLLOWER_INDEXES, RESET, FILLER, OWN, IS_HIDDEN)                                             \
+    /* The peer ignores a snapshot up to snapshot_index from `other`. Either the request is from   \
+     * stale_request_term, or that is 0 and the peer's commit_index already covers the             \
+     * snapshot. */                                                                                \
+    X(SNAPSHOT_IGNORED, SNAPSHOT, CONTEXT, OWN, 0)
+/* clang-format on */
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
 
-/* Values of `extra`. The texts in TRACE_LIST refer to them by number. */
+/* Values of `extra`. Recordings store these numbers. */
 enum proposal_kind { PROPOSAL_CLIENTS, PROPOSAL_EMPTY, PROPOSAL_CONFIGURATION }; /* PROPOSED */
 /* for PRE_VOTE_GRANTED and PRE_VOTE_REJECTED */
 enum pre_vote_decision {
@@ -271,160 +313,51 @@ enum configuration_source {
 };
 enum read_basis { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
 
-/* One trace event. TRACE_LIST shows what a..d mean. Some kinds have more fields, which their
- * descriptions do not show. The checkers use them (check/safety/safety.h):
- *   STARTED        other: the vote; log_hash: 0 if unknown, UNREPORTED if the peer is a user's
- *                  node that has not reported its state; extra: the number of entries that a
- *                  snapshot has replaced
- *   REPORTS_MORE   unreported: those of the first 32 STATE_BITs that are unknown. STARTED has the
- *                  first such set, which is 0 for Ringside's own Raft. reported: all known ones,
- *                  or 0 in recordings of version 1.0
- *   TERM_SEEN      extra: 1 if a user's node is a candidate, but has not reported its own vote
- *   FOLLOWER_INDEXES  only a user's node has this event, when an index changes. An unknown
- *                  index is 0. extra: 1 if the next index is known
- *   WRITING        precedes events published before their disk write completes. If the peer is
- *                  killed before the next STORED, these events may be undone (node/peer.h, U4)
- *   STORED         a disk write is done. term, other: the stored term and vote; first_index:
- *                  the first index that was written (0 if none); log_hash: hash of the log up to
- *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
- *                  simulated)
- *   ON_DISK        what the disk really holds. A bug can make this differ from STORED, which is
- *                  what the peer believes. Users' nodes do not emit this event. extra: 1 if a
- *                  simulated disk has just completed a write without a sync
- *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
- *                  the vote, and the log up to index a. It is omitted if nothing new was promised
- *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was
- *                  requested or the time is unknown); extra: 1 if it was already a candidate,
- *                  so the time counts from the start of its previous election
- *   BECAME_LEADER  extra: 1 if the leader appends an empty entry at once
- *   BECAME_PRE_CANDIDATE, PRE_VOTE_COUNTED  the fields of BECAME_CANDIDATE and VOTE_COUNTED
- *   STEPPED_DOWN   other: 0 if the leader stays in its term, because it has lost its quorum or is
- *                  no longer a voter
- *   CHANGE         extra: enum change_outcome (base/raft/change.h), CHANGE_PENDING if it is
- *                  accepted
- *   CONFIGURED     follows the event that has changed the log; see trace_configuration()
- *   TRAFFIC        a user's node has sent `a` messages to `other`, of which `b` differed from its
- *                  recent ones. If `other` is 0, it has received `a` requests from clients
- *   CONFIGURING    a user's node switches to this configuration at an unknown moment before the
- *                  next CONFIGURED
- *   CONFIGURATION_LOADED  follows LOADED. If the latest configuration is in the log, an event for
- *                  the previous one comes first
- *   LOADED         follows STARTED: one event for each of the log's newest terms, oldest first
- *   APPENDED       one event for each term among the entries
- *   RULE           see base/events/link_rule.h
- *   TIMER_RESET    cluster times of the next timeout and of the reset
- *   TRUNCATED      entry_term: term of the first deleted entry, or 0 if that is unknown. other: the
- *                  leader that asked for the deletion, or the peer itself. extra: 1 if a user's
- *                  node reports no entries that replace them, so the reason is unknown
- *   SNAPSHOT_TAKEN  extra: 1 if a user's node may have received the snapshot instead
- *   SNAPSHOT_INSTALLED  extra: 1 if the peer has also deleted entries that follow the snapshot.
- *                  Users' nodes report TRUNCATED instead
- *   COMMITTED      holders: peers that are known to have the entry; index_term: its term
- *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
- *   SLOW_DISK      disks: the peers that the command affects. Older recordings have one event for
- *                  each peer, which is in `other`
- *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
- *                  command killed it with this signal. was_writing: 1 if a simulated node had
- *                  begun a write, and not synced it
- *   ILLEGAL_STATE  see violation_to_illegal_state() in base/events/violation.h
- *   UNSAFE         marks the time of a violation, whose facts are stored outside the trace
- *   CALLED, ANSWERED  the supervisor writes them for its own operations. `other` is the peer that
- *                  the client tries first (0 if unknown), or the peer that has answered.
- *                  Recordings have the latter in `self` (replay/record/reader.c). Recordings of
- *                  plans get all operations from the history instead (ctl/runner/recorder.h).
- *                  The peer of an answer is 0 if and only if the answer is an error
- *   STOPPED_WAITING  a call of the load has no definite answer after `a` ns; b: 1 if the client
- *                  gave up, 0 if the load or the run ended
- *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
+/* One trace event. TRACE_LIST says which members each kind uses; the others are 0.
+ *
+ * All events have the same size, so that rings and recordings can store them in arrays. The kinds
+ * therefore share four words, a to d, and each word has one name for each of its meanings. Only
+ * code that stores, copies or compares whole events may use the names a to d.
+ *
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 struct trace_event {
     uint64_t time_ns; /* cluster time */
     uint16_t kind;    /* enum trace_kind */
     uint8_t self;     /* the peer that wrote the event, or 0 for the supervisor */
     uint8_t other;    /* the other peer involved, or 0 */
-    /* The meaning depends on `kind`. See fault/command_event.h for commands,
-     * base/events/message_event.h for SENT .. LOST_DEAD, and base/events/link_rule.h for RULE. */
-    uint32_t extra;
+    uint32_t extra;   /* a small value, whose meaning depends on `kind` */
     /* current term of `self` after the event; RULE events and commands store other data here */
     uint64_t term;
-    /* the general-purpose fields a..d, with aliases that show what they mean for each kind of
-     * event */
     union {
         uint64_t a;
+        uint64_t index, first_index, applied_index, snapshot_index, prev_index, old_index;
+        uint64_t next_index, candidate_last_term, old_term, stale_term, proposed_term;
+        uint64_t votes, voted_for, new_voters, change_kind, deadline_ns, duration_ns, rate_ppm;
+        uint64_t error, failure, percent, messages, message_sequence, to;
+        uint64_t pid, signal_number, is_power_cut;
         struct {
-            uint32_t incarnation; /* for STARTED events */
-            uint32_t unreported;  /* for STARTED and REPORTS_MORE events */
+            uint32_t incarnation, unreported;
         };
-        uint64_t first_index;    /* for LOADED, APPENDED, PROPOSED, TRUNCATED and STORED events */
-        uint64_t index;          /* for COMMITTED, COMMIT_LEARNED, PROMISED and COMPACTED events */
-        uint64_t applied_index;  /* for APPLIED events */
-        uint64_t snapshot_index; /* for SNAPSHOT_TAKEN, _INSTALLED and _IGNORED events */
-        uint64_t prev_index;     /* for APPEND_REJECTED_SHORT and APPEND_REJECTED_PREV events */
-        uint64_t old_index;      /* for BACKED_OFF and MATCH_BACK events */
-        uint64_t next_index;     /* for SNAPSHOT_SENDING and FOLLOWER_INDEXES events */
-        uint64_t candidate_last_term; /* for BECAME_CANDIDATE and VOTE_REJECTED_LOG events */
-        uint64_t old_term;            /* for TERM_SEEN and STEPPED_DOWN events */
-        /* for VOTE_REJECTED_TERM, VOTE_STALE and APPEND_REJECTED_TERM events */
-        uint64_t stale_term;
-        uint64_t votes;         /* for BECAME_LEADER and VOTE_COUNTED events */
-        uint64_t voted_for;     /* for VOTE_REJECTED_VOTED events */
-        uint64_t proposed_term; /* for VOTE_REJECTED_LEADER, and the replies to pre-votes */
-        uint64_t change_kind;   /* for CHANGE events */
-        uint64_t deadline_ns;   /* for TIMER_RESET and LEASE events */
-        uint64_t duration_ns;   /* for DISK_RESUMED and QUORUM_LOST events */
-        uint64_t error;         /* the errno value in DISK_FAILED and SNAPSHOT_FAILED events */
-        uint64_t messages;      /* for TRAFFIC events */
-        uint64_t percent;       /* for SNAPSHOT_RECEIVED events */
-        uint64_t signal_number; /* for DIED events */
-        uint64_t is_power_cut;  /* for KILLED events */
-        uint64_t to;            /* for RULE events */
-        uint64_t failure;       /* the enum failure_kind of UNSAFE events */
     };
     union {
         uint64_t b;
-        /* for STARTED, APPEND_REJECTED_SHORT and all events that have a first_index */
-        uint64_t last_index;
-        uint64_t log_first_index;      /* for SNAPSHOT_SENDING events */
-        uint64_t candidate_last_index; /* for BECAME_CANDIDATE and VOTE_REJECTED_LOG events */
-        uint64_t new_index;            /* for BACKED_OFF and MATCH_BACK events */
-        uint64_t stale_request_term;   /* for SNAPSHOT_IGNORED events; 0 if it is current */
-        uint64_t prev_term;            /* for APPEND_REJECTED_PREV events */
-        uint64_t snapshot_term;        /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
-        uint64_t state_hash;           /* for APPLIED events */
-        uint64_t holders;              /* for COMMITTED events */
-        uint64_t voters;               /* for BECAME_LEADER events */
-        uint64_t change_peers;         /* for CHANGE events */
-        uint64_t votes_needed;         /* for VOTE_COUNTED events */
-        uint64_t reset_ns;             /* for TIMER_RESET events */
-        uint64_t delay_min_ns;         /* for RULE events */
-        uint64_t by_command;           /* for DIED events */
-        uint64_t match_index;          /* for FOLLOWER_INDEXES events */
-        uint64_t reported;             /* for REPORTS_MORE events */
-        uint64_t new_messages;         /* for TRAFFIC events */
-        uint64_t disks;                /* for SLOW_DISK events */
+        uint64_t last_index, log_first_index, candidate_last_index, new_index, match_index;
+        uint64_t other_index, prev_term, snapshot_term, stale_request_term, state_hash;
+        uint64_t holders, voters, votes_needed, old_voters, change_peers, disks, reported;
+        uint64_t reset_ns, delay_min_ns, new_messages, message_prev_index;
+        uint64_t by_command, exit_code, gave_up;
     };
     union {
         uint64_t c;
-        uint64_t last_term;         /* for STARTED and STORED events */
-        uint64_t entry_term;        /* for LOADED, APPENDED and TRUNCATED events */
-        uint64_t index_term;        /* for COMMITTED events */
-        uint64_t leader_last_index; /* for BECAME_LEADER events */
-        uint64_t commit_index;      /* for SNAPSHOT_IGNORED events */
-        uint64_t vote_term;         /* for VOTE_COUNTED events; 0 if unknown */
-        uint64_t waited_ns;         /* for BECAME_CANDIDATE events */
-        uint64_t voter_last_term;   /* for VOTE_REJECTED_LOG events */
-        uint64_t own_term;          /* for APPEND_REJECTED_PREV events */
-        uint64_t snapshot_hash;     /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
-        uint64_t was_writing;       /* for DIED events */
-        uint64_t delay_max_ns;      /* for RULE events */
+        uint64_t last_term, entry_term, index_term, vote_term, voter_last_term, own_term;
+        uint64_t reported_term, leader_last_index, commit_index, snapshot_hash, learners;
+        uint64_t waited_ns, delay_max_ns, message_prev_term, was_writing;
     };
     union {
         uint64_t d;
-        uint64_t log_hash;         /* for STARTED and STORED events */
-        uint64_t leader_last_term; /* for BECAME_LEADER events */
-        uint64_t voter_last_index; /* for VOTE_REJECTED_LOG events */
-        uint64_t peers;            /* for COMMITTED events */
-        uint64_t rates;            /* for RULE events */
+        uint64_t log_hash, leader_last_term, other_term, voter_last_index, configuration_index;
+        uint64_t peers, rates, message_detail;
+        uint64_t due_ns; /* the message_detail of a HELD event */
     };
 };
 _Static_assert(sizeof(struct trace_event) == 56, "recordings store events of this size");
@@ -436,9 +369,8 @@ struct trace_row {
     enum weight weight;
     enum merging merging;
     unsigned traits;
-    const char *text;
 };
-/* Return the row of a kind. All unknown kinds share a row with the text "?". */
+/* Return the row of a kind. All unknown kinds share a row with the name "?". */
 const struct trace_row *trace_row(uint32_t kind);
 bool trace_has(uint32_t kind, enum trait trait);
 /* returns "VOTE_GRANTED", for example, or "?" for an unknown kind */

@@ -1,4 +1,4 @@
-/* base/events/trace_text.c - expands the placeholders in TRACE_LIST's descriptions. */
+/* base/events/trace_text.c - fills in the texts of events with their values. */
 #include "base/events/trace_text.h"
 
 #include "base/events/message_event.h"
@@ -28,40 +28,141 @@ const char *node_problem_text(unsigned problem)
 
 /* ---- the narrator ---- */
 
+struct named_value {
+    const char *name;
+    uint64_t value;
+};
+
+static bool find_value(const struct named_value *values, size_t count, struct template_name name,
+                       uint64_t *value)
+{
+    for (size_t i = 0; i < count; i++) {
+        *value = values[i].value;
+        if (name_is(name, values[i].name)) return true;
+    }
+    return false;
+}
+
+/* Find a member of the event. `extra` has one name for each of its meanings. */
+static bool find_field(const struct trace_event *event, struct template_name name, uint64_t *value)
+{
+    const struct named_value fields[] = {
+        { "self", event->self },
+        { "other", event->other },
+        { "term", event->term },
+        { "incarnation", event->incarnation },
+        { "index", event->index },
+        { "applied_index", event->applied_index },
+        { "snapshot_index", event->snapshot_index },
+        { "prev_index", event->prev_index },
+        { "old_index", event->old_index },
+        { "next_index", event->next_index },
+        { "candidate_last_term", event->candidate_last_term },
+        { "old_term", event->old_term },
+        { "stale_term", event->stale_term },
+        { "proposed_term", event->proposed_term },
+        { "votes", event->votes },
+        { "voted_for", event->voted_for },
+        { "deadline_ns", event->deadline_ns },
+        { "duration_ns", event->duration_ns },
+        { "rate_ppm", event->rate_ppm },
+        { "error", event->error },
+        { "failure", event->failure },
+        { "percent", event->percent },
+        { "message_count", event->messages },
+        { "to", event->to },
+        { "is_power_cut", event->is_power_cut },
+        { "last_index", event->last_index },
+        { "log_first_index", event->log_first_index },
+        { "candidate_last_index", event->candidate_last_index },
+        { "new_index", event->new_index },
+        { "match_index", event->match_index },
+        { "prev_term", event->prev_term },
+        { "snapshot_term", event->snapshot_term },
+        { "stale_request_term", event->stale_request_term },
+        { "state_hash", event->state_hash },
+        { "voters", event->voters },
+        { "votes_needed", event->votes_needed },
+        { "gave_up", event->gave_up },
+        { "last_term", event->last_term },
+        { "entry_term", event->entry_term },
+        { "vote_term", event->vote_term },
+        { "voter_last_term", event->voter_last_term },
+        { "own_term", event->own_term },
+        { "commit_index", event->commit_index },
+        { "snapshot_hash", event->snapshot_hash },
+        { "waited_ns", event->waited_ns },
+        { "log_hash", event->log_hash },
+        { "voter_last_index", event->voter_last_index },
+        { "configuration_index", event->configuration_index },
+        { "line", trace_line_of(event) },
+        { "failed_line", event->extra },
+        { "operation_number", event->extra },
+        { "outcome", event->extra },
+        { "slow_work", event->extra },
+    };
+    return find_value(fields, COUNT(fields), name, value);
+}
+
+/* Find a fact that follows from the event's members. Each name makes sense only for some kinds. */
+static bool find_fact(const struct trace_event *event, struct template_name name, uint64_t *value)
+{
+    bool has_waited = event->waited_ns != 0, was_candidate = event->extra != 0;
+    bool has_change_failed = event->extra != CHANGE_PENDING && event->extra != CHANGE_DONE;
+    bool is_candidate_newer = event->candidate_last_term != event->voter_last_term
+                                  ? event->candidate_last_term > event->voter_last_term
+                                  : event->candidate_last_index > event->voter_last_index;
+
+    const struct named_value facts[] = {
+        { "own", event->other == event->self },
+        { "single", event->first_index == event->last_index },
+
+        /* STARTED */
+        { "knows_term", ~event->unreported & STATE_BIT(TERM) },
+        { "knows_log", ~event->unreported & STATE_ANY_LOG },
+        { "knows_last_term", event->last_term != 0 || event->last_index == 0 },
+
+        /* elections. Only a peer with a bug rejects a newer log, or counts an old vote. */
+        { "waited_for_leader", has_waited && !was_candidate },
+        { "waited_for_majority", has_waited && was_candidate },
+        { "newer", is_candidate_newer },
+        { "old_vote", event->vote_term != 0 && event->vote_term != event->term },
+        { "term_is_stale", event->extra == PRE_VOTE_STALE_TERM },
+        { "leader_is_alive", event->extra == PRE_VOTE_LIVE_LEADER },
+        { "log_is_behind", event->extra == PRE_VOTE_OLD_LOG },
+
+        /* CHANGE and CONFIGURED */
+        { "accepted", event->extra == CHANGE_PENDING },
+        { "completed", event->extra == CHANGE_DONE },
+        { "failed", has_change_failed },
+        { "refused", change_is_refused(event->extra) },
+        { "restored", event->extra == CONFIGURATION_RESTORED },
+
+        /* READS_CONFIRMED */
+        { "by_quorum", event->extra == READ_BY_QUORUM },
+        { "by_lease", event->extra == READ_BY_LEASE },
+        { "by_leader", event->extra == READ_BY_LEADER },
+
+        /* SNAPSHOT_TAKEN */
+        { "maybe_received", event->extra != 0 },
+    };
+    return find_value(facts, COUNT(facts), name, value);
+}
+
 static uint64_t value_of(const void *context, struct template_name name)
 {
     const struct narration *narration = context;
-    const struct trace_event *event = narration->event;
-    if (name_is(name, "a")) return event->a;
-    if (name_is(name, "b")) return event->b;
-    if (name_is(name, "c")) return event->c;
-    if (name_is(name, "d")) return event->d;
-    if (name_is(name, "self")) return event->self;
-    if (name_is(name, "other")) return event->other;
-    if (name_is(name, "extra")) return event->extra;
-    if (name_is(name, "term")) return event->term;
-    if (name_is(name, "line")) return trace_line_of(event);
-
-    if (name_is(name, "own")) return event->other == event->self;
-    if (name_is(name, "refused")) return change_is_refused(event->extra);
-    if (name_is(name, "single")) return event->first_index == event->last_index;
-    if (name_is(name, "incarnation")) return event->incarnation;
-    if (name_is(name, "knows_term")) return ~event->unreported & STATE_BIT(TERM);
-    if (name_is(name, "knows_vote")) return ~event->unreported & STATE_BIT(VOTED_FOR);
-    if (name_is(name, "knows_log")) return ~event->unreported & STATE_ANY_LOG;
-    if (name_is(name, "knows_last_term")) return event->last_term != 0 || event->last_index == 0;
-    if (name_is(name, "old_vote")) return event->vote_term != 0 && event->vote_term != event->term;
-    if (name_is(name, "newer")) /* a peer with a bug can reject a newer log */
-        return event->a != event->c ? event->a > event->c : event->b > event->d;
-
-    if (name_is(name, "trace")) return narration->voice == VOICE_TRACE;
-    if (name_is(name, "story")) return narration->voice == VOICE_STORY;
     if (name_is(name, "many")) return peer_count(narration->peers) > 1;
     if (name_is(name, "to_many")) return peer_count(narration->others) > 1;
     if (name_is(name, "repeated")) return narration->count > 1;
     if (name_is(name, "range")) return narration->range_ns;
-    CHECK(name_is(name, "commands"));
-    return narration->commands != NULL && narration->commands[0] != '\0';
+    if (name_is(name, "commands"))
+        return narration->commands != NULL && narration->commands[0] != '\0';
+
+    uint64_t value;
+    if (find_field(narration->event, name, &value)) return value;
+    if (find_fact(narration->event, name, &value)) return value;
+    check_failed(__FILE__, __LINE__, "each name in a text is known");
 }
 
 static void put_death(struct out *out, const struct trace_event *event)
@@ -163,7 +264,10 @@ void narrate(struct spans *spans, const struct narration *narration)
     }
 
     struct template_values values = { narration, value_of, put_value, narration->is_bare };
-    template_expand(spans, trace_row(narration->event->kind)->text, &values);
+    template_expand(spans, trace_words(narration->event->kind, narration->voice), &values);
+
+    struct clauses clauses = trace_clauses(narration->event, narration->voice);
+    for (uint32_t i = 0; i < clauses.count; i++) template_expand(spans, clauses.text[i], &values);
 }
 
 void narrate_in_full(struct out *out, const struct narration *narration)

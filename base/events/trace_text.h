@@ -1,22 +1,15 @@
 /* base/events/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
- * Owns   the names in the templates of TRACE_LIST (base/events/trace_event.h): an event's field,
- *        or a phrase such as {entries}. {s} and {is} agree with the number of peers in the subject.
- *        In trace_text.c, value_of, put_phrase and put_number list them. If a text marks no key
- *        words, its first word is one.
- * Leaves the subject, and reasons that the event does not contain, to the caller. */
+ * Owns   what the names in the texts stand for. A name is a field of the event, a condition such as
+ *        `own`, or a phrase such as {entries}. {s} and {is} agree with the number of peers.
+ * Leaves the texts to base/events/trace_words.h. The caller adds the peers that act, and any reason
+ *        that the event does not contain. */
 #ifndef BASE_EVENTS_TRACE_TEXT_H
 #define BASE_EVENTS_TRACE_TEXT_H
 
 #include "base/events/failure.h"
-#include "base/events/trace_event.h"
+#include "base/events/trace_words.h"
 #include "base/raft/raft_types.h"
 #include "base/template.h"
-
-enum voice {
-    VOICE_SCREEN, /* for panes and pictures; commands appear as a user would type them */
-    VOICE_TRACE,  /* for traces, with the fields that matter only for debugging */
-    VOICE_STORY   /* for the sentences of an explanation */
-};
 
 /* An event, or several merged ones. All members except `event` are optional. */
 struct narration {

@@ -1,6 +1,7 @@
 /* tests/harness/wording.c - turns the rows in a pattern into text, or into a regular expression. */
 #include "tests/harness/wording.h"
 
+#include "base/events/trace_words.h"
 #include "base/events/violation.h"
 #include "base/text.h"
 
@@ -9,11 +10,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define EVENT_ROW(name, topic, weight, merging, traits, text) { #name, text },
 #define VIOLATION_ROW(name, kind, text) { #name, text },
 static const struct row {
     const char *name, *text;
-} rows[] = { TRACE_LIST(EVENT_ROW) VIOLATION_LIST(VIOLATION_ROW) };
+} rows[] = { VIOLATION_LIST(VIOLATION_ROW) };
 
 struct expansion {
     struct out *out;
@@ -29,7 +29,7 @@ struct expansion {
 
 static bool is_name(const char *at, const char *name)
 {
-    return strcspn(at, ".=?}") == strlen(name) && strncmp(at, name, strlen(name)) == 0;
+    return strcspn(at, ".?}") == strlen(name) && strncmp(at, name, strlen(name)) == 0;
 }
 
 static bool mentions(const char *at, const char *end, const char *name)
@@ -42,7 +42,7 @@ static bool mentions(const char *at, const char *end, const char *name)
 /* Any row accepts these names, and they require no optional part. */
 static bool is_form(const struct field *field)
 {
-    static const char *const forms[] = { "story", "many", "why", "long", "more" };
+    static const char *const forms[] = { "story", "trace", "many", "why", "long", "more" };
     for (size_t i = 0; i < COUNT(forms); i++)
         if (strcmp(field->name, forms[i]) == 0) return true;
     return false;
@@ -53,7 +53,7 @@ static const char *value_of(const struct expansion *row, const char *at)
 {
     for (uint32_t i = 0; i < row->count; i++)
         if (is_name(at, row->fields[i].name)) return row->fields[i].value;
-    return is_name(at, "story") || is_name(at, "trace") ? "0" : NULL;
+    return NULL;
 }
 
 /* ---- the text of a row ---- */
@@ -95,8 +95,6 @@ enum side { YES, NO, EITHER };
 static enum side choose(const struct expansion *row, const char *text, const struct choice *choice)
 {
     const char *value = value_of(row, choice->condition);
-    bool is_comparison = choice->yes[-3] == '=';
-    if (value != NULL && is_comparison) return value[0] == choice->yes[-2] ? YES : NO;
     if (value != NULL) return strcmp(value, "0") != 0 ? YES : NO;
 
     for (const struct field *field = row->fields; field < row->fields + row->count; field++) {
@@ -137,22 +135,34 @@ static void expand(struct expansion *row, const char *text, const char *at, cons
 
 /* ---- patterns ---- */
 
+/* Return the text of the event, the clause or the violation with this name. */
+static const char *find_text(const char *name, const struct expansion *row)
+{
+    enum voice voice = value_of(row, "story") != NULL   ? VOICE_STORY
+                       : value_of(row, "trace") != NULL ? VOICE_TRACE
+                                                        : VOICE_SCREEN;
+    for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
+        if (strcmp(name, trace_kind_name(kind)) == 0) return trace_words(kind, voice);
+
+    for (size_t i = 0; i < COUNT(rows); i++)
+        if (strcmp(name, rows[i].name) == 0) return rows[i].text;
+
+    const char *clause = trace_clause_find(name);
+    CHECK(clause != NULL);
+    return clause;
+}
+
 /* Add the row whose name begins at `at`. Return the rest of the pattern. */
 static const char *add_row(struct expansion expansion, const char *at)
 {
     char name[40];
     int length = 0;
     CHECK(sscanf(at, "%39[A-Z_]%n", name, &length) == 1);
-    const struct row *row = rows;
-    while (row < rows + COUNT(rows) && strcmp(row->name, name) != 0) row++;
-    CHECK(row < rows + COUNT(rows));
-    const char *end = row->text + strlen(row->text);
 
     for (at += length; *at == ' '; at += length) {
         CHECK(expansion.count < COUNT(expansion.fields));
         struct field *field = &expansion.fields[expansion.count++];
         CHECK(sscanf(at, " %23[a-z_]%n", field->name, &length) == 1);
-        CHECK(is_form(field) || mentions(row->text, end, field->name));
 
         at += length;
         length = 0;
@@ -162,7 +172,11 @@ static const char *add_row(struct expansion expansion, const char *at)
     }
 
     CHECK(strncmp(at, ">>", 2) == 0);
-    expand(&expansion, row->text, row->text, end);
+    const char *text = find_text(name, &expansion), *end = text + strlen(text);
+    for (uint32_t i = 0; i < expansion.count; i++)
+        CHECK(is_form(&expansion.fields[i]) || mentions(text, end, expansion.fields[i].name));
+
+    expand(&expansion, text, text, end);
     return at + 2;
 }
 

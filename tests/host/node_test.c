@@ -342,7 +342,7 @@ static void unknown_sender_is_not_named(void **state)
     char text[100];
     struct trace_event event = { .kind = TRACE_TERM_SEEN, .term = 1 };
     trace_event_text(&event, text, sizeof(text));
-    assert_string_equal(text, worded("<<TERM_SEEN a=0 term=1 other=0>>"));
+    assert_string_equal(text, worded("<<TERM_SEEN old_term=0 term=1 other=0>>"));
 }
 
 static void missing_init_ok_is_explained(void **state)

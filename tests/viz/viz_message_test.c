@@ -81,7 +81,8 @@ static void retry_does_not_count_from_a_heartbeat(void **state)
     struct trace_event event = { .kind = TRACE_BECAME_CANDIDATE, .extra = 1 };
     event.waited_ns = 2554 * NS_PER_MS;
     trace_event_text(&event, text, sizeof(text));
-    assert_non_null(find_worded(text, "<<BECAME_CANDIDATE c=2554 extra>>"));
+    assert_non_null(
+        find_worded(text, "<<BECAME_CANDIDATE waited_ns=2554 waited_for_majority long>>"));
 }
 
 static void listed_kill_keeps_its_wording(void **state)

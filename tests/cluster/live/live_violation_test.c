@@ -156,8 +156,8 @@ static void lanes_show_operations(void **state)
     control_do(&cluster.control, "get color");
     const char *frame =
         RUN("watch", cluster.name, "--dump", "lanes", "--size", "120x200", "--keys", "f").out;
-    assert_contains(frame, " <<CALLED operation='put color red' extra=1>>");
-    assert_contains(frame, " <<ANSWERED operation='get color with red' extra=2>>");
+    assert_contains(frame, " <<CALLED operation='put color red' operation_number=1>>");
+    assert_contains(frame, " <<ANSWERED operation='get color with red' operation_number=2>>");
     assert_null(strstr(frame, "cluster answers"));
     assert_int_equal(ringside_down(&cluster), 0);
 }

@@ -109,7 +109,7 @@ static void check_marks(struct walk *walk, const char *keys, const char *size, b
         report_error(walk, "the logs are not on the screen:\n%s", frame);
     /* changes of the clock's rate are not listed as events, and a page about replies shows no late
      * requests */
-    else if (find_worded(frame, "<<CLOCK_RATE a=*x>>") != NULL ||
+    else if (find_worded(frame, "<<CLOCK_RATE rate_ppm=*x>>") != NULL ||
              (strstr(walk->text, "The replies ") != NULL &&
               (shows(frame, "vote?", 5) || shows(frame, "+1 entry", 8))))
         report_error(walk, "the screen distracts from the text:\n%s", frame);

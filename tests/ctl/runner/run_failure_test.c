@@ -71,7 +71,7 @@ static const struct failure_row {
       UNMET,
       "PLAN FAILED at line 5: a is b (expect value a c)",
       { "plan <<PLAN_STEP line=2 command='wait leader: ok'>>",
-        "<<PROPOSED extra=0 long single commands='put a b'>>",
+        "<<PROPOSED>><<FROM_CLIENTS long single>><<WITH_ONE_COMMAND commands='put a b'>>",
         "plan <<PLAN_STEP line=3 command='put a b: ok'>>" } },
     { "sim: a recording opens at an unmet expectation",
       "sim",
@@ -79,7 +79,7 @@ static const struct failure_row {
       UNMET,
       "PLAN FAILED at line 5: a is b (expect value a c)",
       { "plan <<PLAN_STEP line=2 command='wait leader: ok'>>",
-        "<<PROPOSED extra=0 long single commands='put a b'>>",
+        "<<PROPOSED>><<FROM_CLIENTS long single>><<WITH_ONE_COMMAND commands='put a b'>>",
         "plan <<PLAN_STEP line=3 command='put a b: ok'>>" } },
     { "run: a recording opens at a violation",
       "run",
@@ -246,20 +246,20 @@ static void recording_shows_a_stale_read(void **state)
             skip_for_feature(
                 "an idle machine"); /* on a busy machine, another peer can become the leader */
         char *text = file_read_text(lanes);
-        assert_contains(text, " <<CALLED operation='put other 0' extra=1>>\n");
+        assert_contains(text, " <<CALLED operation='put other 0' operation_number=1>>\n");
         assert_contains(text, " ◀────○ ");
-        assert_contains(text, "▌1 <<ANSWERED operation='get x with 1' extra=4>>\n");
+        assert_contains(text, "▌1 <<ANSWERED operation='get x with 1' operation_number=4>>\n");
         free(text);
         assert_contains(RUN("play", path, "--dump", "lanes").out,
                         " 1 <<ANSWERED operation='get x with 1'>>");
         const char *frame = RUN("play", path, "--dump", "events", "--size", "200x60").out;
-        assert_contains(frame, " 1 <<ANSWERED operation='put x 1 with ok' extra=2>>");
-        assert_contains(frame, " <<ANSWERED operation='put x 2 with ok' extra=3>>");
+        assert_contains(frame, " 1 <<ANSWERED operation='put x 1 with ok' operation_number=2>>");
+        assert_contains(frame, " <<ANSWERED operation='put x 2 with ok' operation_number=3>>");
         assert_null(strstr(frame, " answers put other"));
         if (i == 0) assert_contains(strstr(frame, "╯\n\n 0"), " term 3 ");
         RUN("play", path, "--lanes", drawing);
         text = file_read_text(drawing);
-        assert_contains(text, ">1 <<ANSWERED operation='get x with 1' extra=4>><");
+        assert_contains(text, ">1 <<ANSWERED operation='get x with 1' operation_number=4>><");
         free(text);
     }
 }
@@ -307,7 +307,7 @@ static void small_screen_shows_the_cause(void **state)
 {
     UNUSED(state);
     assert_contains(small_screen("vote-not-stored", "plans/bugs/vote-not-stored.plan"),
-                    " 3 <<STARTED knows_term term=2 b=0 other=0 knows_vote why long>>\n");
+                    " 3 <<STARTED knows_term term=2>><<WITHOUT_VOTE why long>>\n");
     assert_contains(small_screen("stale-vote-reply", "plans/bugs/stale-vote-reply.plan"),
                     " 1 <<VOTE_COUNTED other=2>> ");
     assert_contains(small_screen("read-without-quorum", "plans/bugs/read-without-quorum.plan"),

@@ -19,15 +19,16 @@ static const struct chain_row {
 } chain_rows[] = {
     { "the causal chain of two leaders includes a stale vote",
       "stale-vote-reply",
-      { "2 <<VOTE_GRANTED other=1 term=3>>", "1 <<VOTE_COUNTED other=2 c=3>>",
+      { "2 <<VOTE_GRANTED other=1 term=3>>", "1 <<VOTE_COUNTED other=2 vote_term=3>>",
         "1 <<BECAME_LEADER term=4>>", "2 <<BECAME_LEADER term=4>>" } },
     { "the causal chain of a changed vote shows both votes",
       "vote-forgotten",
       { "3 <<VOTE_GRANTED other=1 term=2>>", "3 <<VOTE_GRANTED other=2 term=2>>" } },
     { "the causal chain of a lost entry shows its whole life",
       "rollback-on-step-down",
-      { "1 <<PROPOSED entries='entry 1' extra=0 long single commands='put x 6'>>",
-        "1 <<COMMITTED a=1>>", "2 <<TRUNCATED entries='entry 1'>>" } },
+      { "1 <<PROPOSED entries='entry 1'>><<FROM_CLIENTS long single>><<WITH_ONE_COMMAND "
+        "commands='put x 6'>>",
+        "1 <<COMMITTED index=1>>", "2 <<TRUNCATED entries='entry 1'>>" } },
     { "the causal chain of a wrong match_index shows the acknowledgment",
       "ack-own-last",
       { "1 > 3 heartbeat", " ack up to " } },
@@ -128,16 +129,16 @@ static const struct seed_row {
       "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
       "at 24ms kill minority before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
       "at 269ms kill minority\nat 393ms restart all\nat 1.037s\n",
-      { "▌4 > 1 append 30", "▌1 <<COMPACTED a=29>>", "▌4 > 1 append 28" },
+      { "▌4 > 1 append 30", "▌1 <<COMPACTED index=29>>", "▌4 > 1 append 28" },
       "Cause: peer 1 tries to replace entry 28, which is already in its snapshot" },
     { "the causal chain of a stuck follower shows that it repeats a snapshot",
       "old-snapshot-installed",
       "cluster 3 seed 19 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
       "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
       "at 7.8s heal\nat 7.8s drop 6% delay 0s..1ms dup 6% on all\nisolate 3\nput last word\n",
-      { "▌1 <<SNAPSHOT_INSTALLED a=1444>>", "▌2 <<SNAPSHOT_SENDING other=1>>",
-        "▌1 <<SNAPSHOT_INSTALLED a=1444>>" },
-      "Cause: peer 1 <<SNAPSHOT_INSTALLED a=1444>>, but already has one" },
+      { "▌1 <<SNAPSHOT_INSTALLED snapshot_index=1444>>", "▌2 <<SNAPSHOT_SENDING other=1>>",
+        "▌1 <<SNAPSHOT_INSTALLED snapshot_index=1444>>" },
+      "Cause: peer 1 <<SNAPSHOT_INSTALLED snapshot_index=1444>>, but already has one" },
 };
 
 static void chain_of_a_seed_is_marked(void **state)
@@ -208,7 +209,7 @@ static void chain_blames_no_request_for_a_rollback(void **state)
     UNUSED(state);
     const char *text = lanes_of("rollback-on-step-down", "plans/bugs/rollback-on-step-down.plan");
     assert_contains(text, "▌2 <<STEPPED_DOWN>>");
-    assert_contains(text, "▌2 <<TRUNCATED entries='entry 1' why own>>");
+    assert_contains(text, "▌2 <<TRUNCATED entries='entry 1' why>><<UNASKED why long>>");
     assert_null(strstr(text, "▌1 > 2 append"));
 }
 
@@ -311,7 +312,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "\nLeader 1 is cut off from the majority. Peer 2 <<BECAME_LEADER story term=3>>",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
-            "Cause: leader 1 of term 4 <<COMMITTED story a=1>> (\"apple\") of term 2",
+            "Cause: leader 1 of term 4 <<COMMITTED story index=1>> (\"apple\") of term 2",
             "Figure 8). The commit rule is broken.\nRisk: entry 1 is on 2 of 3 peers, but peer 2 ",
             "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: its log ends ",
             "in a later term (3 > 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
@@ -570,7 +571,7 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
         sandbox_file("a.plan", "cluster 5 seed 11\nwait leader\nput a 1\ncut rest > 2\n"
                                "expect elections < 1 for 3s\n"));
     assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 <<BECAME_CANDIDATE term=2>>",
-                                         " <<STEPPED_DOWN a=1 long other=2 term=2>>",
+                                         " <<STEPPED_DOWN old_term=1 long other=2 term=2>>",
                                          " <<BECAME_LEADER story>>", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, " <<STEPPED_DOWN>>");

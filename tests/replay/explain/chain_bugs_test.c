@@ -118,7 +118,7 @@ static const struct story_row {
       { "Fault: isolate 1.", "Peer 1 sends AppendEntries to peer 3" },
       "Peer 3 receives" },
     { "snapshot-deletes-tail",
-      { "Cause: peer 3 <<SNAPSHOT_INSTALLED a=2>>", "deletes entry 3",
+      { "Cause: peer 3 <<SNAPSHOT_INSTALLED snapshot_index=2>>", "deletes entry 3",
         "its log lacks the committed entry 3" },
       "It has entry 3" },
     { "ack-before-sync",
@@ -139,7 +139,7 @@ static const struct story_row {
       "a candidate ignores" },
     { "old-snapshot-installed",
       { "Fault: delay 1s", "Peer 3 receives InstallSnapshot",
-        "Cause: peer 3 <<SNAPSHOT_INSTALLED a=1>>, but already has one up to 2" },
+        "Cause: peer 3 <<SNAPSHOT_INSTALLED snapshot_index=1>>, but already has one up to 2" },
       "does not show" },
 };
 

@@ -364,11 +364,11 @@ static void events_with_different_numbers_are_no_repetitions(void **state)
     feed_add(&model->feed, &event);
     feed_add(&model->feed, &event);
     sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
-    assert_contains(sentence.text, "<<BACKED_OFF a=9 b=8>>, 2 times");
+    assert_contains(sentence.text, "<<BACKED_OFF old_index=9 new_index=8>>, 2 times");
     event.b = 5;
     feed_add(&model->feed, &event);
     sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
-    assert_contains(sentence.text, "<<BACKED_OFF a=9 b=5>> (last of 3)");
+    assert_contains(sentence.text, "<<BACKED_OFF old_index=9 new_index=5>> (last of 3)");
     model_free(model);
 }
 

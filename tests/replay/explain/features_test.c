@@ -26,7 +26,7 @@ static const struct row screens[] = {
       THREE,
       "at 1s add 4 as learner\nwait 1s\n",
       { "learner", "outsider", "123+4" },
-      "<<PROPOSED extra=0 long single>>" },
+      "<<PROPOSED>><<FROM_CLIENTS long single>>" },
     { "a pre-candidate",
       THREE,
       PARTIAL "wait 1s\ntimeout 3\nwait 10ms\n",
@@ -61,11 +61,11 @@ static const struct row screens[] = {
       THREE,
       "at 1s pause 2\ntransfer 2 nowait\nwait 60ms\n",
       { "handing over to peer 2" },
-      "<<CHANGE extra=1>>" },
+      "<<CHANGE completed>>" },
     { "a failed transfer",
       THREE,
       "at 1s pause 2\ntransfer 2 nowait\nwait 1s\n",
-      { "<<CHANGE extra=9 refused=0>>" },
+      { "<<CHANGE failed refused=0>>" },
       "is to take over" },
 };
 

@@ -41,23 +41,31 @@ static void too_much_text_is_cut_off(void **state)
     assert_int_equal(spans_width(&spans, SPAN_ALL), SPANS_BYTES - 1);
 }
 
-/* An unknown name or an unbalanced bracket in a row of the table fails a CHECK. */
+static void assert_has_text(const struct narration *narration)
+{
+    struct spans spans = { 0 };
+    narrate(&spans, narration);
+
+    assert_true(spans_width(&spans, 0) > 0);
+    assert_null(strpbrk(spans.text, "{}[|]*"));
+}
+
+/* A missing text, an unknown name, an unbalanced bracket or a third level of choices fails a CHECK.
+ * Each bit of `set` turns one member on, so that the events reach both sides of the choices. */
 static void every_kind_has_a_text_in_every_voice(void **state)
 {
     UNUSED(state);
     for (unsigned kind = 0; kind <= TRACE_KIND_COUNT; kind++)
-        for (unsigned variant = 0; variant < 2 * (VOICE_STORY + 1); variant++) {
-            uint8_t n = variant % 2 == 0 ? 0 : 3;
-            struct trace_event event = {
-                0, (uint16_t)kind, 1, n, n, 'x', { n }, { n }, { n }, { n }
-            };
-            struct spans spans = { 0 };
-            narrate(&spans, &(struct narration){ &event, variant / 2, false, n, n, n, n, n,
-                                                 n > 0 ? "x" : NULL });
+        for (unsigned set = 0; set < 1 << 7; set++)
+            for (enum voice voice = 0; voice <= VOICE_STORY; voice++) {
+                uint8_t n[7];
+                for (size_t i = 0; i < COUNT(n); i++) n[i] = (set >> i & 1) != 0 ? 3 : 0;
 
-            assert_true(spans_width(&spans, 0) > 0);
-            assert_null(strpbrk(spans.text, "{}[|]*"));
-        }
+                struct trace_event event = { 0,   (uint16_t)kind, 3,        n[0],     n[1],
+                                             'x', { n[2] },       { n[3] }, { n[4] }, { n[5] } };
+                assert_has_text(&(struct narration){ &event, voice, false, n[6], n[6], n[6], n[6],
+                                                     n[6], n[6] > 0 ? "x" : NULL });
+            }
 }
 
 static void every_violation_has_a_text(void **state)
@@ -121,7 +129,7 @@ static void ignored_snapshot_has_a_reason(void **state)
                                "delay 1ms..90ms on 1 > 3\nrepeat 10\nkill 3\nput a 1\nsnapshot 1\n"
                                "wait 1s\nrestart 3\nwait 1s\nend\n";
     const char *log = RUN("sim", "--log", "-", sandbox_file("a.plan", plan)).out;
-    assert_non_null(find_worded(log, "<<SNAPSHOT_IGNORED b=0 why>>"));
+    assert_non_null(find_worded(log, "<<SNAPSHOT_IGNORED>><<ALREADY_COMMITTED why>>"));
 }
 
 int main(void)

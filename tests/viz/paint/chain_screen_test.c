@@ -81,7 +81,7 @@ static void summary_states_the_rule_and_how_to_continue(void **state)
 static void lanes_highlight_the_violation_with_its_terms(void **state)
 {
     UNUSED(state);
-    static const char violation[] = "1 <<COMMITTED a=1>>: entry term 2, current term 4";
+    static const char violation[] = "1 <<COMMITTED index=1>>: entry term 2, current term 4";
     struct replay replay = open_figure_8();
     struct view *view = replay.view;
     WINDOW *window = newpad(50, 160);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/events/trace_words.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
@@ -101,8 +102,8 @@ static void key_f_opens_the_details(void **state)
     view->pane = PANE_CLUSTER;
     type_keys(view, model, "f");
     assert_false(view->message_is_error);
-    assert_pane(model, view, "  1.200  peer 3 <<TERM_SEEN a=1 term=2>>");
-    assert_pane(model, view, "  1.220  peer 3 <<COMMIT_LEARNED a=4>>");
+    assert_pane(model, view, "  1.200  peer 3 <<TERM_SEEN old_term=1 term=2>>");
+    assert_pane(model, view, "  1.220  peer 3 <<COMMIT_LEARNED index=4>>");
     type_keys(view, model, "f");
     assert_true(view->hide_routine);
     free(view);
@@ -122,7 +123,7 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
                                  .a = 3 };
     view->pane = PANE_CLUSTER;
     feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 3 <<VOTE_REJECTED_VOTED others=4 a=3>>\n");
+    assert_pane(model, view, "peer 3 <<VOTE_REJECTED_VOTED others=4 voted_for=3>>\n");
     event.kind = TRACE_VOTE_REJECTION_RECEIVED;
     feed_add_split_vote(&model->feed, &event, peer_bit(3) | peer_bit(4));
     assert_pane(model, view, "restart 1\n 10.000  peers 3,4 split the vote");
@@ -135,7 +136,7 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
 static const char *key_words(enum trace_kind kind)
 {
     static char words[64];
-    assert_int_equal(sscanf(strchr(trace_row(kind)->text, '*'), "*%63[^*]", words), 1);
+    assert_int_equal(sscanf(strchr(trace_words(kind, VOICE_SCREEN), '*'), "*%63[^*]", words), 1);
 
     char *to = words;
     for (const char *at = words; *at != '\0'; at++)
@@ -208,7 +209,7 @@ static void summary_of_a_load_ignores_old_commits(void **state)
     event = (struct trace_event){ 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 2800 };
     for (; event.index <= 2935; event.index++) feed_add(&model->feed, &event);
     char *text = pane_text(model, view);
-    assert_non_null(find_worded(text, "peer 2 <<COMMITTED a=2935>>\n"));
+    assert_non_null(find_worded(text, "peer 2 <<COMMITTED index=2935>>\n"));
     free(text);
     free(view);
     free(model);
@@ -273,11 +274,11 @@ static void side_pane_keeps_separate_commits_and_hides_the_clock(void **state)
         feed_add(&model->feed, &event);
     feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_CLOCK_RATE, .a = 0 });
     view->pane = PANE_EVENTS;
-    assert_pane(model, view, "<<CLOCK_RATE a=0>>");
+    assert_pane(model, view, "<<CLOCK_RATE rate_ppm=0>>");
     view->pane = PANE_CLUSTER;
-    assert_pane(model, view, "peer 2 <<COMMITTED a=42>>\n");
+    assert_pane(model, view, "peer 2 <<COMMITTED index=42>>\n");
     char *text = pane_text(model, view);
-    assert_null(find_worded(text, "<<CLOCK_RATE a=0>>"));
+    assert_null(find_worded(text, "<<CLOCK_RATE rate_ppm=0>>"));
     free(text);
     free(view);
     free(model);

@@ -145,8 +145,8 @@ static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
     assert_non_null(strstr(frame, "2 > 1 append 7, term 4: lost"));
     assert_null(strstr(frame, "2 > 1 append 8"));
     /* the folded rejections stay above their effect */
-    assert_phrases(frame, (const char *[]){ "<<APPEND_REJECTED_SHORT a=8>> x20",
-                                            "<<BACKED_OFF a=99 b=7>>", NULL });
+    assert_phrases(frame, (const char *[]){ "<<APPEND_REJECTED_SHORT prev_index=8>> x20",
+                                            "<<BACKED_OFF old_index=99 new_index=7>>", NULL });
     free(frame);
     free(view);
     free(model);
@@ -350,13 +350,14 @@ static void call_is_marked_until_its_answer_arrives(void **state)
     event_set_line(&event, "put x old");
     model_event(model, &event, &model->cluster, 0);
     numbers_event(&model->numbers, &event, &model->cluster);
-    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' extra=1>>  ");
+    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' operation_number=1>>  ");
     assert_lanes_contain(model, "\xf7", "o---->  ");
     model->cluster.time_ns += NS_PER_S;
-    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' extra=1>>: no answer");
+    assert_lanes_contain(model, "\xf7",
+                         "<<CALLED operation='put x old' operation_number=1>>: no answer");
     event.kind = TRACE_ANSWERED;
     numbers_event(&model->numbers, &event, &model->cluster);
-    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' extra=1>>  ");
+    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' operation_number=1>>  ");
     free(model);
 }
 
@@ -383,9 +384,10 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     assert_true(write->is_lost);
     writes_dismiss(&view->writes);
     static const char *const rows[][2] = {
-        { "\xf7", "<<CALLED operation='put x 1' extra=1>>: no answer" },
+        { "\xf7", "<<CALLED operation='put x 1' operation_number=1>>: no answer" },
         { "\xf7", "put x 2: lost" },
-        { "z", "<<CALLED operation='put x 2' extra=2>>: lost (the client got no answer)" },
+        { "z",
+          "<<CALLED operation='put x 2' operation_number=2>>: lost (the client got no answer)" },
         { "\xf8", "unanswered calls         2  including 1 lost write" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {

@@ -399,8 +399,8 @@ static void deleted_entry_is_shown_with_its_command(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "\xf2z");
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(
-        find_worded(text, "<<TRUNCATED entries='entry 16' commands='put x lost' why other=2>>"));
+    assert_non_null(find_worded(text, "<<TRUNCATED entries='entry 16' commands='put x lost' "
+                                      "why>><<IN_CONFLICT why long other=2 more>>"));
     free(text);
     /* the log pane shows index 16, where the deleted entry was */
     for (uint32_t id = 1; id <= model->cluster.slots; id++)

@@ -53,7 +53,7 @@ static const struct fault_row {
     { "events name the error",
       "at 1s fail-disk eio on 2 3\n" LOAD,
       "\xf2",
-      { "<<DISK_FAILED a=EIO>>" } },
+      { "<<DISK_FAILED error=EIO>>" } },
     { "effect of slow disks",
       "load put 100/s\nat 12s slow-disk 300ms on 2 3 4\nwait 3s\n",
       "\xf8",
