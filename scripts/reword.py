@@ -9,7 +9,7 @@ import pathlib
 import re
 
 TABLES = [("base/events/trace_words.c", "#define REJECTS_VOTE", "#define CLAUSE_ENUM"),
-          ("base/events/violation.h", "#define VIOLATION_LIST", "#define VIOLATION_ENUM")]
+          ("base/events/violation_words.c", "[VIOLATION_NONE]", "const char *violation_words")]
 NOTATION = r"\{[^}]*\}|\[[a-z_]+\?"
 COMMANDS = r"\b(?:power-cut|slow-disk|kill|pause|resume|restart|skew|timeout(?= \{peers)|on(?= \{other))\b"
 TAUGHT = "pre-candidate"  # a lesson points at this term on the screen

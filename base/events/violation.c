@@ -1,20 +1,18 @@
-/* base/events/violation.c - fills in the texts of VIOLATION_LIST. */
+/* base/events/violation.c - makes violations, and fills in their texts. */
 #include "base/events/violation.h"
 
 #include "base/control_character.h"
 #include "base/events/trace_event.h"
-
+#include "base/events/violation_words.h"
 #include "base/raft/features.h"
 #include "base/template.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <xxhash.h>
 
-#define REASON_ROW(reason, kind, text) { FAILURE_##kind, text },
-static const struct {
-    enum failure_kind kind;
-    const char *text;
-} reasons[] = { { FAILURE_NONE, "" }, VIOLATION_LIST(REASON_ROW) };
+#define REASON_KIND(reason, kind) FAILURE_##kind,
+static const enum failure_kind kinds[] = { FAILURE_NONE, VIOLATION_LIST(REASON_KIND) };
 
 /* ---- making violations ---- */
 
@@ -22,7 +20,7 @@ _Noreturn void violation_abort(const char *file, int line, const char *condition
                                enum violation_reason reason)
 {
     char text[256];
-    snprintf(text, sizeof(text), "%s (%s)", reasons[reason].text, condition);
+    snprintf(text, sizeof(text), "%s (%s)", violation_words(reason), condition);
     check_abort(&(struct failed_check){ file, line, text, .reason = reason });
 }
 
@@ -86,7 +84,7 @@ void violation_sanitize(struct violation *violation)
 
 enum failure_kind violation_kind(const struct violation *violation)
 {
-    return reasons[violation->reason].kind;
+    return kinds[violation->reason];
 }
 
 uint64_t violation_index(const struct violation *violation)
@@ -249,7 +247,7 @@ struct violation_text violation_describe(const struct violation *violation)
 {
     struct violation_text result;
     struct out out = { result.text, sizeof(result.text), 0 };
-    const char *text = reasons[violation->reason].text;
+    const char *text = violation_words(violation->reason);
     if (violation_kind(violation) == FAILURE_INTERNAL_ERROR) /* the detail includes the text */
         text = violation->peer != PEER_NONE ? "peer {peer} stopped: {detail}" : "{detail}";
     if (violation->reason == VIOLATION_STEP_FAILED && violation_stall_details(violation)[0] != '\0')

@@ -2,7 +2,7 @@
 #include "tests/harness/wording.h"
 
 #include "base/events/trace_words.h"
-#include "base/events/violation.h"
+#include "base/events/violation_words.h"
 #include "base/text.h"
 
 #include <ctype.h>
@@ -10,10 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define VIOLATION_ROW(name, kind, text) { #name, text },
-static const struct row {
-    const char *name, *text;
-} rows[] = { VIOLATION_LIST(VIOLATION_ROW) };
+#define REASON_NAME(reason, kind) #reason,
+static const char *const reason_names[] = { "", VIOLATION_LIST(REASON_NAME) };
 
 struct expansion {
     struct out *out;
@@ -144,8 +142,8 @@ static const char *find_text(const char *name, const struct expansion *row)
     for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
         if (strcmp(name, trace_kind_name(kind)) == 0) return trace_words(kind, voice);
 
-    for (size_t i = 0; i < COUNT(rows); i++)
-        if (strcmp(name, rows[i].name) == 0) return rows[i].text;
+    for (enum violation_reason reason = 0; reason < VIOLATION_REASON_COUNT; reason++)
+        if (strcmp(name, reason_names[reason]) == 0) return violation_words(reason);
 
     const char *clause = trace_clause_find(name);
     CHECK(clause != NULL);
