@@ -1,8 +1,9 @@
-/* check/stall/finding.c - fills in the texts of FINDING_LIST. */
+/* check/stall/finding.c - fills in the texts of findings with their facts. */
 #include "check/stall/finding.h"
 
 #include "base/events/message_text.h"
 #include "base/template.h"
+#include "check/stall/finding_words.h"
 
 enum finding_trait {
     BLOCKS = 1 << 0,
@@ -12,11 +13,10 @@ enum finding_trait {
     NO_SUBJECT = 1 << 4,
 };
 
-#define FINDING_ROW(kind, name, traits, predicate, details) { name, traits, predicate, details },
+#define FINDING_ROW(kind, name, traits) { name, traits },
 static const struct {
     const char *name;
     unsigned traits;
-    const char *predicate, *details;
 } rows[FINDING_NONE + 1] = { FINDING_LIST(FINDING_ROW) };
 
 static const char *const limit_texts[] = {
@@ -116,8 +116,10 @@ static void put_member(struct out *out, const void *context, struct template_nam
 void finding_add_predicate(struct out *out, const struct finding *finding, bool has_details)
 {
     struct template_values values = { finding, is_singular, .put = put_member };
-    template_print(out, rows[finding->kind].predicate, &values);
-    if (has_details) template_print(out, rows[finding->kind].details, &values);
+    const struct finding_words *words = finding_words(finding->kind);
+
+    template_print(out, words->predicate, &values);
+    if (has_details && words->details != NULL) template_print(out, words->details, &values);
 }
 
 void finding_add_clause(struct out *out, const struct finding *finding, bool has_details)
