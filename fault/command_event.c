@@ -88,8 +88,8 @@ struct command_event command_event_decode(const struct trace_event *event)
     struct command_event command = { .verb = command_event_verb(event) };
     bool is_own = event->kind == TRACE_TIMEOUT_FORCED && event->self <= PEER_MAX;
     command.peers = (is_own ? peer_bit(event->self) : trace_others(event)) & ~peer_bit(0);
-    if (event->kind == TRACE_SLOW_DISK) command.is_off = event->a == 0;
-    if (event->kind == TRACE_SKEWED) command.is_off = event->a == PPM;
+    if (event->kind == TRACE_SLOW_DISK) command.is_off = event->duration_ns == 0;
+    if (event->kind == TRACE_SKEWED) command.is_off = event->rate_ppm == PPM;
     if (!has_text(event)) return command;
 
     command.is_off = (event->extra & OFF_BIT) != 0;

@@ -40,10 +40,12 @@ static bool needs_live_peer(enum verb verb)
            verb == VERB_HEARTBEAT;
 }
 
-static void trace(const struct execute_target *target, enum trace_kind kind, uint32_t peer,
-                  uint64_t a, uint64_t b)
+static void trace_rate(const struct execute_target *target, enum trace_kind kind, uint32_t peer,
+                       uint64_t rate_ppm)
 {
-    struct trace_event event = { .kind = (uint16_t)kind, .other = (uint8_t)peer, .a = a, .b = b };
+    struct trace_event event = { .kind = (uint16_t)kind,
+                                 .other = (uint8_t)peer,
+                                 .rate_ppm = rate_ppm };
     target->driver->trace(target->state, &event);
 }
 
@@ -106,7 +108,7 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
         return ERR_OK;
     default:
         CHECK(command->verb == VERB_SKEW);
-        trace(target, TRACE_SKEWED, peer, command->rate_ppm, 0);
+        trace_rate(target, TRACE_SKEWED, peer, command->rate_ppm);
         *changed = driver->set_fault(state, FAULT_CLOCK_RATE, peer, command->rate_ppm);
         return ERR_OK;
     }
@@ -122,9 +124,10 @@ static void trace_peer_fault(const struct execute_target *target, const struct c
     bool is_damage = command->verb == VERB_CORRUPT_DISK || command->verb == VERB_WIPE_DISK;
     if (is_partial || is_damage) injected.group[0] = (struct selector){ .peers = peers };
 
-    struct trace_event slowed = {
-        .kind = TRACE_SLOW_DISK, .extra = command->work, .a = command->time_ns, .disks = peers
-    };
+    struct trace_event slowed = { .kind = TRACE_SLOW_DISK,
+                                  .extra = command->work,
+                                  .duration_ns = command->time_ns,
+                                  .disks = peers };
     if (command->verb == VERB_SLOW_DISK) target->driver->trace(target->state, &slowed);
     else if (is_damage || command->verb == VERB_FAIL_DISK || command->kill_point != KILL_NOWHERE)
         trace_injected(target, &injected);
@@ -344,7 +347,7 @@ err_t execute_command(const struct execute_target *target, const struct command 
     switch (command->verb) {
     case VERB_RATE:
         changed = driver->set_rate(target->state, command->rate_ppm);
-        trace(target, TRACE_CLOCK_RATE, 0, command->rate_ppm, 0);
+        trace_rate(target, TRACE_CLOCK_RATE, PEER_NONE, command->rate_ppm);
         break;
     case VERB_STEP:
         if (driver->step(target->state, command->time_ns, &effect->moved_ns)) return ERR_OK;

@@ -39,10 +39,10 @@ void message_event_encode(const struct message_event *message_event, struct trac
                  (uint32_t)message_event->is_from_node << NODE_BIT |
                  (uint32_t)message_event->count << COUNT_SHIFT,
         .term = message_event->term,
-        .a = message_event->sequence,
-        .b = message_event->prev_index,
-        .c = message_event->prev_term,
-        .d = message_event->detail,
+        .message_sequence = message_event->sequence,
+        .message_prev_index = message_event->prev_index,
+        .message_prev_term = message_event->prev_term,
+        .message_detail = message_event->detail,
     };
 }
 
@@ -65,11 +65,11 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
         .is_copy = (event->extra >> COPY_BIT) & 1,
         .is_from_node = (event->extra >> NODE_BIT) & 1,
         .count = (uint16_t)(event->extra >> COUNT_SHIFT),
-        .sequence = event->a,
+        .sequence = event->message_sequence,
         .term = event->term,
-        .prev_index = event->b,
-        .prev_term = event->c,
-        .detail = event->d,
+        .prev_index = event->message_prev_index,
+        .prev_term = event->message_prev_term,
+        .detail = event->message_detail,
     };
     return true;
 }

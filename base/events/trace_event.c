@@ -70,6 +70,16 @@ bool trace_confirms_kill(const struct trace_event *event)
     return event->kind == TRACE_DIED && event->signal_number != 0 && event->by_command != 0;
 }
 
+bool trace_has_equal_main_fields(const struct trace_event *x, const struct trace_event *y)
+{
+    return x->a == y->a && x->b == y->b;
+}
+
+bool trace_has_equal_fields(const struct trace_event *x, const struct trace_event *y)
+{
+    return trace_has_equal_main_fields(x, y) && x->c == y->c && x->d == y->d;
+}
+
 void trace_event_set_characters(struct trace_event *event, const char *text)
 {
     uint64_t words[4] = { 0 };
@@ -78,6 +88,12 @@ void trace_event_set_characters(struct trace_event *event, const char *text)
     event->b = words[1];
     event->c = words[2];
     event->d = words[3];
+}
+
+void trace_event_add_characters(struct out *out, const struct trace_event *event)
+{
+    const uint64_t words[] = { event->a, event->b, event->c, event->d };
+    out_characters(out, words, COUNT(words));
 }
 
 void trace_event_set_command(struct trace_event *event, const char *command)

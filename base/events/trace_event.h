@@ -6,6 +6,7 @@
 #define BASE_EVENTS_TRACE_EVENT_H
 
 #include "base/raft/configuration.h"
+#include "base/text.h"
 
 #define TOPIC_LIST(X)                                                                              \
     X(TIMER, "timer")                                                                              \
@@ -387,6 +388,11 @@ bool trace_is_routine(uint32_t kind);
 bool trace_is_frequent(uint32_t kind);
 /* Return true if the event merely confirms that a peer killed by a command has died. */
 bool trace_confirms_kill(const struct trace_event *event);
+/* Return true if two events of one kind agree in the words a to d. */
+bool trace_has_equal_fields(const struct trace_event *x, const struct trace_event *y);
+/* Return true if they agree in the words a and b, which say what an event is about, such as a range
+ * of entries. The other two words hold details, such as hashes and waiting times. */
+bool trace_has_equal_main_fields(const struct trace_event *x, const struct trace_event *y);
 /* Return the line of the plan in a PLAN_STEP event. */
 enum { STEP_LINE_MAX = (1 << 22) - 1 };
 static inline uint32_t trace_line_of(const struct trace_event *step)
@@ -397,6 +403,8 @@ static inline uint32_t trace_line_of(const struct trace_event *step)
 #define TRACE_COMMAND_MAX (5 * sizeof(uint64_t)) /* the fields term, a, b, c and d */
 /* Store up to 32 bytes of a string in an event, for the placeholder {characters}. */
 void trace_event_set_characters(struct trace_event *event, const char *text);
+/* Append the string that trace_event_set_characters has stored. */
+void trace_event_add_characters(struct out *out, const struct trace_event *event);
 /* Store a command in an event, for the placeholder {command}. If it is longer than
  * TRACE_COMMAND_MAX bytes, it is truncated and ends with "...". */
 void trace_event_set_command(struct trace_event *event, const char *command);
@@ -406,15 +414,16 @@ const char *trace_event_command(const struct trace_event *event, char text[TRACE
 /* Get and set the configuration of a CONFIGURED or CONFIGURATION_LOADED event. */
 static inline struct configuration trace_configuration(const struct trace_event *event)
 {
-    return (struct configuration){ event->a, event->b, event->c, event->d };
+    return (struct configuration){ event->new_voters, event->old_voters, event->learners,
+                                   event->configuration_index };
 }
 static inline void trace_set_configuration(struct trace_event *event,
                                            const struct configuration *configuration)
 {
-    event->a = configuration->voters;
-    event->b = configuration->old_voters;
-    event->c = configuration->learners;
-    event->d = configuration->index;
+    event->new_voters = configuration->voters;
+    event->old_voters = configuration->old_voters;
+    event->learners = configuration->learners;
+    event->configuration_index = configuration->index;
 }
 /* Return `other` as a set, or all the peers of a SLOW_DISK event. Bit 0 stands for no peer. */
 static inline peer_set trace_others(const struct trace_event *event)

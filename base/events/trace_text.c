@@ -168,9 +168,9 @@ static uint64_t value_of(const void *context, struct template_name name)
 static void put_death(struct out *out, const struct trace_event *event)
 {
     if (event->signal_number != 0) out_add(out, "signal %llu", U(event->signal_number));
-    else if (event->b == BRIDGE_EXIT) out_add(out, "its program failed");
-    else if (event->b == PEER_EXIT_DAMAGED) out_add(out, "its disk is damaged");
-    else out_add(out, "exit code %llu", U(event->b));
+    else if (event->exit_code == BRIDGE_EXIT) out_add(out, "its program failed");
+    else if (event->exit_code == PEER_EXIT_DAMAGED) out_add(out, "its disk is damaged");
+    else out_add(out, "exit code %llu", U(event->exit_code));
 }
 
 static void put_message(struct out *out, const struct trace_event *event)
@@ -194,7 +194,6 @@ static bool put_phrase(struct out *out, const struct narration *narration,
                        struct template_name name)
 {
     const struct trace_event *event = narration->event;
-    const uint64_t words[] = { event->a, event->b, event->c, event->d };
     char command[TRACE_COMMAND_MAX + 1];
     struct configuration configuration = trace_configuration(event);
     bool is_plural = peer_count(narration->peers) > 1;
@@ -219,7 +218,7 @@ static bool put_phrase(struct out *out, const struct narration *narration,
     else if (name_is(name, "broken_rule")) put_broken_rule(out, event);
     else if (name_is(name, "death")) put_death(out, event);
     else if (name_is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
-    else if (name_is(name, "characters")) out_characters(out, words, COUNT(words));
+    else if (name_is(name, "characters")) trace_event_add_characters(out, event);
     else if (name_is(name, "command")) out_add(out, "%s", trace_event_command(event, command));
     else return false;
     return true;

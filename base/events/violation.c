@@ -118,10 +118,10 @@ struct trace_event violation_to_illegal_state(const struct violation *violation)
                                  .self = (uint8_t)violation->peer,
                                  .other = (uint8_t)MAX_OF(violation->other, violation->vote),
                                  .extra = violation->reason,
-                                 .a = violation->index,
-                                 .b = violation->other_index,
-                                 .c = violation->term,
-                                 .d = violation->other_term };
+                                 .index = violation->index,
+                                 .other_index = violation->other_index,
+                                 .reported_term = violation->term,
+                                 .other_term = violation->other_term };
 }
 
 struct violation violation_from_illegal_state(const struct trace_event *event)
@@ -130,10 +130,10 @@ struct violation violation_from_illegal_state(const struct trace_event *event)
                                    .peer = event->self,
                                    .other = event->other,
                                    .vote = event->other,
-                                   .index = event->a,
-                                   .other_index = event->b,
-                                   .term = event->c,
-                                   .other_term = event->d };
+                                   .index = event->index,
+                                   .other_index = event->other_index,
+                                   .term = event->reported_term,
+                                   .other_term = event->other_term };
     violation_sanitize(&violation);
     return violation;
 }

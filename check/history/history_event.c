@@ -56,7 +56,7 @@ bool history_stop_event(const struct operation *operation, uint32_t number,
     *event = (struct trace_event){ .kind = TRACE_STOPPED_WAITING,
                                    .time_ns = operation->call_ns + wait_ns,
                                    .extra = number,
-                                   .a = wait_ns,
-                                   .b = operation->gave_up };
+                                   .duration_ns = wait_ns,
+                                   .gave_up = operation->gave_up };
     return true;
 }

@@ -281,8 +281,10 @@ static void remember_clock(struct safety *safety, const struct trace_event *even
     bool is_jump = event->kind == TRACE_TIMEOUT_FORCED && event->term > 0;
     if (is_jump && safety->clock.state != CLOCK_SKEWED)
         safety->clock = (struct clock_finding){ .state = CLOCK_JUMPED, .peer = event->self };
-    if (event->kind == TRACE_SKEWED && (event->a < PPM - bound_ppm || event->a > PPM + bound_ppm))
-        safety->clock = (struct clock_finding){ CLOCK_SKEWED, event->other, (uint32_t)event->a };
+    if (event->kind == TRACE_SKEWED &&
+        (event->rate_ppm < PPM - bound_ppm || event->rate_ppm > PPM + bound_ppm))
+        safety->clock =
+            (struct clock_finding){ CLOCK_SKEWED, event->other, (uint32_t)event->rate_ppm };
 }
 
 void safety_blame_clock(const struct safety *safety, struct violation *violation)

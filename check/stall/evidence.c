@@ -297,7 +297,7 @@ static void add_fault(struct evidence *evidence, const struct trace_event *event
         break;
     case TRACE_SLOW_DISK:
         for (uint32_t id = 1; id <= evidence->slots; id++)
-            if (peer_in(trace_others(event), id)) evidence->peer[id].disk_ns = event->a;
+            if (peer_in(trace_others(event), id)) evidence->peer[id].disk_ns = event->duration_ns;
         break;
     case TRACE_DISK_FAILED: evidence->peer[event->self].has_disk_error = true; break;
     case TRACE_DISK_RESUMED: evidence->peer[event->self].has_disk_error = false; break;

@@ -27,14 +27,9 @@ static const uint64_t START_TIMEOUT_NS = 60 * NS_PER_S;
 
 /* ---- publishing ---- */
 
-uint64_t cluster_add_event(struct cluster *cluster, enum trace_kind kind, uint32_t other,
-                           uint64_t a, uint64_t b)
+uint64_t cluster_add_event(struct cluster *cluster, struct trace_event event)
 {
-    struct trace_event event = { .time_ns = cluster_now_ns(cluster),
-                                 .kind = (uint16_t)kind,
-                                 .other = (uint8_t)other,
-                                 .a = a,
-                                 .b = b };
+    event.time_ns = cluster_now_ns(cluster);
     trace_write(region_trace(cluster->region, SUPERVISOR), &event);
     return event.time_ns;
 }

@@ -152,9 +152,8 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm);
 void cluster_publish_links(struct cluster *cluster);
 void cluster_publish_control_page(struct cluster *cluster, uint32_t peer);
 void cluster_publish_page(struct cluster *cluster);
-/* Write an event to the supervisor's trace. Return its time on the cluster's clock. */
-uint64_t cluster_add_event(struct cluster *cluster, enum trace_kind kind, uint32_t other,
-                           uint64_t a, uint64_t b);
+/* Write an event to the supervisor's trace, at the current cluster time. Return that time. */
+uint64_t cluster_add_event(struct cluster *cluster, struct trace_event event);
 /* Wake all processes, for example because the clock has changed. */
 void cluster_wake_all(struct cluster *cluster);
 

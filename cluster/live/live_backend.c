@@ -370,10 +370,10 @@ static void on_trace_event(void *context, const struct trace_event *event)
     if (live->crash[0] != '\0' || get_violation(live) != NULL) return;
     const struct cluster *cluster = live->supervisor->cluster;
     const struct child *child = &cluster->children[event->other];
-    bool is_damaged = event->signal_number == 0 && event->b == PEER_EXIT_DAMAGED;
+    bool is_damaged = event->signal_number == 0 && event->exit_code == PEER_EXIT_DAMAGED;
     if (is_damaged && peer_in(cluster->damaged_on_purpose, event->other)) return;
 
-    bool has_node_ended = event->signal_number == 0 && event->b == BRIDGE_EXIT;
+    bool has_node_ended = event->signal_number == 0 && event->exit_code == BRIDGE_EXIT;
     if (has_node_ended &&
         node_files_read_failure(&cluster->node_files, event->other, &live->node_failure))
         return;

@@ -206,8 +206,16 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
     if (!by_signal || info->si_status != SIGKILL)
         exit_reason_describe(&cluster->last_errors[peer], info, child->death_reason,
                              sizeof(child->death_reason));
-    cluster_add_event(cluster, TRACE_DIED, peer, by_signal ? (uint64_t)info->si_status : 0,
-                      by_signal ? by_command : (uint64_t)info->si_status);
+
+    struct trace_event death = { .kind = TRACE_DIED, .other = (uint8_t)peer };
+    if (by_signal) {
+        death.signal_number = (uint64_t)info->si_status;
+        death.by_command = by_command;
+    } else {
+        death.exit_code = (uint64_t)info->si_status;
+    }
+    cluster_add_event(cluster, death);
+
     publish_process_page(cluster, peer);
     cluster_wake_all(cluster);
     if (!cluster->config.defers_stderr) cluster_copy_stderr(cluster);
@@ -221,7 +229,9 @@ static void set_paused(struct cluster *cluster, uint32_t peer, bool is_paused)
     if (program_has(cluster->config.program.kind, RUNS_PROGRAM))
         reaper_pause_programs(child->pid, is_paused);
     publish_process_page(cluster, peer);
-    cluster_add_event(cluster, is_paused ? TRACE_PAUSED : TRACE_RESUMED, peer, 0, 0);
+    cluster_add_event(cluster,
+                      (struct trace_event){ .kind = is_paused ? TRACE_PAUSED : TRACE_RESUMED,
+                                            .other = (uint8_t)peer });
 }
 
 /* Record why a client exited, unless it succeeded or was told to stop. */
@@ -315,7 +325,9 @@ err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer, bool is_power_cu
         return err_set(ERR_DOWN, "peer %u is already dead", peer);
     if (child->killed) return still_exiting_error(peer);
     signal_peer(child, SIGKILL);
-    cluster_add_event(cluster, TRACE_KILLED, peer, is_power_cut, 0);
+    cluster_add_event(cluster, (struct trace_event){ .kind = TRACE_KILLED,
+                                                     .other = (uint8_t)peer,
+                                                     .is_power_cut = is_power_cut });
     child->killed = true;
     if (!wait_for_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info))
         return still_exiting_error(peer);
@@ -372,7 +384,7 @@ err_t cluster_restart_peer(struct cluster *cluster, uint32_t peer)
     err_t err = cluster_fork_peer(cluster, peer);
     if (err != ERR_OK) return err;
 
-    event.a = (uint64_t)cluster->children[peer].pid;
+    event.pid = (uint64_t)cluster->children[peer].pid;
     trace_write_at(region_trace(cluster->region, SUPERVISOR), &event, real_ns);
     return ERR_OK;
 }

@@ -37,8 +37,11 @@ static void on_violation(void *context, const struct violation *violation)
     supervisor->violated = true;
     supervisor->violation = *violation;
     publish_violation(supervisor);
-    supervisor->violated_ns = cluster_add_event(
-        supervisor->cluster, TRACE_UNSAFE, violation->second.self, violation_kind(violation), 0);
+
+    struct trace_event mark = { .kind = TRACE_UNSAFE,
+                                .other = violation->second.self,
+                                .failure = violation_kind(violation) };
+    supervisor->violated_ns = cluster_add_event(supervisor->cluster, mark);
 }
 
 static void on_trace_event(void *context, const struct trace_event *event)

@@ -112,7 +112,7 @@ static struct trace_event death_by_damage(const struct machine *machine)
 {
     return (struct trace_event){ .kind = TRACE_DIED,
                                  .other = (uint8_t)machine->id,
-                                 .b = PEER_EXIT_DAMAGED };
+                                 .exit_code = PEER_EXIT_DAMAGED };
 }
 
 void machine_kill(struct machine *machine)

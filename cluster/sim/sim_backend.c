@@ -22,11 +22,9 @@ static void trace(void *state, struct trace_event *event)
     world_publish_event(backend->world, event);
 }
 
-static void trace_kind(struct sim_backend *backend, enum trace_kind kind, uint32_t other,
-                       uint64_t a)
+static void trace_kind(struct sim_backend *backend, enum trace_kind kind, uint32_t other)
 {
-    trace(backend,
-          &(struct trace_event){ .kind = (uint16_t)kind, .other = (uint8_t)other, .a = a });
+    trace(backend, &(struct trace_event){ .kind = (uint16_t)kind, .other = (uint8_t)other });
 }
 
 /* ---- time ---- */
@@ -112,25 +110,26 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
     case PROCESS_RESTART:
         if (world_peer(world, id) != NULL)
             return err_set(ERR_DOWN, "peer %u is running; kill it first", id);
-        trace_kind(backend, TRACE_RESTARTED, id, 0);
+        trace_kind(backend, TRACE_RESTARTED, id);
         machine_start(&world->machines[id]);
         break;
     case PROCESS_PAUSE:
         if (world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is already paused", id);
         world_pause(world, id, TIME_NEVER);
-        trace_kind(backend, TRACE_PAUSED, id, 0);
+        trace_kind(backend, TRACE_PAUSED, id);
         break;
     case PROCESS_RESUME:
         if (!world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is not paused", id);
         world_pause(world, id, 0);
-        trace_kind(backend, TRACE_RESUMED, id, 0);
+        trace_kind(backend, TRACE_RESUMED, id);
         break;
     case PROCESS_KILL:
-        trace_kind(backend, TRACE_KILLED, id, 0);
+        trace_kind(backend, TRACE_KILLED, id);
         world_kill(world, id);
         break;
     case PROCESS_POWER_CUT:
-        trace_kind(backend, TRACE_KILLED, id, true);
+        trace(backend, &(struct trace_event){
+                           .kind = TRACE_KILLED, .other = (uint8_t)id, .is_power_cut = true });
         world_power_cut(world, id);
         break;
     }

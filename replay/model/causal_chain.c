@@ -8,7 +8,7 @@ bool chain_contains(const struct causal_chain *chain, const struct trace_event *
     for (uint32_t i = 0; i < chain->count; i++) {
         const struct trace_event *own = &chain->row[i].event;
         if (own->kind != event->kind || own->term != event->term || own->other != event->other ||
-            own->a != event->a || own->b != event->b || !peer_in(peers, own->self))
+            !trace_has_equal_main_fields(own, event) || !peer_in(peers, own->self))
             continue;
         /* only an event that several peers report can have the time of another peer */
         if (own->self != event->self ||

@@ -29,7 +29,7 @@ static bool is_candidacy(uint32_t kind)
 
 static bool has_equal_values(const struct trace_event *x, const struct trace_event *y)
 {
-    return x->term == y->term && x->a == y->a && x->b == y->b && x->c == y->c && x->d == y->d;
+    return x->term == y->term && trace_has_equal_fields(x, y);
 }
 
 /* Return true if two events have the same kind, and the same wording if `extra` selects it. */
@@ -117,7 +117,8 @@ static struct feed_line *find_line(struct feed *feed, const struct trace_event *
  * another peer's event, the line keeps its time, so that causes stay above their effects (FD1). */
 static bool merge_event(struct feed_line *line, const struct trace_event *event)
 {
-    uint64_t first = MIN_OF(line->event.a, event->a), last = MAX_OF(line->event.b, event->b);
+    uint64_t first = MIN_OF(line->event.first_index, event->first_index);
+    uint64_t last = MAX_OF(line->event.last_index, event->last_index);
     bool repeats = is_repetition(line, event) && !peer_in(line->peers, event->self) &&
                    /* an APPLIED line always moves down, because it must follow the commits */
                    event->kind != TRACE_APPLIED;
@@ -126,7 +127,7 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
     if (line->count++ == 1)
         line->own_ms[line->event.self] = (uint32_t)(line->event.time_ns / NS_PER_MS);
     line->first_ns = MIN_OF(line->first_ns, event->time_ns);
-    line->first_index = MIN_OF(line->first_index, event->a);
+    line->first_index = MIN_OF(line->first_index, event->first_index);
     line->has_variations |= !has_equal_values(&line->event, event);
 
     /* A line for a routine event lists only the peers that have reached its last entry. */
@@ -139,8 +140,8 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
     line->event.time_ns = time_ns;
     if (event->kind == TRACE_APPENDED || event->kind == TRACE_PROPOSED) {
         /* extend the range of indexes in the line */
-        line->event.a = first;
-        line->event.b = last;
+        line->event.first_index = first;
+        line->event.last_index = last;
     }
     line->peers |= peer_bit(event->self);
     line->others |= peer_bit(event->other);
@@ -301,7 +302,8 @@ static bool fold_repair(struct feed *feed, const struct trace_event *event)
         if (last.count == 0 && line->event.kind != TRACE_BACKED_OFF && is_repair_line(line, event))
             last = *line;
     }
-    if (last.count == 0 || event->kind == TRACE_BACKED_OFF || event->b <= last.event.b)
+    if (last.count == 0 || event->kind == TRACE_BACKED_OFF ||
+        event->last_index <= last.event.last_index)
         return last.repairs > 0;
 
     uint32_t kept = first;
@@ -358,7 +360,7 @@ static uint64_t first_index_of(const struct feed *feed, const struct trace_event
         const struct trace_event *earlier = &feed->lines[i - 1].event;
         if (earlier->kind == TRACE_COMMITTED) return MIN_OF(earlier->index + 1, event->index);
     }
-    return event->a;
+    return event->first_index;
 }
 
 void feed_add(struct feed *feed, const struct trace_event *event)

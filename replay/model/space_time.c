@@ -55,12 +55,13 @@ static bool same_row(const struct space_time_row *row, const struct trace_event 
     if (last->kind != event->kind || last->term != event->term || trace_is_operation(event->kind))
         return false;
     if (event->kind == TRACE_SENT)
-        return last->self == event->self && last->extra == event->extra && last->b == event->b &&
+        return last->self == event->self && last->extra == event->extra &&
+               last->message_prev_index == event->message_prev_index &&
                last->time_ns == event->time_ns && !peer_in(row->peers, event->other);
 
     return !trace_is_message(event->kind) && event->self != 0 &&
            !peer_in(row->peers, event->self) && last->other == event->other &&
-           last->a == event->a && last->b == event->b;
+           trace_has_equal_main_fields(last, event);
 }
 
 /* Return true if this message was received before. Sequence numbers start over when the sender

@@ -354,18 +354,19 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
     case TRACE_KILLED:
     case TRACE_DIED:
         other->process.alive = other->process.paused = 0;
-        other->process.is_damaged = event->signal_number == 0 && event->b == PEER_EXIT_DAMAGED;
+        other->process.is_damaged =
+            event->signal_number == 0 && event->exit_code == PEER_EXIT_DAMAGED;
         break;
     case TRACE_PAUSED: other->process.paused = 1; break;
     case TRACE_RESUMED: other->process.paused = 0; break;
-    case TRACE_RESTARTED: other->process.pid = event->a; break;
+    case TRACE_RESTARTED: other->process.pid = event->pid; break;
     case TRACE_SLOW_DISK:
         for (uint32_t id = 1; id <= state->slots; id++)
             if (peer_in(trace_others(event), id))
-                state->peer[id].control_page.slow_disk_ns = event->a;
+                state->peer[id].control_page.slow_disk_ns = event->duration_ns;
         break;
-    case TRACE_SKEWED: other->control_page.skew_ppm = event->a; break;
-    case TRACE_CLOCK_RATE: state->clock.rate_ppm = event->a; break;
+    case TRACE_SKEWED: other->control_page.skew_ppm = event->rate_ppm; break;
+    case TRACE_CLOCK_RATE: state->clock.rate_ppm = event->rate_ppm; break;
     case TRACE_UNSAFE: state->page.violations++; break;
     case TRACE_RULE:
         if (link_rule_decode(event, &from, &to, &rule) && from <= state->slots &&

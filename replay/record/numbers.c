@@ -281,7 +281,7 @@ static void add_answer(struct numbers *numbers, const struct trace_event *event)
 static void add_unanswered(struct numbers *numbers, const struct trace_event *event)
 {
     end_call(numbers, event);
-    if (event->b != 0) phases_add_give_up(&numbers->phases, event->a);
+    if (event->gave_up != 0) phases_add_give_up(&numbers->phases, event->duration_ns);
 }
 
 void numbers_add_load(struct numbers *numbers, const struct cluster_state *state)

@@ -31,7 +31,7 @@ static struct command_event command_of(const struct trace_event *event)
 
     if (event->kind == TRACE_SLOW_DISK) {
         out_add(&out, "%s ", verb_rows[command.verb].word);
-        out_time(&out, event->a);
+        out_time(&out, event->duration_ns);
         out_add(&out, " on");
     } else if (event->kind == TRACE_CHANGE) {
         change_print(&out, &(struct change_request){ .kind = event->change_kind,

@@ -389,7 +389,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
 
     /* the calls that are open at the end tell how long the last outage has lasted */
     for (; events_left > 0; events_left--, events++)
-        if (events->kind == TRACE_STOPPED_WAITING && events->a >= PHASE_MIN_NS)
+        if (events->kind == TRACE_STOPPED_WAITING && events->duration_ns >= PHASE_MIN_NS)
             recording_add(recording, events, real_ns);
 }
 

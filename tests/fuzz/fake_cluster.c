@@ -261,14 +261,10 @@ void cluster_publish_page(struct cluster *c)
     UNUSED(c);
 }
 
-uint64_t cluster_add_event(struct cluster *c, enum trace_kind kind, uint32_t other, uint64_t a,
-                           uint64_t b)
+uint64_t cluster_add_event(struct cluster *c, struct trace_event event)
 {
     UNUSED(c);
-    UNUSED(kind);
-    UNUSED(other);
-    UNUSED(a);
-    UNUSED(b);
+    UNUSED(event);
     return 0;
 }
 

@@ -87,7 +87,7 @@ static bool timed_out_first(const struct feed *feed, const struct trace_event *w
             timed_out = had_rivals = false;
         if (event->kind != TRACE_BECAME_CANDIDATE || event->term > won->term) continue;
         had_rivals |= line->peers != peer_bit(won->self);
-        timed_out |= event->term == won->term && event->c > 0;
+        timed_out |= event->term == won->term && event->waited_ns > 0;
     }
     return timed_out && !had_rivals;
 }

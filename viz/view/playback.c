@@ -41,9 +41,9 @@ static uint64_t median_latency_ns(const struct recording *recording, uint64_t po
     struct trace_event event;
     for (; latencies.count < NUMBER_SAMPLES && recording_event(recording, position, &event);
          position++)
-        if (event.kind == TRACE_HELD && event.d != TIME_NEVER && event.d > event.time_ns)
+        if (event.kind == TRACE_HELD && event.due_ns != TIME_NEVER && event.due_ns > event.time_ns)
             latencies.us[latencies.count++] =
-                (uint32_t)MIN_OF((event.d - event.time_ns) / NS_PER_US, UINT32_MAX);
+                (uint32_t)MIN_OF((event.due_ns - event.time_ns) / NS_PER_US, UINT32_MAX);
     return latencies_percentile(&latencies, 50) * NS_PER_US;
 }
 
@@ -60,7 +60,7 @@ static uint64_t slow_motion(const struct recording *recording, uint64_t position
 static uint64_t visible_until(const struct playback *playback, const struct trace_event *event)
 {
     struct message_event message;
-    uint64_t slow_rate_ppm = playback_slow_rate(playback), due_ns = event->d;
+    uint64_t slow_rate_ppm = playback_slow_rate(playback), due_ns = event->due_ns;
     if (!message_event_decode(event, &message) || message.event == TRACE_RECEIVED) return 0;
     if (message.event == TRACE_SENT) return event->time_ns + FLIGHT_NS / PPM * slow_rate_ppm;
     if (message.event != TRACE_HELD) return event->time_ns + LOST_VISIBLE_NS / PPM * slow_rate_ppm;
