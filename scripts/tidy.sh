@@ -100,6 +100,10 @@ awk '{ for (rest = $0; match(rest, /"([^"\\]|\\.)*"/); rest = substr(rest, RSTAR
                character = substr(rest, i, 1)
                if (character == "[" && ++depth == 3) print FILENAME ":" FNR ": choices nest more than two deep"
                if (character == "]") depth-- } }' $(echo "$files" | grep '_words\.c$') >>"$found"
+# Only code that stores, copies or compares whole events uses their words a to d. So do tests that fill them at random.
+whole='^(base/events/trace_event\.c|cluster/live/control/control_json\.c|tests/(shm|fuzz)/)'
+grep -nE '[ {(]\.[abcd] = |events?(->|\.)[abd]\b|events?->c\b' $(echo "$files" | grep -vE "$whole") | grep -v 'rng_' |
+    sed 's|^|name the field of the event: |' >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
 grep -rn --include='*.c' 'doupdate()' viz | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"

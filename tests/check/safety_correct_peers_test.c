@@ -37,12 +37,13 @@ static void report_event(uint32_t id, struct trace_event event)
 static void report_disk(uint32_t id, enum trace_kind kind)
 {
     struct correct_peer *peer = &cluster.peers[id];
-    report_event(id, (struct trace_event){ .kind = (uint16_t)kind,
-                                           .term = peer->term,
-                                           .other = (uint8_t)peer->vote,
-                                           .b = peer->last,
-                                           .c = peer->last > 0 ? cluster.terms[peer->last] : 0,
-                                           .d = peer->last * 0x9e3779b97f4a7c15ull });
+    report_event(id,
+                 (struct trace_event){ .kind = (uint16_t)kind,
+                                       .term = peer->term,
+                                       .other = (uint8_t)peer->vote,
+                                       .last_index = peer->last,
+                                       .last_term = peer->last > 0 ? cluster.terms[peer->last] : 0,
+                                       .log_hash = peer->last * 0x9e3779b97f4a7c15ull });
 }
 
 /* Make three peers elect whichever of them has the longest log. */
@@ -76,10 +77,11 @@ static void elect_leader(void)
     report_event(best,
                  (struct trace_event){ .kind = TRACE_BECAME_LEADER,
                                        .term = cluster.term,
-                                       .a = 3,
-                                       .b = PEERS,
-                                       .c = leader->last,
-                                       .d = leader->last > 0 ? cluster.terms[leader->last] : 0 });
+                                       .votes = 3,
+                                       .voters = PEERS,
+                                       .leader_last_index = leader->last,
+                                       .leader_last_term =
+                                           leader->last > 0 ? cluster.terms[leader->last] : 0 });
 }
 
 static void append_entries(void)
@@ -107,14 +109,16 @@ static void commit_entries(void)
     struct correct_peer *leader = &cluster.peers[cluster.leader];
     uint64_t back = rng_range(&cluster.rng, 0, 2),
              index = leader->last - MIN_OF(leader->last, back);
-    struct trace_event event = {
-        .kind = TRACE_COMMITTED, .term = cluster.term, .a = index, .c = cluster.term, .d = PEERS
-    };
+    struct trace_event event = { .kind = TRACE_COMMITTED,
+                                 .term = cluster.term,
+                                 .index = index,
+                                 .index_term = cluster.term,
+                                 .peers = PEERS };
     for (uint32_t id = 1; id <= PEERS; id++)
         if (cluster.peers[id].last >= index && cluster.peers[id].term == cluster.term)
-            event.b |= peer_bit(id);
+            event.holders |= peer_bit(id);
     if (index <= leader->commit || cluster.terms[index] != cluster.term) return;
-    if (peer_count(event.b) <= PEERS / 2) return;
+    if (peer_count(event.holders) <= PEERS / 2) return;
     cluster.committed = leader->commit = index;
     report_event(cluster.leader, event);
 }
@@ -126,14 +130,14 @@ static void apply_entries(uint32_t id)
     if (peer->term == cluster.term && known > peer->commit) {
         peer->commit = known;
         report_event(id, (struct trace_event){
-                             .kind = TRACE_COMMIT_LEARNED, .term = peer->term, .a = known });
+                             .kind = TRACE_COMMIT_LEARNED, .term = peer->term, .index = known });
     }
     if (peer->commit == peer->applied) return;
     peer->applied += rng_range(&cluster.rng, 1, peer->commit - peer->applied);
     report_event(id, (struct trace_event){ .kind = TRACE_APPLIED,
                                            .term = peer->term,
-                                           .a = peer->applied,
-                                           .b = peer->applied * 0x9e3779b97f4a7c15ull });
+                                           .applied_index = peer->applied,
+                                           .state_hash = peer->applied * 0x9e3779b97f4a7c15ull });
 }
 
 static void do_random_step(void)
@@ -213,8 +217,11 @@ static void long_run_needs_little_memory(void **state)
     UNUSED(state);
     struct safety *safety = safety_new();
     struct violation violation;
-    struct trace_event event,
-        dead = { .self = 6, .kind = TRACE_APPLIED, .term = 1, .a = 1, .b = 0x9e3779b97f4a7c15ull };
+    struct trace_event event, dead = { .self = 6,
+                                       .kind = TRACE_APPLIED,
+                                       .term = 1,
+                                       .applied_index = 1,
+                                       .state_hash = 0x9e3779b97f4a7c15ull };
     uint64_t spent_ns = 0;
     reset_cluster(4);
     assert_false(safety_check_event(safety, &dead, &violation));
@@ -229,7 +236,7 @@ static void long_run_needs_little_memory(void **state)
     printf("1000000 events in %.0f ms\n", (double)spent_ns / (double)NS_PER_MS);
     uint64_t index = cluster.peers[cluster.leader == 1 ? 2 : 1].applied;
     struct trace_event wrong = {
-        .self = 6, .kind = TRACE_APPLIED, .term = 1001, .a = index, .b = 1
+        .self = 6, .kind = TRACE_APPLIED, .term = 1001, .applied_index = index, .state_hash = 1
     };
     assert_true(safety_check_event(safety, &wrong, &violation));
     assert_string_equal(failure_name(violation_kind(&violation)), "state-machine-safety");

@@ -11,15 +11,16 @@
         .self = 1, .term = 2, .kind = TRACE_##kind_, __VA_ARGS__                                   \
     }
 #define USES(source, index_, voters_, old)                                                         \
-    EVENT(CONFIGURED, .extra = CONFIGURATION_##source, .a = SET(voters_), .b = SET(old),           \
-          .d = index_)
-#define COMMITS(index_, on) EVENT(COMMITTED, .a = index_, .b = SET(on), .c = 2, .d = 3)
-#define LEARNS(index_) EVENT(COMMIT_LEARNED, .a = index_)
+    EVENT(CONFIGURED, .extra = CONFIGURATION_##source, .new_voters = SET(voters_),                 \
+          .old_voters = SET(old), .configuration_index = index_)
+#define COMMITS(index_, on)                                                                        \
+    EVENT(COMMITTED, .index = index_, .holders = SET(on), .index_term = 2, .peers = 3)
+#define LEARNS(index_) EVENT(COMMIT_LEARNED, .index = index_)
 #define VOTE(id) EVENT(VOTE_COUNTED, .other = id)
 #define PRE_VOTE(id) EVENT(PRE_VOTE_COUNTED, .other = id)
 #define TAKES_OVER EVENT(TIMEOUT_NOW_OBEYED), EVENT(BECAME_CANDIDATE)
-#define WINS EVENT(BECAME_LEADER, .a = 2, .b = 3)
-#define STORES EVENT(STORED, .b = 9)
+#define WINS EVENT(BECAME_LEADER, .votes = 2, .voters = 3)
+#define STORES EVENT(STORED, .last_index = 9)
 #define MISSED EVENT(KIND_COUNT)
 
 static const struct row {
@@ -97,20 +98,22 @@ static const struct row {
       { COMMITS(4, 12), USES(PROPOSED, 5, 124, 0) } },
     { "truncation undoes a configuration",
       VIOLATION_USES_DELETED_CONFIGURATION,
-      { USES(RECEIVED, 5, 12, 0), EVENT(TRUNCATED, .a = 5), STORES } },
+      { USES(RECEIVED, 5, 12, 0), EVENT(TRUNCATED, .first_index = 5), STORES } },
     { "a snapshot undoes a configuration",
       VIOLATION_USES_DELETED_CONFIGURATION,
-      { USES(RECEIVED, 5, 12, 0), EVENT(SNAPSHOT_INSTALLED, .a = 4, .extra = 1), STORES } },
+      { USES(RECEIVED, 5, 12, 0), EVENT(SNAPSHOT_INSTALLED, .snapshot_index = 4, .extra = 1),
+        STORES } },
     { "a peer returns to its old configuration",
       VIOLATION_NONE,
-      { USES(RECEIVED, 5, 12, 0), EVENT(TRUNCATED, .a = 5), USES(RESTORED, 0, 123, 0), STORES,
-        COMMITS(5, 13) } },
+      { USES(RECEIVED, 5, 12, 0), EVENT(TRUNCATED, .first_index = 5), USES(RESTORED, 0, 123, 0),
+        STORES, COMMITS(5, 13) } },
 };
 
 static void events_get_the_expected_verdict(void **state)
 {
-    static const struct trace_event start[] = { EVENT(STARTED, .b = 9),
-                                                EVENT(CONFIGURATION_LOADED, .a = SET(123)) };
+    static const struct trace_event start[] = {
+        EVENT(STARTED, .last_index = 9), EVENT(CONFIGURATION_LOADED, .new_voters = SET(123))
+    };
     const struct row *row = *state;
     struct violation violation = { 0 };
     struct safety *safety = safety_new();

@@ -41,7 +41,8 @@ static struct violation violation;
 
 static void add_traffic(uint8_t from, uint8_t to, uint64_t count, uint64_t new_count)
 {
-    struct trace_event event = { now_ns, TRACE_TRAFFIC, from, to, .a = count, .b = new_count };
+    struct trace_event event = { now_ns, TRACE_TRAFFIC,     from,
+                                 to,     .messages = count, .new_messages = new_count };
     event.term = term;
     storms_check_event(storms, &event, &violation);
 }

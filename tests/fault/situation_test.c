@@ -25,7 +25,7 @@ struct line {
 #define ENTRIES(first, last, of_term)                                                              \
     .first_index = first, .last_index = last, .entry_term = of_term
 #define SNAPSHOT(index, of_term) .snapshot_index = index, .snapshot_term = of_term
-#define VOTERS(set, entry) .a = set, .d = entry
+#define VOTERS(set, entry) .new_voters = set, .configuration_index = entry
 enum { P1 = 2, P2 = 4, P3 = 8, ALL = P1 | P2 | P3 };
 
 /* Each story begins when peer 1 has won term 1, and all three peers have committed entry 1. */
@@ -125,7 +125,8 @@ static const struct story {
     { REACHED_OUTDATED_CANDIDATE,
       { DO(1, CONFIGURED, VOTERS(P1 | P2, 2)), ONLY_IF(1, CONFIGURED, VOTERS(P1, 3)),
         DO(1, COMMITTED, .term = 1, .index = 3), DO(3, BECAME_CANDIDATE, .term = 2) } },
-    { REACHED_JOINT_ELECTION, { ONLY_IF(2, CONFIGURED, VOTERS(P2, 2), .b = ALL), WINS(2, 2) } },
+    { REACHED_JOINT_ELECTION,
+      { ONLY_IF(2, CONFIGURED, VOTERS(P2, 2), .old_voters = ALL), WINS(2, 2) } },
     { REACHED_CHANGE_UNDONE,
       { ONLY_IF(1, CONFIGURED, VOTERS(P1 | P2, 2)),
         DO(1, CONFIGURED, VOTERS(ALL, 0), .extra = CONFIGURATION_RESTORED) } },

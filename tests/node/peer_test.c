@@ -380,7 +380,7 @@ static void log_hash_matches_the_log(void **state)
     struct world *world = setup();
     peer_close(&world->peer);
     open_peer(world, 2, 3);
-    uint64_t whole = nth_event(world, 0)->d;
+    uint64_t whole = nth_event(world, 0)->log_hash;
     assert_int_not_equal(whole, 0);
     struct entry entries[] = { { 3, ENTRY_NOOP, 0, NULL }, { 3, ENTRY_NOOP, 0, NULL } };
     uint64_t terms[2];
@@ -388,23 +388,23 @@ static void log_hash_matches_the_log(void **state)
     arrives(world, &packet); /* this request replaces entry 3 and appends entry 4 */
     turn(world, 1, "Dr");
     struct trace_event stored = *nth_event(world, 0);
-    assert_int_equal(stored.a, 3);
-    assert_int_equal(stored.b, 4);
+    assert_int_equal(stored.first_index, 3);
+    assert_int_equal(stored.last_index, 4);
     assert_int_equal(stored.c, 3);
-    assert_int_not_equal(stored.d, whole);
+    assert_int_not_equal(stored.log_hash, whole);
     peer_close(&world->peer);
     start_peer(world); /* the restarted peer reads its whole log */
     assert_int_equal(nth_event(world, 0)->kind, TRACE_STARTED);
-    assert_int_equal(nth_event(world, 0)->d, stored.d);
+    assert_int_equal(nth_event(world, 0)->log_hash, stored.log_hash);
     entries[0].term = 4;
     packet = append_request((struct entry_id){ 0, 0 }, entries, terms, 1);
     arrives(world, &packet); /* this request replaces the whole log */
     turn(world, 2, "Dr");
     stored = *nth_event(world, 0);
-    assert_int_equal(stored.b, 1);
+    assert_int_equal(stored.last_index, 1);
     peer_close(&world->peer);
     start_peer(world);
-    assert_int_equal(nth_event(world, 0)->d, stored.d);
+    assert_int_equal(nth_event(world, 0)->log_hash, stored.log_hash);
     teardown(world);
 }
 

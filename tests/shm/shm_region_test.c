@@ -269,14 +269,14 @@ static void attached_region_shows_later_changes(void **state)
     UNUSED(state);
     struct region *region = create(&usual), *viewer;
     struct trace_reader follower;
-    struct trace_event event = { .kind = TRACE_COMMITTED, .a = 42 }, seen;
+    struct trace_event event = { .kind = TRACE_COMMITTED, .index = 42 }, seen;
     assert_int_equal(attach(region_fd(region), &viewer), ERR_OK);
     assert_memory_equal(region_config(viewer), &usual, sizeof(usual));
     trace_reader_open(&follower, region_trace(viewer, 3), true);
     assert_false(trace_read(&follower, &seen));
     trace_write(region_trace(region, 3), &event);
     assert_true(trace_read(&follower, &seen));
-    assert_int_equal(seen.a, 42);
+    assert_int_equal(seen.index, 42);
     struct ring mine = region_ring(region, 5, 7), theirs = region_ring(viewer, 5, 7);
     struct ring_writer writer;
     void *record;

@@ -327,7 +327,8 @@ static void empty_lanes_are_explained(void **state)
 {
     UNUSED(state);
     struct model *model = scene_single();
-    struct trace_event event = { NS_PER_S, TRACE_PROPOSED, 1, 0, 0, 1, 3, 3, 0, 0 };
+    struct trace_event event = { NS_PER_S,  TRACE_PROPOSED,   .self = 1,
+                                 .term = 1, .first_index = 3, .last_index = 3 };
     struct view *view = new_view(model, true);
     model_event(model, &event, &model->cluster, 0);
     type_keys(view, model, "\xf7");
@@ -349,9 +350,8 @@ static void steady_writes_leave_room_for_the_election(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     for (uint64_t index = 16; index < 60; index++) {
-        struct trace_event event = {
-            index * NS_PER_S, TRACE_PROPOSED, 2, 0, 0, 4, index, index, 0, 0
-        };
+        struct trace_event event = { index * NS_PER_S, TRACE_PROPOSED,       .self = 2,
+                                     .term = 4,        .first_index = index, .last_index = index };
         model_event(model, &event, &model->cluster, 0);
     }
     type_keys(view, model, "\xf2");

@@ -43,8 +43,8 @@ static void plant_second_leader(uint32_t leader)
                                  .kind = TRACE_BECAME_LEADER,
                                  .self = (uint8_t)dead,
                                  .term = page.term,
-                                 .a = 2,
-                                 .b = 3 };
+                                 .votes = 2,
+                                 .voters = 3 };
     trace_write(region_trace(supervisor.cluster->region, dead), &event);
 }
 

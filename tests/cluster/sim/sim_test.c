@@ -304,7 +304,7 @@ static bool vote_was_late;
 static void look_for_late_vote(void *context, const struct trace_event *event)
 {
     UNUSED(context);
-    vote_was_late |= event->kind == TRACE_VOTE_STALE && event->term >= event->a + 4;
+    vote_was_late |= event->kind == TRACE_VOTE_STALE && event->term >= event->stale_term + 4;
 }
 
 /* In many random plans, a vote arrives several terms late. This happens in a third of the plans

@@ -210,7 +210,10 @@ static const struct step_row {
     enum violation_reason reason;
 } steps[] = {
     { "a new voter has caught up",
-      { .kind = TRACE_CONFIGURED, .extra = CONFIGURATION_PROPOSED, .a = 1 << 1 | 1 << 2, .d = 2 },
+      { .kind = TRACE_CONFIGURED,
+        .extra = CONFIGURATION_PROPOSED,
+        .new_voters = 1 << 1 | 1 << 2,
+        .configuration_index = 2 },
       VIOLATION_NEW_VOTER_BEHIND },
     { "a target has caught up",
       { .kind = TRACE_TIMEOUT_NOW_SENT, .other = 2 },

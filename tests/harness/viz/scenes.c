@@ -98,14 +98,12 @@ static void add_trace_event(struct model *model, const struct trace_event *event
         state_count_loss(&model->cluster, &message, message.event - TRACE_LOST_LOSS);
 }
 
-static void add_event(struct model *model, uint64_t ms, uint32_t self, enum trace_kind kind,
-                      uint32_t other, uint64_t term, uint64_t a, uint64_t b, uint64_t c, uint64_t d)
-{
-    struct trace_event event = {
-        ms * NS_PER_MS, (uint16_t)kind, (uint8_t)self, (uint8_t)other, 0, term, a, b, c, d
-    };
-    add_trace_event(model, &event);
-}
+/* Add an event of peer `id` at the time `ms`. The other arguments initialize its members. */
+#define ADD_EVENT(model, ms, id, name, ...)                                                        \
+    add_trace_event(model, &(struct trace_event){ .time_ns = (ms)*NS_PER_MS,                       \
+                                                  .kind = TRACE_##name,                            \
+                                                  .self = (uint8_t)(id),                           \
+                                                  __VA_ARGS__ })
 
 /* Make `leader` the leader of all peers. `terms` has one digit for each entry in its log. */
 static void set_leader(struct model *model, uint32_t leader, uint64_t term, const char *terms,
@@ -131,7 +129,7 @@ struct model *scene_led_by(uint32_t leader, uint32_t peers)
 struct model *scene_fresh(void)
 {
     struct model *model = new_model(5);
-    for (uint32_t i = 1; i <= 5; i++) add_event(model, 3, i, TRACE_STARTED, 0, 0, 1, 0, 0, 0);
+    for (uint32_t i = 1; i <= 5; i++) ADD_EVENT(model, 3, i, STARTED, .term = 0, .incarnation = 1);
     return model;
 }
 
@@ -141,11 +139,11 @@ struct model *scene_candidate(void)
     for (uint32_t i = 1; i <= 5; i++) set_role(model, i, FOLLOWER, 1, i == 4 ? 4 : 2, 0);
     set_role(model, 2, CANDIDATE, 1, 2, peer_bit(2) | peer_bit(3));
     set_role(model, 5, FOLLOWER, 0, 0, 0);
-    add_event(model, 230, 2, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0, 231 * NS_PER_MS, 0);
-    add_event(model, 241, 3, TRACE_VOTE_GRANTED, 2, 1, 0, 0, 0, 0);
-    add_event(model, 242, 4, TRACE_VOTE_REJECTED_VOTED, 2, 1, 4, 0, 0, 0);
-    add_event(model, 250, 2, TRACE_VOTE_COUNTED, 3, 1, 2, 3, 0, 0);
-    add_event(model, 251, 2, TRACE_VOTE_REJECTION_RECEIVED, 4, 1, 0, 0, 0, 0);
+    ADD_EVENT(model, 230, 2, BECAME_CANDIDATE, .term = 1, .waited_ns = 231 * NS_PER_MS);
+    ADD_EVENT(model, 241, 3, VOTE_GRANTED, .other = 2, .term = 1);
+    ADD_EVENT(model, 242, 4, VOTE_REJECTED_VOTED, .other = 2, .term = 1, .voted_for = 4);
+    ADD_EVENT(model, 250, 2, VOTE_COUNTED, .other = 3, .term = 1, .votes = 2, .votes_needed = 3);
+    ADD_EVENT(model, 251, 2, VOTE_REJECTION_RECEIVED, .other = 4, .term = 1);
     return model;
 }
 
@@ -159,15 +157,17 @@ struct model *scene_split_vote(void)
         bool is_candidate = votes[i] == i;
         set_role(model, i, is_candidate ? CANDIDATE : FOLLOWER, 1, votes[i],
                  is_candidate ? peer_bit(i) : 0);
-        if (is_candidate) add_event(model, 230, i, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0, 0, 0);
-        else add_event(model, 240, i, TRACE_VOTE_GRANTED, votes[i], 1, 0, 0, 0, 0);
+        if (is_candidate) ADD_EVENT(model, 230, i, BECAME_CANDIDATE, .term = 1);
+        else ADD_EVENT(model, 240, i, VOTE_GRANTED, .other = (uint8_t)votes[i], .term = 1);
     }
     for (uint32_t i = 1; i <= 5; i++)
         for (uint32_t j = 1; j <= 5; j++) {
             if (votes[i] != i || i == j) continue;
             if (votes[j] != i)
-                add_event(model, 260, i, TRACE_VOTE_REJECTION_RECEIVED, j, 1, 0, 0, 0, 0);
-            else add_event(model, 250, i, TRACE_VOTE_COUNTED, j, 1, 2, 3, 0, 0);
+                ADD_EVENT(model, 260, i, VOTE_REJECTION_RECEIVED, .other = (uint8_t)j, .term = 1);
+            else
+                ADD_EVENT(model, 250, i, VOTE_COUNTED, .other = (uint8_t)j, .term = 1, .votes = 2,
+                          .votes_needed = 3);
             if (votes[j] == i) model->cluster.peer[i].page.votes |= peer_bit(j);
         }
     return model;
@@ -181,15 +181,18 @@ struct model *scene_steady(void)
     model->cluster.peer[4].page.durable_index = 13;
     model->commits_per_s = 1203.4;
     for (uint32_t i = 1; i <= 5; i++) set_texts(model, i);
-    add_event(model, 890, 2, TRACE_BECAME_CANDIDATE, 0, 4, 0, 0, 170 * NS_PER_MS, 0);
-    add_event(model, 900, 2, TRACE_BECAME_LEADER, 0, 4, 3, 5, 8, 0);
+    ADD_EVENT(model, 890, 2, BECAME_CANDIDATE, .term = 4, .waited_ns = 170 * NS_PER_MS);
+    ADD_EVENT(model, 900, 2, BECAME_LEADER, .term = 4, .votes = 3, .voters = 5,
+              .leader_last_index = 8);
     for (uint32_t i = 1; i <= 5; i++)
-        if (i != 2) add_event(model, 905 + i, i, TRACE_LEADER_KNOWN, 2, 4, 0, 0, 0, 0);
-    add_event(model, 2000, 2, TRACE_PROPOSED, 0, 4, 9, 12, 0, 0);
-    add_event(model, 2100, 2, TRACE_PROPOSED, 0, 4, 13, 15, 0, 0);
+        if (i != 2) ADD_EVENT(model, 905 + i, i, LEADER_KNOWN, .other = 2, .term = 4);
+    ADD_EVENT(model, 2000, 2, PROPOSED, .term = 4, .first_index = 9, .last_index = 12);
+    ADD_EVENT(model, 2100, 2, PROPOSED, .term = 4, .first_index = 13, .last_index = 15);
     for (uint32_t i = 1; i <= 5; i++)
-        if (i != 2) add_event(model, 2100 + i, i, TRACE_APPENDED, 2, 4, 9, 15, 0, 0);
-    add_event(model, 2110, 2, TRACE_COMMITTED, 0, 4, 15, 0, 0, 0);
+        if (i != 2)
+            ADD_EVENT(model, 2100 + i, i, APPENDED, .other = 2, .term = 4, .first_index = 9,
+                      .last_index = 15);
+    ADD_EVENT(model, 2110, 2, COMMITTED, .term = 4, .index = 15);
     return model;
 }
 
@@ -206,11 +209,15 @@ struct model *scene_figure_7(void)
         set_texts(model, i);
         model->cluster.peer[1].page.followers[i] = (struct follower_progress){ 11, 0 };
     }
-    add_event(model, 5000, 1, TRACE_BECAME_LEADER, 0, 8, 4, 7, 10, 0);
-    add_event(model, 5010, 3, TRACE_APPEND_REJECTED_SHORT, 1, 8, 10, 4, 0, 0);
-    add_event(model, 5011, 7, TRACE_APPEND_REJECTED_PREV, 1, 8, 10, 6, 3, 0);
-    add_event(model, 5012, 1, TRACE_BACKED_OFF, 3, 8, 11, 5, 0, 0);
-    add_event(model, 5013, 4, TRACE_TRUNCATED, 1, 8, 11, 11, 0, 0);
+    ADD_EVENT(model, 5000, 1, BECAME_LEADER, .term = 8, .votes = 4, .voters = 7,
+              .leader_last_index = 10);
+    ADD_EVENT(model, 5010, 3, APPEND_REJECTED_SHORT, .other = 1, .term = 8, .prev_index = 10,
+              .last_index = 4);
+    ADD_EVENT(model, 5011, 7, APPEND_REJECTED_PREV, .other = 1, .term = 8, .prev_index = 10,
+              .prev_term = 6, .own_term = 3);
+    ADD_EVENT(model, 5012, 1, BACKED_OFF, .other = 3, .term = 8, .old_index = 11, .new_index = 5);
+    ADD_EVENT(model, 5013, 4, TRUNCATED, .other = 1, .term = 8, .first_index = 11,
+              .last_index = 11);
     return model;
 }
 
@@ -230,13 +237,16 @@ struct model *scene_faults(void)
     model->cluster.peer[1].page.durable_index = 9;
     model->cluster.page.missed = 12;
     model->cluster.clock.rate_ppm = PPM / 50;
-    add_event(model, 8000, 0, TRACE_KILLED, 3, 0, 0, 0, 0, 0);
-    add_event(model, 9000, 0, TRACE_PAUSED, 2, 0, 0, 0, 0, 0);
+    ADD_EVENT(model, 8000, 0, KILLED, .other = 3);
+    ADD_EVENT(model, 9000, 0, PAUSED, .other = 2);
     for (uint64_t i = 1; i <= 3; i++)
-        add_event(model, 9200 + i * 200, 5, TRACE_BECAME_CANDIDATE, 0, 3 + i, 3, 9, 211 * NS_PER_MS,
-                  0);
-    add_event(model, 9900, 1, TRACE_VOTE_REJECTED_LOG, 5, 4, 2, 5, 3, 9);
-    add_event(model, 9950, 4, TRACE_BECAME_LEADER, 0, 4, 3, 5, 9, 0);
+        ADD_EVENT(model, 9200 + i * 200, 5, BECAME_CANDIDATE, .term = 3 + i,
+                  .candidate_last_term = 3, .candidate_last_index = 9,
+                  .waited_ns = 211 * NS_PER_MS);
+    ADD_EVENT(model, 9900, 1, VOTE_REJECTED_LOG, .other = 5, .term = 4, .candidate_last_term = 2,
+              .candidate_last_index = 5, .voter_last_term = 3, .voter_last_index = 9);
+    ADD_EVENT(model, 9950, 4, BECAME_LEADER, .term = 4, .votes = 3, .voters = 5,
+              .leader_last_index = 9);
     return model;
 }
 
@@ -255,7 +265,7 @@ struct model *scene_isolated(void)
     /* these messages were lost before the link was healed */
     model->cluster.link[3][2].dropped = 31;
     for (uint64_t i = 0; i < 12; i++)
-        add_event(model, 3000 + i, 5, TRACE_DROPPED_CUT, 2, 4, 0, 0, 0, 0);
+        ADD_EVENT(model, 3000 + i, 5, DROPPED_CUT, .other = 2, .term = 4);
     return model;
 }
 
@@ -441,9 +451,9 @@ struct model *scene_busy(void)
 {
     struct model *model = scene_steady();
     for (uint64_t i = 0; i < 500; i++)
-        add_event(model, 3000 + i, 2, TRACE_COMMITTED, 0, 4, 16 + i, 0, 0, 0);
-    add_event(model, 4000, 0, TRACE_PAUSED, 5, 0, 0, 0, 0, 0);
-    add_event(model, 4100, 2, TRACE_COMMITTED, 0, 4, 600, 0, 0, 0);
+        ADD_EVENT(model, 3000 + i, 2, COMMITTED, .term = 4, .index = 16 + i);
+    ADD_EVENT(model, 4000, 0, PAUSED, .other = 5);
+    ADD_EVENT(model, 4100, 2, COMMITTED, .term = 4, .index = 600);
     return model;
 }
 
@@ -477,7 +487,7 @@ struct model *scene_unsafe(void)
     preview.entries[0] = preview_from_line(&preview.entries[0]);
     entries_add_page(model->texts, 3, &preview);
     model->cluster.page.first_violation = VIOLATION(TWO_LEADERS, .peer = 2, .other = 3, .term = 4);
-    add_event(model, 3000, 0, TRACE_UNSAFE, 3, 4, FAILURE_ELECTION_SAFETY, 0, 0, 0);
+    ADD_EVENT(model, 3000, 0, UNSAFE, .other = 3, .term = 4, .failure = FAILURE_ELECTION_SAFETY);
     return model;
 }
 
@@ -491,17 +501,20 @@ struct model *scene_failed(void)
     for (uint64_t term = 5; term < 25; term++) {
         uint32_t self = 2 + (uint32_t)term % 2 * 2, other = self - 1;
         uint64_t ms = 3000 + term * 10;
-        add_event(model, ms, self, TRACE_BECAME_CANDIDATE, 0, term, 4, 15, 170 * NS_PER_MS, 0);
-        add_event(model, ms, other, TRACE_TERM_SEEN, self, term, term - 1, 0, 0, 0);
-        add_event(model, ms, other, TRACE_VOTE_GRANTED, self, term, 0, 0, 0, 0);
-        add_event(model, ms, self, TRACE_VOTE_COUNTED, other, term, 2, 3, 0, 0);
-        add_event(model, ms, 5, TRACE_DROPPED_CUT, self, 4, 0, 0, 0, 0);
+        ADD_EVENT(model, ms, self, BECAME_CANDIDATE, .term = term, .candidate_last_term = 4,
+                  .candidate_last_index = 15, .waited_ns = 170 * NS_PER_MS);
+        ADD_EVENT(model, ms, other, TERM_SEEN, .other = (uint8_t)self, .term = term,
+                  .old_term = term - 1);
+        ADD_EVENT(model, ms, other, VOTE_GRANTED, .other = (uint8_t)self, .term = term);
+        ADD_EVENT(model, ms, self, VOTE_COUNTED, .other = (uint8_t)other, .term = term, .votes = 2,
+                  .votes_needed = 3);
+        ADD_EVENT(model, ms, 5, DROPPED_CUT, .other = (uint8_t)self, .term = 4);
     }
     model->cluster.page.first_violation =
         VIOLATION(STEP_FAILED, .line = 7, .headline = "expect leader within 3s",
                   .detail = "no leader: 1 candidate in term 23, 1 candidate in term 24, "
                             "3 followers in term 24");
-    add_event(model, 6000, 0, TRACE_PLAN_FAILED, 0, 0, 7, 0, 0, 0);
+    ADD_EVENT(model, 6000, 0, PLAN_FAILED, .term = 0);
     return model;
 }
 
@@ -517,7 +530,7 @@ struct model *scene_nine(void)
     struct model *model = new_model(9);
     set_leader(model, 3, 2, "11111222222222222222222222222222222222222222222222", 50);
     model->cluster.link[1][3].rule.cut = 1;
-    for (uint32_t i = 1; i <= 9; i++) add_event(model, 3, i, TRACE_STARTED, 0, 0, 1, 0, 0, 0);
+    for (uint32_t i = 1; i <= 9; i++) ADD_EVENT(model, 3, i, STARTED, .term = 0, .incarnation = 1);
     return model;
 }
 
@@ -532,7 +545,7 @@ struct model *scene_many(void)
             1234590;
         model->cluster.peer[40].page.followers[i] =
             (struct follower_progress){ 1234601, 1234600 - i % 7 };
-        if (i != 40) add_event(model, 3, i, TRACE_LEADER_KNOWN, 40, 12, 0, 0, 0, 0);
+        if (i != 40) ADD_EVENT(model, 3, i, LEADER_KNOWN, .other = 40, .term = 12);
     }
     model->cluster.link[1][3].rule.cut = 1;
     model->cluster.link[2][5].rule.loss_ppm = 1;

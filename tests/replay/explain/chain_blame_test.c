@@ -62,11 +62,11 @@ static const struct turn_row {
 } turn_rows[] = {
 #define APPEND                                                                                     \
     {                                                                                              \
-        .kind = TRACE_APPENDED, .other = 2, .a = 3, .b = 3, .c = 3                                 \
+        .kind = TRACE_APPENDED, .other = 2, .first_index = 3, .last_index = 3, .entry_term = 3     \
     }
 #define COMMIT                                                                                     \
     {                                                                                              \
-        .kind = TRACE_COMMIT_LEARNED, .a = 2                                                       \
+        .kind = TRACE_COMMIT_LEARNED, .index = 2                                                   \
     }
     { "a stale request after the accepted one is no mistake",
       { { 3, 2, 1, 1 }, { 1, 2, 1, 1 } },
@@ -94,13 +94,17 @@ static void any_message_of_a_turn_may_be_the_cause(void **state)
 {
     const struct turn_row *row = *state;
     struct recording *recording = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
-    struct trace_event event = { .kind = TRACE_STARTED, .self = 1, .term = 3, .a = 1 };
+    struct trace_event event = { .kind = TRACE_STARTED, .self = 1, .term = 3, .incarnation = 1 };
     struct causal_chain chain = { .count = 1, .index = 2 };
     struct mistake mistake;
     recording_add(recording, &event, 0);
-    event = (struct trace_event){
-        .kind = TRACE_APPENDED, .self = 1, .other = 2, .term = 3, .a = 1, .b = 2, .c = 1
-    };
+    event = (struct trace_event){ .kind = TRACE_APPENDED,
+                                  .self = 1,
+                                  .other = 2,
+                                  .term = 3,
+                                  .first_index = 1,
+                                  .last_index = 2,
+                                  .entry_term = 1 };
     recording_add(recording, &event, 0);
     for (size_t i = 0; i < COUNT(row->requests); i++) {
         struct message_event request = { .time_ns = NS_PER_MS,

@@ -359,13 +359,15 @@ static void events_with_different_numbers_are_no_repetitions(void **state)
 {
     UNUSED(state);
     struct model *model = model_new(&(struct recording_header){ .slots = 3 });
-    struct trace_event event = { .kind = TRACE_BACKED_OFF, .self = 1, .other = 2, .a = 9, .b = 8 };
+    struct trace_event event = {
+        .kind = TRACE_BACKED_OFF, .self = 1, .other = 2, .old_index = 9, .new_index = 8
+    };
     struct sentence sentence;
     feed_add(&model->feed, &event);
     feed_add(&model->feed, &event);
     sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
     assert_contains(sentence.text, "<<BACKED_OFF old_index=9 new_index=8>>, 2 times");
-    event.b = 5;
+    event.new_index = 5;
     feed_add(&model->feed, &event);
     sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
     assert_contains(sentence.text, "<<BACKED_OFF old_index=9 new_index=5>> (last of 3)");

@@ -393,7 +393,7 @@ static void latest_event_offers_the_explanation(void **state)
     struct recording *recording = recording_new(&head, 0, 0);
     const struct trace_event events[] = {
         { NS_PER_S, TRACE_BECAME_LEADER, .self = 1, .term = 5 },
-        { 2 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 5, .term = 13, .a = 5 },
+        { 2 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 5, .term = 13, .old_term = 5 },
     };
     struct trace_event win = { 0 };
     for (uint32_t i = 0; i < model->feed.count; i++)

@@ -86,14 +86,15 @@ static void many_events_do_not_hide_rare_ones(void **state)
     struct live_model *reader = live_model_new(region);
     struct model *model = reader->model;
     for (uint64_t i = 0; i < EVENTS; i++) {
-        struct trace_event one = { i, TRACE_APPENDED, 1, 0, 0, 7, i, i, 0, 0 };
+        struct trace_event one = { i,         TRACE_APPENDED,   .self = 1,
+                                   .term = 7, .first_index = i, .last_index = i };
         if (i == RARE) one.kind = TRACE_BECAME_LEADER;
         trace_write(region_trace(region, 1), &one);
     }
     live_model_read(reader, real_now_ns());
     assert_int_equal(model->feed.count, 2);
     assert_int_equal(model->feed.lines[0].event.kind, TRACE_BECAME_LEADER);
-    assert_int_equal(model->feed.lines[1].event.b, EVENTS - 1);
+    assert_int_equal(model->feed.lines[1].event.last_index, EVENTS - 1);
     assert_int_equal(model->skipped + 1 + model->feed.lines[1].count, EVENTS);
     live_model_free(reader);
     region_close(region);
@@ -224,12 +225,12 @@ static void stalled_reader_skips_nothing(void **state)
 static void repeated_reports_of_a_turn_are_omitted(void **state)
 {
     static const struct trace_event events[] = {
-        { 5, TRACE_APPLIED, 1, 0, 0, 1, 64, 0, 0, 0 },
-        { 5, TRACE_APPLIED, 1, 0, 0, 1, 128, 0, 0, 0 },
-        { 5, TRACE_APPLIED, 1, 0, 0, 1, 130, 0, 0, 0 },
-        { 9, TRACE_APPLIED, 1, 0, 0, 1, 131, 0, 0, 0 }, /* the next turn */
-        { 9, TRACE_BECAME_CANDIDATE, 1, 0, 0, 2, 0, 0, 0, 0 },
-        { 9, TRACE_APPLIED, 1, 0, 0, 1, 132, 0, 0, 0 },
+        { 5, TRACE_APPLIED, .self = 1, .term = 1, .applied_index = 64 },
+        { 5, TRACE_APPLIED, .self = 1, .term = 1, .applied_index = 128 },
+        { 5, TRACE_APPLIED, .self = 1, .term = 1, .applied_index = 130 },
+        { 9, TRACE_APPLIED, .self = 1, .term = 1, .applied_index = 131 }, /* the next turn */
+        { 9, TRACE_BECAME_CANDIDATE, .self = 1, .term = 2 },
+        { 9, TRACE_APPLIED, .self = 1, .term = 1, .applied_index = 132 },
     };
     static const size_t kept[] = { 2, 3, 4, 5 };
     UNUSED(state);

@@ -513,7 +513,8 @@ static void election_names_the_peer_that_deposed_the_leader(void **state)
     struct model *model = scene_steady();
     struct trace_event event = { .kind = TRACE_BECAME_LEADER, .self = 1, .term = 1 };
     feed_add(&model->feed, &event);
-    event = (struct trace_event){ 1, TRACE_STEPPED_DOWN, .self = 1, .other = 5, .term = 3, .a = 1 };
+    event = (struct trace_event){ 1,          TRACE_STEPPED_DOWN, .self = 1,
+                                  .other = 5, .term = 3,          .old_term = 1 };
     feed_add(&model->feed, &event);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 120, 40);

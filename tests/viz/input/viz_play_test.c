@@ -329,7 +329,7 @@ static void events_recorded_at_rate_zero_play_one_at_a_time(void **state)
         event.other = 2;
         recording_add(recording, &event, 0);
     }
-    rate.a = PPM;
+    rate.rate_ppm = PPM;
     recording_add(recording, &rate, 0);
     open_viewer(&viewer, recording, true);
     press_space(&viewer);
@@ -357,19 +357,18 @@ static int place_of(const char *character, const struct model *model, const stru
     return place;
 }
 
-/* The recording has a message that takes 10 ms, a message without a delay, a held message, and a
- * 200 ms timer. */
-static void messages_in_flight_are_at_their_recorded_position(void **state)
+/* Record three messages from peer 2 to peer 3: a delayed one, an instant one and a held one. */
+static struct recording *record_flights(void)
 {
-    UNUSED(state);
     struct recording_header head = { .slots = 3, .name = "flight" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct message_event message_event = {
         .time_ns = 100 * NS_PER_MS, .from = 2, .to = 3, .kind = MESSAGE_SNAPSHOT_REPLY
     };
-    struct trace_event event = {
-        .kind = TRACE_TIMER_RESET, .self = 1, .a = 300 * NS_PER_MS, .b = 100 * NS_PER_MS
-    };
+    struct trace_event event = { .kind = TRACE_TIMER_RESET,
+                                 .self = 1,
+                                 .deadline_ns = 300 * NS_PER_MS,
+                                 .reset_ns = 100 * NS_PER_MS };
     for (uint8_t id = 1; id <= 3; id++)
         recording_add(recording, &(struct trace_event){ .kind = TRACE_STARTED, .self = id }, 0);
     recording_add(recording, &event, 0);
@@ -395,6 +394,15 @@ static void messages_in_flight_are_at_their_recorded_position(void **state)
         message_event_encode(&message_event, &event);
         recording_add(recording, &event, 0);
     }
+    return recording;
+}
+
+/* The recording has a message that takes 10 ms, a message without a delay, a held message, and a
+ * 200 ms timer. */
+static void messages_in_flight_are_at_their_recorded_position(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_flights();
     struct model *past = recording_model(recording);
     struct view *view = new_view(past, false);
     uint32_t left_ppm;
@@ -464,10 +472,10 @@ static struct model *scene_past(void)
     if (recording != NULL) recording_free(recording);
     recording = recording_new(&head, 0, 0);
     for (uint8_t id = 1; id <= 3; id++) {
-        struct trace_event start = { .kind = TRACE_STARTED, .self = id, .a = 1 };
+        struct trace_event start = { .kind = TRACE_STARTED, .self = id, .incarnation = 1 };
         struct trace_event timer = { .kind = TRACE_TIMER_RESET,
                                      .self = id,
-                                     .a = id * 170 * NS_PER_MS };
+                                     .deadline_ns = id * 170 * NS_PER_MS };
         recording_add(recording, &start, 0);
         recording_add(recording, &timer, 0);
     }
@@ -497,12 +505,21 @@ static void old_rejection_stays_in_the_lanes_with_its_reason(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
-    struct trace_event event = { 3 * NS_PER_S, TRACE_VOTE_REJECTED_LOG, 1, 3, 0, 4, 1, 1, 4, 9 };
+    struct trace_event event = { 3 * NS_PER_S,
+                                 TRACE_VOTE_REJECTED_LOG,
+                                 .self = 1,
+                                 .other = 3,
+                                 .term = 4,
+                                 .candidate_last_term = 1,
+                                 .candidate_last_index = 1,
+                                 .voter_last_term = 4,
+                                 .voter_last_index = 9 };
     struct view *view = new_view(model, true);
     model_event(model, &event, &model->cluster, 0);
     for (event.kind = TRACE_COMMITTED; event.index < 2 * SPACE_TIME_ROWS; event.index++)
         model_event(model, &event, &model->cluster, 0);
-    event = (struct trace_event){ 4 * NS_PER_S, TRACE_PROPOSED, 2, 0, 0, 4, 1, 1, 0, 0 };
+    event = (struct trace_event){ 4 * NS_PER_S, TRACE_PROPOSED,   .self = 2,
+                                  .term = 4,    .first_index = 1, .last_index = 1 };
     for (int i = 0; i < 4 * SPACE_TIME_ROWS; i++, event.time_ns += 20 * NS_PER_MS) /* a load */
         model_event(model, &event, &model->cluster, 0);
     model->commits_per_s = 50;

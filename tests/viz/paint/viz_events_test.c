@@ -21,11 +21,11 @@ static struct model *scene_story(void)
         struct trace_event event;
     } events[] = {
         { 1000, { .kind = TRACE_KILLED, .other = 1 } },
-        { 1200, { .kind = TRACE_TERM_SEEN, .self = 3, .other = 2, .term = 2, .a = 1 } },
+        { 1200, { .kind = TRACE_TERM_SEEN, .self = 3, .other = 2, .term = 2, .old_term = 1 } },
         { 1201, { .kind = TRACE_VOTE_GRANTED, .self = 3, .other = 2, .term = 2 } },
         { 1202, { .kind = TRACE_VOTE_GRANTED, .self = 5, .other = 2, .term = 2 } },
         { 1210, { .kind = TRACE_BECAME_LEADER, .self = 2, .term = 2 } },
-        { 1220, { .kind = TRACE_COMMIT_LEARNED, .self = 3, .term = 2, .a = 4 } },
+        { 1220, { .kind = TRACE_COMMIT_LEARNED, .self = 3, .term = 2, .index = 4 } },
         { 9000, { .kind = TRACE_RESTARTED, .other = 1 } },
         { 9100, { .kind = TRACE_DROPPED_CUT, .self = 3, .other = 4 } },
     };
@@ -120,7 +120,7 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
                                  .self = 3,
                                  .other = 4,
                                  .term = 3,
-                                 .a = 3 };
+                                 .voted_for = 3 };
     view->pane = PANE_CLUSTER;
     feed_add(&model->feed, &event);
     assert_pane(model, view, "peer 3 <<VOTE_REJECTED_VOTED others=4 voted_for=3>>\n");
@@ -223,18 +223,21 @@ static void merged_lines_have_a_range_and_a_duration(void **state)
     struct trace_event event = { 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 206 };
     for (; event.index <= 511; event.index++, event.time_ns += 20 * NS_PER_MS)
         feed_add(&model->feed, &event);
-    feed_add(&model->feed,
-             &(struct trace_event){ event.time_ns, TRACE_COMMIT_LEARNED, 4, .term = 2, .a = 511 });
+    feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_COMMIT_LEARNED, 4, .term = 2,
+                                                  .index = 511 });
     assert_pane(model, view, "peer 2 <<COMMITTED range='206..511 in 6.1 s'>>\n");
     view->pane = PANE_CLUSTER; /* the side pane hides lost messages, so they split no range */
     feed_add(&model->feed,
              &(struct trace_event){ event.time_ns, TRACE_DROPPED_CUT, 2, .other = 1 });
-    event = (struct trace_event){ event.time_ns, TRACE_PROPOSED, 2, .term = 2, .a = 512, .b = 512 };
+    event = (struct trace_event){ event.time_ns, TRACE_PROPOSED,     2,
+                                  .term = 2,     .first_index = 512, .last_index = 512 };
     feed_add(&model->feed, &event);
     assert_pane(model, view, "peer 2 <<COMMITTED range='206..511 in 6.1 s'>>\n");
     feed_add(&model->feed, &(struct trace_event){ 30 * NS_PER_S, TRACE_PAUSED, .other = 1 });
-    event = (struct trace_event){ 31 * NS_PER_S, TRACE_PROPOSED, 5, .term = 1, .a = 6, .b = 6 };
-    for (; event.a <= 8; event.b = ++event.a, event.time_ns += 150 * NS_PER_MS)
+    event = (struct trace_event){ 31 * NS_PER_S, TRACE_PROPOSED,   5,
+                                  .term = 1,     .first_index = 6, .last_index = 6 };
+    for (; event.first_index <= 8;
+         event.last_index = ++event.first_index, event.time_ns += 150 * NS_PER_MS)
         feed_add(&model->feed, &event);
     assert_pane(model, view, "peer 5 <<PROPOSED range='6..8 in 0.3 s'>>");
     free(view);
@@ -272,7 +275,7 @@ static void side_pane_keeps_separate_commits_and_hides_the_clock(void **state)
     struct trace_event event = { 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 42 };
     for (; event.index <= 43; event.index++, event.time_ns += 600 * NS_PER_MS)
         feed_add(&model->feed, &event);
-    feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_CLOCK_RATE, .a = 0 });
+    feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_CLOCK_RATE, .rate_ppm = 0 });
     view->pane = PANE_EVENTS;
     assert_pane(model, view, "<<CLOCK_RATE rate_ppm=0>>");
     view->pane = PANE_CLUSTER;
@@ -292,8 +295,8 @@ static void short_isolation_also_deposes_the_leader(void **state)
         { 1, TRACE_BECAME_LEADER, .self = 1, .term = 1 },
         { 2 * NS_PER_S, TRACE_BECAME_CANDIDATE, .self = 2, .term = 2 },
         { 3 * NS_PER_S, TRACE_LINKS_CHANGED, .self = 0 },
-        { 4 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 2, .a = 1 },
-        { 5 * NS_PER_S, TRACE_BECAME_LEADER, .self = 2, .term = 3, .a = 3, .b = 5 },
+        { 4 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 2, .old_term = 1 },
+        { 5 * NS_PER_S, TRACE_BECAME_LEADER, .self = 2, .term = 3, .votes = 3, .voters = 5 },
     };
     for (int is_healed = 0; is_healed <= 1; is_healed++) {
         struct model *model = scene_steady();
@@ -316,10 +319,10 @@ static void candidate_that_sees_a_higher_term_has_a_line(void **state)
 {
     UNUSED(state);
     static const struct trace_event events[] = {
-        { 1, TRACE_TERM_SEEN, .self = 1, .other = 2, .term = 4, .a = 1 },
-        { 1, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 4, .a = 1 },
+        { 1, TRACE_TERM_SEEN, .self = 1, .other = 2, .term = 4, .old_term = 1 },
+        { 1, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 4, .old_term = 1 },
         { 1, TRACE_BECAME_FOLLOWER, .self = 1, .other = 2, .term = 4 },
-        { 2, TRACE_TERM_SEEN, .self = 3, .other = 2, .term = 4, .a = 3 },
+        { 2, TRACE_TERM_SEEN, .self = 3, .other = 2, .term = 4, .old_term = 3 },
         { 2, TRACE_BECAME_FOLLOWER, .self = 3, .other = 2, .term = 4 },
         { 3, TRACE_BECAME_FOLLOWER, .self = 5, .other = 2, .term = 4 }, /* it has lost term 4 */
     };

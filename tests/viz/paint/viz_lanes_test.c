@@ -127,12 +127,12 @@ static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
                                      .self = 1,
                                      .other = 2,
                                      .term = 4,
-                                     .a = 8,
-                                     .b = 6 };
+                                     .prev_index = 8,
+                                     .last_index = 6 };
     for (uint32_t ms = 7; ms <= 8; ms++)
         add_step(model, (struct step){ TRACE_LOST_LOSS, 1, ms, ms });
-    struct trace_event back_off = { rejection.time_ns, TRACE_BACKED_OFF, 2,     1,
-                                    .term = 4,         .a = 99,          .b = 7 };
+    struct trace_event back_off = { rejection.time_ns, TRACE_BACKED_OFF, 2, 1, .term = 4,
+                                    .old_index = 99,   .new_index = 7 };
     for (; rejection.prev_index < 28; rejection.prev_index++) {
         model_event(model, &rejection, &model->cluster, 0);
         if (rejection.prev_index == 8) model_event(model, &back_off, &model->cluster, 0);

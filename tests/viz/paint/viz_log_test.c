@@ -388,9 +388,9 @@ static void deleted_entry_is_shown_with_its_command(void **state)
                                        .self = 1,
                                        .other = 2,
                                        .term = 4,
-                                       .a = 16,
-                                       .b = 16,
-                                       .c = 3 };
+                                       .first_index = 16,
+                                       .last_index = 16,
+                                       .entry_term = 3 };
     memset(&texts, 0, sizeof(texts));
     show(1, 16, 3, "put x lost");
     show(1, 16, 4, "put x kept");

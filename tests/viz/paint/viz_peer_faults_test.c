@@ -177,8 +177,9 @@ static void slow_disk_event_names_a_set_or_one_peer(void **state)
     UNUSED(state);
     struct replay replay = open_at_end("wait 1s\n");
     const struct trace_event events[] = {
-        { NS_PER_S, TRACE_SLOW_DISK, .a = 300 * NS_PER_MS, .disks = peer_bit(2) | peer_bit(4) },
-        { NS_PER_S, TRACE_SLOW_DISK, .a = 20 * NS_PER_MS, .other = 5 },
+        { NS_PER_S, TRACE_SLOW_DISK, .duration_ns = 300 * NS_PER_MS,
+          .disks = peer_bit(2) | peer_bit(4) },
+        { NS_PER_S, TRACE_SLOW_DISK, .duration_ns = 20 * NS_PER_MS, .other = 5 },
     };
     for (size_t i = 0; i < COUNT(events); i++) recording_add(replay.recording, &events[i], 0);
     recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
