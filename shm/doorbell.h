@@ -1,5 +1,12 @@
 /* shm/doorbell.h - wakes the process that owns the doorbell when something new has been published
  * for it.
+ *
+ * A process that has found its rings empty wants to sleep. If a message arrives between that check
+ * and the sleep, a plain wake-up call comes too early and is lost. A condition variable solves this
+ * with a mutex, but a killed peer would never unlock it. So callers increment a counter instead.
+ * The owner reads the counter, say 41, looks for work, and then asks the kernel to sleep only if
+ * the counter is still 41.
+ *
  * Owns   a counter of calls, and how the owner sleeps. Only this module uses futexes.
  * Leaves the published data to rings and latches. A publisher always rings the doorbell after a
  *        change.
@@ -8,11 +15,13 @@
  *        (B2) the owner reads `calls` before it looks for work, and sleeps only while `calls` is
  *             unchanged. So it never sleeps if something was published after doorbell_listen
  *        (B3) every sleep has a deadline
- *        (B4) an owner yields its CPU instead of sleeping only while it is busy, and only reads the
- *             doorbell meanwhile. After a yield that lasts too long, it stops yielding for 500
- *             times as long, but for at most two seconds. So such yields cost 0.2% of its time if a
- *             rival keeps the CPU for up to 4 ms, and 1.2% at 24 ms. Yields that end with a call
- *             are not limited: a call every 280 us keeps the owner yielding nearly all the time. */
+ *        (B4) a busy owner first yields its CPU for a moment instead of sleeping, because waking an
+ *             idle CPU takes longer than most of its waits. Meanwhile it only reads the doorbell.
+ *             If another process keeps the CPU for too long, the owner stops yielding for 500 times
+ *             as long, but for at most two seconds. So such yields cost 0.2% of its time if the
+ *             other process keeps the CPU for up to 4 ms, and 1.2% at 24 ms. Yields that end with a
+ *             call are not limited: a call every 280 us keeps the owner yielding nearly all the
+ *             time. */
 #ifndef SHM_DOORBELL_H
 #define SHM_DOORBELL_H
 

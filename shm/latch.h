@@ -1,4 +1,12 @@
 /* shm/latch.h - a page of words that one process publishes and any process can read at any time.
+ *
+ * A peer publishes its status for the dashboard, and can be killed or paused at any instruction.
+ * With a lock, it could then block its readers forever. A seqlock has the same problem, because its
+ * readers retry for as long as a write is in progress. So a latch has two copies of the page. While
+ * readers use version 6 in copy 0, the writer fills copy 1, and then stores the number 7. A reader
+ * copies the page, and tries again if the number has changed meanwhile. If the writer dies halfway,
+ * version 6 stays valid.
+ *
  * Owns   two copies of the page and a version number: version n is in copy n & 1. There are no
  *        system calls, locks or fences.
  * Leaves the contents to the modules that use it: status pages, the cluster clock, link rules and

@@ -1,4 +1,13 @@
 /* check/history/linearizable.h - checks whether a history is linearizable.
+ *
+ * A history is linearizable if each operation can be given one instant between its call and its
+ * return, so that all answers are those of a single key-value store. For example, if `put x 1` has
+ * returned before `put x 2` is called, a get that begins after both have returned must see 2. If
+ * the two puts overlap, it may see either value.
+ *
+ * A bare "no" would be of little use, because a history can have a million operations, of which
+ * three contradict each other. So the checker also finds those few.
+ *
  * Owns   the verdict, and the counterexample: the operations that prove that a history is not
  *        linearizable.
  * Leaves reading and writing histories to check/history/history.h, and the search for one key to

@@ -1,5 +1,14 @@
 /* check/safety/safety.h - checks Raft's safety rules against the trace events of all peers,
  * beginning when the cluster starts.
+ *
+ * The obvious way to check a cluster is to compare the current states of its peers. But live peers
+ * cannot all be read at one instant, and a violation can be over before the next look: the first of
+ * two leaders of a term may already have died. So each peer writes an event for every change, and
+ * this checker remembers a few facts from them, such as the leader of each term. If peer 2 reports
+ * that it has won term 5, and peer 4 has ever reported the same, Election Safety is broken,
+ * whichever event is read first. Logs and state machines are too large to copy, so the events carry
+ * their hashes.
+ *
  * Owns   election-safety: each term has at most one leader, elected by a majority of votes [R §5.2]
  *        one-vote: a peer votes at most once per term, including for itself and after restarts
  *          [R §5.2]
@@ -30,12 +39,13 @@
  *        consistent-reports: the state reports of a user's node (--node) do not contradict each
  *          other
  *        message-storm: see check/safety/storm.h.
- * Leaves reading the events to its callers, and some rules to cluster/sim/checks/oracle.h, which
+ * Leaves reading the events to its callers. Some rules cannot be checked here, because the events
+ *        of different peers are not ordered. They are left to cluster/sim/checks/oracle.h, which
  *        sees disks and messages in their real order: a majority has an entry when it is committed,
  *        a match index was acknowledged, and all entries are equal (log-matching above compares
- *        only the ends of logs). Those rules cannot be checked here, because events from different
- *        peers are not ordered. It also does not require that a term lasts while its leader reaches
- *        a majority (leader-stability), because Raft without pre-vote does not promise it.
+ *        only the ends of logs). This checker also does not require that a term lasts while its
+ *        leader reaches a majority (leader-stability), because Raft without pre-vote does not
+ *        promise that.
  * Always (Y1) the cost per event does not grow with the log. Elections are kept forever, but only
  *             the newest applied indexes and log ends are kept (SAFETY_APPLIED_MAX, and two for
  *             each index modulo 16384)

@@ -78,7 +78,7 @@ static bool was_unheard(const struct cluster_facts *facts, uint32_t id, uint64_t
     return facts->evidence->links_ns < time_ns;
 }
 
-/* Return why a leader has lost its office, or FINDING_NONE if that is unknown. */
+/* Return why a leader has stopped leading, or FINDING_NONE if that is unknown. */
 static struct finding explain_end(const struct diagnosis *diagnosis, const struct reign *reign)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
@@ -112,7 +112,7 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
     return were_links_changed ? FINDING(LOST_LINKS, reign->leader) : fault;
 }
 
-/* Add the most frequent reason why the last `count` leaders have lost their office. */
+/* Add the most frequent reason why the last `count` leaders have stopped leading. */
 static void add_ends(struct diagnosis *diagnosis, uint32_t count)
 {
     CHECK(count <= REIGNS_MAX);
@@ -141,7 +141,7 @@ static void add_ends(struct diagnosis *diagnosis, uint32_t count)
         if (finding_equals(&ends[age], &best)) diagnosis_add(diagnosis, ends[age]);
 }
 
-/* Add why the leader that the caller names has lost its office, if that was in one of the last
+/* Add why the leader that the caller names has stopped leading, if that was in one of the last
  * `count` reigns. */
 static void add_end_of_named(struct diagnosis *diagnosis, uint32_t count)
 {

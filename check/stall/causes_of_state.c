@@ -439,7 +439,7 @@ void cause_slow_candidate(struct diagnosis *diagnosis)
     if (diagnosis->can_commit || diagnosis->electable == 0) return;
     if (!facts_has_timers(&diagnosis->facts) || are_all_waiting(diagnosis)) return;
 
-    /* elections are not the problem while a leader stays in office */
+    /* elections are not the problem while one peer remains the leader */
     if (peer_in(diagnosis->connected, diagnosis->leader) && !do_leaders_change(diagnosis)) return;
 
     /* one candidate with good links would be enough */

@@ -81,7 +81,7 @@ bool facts_has_old_proposal(const struct cluster_facts *facts);
 bool facts_is_settled(const struct cluster_facts *facts);
 /* Return true if a peer tries to be elected, or has recently tried. */
 bool facts_has_campaigned(const struct cluster_facts *facts, uint32_t id);
-/* Return how many leaders have lost their office recently, or within the last `wait_ns`. */
+/* Return how many leaders have stopped leading recently, or within the last `wait_ns`. */
 uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns);
 
 /* Return true if some messages get through this direction of a link. */

@@ -1,10 +1,23 @@
 /* check/stall/diagnosis.h - answers the question "why is there no progress?" for verdicts, failed
  * commands, `status` and the dashboard.
+ *
+ * "No leader within 3s" does not tell the user whether the plan or the program is at fault. The
+ * diagnosis adds the reason. It may be a fault, as in "peers 2 3 are cut off from peer 1", or a
+ * bug, as in "peer 1 leads, but does not commit entry 7, which a majority has stored".
+ *
+ * A list of the active faults would not be enough. A random plan has many faults at once, most of
+ * which Raft must tolerate, and a program with a bug can stall without any. So the diagnosis begins
+ * with what the caller has waited for, and tries a table of causes in order: first the faults that
+ * make progress impossible, then those that make it unlikely, and only then the steps that a peer
+ * has omitted. The first cause that applies makes the sentence, and later ones add details.
+ *
  * Owns   which findings matter for a question, and their order.
  * Leaves deciding that a cluster has stalled to the caller. A diagnosis never changes a verdict.
- * Always (DG1) a fault is named only if the question needs its peer, alone or for a quorum
+ * Always (DG1) a fault is named only if it affects a peer that the caller has waited for, or one
+ *              that is needed for a quorum
  *        (DG2) a peer is blamed for its behavior only if no fault explains that behavior
- *        (DG3) all findings come from one set of facts, in which one peer at most is the leader. */
+ *        (DG3) all findings come from the same view of the cluster, in which at most one peer
+ *              counts as the leader. */
 #ifndef CHECK_STALL_DIAGNOSIS_H
 #define CHECK_STALL_DIAGNOSIS_H
 

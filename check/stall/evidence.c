@@ -1,4 +1,5 @@
-/* check/stall/evidence.c - counts refused votes, and notes how leaders lose their office. */
+/* check/stall/evidence.c - counts the rejected vote requests, and records why each leader has
+ * stopped leading. */
 #include "check/stall/evidence.h"
 
 #include "base/events/state_member.h"

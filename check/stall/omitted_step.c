@@ -1,11 +1,19 @@
-/* check/stall/omitted_step.c - an election and a write are a sequence of steps. If no fault is in
- * the way, the cause of a stall is the first step that does not happen. The table is at the end.
+/* check/stall/omitted_step.c - finds the step of Raft that a peer has omitted.
  *
- * Each step is judged by the peers' reports, or else by their RPCs. If neither shows it, the step
- * is skipped. So a finding says only what was seen, and never that the earlier steps were right.
+ * If no fault explains a stall, the program has a bug. There are too many possible bugs to
+ * recognize each one, but they all interrupt the same sequence of steps: a candidate asks for
+ * votes, the others reply, it counts the votes, it sends heartbeats, and so on until a client gets
+ * its answer. So this file goes through these steps, and reports the first one that is overdue. For
+ * example, if a majority has stored entry 7 but the leader's commit index stays at 6, the omitted
+ * step is the commit. The table of steps is at the end.
  *
- * A refusal may be right. So a request is first compared with its sender's state, and then with its
- * receiver's. The finding is about the peer whose message does not fit. */
+ * Each step is judged by the peers' state reports, or else by their RPCs. If neither shows the
+ * step, it is skipped. So a finding says only what was seen, and never that the earlier steps were
+ * right.
+ *
+ * A peer that keeps rejecting a request may be right to do so. The request is therefore first
+ * compared with its sender's state, and then with its receiver's. The finding names the peer whose
+ * message contradicts that state. */
 #include "check/stall/causes.h"
 
 enum { APPENDS_MIN = 8 };                           /* fewer repetitions are normal */
@@ -19,7 +27,7 @@ struct pair {
     const struct evidence *past;
     uint32_t actor, id; /* they can be equal */
     const struct rpc_exchange *exchange;
-    const struct reign *reign; /* the actor's, if it has lost its office */
+    const struct reign *reign; /* the actor's, if it has stopped leading */
 
     /* A step is overdue if the previous one had happened by `due_ns`, `patience_ns` ago. */
     uint64_t patience_ns, due_ns;
@@ -415,7 +423,8 @@ static struct finding judge_rejection(const struct pair *pair)
     if (matches && !repeats(pair, &pair->exchange->requests, APPENDS_MIN)) return nothing;
     if (matches) return FINDING(REJECTS_MATCH, pair->id, .other = pair->actor, .request = append);
 
-    /* a leader need not go back behind what the follower has acknowledged */
+    /* If the follower has accepted an append in this term, the leader already knows where their
+     * logs match. It is then right not to lower nextIndex, so don't report that as the cause. */
     bool has_acknowledged = pair->exchange->accepted_term == append.term;
     if (has_acknowledged || !must_reject(follower, &pair->exchange->lowest)) return nothing;
     return FINDING(NO_BACKOFF, pair->actor, .other = pair->id,

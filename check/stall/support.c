@@ -73,7 +73,7 @@ struct finding append_obstacle(const struct diagnosis *diagnosis, uint32_t leade
     struct finding fault = facts_fault_within(facts, leader, id, diagnosis->question.wait);
     if (finding_blocks(fault.kind)) return fault;
 
-    /* Ringside's own peers send nothing while they write, which can cost the leader its office */
+    /* Ringside's own peers send nothing while they write, so a slow leader can be deposed */
     struct finding late = timing_obstacle(diagnosis, id, id);
     bool must_be_heard = id == leader || facts->settings.features.check_quorum;
     if (finding_blocks(late.kind) && must_be_heard &&

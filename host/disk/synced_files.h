@@ -1,13 +1,24 @@
 /* host/disk/synced_files.h - remembers what a node has synced, and restores it after a power
  * cut.
+ *
+ * Killing a process does not lose its unsynced writes, because they are already in the kernel's
+ * page cache. So a kill cannot show that a node has forgotten to call fsync. To simulate a power
+ * cut, this module saves the old bytes before each write, and puts them back unless the file has
+ * been synced since. For example, if a node syncs term 4 and then writes term 5 without a sync, it
+ * restarts in term 4.
+ *
+ * It would be simpler to restore a copy of the whole directory. But that would also erase writes
+ * that Ringside has failed to see, and blame a correct node for losing them.
+ *
  * Owns   a backup: the names at the last sync, and how to undo each file's unsynced changes.
  * Leaves noticing syncs to host/disk/file_calls.h.
  * Always (SY1) a sync saves the contents of one file and the names of all files, like a file system
  *              that commits one journal. POSIX promises less, so no correct program loses data
  *        (SY2) the backup consists of files, and stays valid if this process is killed. An
  *              interrupted sync may have saved a part of its changes, as on a real disk
- *        (SY3) only announced changes are undone. So a write that was not seen, or that takes
- *              effect late, may survive without a sync, but is never lost after one. */
+ *        (SY3) only changes that were announced with synced_files_will_change are undone. A write
+ *              that Ringside has not seen, or that takes effect late, may therefore survive without
+ *              a sync. It is never lost after a sync. */
 #ifndef HOST_DISK_SYNCED_FILES_H
 #define HOST_DISK_SYNCED_FILES_H
 

@@ -1,5 +1,13 @@
 /* host/node/virtual_nodes.h - runs the nodes of a cluster in virtual time
  * (docs/node-protocol.md, level 3). Each node is a process that waits for its next message.
+ *
+ * A seed must give the same run every time, and the simulator should skip the time in which nothing
+ * happens. Neither is possible if nodes run freely, because the kernel then decides which one is
+ * first, and silence does not show whether a node has finished. So the nodes take turns. Ringside
+ * sends a node one message, together with the virtual time. The node writes its own messages, and
+ * then `idle`, which says when its next timer is due. If that is in 150 ms and nothing else happens
+ * before, the simulator advances the clock by 150 ms at once.
+ *
  * Owns   the processes, which are reused for many runs if the program supports `reset`, the nodes'
  *        directories, and the rules of a turn: one message in, any number out, then `idle`.
  * Leaves time and transport to the caller (cluster/sim/machine.h), and the protocol to

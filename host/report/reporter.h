@@ -1,6 +1,15 @@
 /* host/report/reporter.h - turns a node's state reports into trace events and a status page, like
  * those that Ringside's own peers write. This lets the dashboard, recordings and the safety checker
  * treat a user's node like any other peer.
+ *
+ * The checkers need events, such as "peer 2 deletes entries 7 to 9". Asking users to emit dozens of
+ * kinds of events, each at the right place, would be too much work, and every mistake would be a
+ * false alarm. So a node reports only its state, and the reporter derives the events from the
+ * difference between two reports. For example, if a follower of term 4 next reports that it is a
+ * candidate in term 5, the reporter emits BECAME_CANDIDATE. The difficulty is that one report can
+ * cover several changes without giving their order. The invariants below choose an order that does
+ * not blame a correct node.
+ *
  * Owns   the last reported state, and finding contradictions between reports.
  * Leaves decoding to host/report/state_report.h, and checking events to check/safety/safety.h.
  * Always (RT1) events are emitted in the order a correct peer would write them: term and vote, log,
@@ -8,14 +17,16 @@
  *        (RT2) events contain only what the node has reported. BECAME_LEADER has no votes, and
  *              COMMITTED names no peers. The safety checker infers both from the other nodes'
  *              events
- *        (RT3) a report does not say whether a new configuration came before or after its election
- *              or commit, so CONFIGURING and CONFIGURED enclose those events
+ *        (RT3) if one report has both a new configuration and an election or a commit, their order
+ *              is unknown. So CONFIGURING precedes those events and CONFIGURED follows them, and
+ *              the checker accepts a quorum of either configuration
  *        (RT4) while a snapshot that has replaced the log is being stored, the disk has the old
  *              log. Neither the snapshot nor the entries after it count as stored
- *        (RT5) a leader's indexes for its followers count only when it sends a message or ends its
- *              turn, because it may report between two assignments
- *        (RT6) an index is compared with the previous one only if all reports since have had the
- *              same term, role and configuration, and a match index for that follower. */
+ *        (RT5) a leader's next and match indexes are checked only when it sends a message or ends
+ *              its turn, because an earlier report may show one updated without the other
+ *        (RT6) a follower's match index is compared with its previous value only if all reports in
+ *              between have had the same term, role and configuration, and have included that
+ *              index. Otherwise, the leader may rightly have reset it. */
 #ifndef HOST_REPORT_REPORTER_H
 #define HOST_REPORT_REPORTER_H
 

@@ -1,13 +1,21 @@
 /* node/client/client.h - a client of the cluster. It finds the leader and retries requests. Live
  * and simulated clients use the same code.
+ *
+ * If a write gets no answer, the client cannot know whether it has taken effect: the leader may
+ * have committed it, and died before it replied. Sending it again as a new command could apply it
+ * twice. So each command carries the client's ID and a sequence number, and a retry keeps both. If
+ * the next leader finds that command 7 of this client has been applied, it only repeats the answer.
+ * If the client has to give up, it reports the result as unknown, because a checker would conclude
+ * from "failed" that no read may ever see the write.
+ *
  * Owns   one session (client ID and sequence numbers), the outstanding operations, and when and
  *        where each one is retried.
  * Leaves transport to struct net, the clock to its caller (cluster/live/live_client.h,
  *        cluster/sim/workload.h), and the meaning of commands to node/kv.h.
  * Always (CL1) a command always has the same sequence number, so it is applied at most once [R §8]
  *        (CL2) an operation has the result FAIL only if it had no effect. If it times out and a
- *              peer may have received the command, the result is UNKNOWN. So it is after a
- *              rejection, if another copy of the command may still be executed
+ *              peer may have received the command, the result is UNKNOWN. The result is also
+ *              UNKNOWN after a rejection, if another copy of the command may still be executed
  *        (CL3) a command is not sent again to a peer that may still answer. So each write becomes
  *              only one entry in a leader's log, even if disks, messages or the clock are slow
  *        (CL4) an operation is sent to all other peers before it is sent to the same peer again. A
@@ -22,12 +30,12 @@
  *        (CL7) the caller provides the time, so the same calls send the same packets
  *        (CL8) if its session has expired, the client opens a new one. A command moves to the new
  *              session only if no copy of it can have been applied in the old one [T §6.3]
- *        (CL9) under load, every second read starts at each peer in turn, unless reads are known to
- *              go through the log. So followers and deposed leaders get their chance to answer
- *              with a stale value
- *        (CL10) if the caller knows the roles, a rejected operation goes to the same followers and
- *              candidates only once per election timeout. If any role or term changes, it is
- *              retried as early as without that knowledge. */
+ *        (CL9) under load, every second read is first sent to the next peer in rotation, and not to
+ *              the presumed leader. This exposes followers and deposed leaders that answer with a
+ *              stale value. It is not done if reads are known to go through the log
+ *        (CL10) if the caller knows the peers' roles, and all peers have rejected an operation
+ *               while none of them leads, the client waits for an election timeout before it asks
+ *               them again. It stops waiting as soon as a role or a term changes. */
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 

@@ -1,4 +1,17 @@
 /* node/storage/journal.h - the disk of a live peer: its term, vote and log in one file.
+ *
+ * A peer must store its term, its vote and its new entries before it replies, so each commit waits
+ * for this write. A database such as LMDB syncs twice for each transaction: first the data, and
+ * then the page that points to it. The journal instead appends records with the term, the vote and
+ * the entries, and syncs once. It never changes a record that is in use. To replace entries 7 to 9,
+ * the peer appends a record that begins at index 7. After a restart, it reads the records in order,
+ * and later ones override earlier ones.
+ *
+ * A crash can leave half a record, which its checksum reveals. It is tempting to discard everything
+ * from the first bad checksum on. But a flipped bit looks the same, and the peer would then
+ * silently forget entries that it has acknowledged. So the file also names its last complete
+ * transaction, and any damage up to there is an error.
+ *
  * Owns   creating, identifying and opening the file.
  * Leaves reading and writing it to struct disk (node/storage/disk.h), and its format to
  *        node/storage/journal_internal.h. */

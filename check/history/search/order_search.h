@@ -1,5 +1,16 @@
 /* check/history/search/order_search.h - the search for one order that explains the operations on
  * one key.
+ *
+ * Operations that overlap can take effect in any order, and the checker must find one that explains
+ * all answers. Trying every order is hopeless: 20 overlapping operations have 2 * 10^18 of them.
+ * But the future depends only on the key's value and on which operations have taken effect, not on
+ * the order that led there. So the search keeps one branch for each such combination.
+ *
+ * For example, suppose that `put 1` and `put 2` overlap. After both have returned, there are two
+ * branches, with the values 1 and 2. If a later get returns 1, only the first branch continues. If
+ * a get after that returns 2, none does, and the history is not linearizable. The number of
+ * branches can still grow exponentially, so rules Q1 to Q7 avoid those that cannot matter.
+ *
  * Owns   the rules by which one branch leads to the next, and the order in which they are tried.
  * Leaves the register's states to check/history/search/register.h, calls and returns to
  *        check/history/search/schedule.h, sets of branches to check/history/search/branches.h,

@@ -1,8 +1,17 @@
 // Package sched runs goroutines one at a time, in a reproducible order and on a clock that its caller
 // advances. The builder redirects the student's go statements, channels, locks and timers to it.
 //
-// The seed decides which goroutine runs, and where it is preempted. After Run returns, all goroutines are
-// blocked, so the caller may read their data without locks.
+// Many bugs of a Raft lab need a particular order of goroutines. For example, a candidate releases its lock to
+// send a vote request, another goroutine sees a newer term, and the candidate then counts the reply in the wrong
+// term. Go's own scheduler finds such an order rarely, and cannot repeat it. A patched runtime could, but it
+// would depend on Go's version.
+//
+// So each of the program's goroutines runs on a real one, which waits on a private channel until it is its turn.
+// Exactly one has the turn at any time. When it blocks, or is preempted at a lock or a channel, it chooses the
+// next one and wakes it. The seed makes these choices, so the same seed gives the same order. The price is that
+// a goroutine is never preempted between two plain statements.
+//
+// After Run returns, all goroutines are blocked, so the caller may read their data without locks.
 package sched
 
 import (
