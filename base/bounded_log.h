@@ -1,4 +1,5 @@
-/* base/bounded_log.h - a stream of lines that keeps only its beginning and its end. */
+/* base/bounded_log.h - a stream of lines with a limited size. If there are too many lines, it keeps
+ * the first and the last ones. */
 #ifndef BASE_BOUNDED_LOG_H
 #define BASE_BOUNDED_LOG_H
 

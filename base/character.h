@@ -1,10 +1,10 @@
 /* base/character.h - characters beyond ASCII, such as those in the values that users write.
  * Owns   which characters are safe to keep in a text, and how many columns a text takes.
  * Leaves quoting to base/text.h, and drawing to viz/paint/paint.h.
- * Always (UC1) texts that are stored or sent are UTF-8, whatever the locale. Only keys and screens
- *              depend on it
- *        (UC2) no byte is lost: one that the locale cannot decode becomes a raw byte, which screens
- *              show as \xHH, and which is encoded as itself. */
+ * Always (UC1) texts that are stored or sent are UTF-8, whatever the locale. The locale matters
+ *              only for reading the keyboard and for drawing the screen
+ *        (UC2) no byte is lost. If the locale cannot decode a byte, it is kept as a raw byte:
+ *              screens show it as \xHH, and encoding it gives the same byte again. */
 #ifndef BASE_CHARACTER_H
 #define BASE_CHARACTER_H
 

@@ -1,4 +1,5 @@
-/* base/last_error.h - hands the error that ends a peer's process to its supervisor.
+/* base/last_error.h - lets a peer's process leave its fatal error in shared memory, so that the
+ * supervisor can say why the process has ended.
  * Owns   one text for each process, in memory that the supervisor provides.
  * Leaves that memory, and reading it after the exit, to cluster/live/exit_reason.h. */
 #ifndef BASE_LAST_ERROR_H

@@ -1,5 +1,6 @@
-/* base/progress_line.h - the line at the bottom of a terminal that says what takes time. It is on
- * standard error, and has no state, so that any process can erase it. */
+/* base/progress_line.h - the line at the bottom of a terminal that shows what Ringside is working
+ * on. It is written to standard error. The module keeps no state, so any process can erase the
+ * line. */
 #ifndef BASE_PROGRESS_LINE_H
 #define BASE_PROGRESS_LINE_H
 

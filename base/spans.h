@@ -1,5 +1,6 @@
-/* base/spans.h - a line of text with optional details, which can be fitted to any width.
- * The writer says which parts belong to which detail, so no code has to edit a finished sentence.
+/* base/spans.h - a line of text with optional details, which can be fitted to any width. The writer
+ * marks the parts that may be omitted or shortened, such as a reason. So no code has to edit a
+ * finished sentence.
  * Owns   the choice of the details that fit.
  * Leaves clipping, wrapping and the meaning of styles to the code that draws the text. */
 #ifndef BASE_SPANS_H

@@ -1,5 +1,5 @@
-/* base/tap_output_internal.h - the two looks of test results. Only base/tap_*.c include this
- * file. */
+/* base/tap_output_internal.h - the interface of the two output formats, TAP and terminal. Only
+ * base/tap_*.c include this file. */
 #ifndef BASE_TAP_OUTPUT_INTERNAL_H
 #define BASE_TAP_OUTPUT_INTERNAL_H
 

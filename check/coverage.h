@@ -1,4 +1,5 @@
-/* check/coverage.h - what Ringside can know and check, given what a user's nodes report.
+/* check/coverage.h - which safety rules Ringside can check for a user's nodes. That depends on
+ * which parts of their state they report.
  * Owns   the members of a state report that each safety rule needs, and the list of unchecked
  *        rules that accompanies a verdict.
  * Leaves checking the rules to check/safety/safety.h and cluster/sim/checks/oracle.h. */

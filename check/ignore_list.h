@@ -1,7 +1,7 @@
 /* check/ignore_list.h - the rules and failures that the user has named with --ignore.
- * Owns   how often each has occurred, and the decision whether a run continues past it.
- * Always (IG1) a run continues past an ignored rule only if all logs still agree afterwards, so
- *              that the other rules keep their meaning
+ * Owns   how often each has occurred, and the decision whether a run continues after it.
+ * Always (IG1) after an ignored rule is broken, the run continues only if all logs still agree.
+ *              Otherwise, the other rules would only report the consequences
  *        (IG2) a run ends at a failure whose ID is ignored, so that the consequences of a known bug
  *              are never reported as new failures. */
 #ifndef CHECK_IGNORE_LIST_H

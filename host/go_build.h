@@ -3,7 +3,8 @@
  * Leaves finding, rewriting and compiling the code to host/go/build.
  * Always (CB1) building runs none of the user's code, downloads nothing, and does not write to
  *              the user's folder
- *        (CB2) a compiler in the sandbox writes nothing that is later run outside it. */
+ *        (CB2) if the compiler runs in the sandbox, nothing that it writes is later run outside the
+ *              sandbox. */
 #ifndef HOST_GO_BUILD_H
 #define HOST_GO_BUILD_H
 

@@ -1,5 +1,5 @@
 /* node/main_loop.h - the main loop of a live peer's process.
- * Owns deciding when the peer takes a turn, when it sleeps, and what it publishes.
+ * Owns   deciding when the peer takes a turn, when it sleeps, and what it publishes.
  * Leaves starting and stopping processes to cluster/live/cluster.c. */
 #ifndef NODE_MAIN_LOOP_H
 #define NODE_MAIN_LOOP_H

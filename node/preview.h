@@ -1,5 +1,5 @@
 /* node/preview.h - publishes the newest entries and keys of a peer as text, for the dashboard.
- * Owns deciding when the page (shm/preview_page.h) is written.
+ * Owns   deciding when the page (shm/preview_page.h) is written.
  * Leaves describing entries and keys to node/entry_text.h. The status page says which entries the
  *        log still contains.
  * Always (PV1) each preview has the index and the term of its entry, so it is never shown for a

@@ -4,8 +4,8 @@
  * Leaves the parts to their own modules (rings, doorbells, latches, pages, traces and the clock),
  *        and the meaning of link rules to base/events/link_rule.h.
  * Always (G1) each endpoint writes only to its own area. Doorbells are the exception: every process
- *             can ring them, so they are on separate pages. For servers, one process writes the
- *             peers' links to each other (host/server/packet_switch.h)
+ *             can ring them, so they are on separate pages. With --server, the packet switch
+ *             (host/server/packet_switch.h) writes the rings between the peers on their behalf
  *        (G2) the magic number, version and layout are checked before anything else is used
  *        (G3) the region has no name in a file system, so the memory is freed when the last process
  *             exits.

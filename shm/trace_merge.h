@@ -4,7 +4,7 @@
  * Always (TE1) events of one trace keep their order
  *        (TE2) the oldest event that is available comes first. If events have the same cluster
  *              time, the real time decides. So a message is sent, then received, and then has its
- *              effects, also while the cluster clock stands
+ *              effects, even while the cluster clock is stopped
  *        (TE3) events with impossible values are skipped: a faulty peer may write anything. */
 #ifndef SHM_TRACE_MERGE_H
 #define SHM_TRACE_MERGE_H

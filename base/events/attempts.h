@@ -1,8 +1,10 @@
-/* base/events/attempts.h - what a run or a range of runs has tried, and what has worked.
- * Owns   one count for each name, such as "writes", "cas", "kill" or "status()", and the one rule
- *        that says whether all attempts were in vain.
+/* base/events/attempts.h - counts what a run or a range of runs has tried, and how often it has
+ * worked. A run in which no write ever succeeds breaks no safety rule, but it must not pass,
+ * because it has tested nothing.
+ * Owns   one count for each name, such as "writes", "cas", "kill" or "status()", and the rule that
+ *        decides whether something has never worked.
  * Leaves counting to the code that sees the attempts, and the verdict to ctl/runner/summary.h.
- * Always (AT1) a sum does not depend on the order of its parts. */
+ * Always (AT1) merging the counts of several runs gives the same result in any order. */
 #ifndef BASE_EVENTS_ATTEMPTS_H
 #define BASE_EVENTS_ATTEMPTS_H
 

@@ -1,5 +1,6 @@
-/* base/events/last_words.h - what a user's program has said about its own failure. None of this
- * text is Ringside's, so code may search it. */
+/* base/events/last_words.h - what a user's program has printed about its own failure, such as a
+ * panic. Ringside never searches its own sentences, but it may search this text, which is not its
+ * own. */
 #ifndef BASE_EVENTS_LAST_WORDS_H
 #define BASE_EVENTS_LAST_WORDS_H
 

@@ -1,7 +1,7 @@
 /* base/events/state_member.h - the members of a node's state report (docs/node-protocol.md, level
- * 2). Each one is optional. What a node has never reported is unknown. The members from
- * SINGLE_CHANGES to CHECKS_APPLIES are declarations, which a node makes once, in `init_ok`.
- * Recordings store the members' numbers, so add new ones at the end. */
+ * 2). Each one is optional, and Ringside treats it as unknown until the node has reported it. The
+ * members from SINGLE_CHANGES to CHECKS_APPLIES are declarations, which a node makes once, in
+ * `init_ok`. Recordings store the members' numbers, so add new ones at the end. */
 #ifndef BASE_EVENTS_STATE_MEMBER_H
 #define BASE_EVENTS_STATE_MEMBER_H
 

@@ -1,5 +1,5 @@
-/* base/events/violation.h - why a run has failed, as a value. Checkers fill it in, and shared
- * memory and recordings carry it unchanged.
+/* base/events/violation.h - a struct that says why a run has failed: a reason, and the peers, terms
+ * and indexes involved. Checkers fill it in, and shared memory and recordings carry it unchanged.
  * Owns   the facts of a failure, and the sentence that states them.
  * Leaves the rules to base/events/failure.h, the reasons to base/events/violation_reason.h, their
  *        wording to base/events/violation_words.h, and finding violations to the checkers. */

@@ -1,6 +1,6 @@
-/* base/events/warning.h - what a verdict says besides pass or fail, for one run or for many.
- * Owns   the difference between a warning, on which the user can act and which --strict turns into
- *        a failure, and a note, which only limits the verdict.
+/* base/events/warning.h - the remarks that accompany a verdict, for one run or for many.
+ * Owns   two kinds of remarks. A warning names something that the user can repair, and --strict
+ *        turns it into a failure. A note only says what the verdict does not cover.
  * Leaves their wording to the code that adds them. */
 #ifndef BASE_EVENTS_WARNING_H
 #define BASE_EVENTS_WARNING_H

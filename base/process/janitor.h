@@ -1,5 +1,6 @@
 /* base/process/janitor.h - a small process that cleans up after others, even if they are killed.
- * Owns   the process, and the pipe whose end it waits for.
+ * Owns   the process, and a pipe to it. The janitor learns that the others have exited when the
+ *        kernel closes their ends of the pipe.
  * Leaves the cleaning to a function of its caller.
  * Always (JN1) the janitor cleans up only after every copy of `fd` is closed. It has its own
  *              session, and ignores all signals that a process can ignore. */

@@ -2,8 +2,9 @@
  * Owns   the definition of a quorum, for votes, commits, reads and everything that explains them.
  * Leaves choosing a peer's configuration to node/core. The checkers have their own definition of
  *        a quorum, so that a mistake here cannot hide itself.
- * A run has a fixed number of slots, each with a process, rings and a card. A configuration says
- * which of them count. Peers can disagree about it, so a caller must know whose it is using.
+ * A run has a fixed number of slots, one for each peer that can ever exist. A configuration says
+ * which of these peers are voters or learners. During a change, peers can have different
+ * configurations, so a caller must know which peer's configuration it is using.
  * Source: [T §4]. */
 #ifndef BASE_RAFT_CONFIGURATION_H
 #define BASE_RAFT_CONFIGURATION_H

@@ -1,4 +1,5 @@
-/* base/raft/node_traits.h - what a node's program offers and needs (docs/node-protocol.md). */
+/* base/raft/node_traits.h - what a user's node can do and what it needs. The node declares most of
+ * this in `init_ok` (docs/node-protocol.md). */
 #ifndef BASE_RAFT_NODE_TRAITS_H
 #define BASE_RAFT_NODE_TRAITS_H
 

@@ -1,6 +1,7 @@
-/* base/raft/preview_entry.h - a log entry in brief: its text, and what kind of command it has.
- * Owns   these facts, which violations, shared memory and recordings carry.
- * Leaves finding them to node/entry_text.h. */
+/* base/raft/preview_entry.h - a short description of a log entry: a text such as "put color red",
+ * and the kind of its command.
+ * Owns   the struct, which violations, shared memory and recordings carry.
+ * Leaves filling it in to node/entry_text.h. */
 #ifndef BASE_RAFT_PREVIEW_ENTRY_H
 #define BASE_RAFT_PREVIEW_ENTRY_H
 

@@ -1,5 +1,6 @@
-/* base/raft/time_scale.h - adapts times to a user's node that declares its longest election
- * timeout. A timeout of 0 means that there is no such declaration. */
+/* base/raft/time_scale.h - scales the times in plans and deadlines to a user's node. They are made
+ * for an election timeout of 300 ms, so a node that declares a longer one needs more time. A
+ * timeout of 0 means that the node has declared none. */
 #ifndef BASE_RAFT_TIME_SCALE_H
 #define BASE_RAFT_TIME_SCALE_H
 

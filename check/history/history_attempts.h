@@ -1,6 +1,7 @@
-/* check/history/history_attempts.h - which operations of a history were tried, and have worked.
+/* check/history/history_attempts.h - counts the operations of a history that were tried, and those
+ * that have succeeded.
  * Owns   what counts as a read and as a write, and the wording of their errors.
- * Leaves the rule to base/events/attempts.h. */
+ * Leaves judging these counts to base/events/attempts.h. */
 #ifndef CHECK_HISTORY_HISTORY_ATTEMPTS_H
 #define CHECK_HISTORY_HISTORY_ATTEMPTS_H
 

@@ -1,6 +1,6 @@
-/* check/history/history_tail.h - makes a history checkable after it has lost its beginning. The
- * checker assumes that keys are absent at first, so a read of a lost write would look like a
- * violation.
+/* check/history/history_tail.h - makes a history checkable after its oldest operations have been
+ * discarded. The checker assumes that all keys are absent at first, so a read that sees a discarded
+ * write would look like a violation.
  * Always (HT1) if the complete history was linearizable, so is the result. */
 #ifndef CHECK_HISTORY_HISTORY_TAIL_H
 #define CHECK_HISTORY_HISTORY_TAIL_H

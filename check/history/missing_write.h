@@ -1,6 +1,7 @@
 /* check/history/missing_write.h - finds an acknowledged write that has disappeared from a history.
- * Owns   what the answers show: one of them ignores the write, and no later one sees it again.
- * Leaves to fault/plan/fault_log.h whether the write was lost or the answers were only stale. */
+ * Owns   the search for a write that one answer contradicts, and that no later answer shows again.
+ * Leaves it to fault/plan/fault_log.h to decide whether the write was lost, or the answers were
+ *        only stale. */
 #ifndef CHECK_HISTORY_MISSING_WRITE_H
 #define CHECK_HISTORY_MISSING_WRITE_H
 

@@ -1,5 +1,6 @@
 /* check/stall/cluster_facts.h - the state and the faults of a cluster, as the input of a diagnosis.
- * Owns   what stands between two peers.
+ * Owns   the answers to simple questions about two peers: which fault hinders their messages, and
+ *        how long a reply takes.
  * Leaves filling in the facts to the simulator, the supervisor and replay/record/state.h. */
 #ifndef CHECK_STALL_CLUSTER_FACTS_H
 #define CHECK_STALL_CLUSTER_FACTS_H

@@ -1,5 +1,6 @@
 /* check/stall/exchanges.h - a summary of the RPCs on each link.
- * Owns   the latest messages, and how often they have repeated.
+ * Owns   the latest requests and replies between each pair of peers, and how many similar ones have
+ *        come in a row.
  * Leaves conclusions to check/stall/omitted_step.c. */
 #ifndef CHECK_STALL_EXCHANGES_H
 #define CHECK_STALL_EXCHANGES_H

@@ -1,4 +1,5 @@
-/* check/stall/progress.h - diagnoses a cluster although no command or step is waiting for it.
+/* check/stall/progress.h - says whether a cluster could serve a client right now, and if not, why.
+ * Other diagnoses begin with a command that has failed, but this one needs none.
  * Owns   the questions that `status`, the dashboard and web pages ask.
  * Leaves the answers to check/stall/diagnosis.h. */
 #ifndef CHECK_STALL_PROGRESS_H

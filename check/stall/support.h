@@ -1,5 +1,6 @@
 /* check/stall/support.h - which peers can answer a leader or vote for a candidate, and how fast.
- * Owns   the obstacles between peers, the quorums that remain, and how much a slow link matters.
+ * Owns   the search for what keeps one peer from answering another, whether the remaining peers are
+ *        a quorum, and whether a slow link or disk is bad enough to matter.
  * Leaves conclusions to check/stall/causes.h. */
 #ifndef CHECK_STALL_SUPPORT_H
 #define CHECK_STALL_SUPPORT_H

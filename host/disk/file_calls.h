@@ -4,7 +4,8 @@
  * Leaves the answer to each call to host/disk/node_disk.h.
  * Always (FO1) a call has no effect until it is answered
  *        (FO2) write() and writev() to descriptors 0 to 2 are not stopped, so messages cost nothing
- *              extra. Instead, a call that puts a file there is stopped, as a bypass.
+ *              extra. Instead, a call that would put a file on one of these descriptors is stopped.
+ *              It is reported as a bypass: a way to change the file that Ringside cannot watch.
  * This is not a sandbox: a hostile program can evade it. */
 #ifndef HOST_DISK_FILE_CALLS_H
 #define HOST_DISK_FILE_CALLS_H

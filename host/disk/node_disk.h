@@ -6,8 +6,10 @@
  * Always (ND1) a power cut loses data only if the node has declared that it syncs, and all its file
  *              operations were understood
  *        (ND2) faults depend only on the seed and on the order of the node's file operations
- *        (ND3) node_disk_gaps() names each kind of fault that was requested in vain
- *        (ND4) a slow sync blocks only its own thread, and saves nothing until it ends. */
+ *        (ND3) node_disk_gaps() names each kind of fault that was requested, but could not be
+ *              injected
+ *        (ND4) a slow sync blocks only the thread that has called it. The data becomes durable only
+ *              when the sync ends. */
 #ifndef HOST_DISK_NODE_DISK_H
 #define HOST_DISK_NODE_DISK_H
 

@@ -1,5 +1,6 @@
-/* host/node/deferred_work.h - the work that a node has begun, and finishes when Ringside says
- * so (docs/node-disks.md).
+/* host/node/deferred_work.h - background work of a user's node, such as a write or a snapshot,
+ * which a plan can slow down. The node announces that it has begun the work, and Ringside tells it
+ * when to finish (docs/node-disks.md).
  * Always (DW1) work of one kind finishes in the order in which it began
  *        (DW2) the current delay applies to all unfinished work, so `slow-disk 0` releases it. */
 #ifndef HOST_NODE_DEFERRED_WORK_H

@@ -1,6 +1,8 @@
-/* host/node/node_trial.h - one repetition of a failed run, in which the nodes name lines of
- * their source, and may be denied preemptions (docs/node-protocol.md).
- * Owns   the nodes' notes, and each node's share of the preemptions.
+/* host/node/node_trial.h - one repetition of a failed run, which helps to find the lines of a Go
+ * node that lead to the failure. The nodes send notes, such as the line that last changed the term.
+ * Ringside can also forbid preemptions of goroutines, to see whether the failure needs them
+ * (docs/node-protocol.md).
+ * Owns   the nodes' notes, and the number of preemptions that each node is allowed.
  * Leaves the choice of trials, and conclusions, to cluster/sim/investigate/blame.h. */
 #ifndef HOST_NODE_NODE_TRIAL_H
 #define HOST_NODE_NODE_TRIAL_H

@@ -4,7 +4,8 @@
  *        that it writes, and why it has ended.
  * Leaves waiting and time to a host: host/node/bridge.h or host/node/virtual_nodes.h.
  * Always (NS1) each line either takes effect, or is passed to on_problem
- *        (NS2) a node whose disk has just failed or was damaged on purpose may end in any way
+ *        (NS2) if Ringside has just failed or damaged its disk on purpose, a node may exit or crash
+ *              without failing the run
  *        (NS3) after a kill point, no further line or file operation takes effect. */
 #ifndef HOST_NODE_SESSION_H
 #define HOST_NODE_SESSION_H

@@ -1,7 +1,7 @@
 /* host/process/debugger.h - attaches a debugger to a program that waits for Ringside (--debug).
  * Owns   the debugger's process, which gets the terminal.
  * Leaves lifting time limits to the callers.
- * Always (DU1) while the debugger runs, Ctrl-C is only for it. */
+ * Always (DU1) while the debugger runs, Ctrl-C interrupts only the debugger, and not Ringside. */
 #ifndef HOST_PROCESS_DEBUGGER_H
 #define HOST_PROCESS_DEBUGGER_H
 

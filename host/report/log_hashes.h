@@ -1,9 +1,10 @@
-/* host/report/log_hashes.h - the hashes of logs, by last entry, shared by all nodes of a cluster.
- * A node that starts from a snapshot cannot compute the hash of the entries that it has skipped. By
- * Log Matching [R §5.3], it is the hash of any other log with the same last entry.
+/* host/report/log_hashes.h - a table of the hashes of logs, which all nodes of a cluster share. Its
+ * key is the index and the term of a log's last entry. A node that starts from a snapshot cannot
+ * compute the hash of the entries that it has skipped. But by Log Matching [R §5.3], that hash is
+ * the same as for any other log with the same last entry.
  * Owns   a table of recent hashes, which forked processes share without locks.
- * Always (HX1) all hashes count from the same entry, the origin: the one before the first entry
- *              that any node has reported
+ * Always (HX1) all hashes cover the entries after the same index, the origin. It precedes the first
+ *              entry that any node has reported
  *        (HX2) a hash may be forgotten, but a lookup never returns that of another entry. */
 #ifndef HOST_REPORT_LOG_HASHES_H
 #define HOST_REPORT_LOG_HASHES_H

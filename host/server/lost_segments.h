@@ -1,7 +1,8 @@
 /* host/server/lost_segments.h - remembers the last TCP segments that a link has not delivered.
  * TCP doubles its timeout after each loss, up to two minutes. If these segments are sent again when
  * the link heals, each connection continues at once. To TCP, they look like delayed packets.
- * Always (LZ1) a connection has at most two segments here: a bare acknowledgment and another one
+ * Always (LZ1) at most two segments are kept for each connection: one that is only an
+ *              acknowledgment, and one of any other kind
  *        (LZ2) other protocols are ignored, because they would not discard a duplicate. */
 #ifndef HOST_SERVER_LOST_SEGMENTS_H
 #define HOST_SERVER_LOST_SEGMENTS_H

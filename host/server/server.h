@@ -1,6 +1,8 @@
 /* host/server/server.h - runs a peer that is an unmodified server (`--server`, docs/servers.md).
- * The user's command is a node that starts the server, and translates the requests of clients.
- * Owns   that node's surroundings: the names of the hosts, and the Python module.
+ * The user supplies a small node, which starts the server and translates Ringside's operations into
+ * the server's own protocol.
+ * Owns   what that node needs in order to run: the host names of the peers, and Ringside's Python
+ *        module.
  * Leaves the node to host/node/bridge.h, and its packets to host/server/packet_switch.h. */
 #ifndef HOST_SERVER_SERVER_H
 #define HOST_SERVER_SERVER_H

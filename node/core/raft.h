@@ -12,13 +12,15 @@
  *        (I6) a leader considers itself the leader; a (pre-)candidate knows no leader
  *        (I7) current_term and commit_index never decrease, and a vote changes only with the term.
  * To stay available:
- *        (I8) unless it is forced, a change takes a vote away only after a quorum of the new voters
- *             has answered requests that were sent after it began. The new voters decide as soon as
- *             the entry is appended [T §4.1], so without them, nothing could undo it
- *        (I9) a follower that cannot store counts as silent, because it cannot help to commit
- *             [T §6.2]
- *        (I10) a leader sends to a removed peer until that peer confirms its removal or is silent
- *             [T §4.2.3].
+ *        (I8) unless a change is forced, the leader removes or demotes a voter only after a quorum
+ *             of the new voters has answered requests that were sent after the change began. A
+ *             configuration takes effect as soon as its entry is appended [T §4.1]. If the new
+ *             voters were unreachable, the cluster could not even commit an entry that undoes the
+ *             change
+ *        (I9) a follower that replies but cannot write to its disk is treated as if it did not
+ *             reply, because it cannot help to commit [T §6.2]
+ *        (I10) a leader keeps sending to a removed peer until that peer confirms its removal or
+ *              stops replying [T §4.2.3].
  * For snapshots:
  *        (I11) the stored chunks are consecutive, and come from one snapshot of one leader. Two
  *             peers' snapshots of the same entries need not have the same bytes [T §5.1].

@@ -1,5 +1,6 @@
-/* node/storage/database_layout.h - checks the structure of an LMDB file. Readers ignore much of it,
- * such as a page's free space and the list of free pages, but the next writer trusts all of it.
+/* node/storage/database_layout.h - checks the structure of an LMDB file. Reading all records is not
+ * enough to find damage, because readers ignore a page's free space and the list of free pages. The
+ * next writer trusts both.
  * Owns   the description of LMDB's file format (data version 1), which lmdb.h does not export.
  * Leaves keys and values to database_survey() in node/storage/database.h. */
 #ifndef NODE_STORAGE_DATABASE_LAYOUT_H

@@ -1,7 +1,8 @@
 /* node/storage/page_sums.h - a checksum in memory for each page of a file that never changes. With
  * them, any part of the file can be verified at the moment of its use. They take 0.4% of its size.
- * Always (PG1) the checksums of the pages and of the whole come from the same bytes. If the latter
- *              is right, so are the former. */
+ * Always (PG1) the checksums of the pages and the checksum of the whole file are computed in one
+ *              pass over the same bytes. So if the file's checksum is right, those of the pages can
+ *              be trusted. */
 #ifndef NODE_STORAGE_PAGE_SUMS_H
 #define NODE_STORAGE_PAGE_SUMS_H
 

@@ -8,8 +8,8 @@
  *        (SF3) every page is verified again before it goes to another file or peer
  *        (SF4) a new file gets its footer only if its structure is valid, and it contains exactly
  *              the records that it should
- *        (SF5) a user's value is never taken for the footer. Only a complete file ends in the
- *              middle of a page, and users do not know the cluster's number.
+ *        (SF5) a client cannot forge a footer inside a value. Only a complete file ends in the
+ *              middle of a page, and clients do not know the cluster's number.
  *
  * A file never changes, so a snapshot is sent as the bytes of its file. */
 #ifndef NODE_STORAGE_SNAPSHOT_FILE_H

@@ -1,5 +1,6 @@
-/* check/history/search/schedule.h - sorts the moves on one key by time, and tracks which of them
- * are open at each return.
+/* check/history/search/schedule.h - sorts the moves on one key by time. A move is an operation as
+ * check/history/search/register.h encodes it. The schedule tracks which moves are open (called, but
+ * not yet returned) at each return.
  * Owns   the moves, their kinds and slots, and the set of open moves at the current return.
  * Leaves the choice and the order of the moves that take effect to
  *        check/history/search/order_search.h.
