@@ -61,7 +61,7 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     }
 
     int x = text_column(lanes);
-    if (model->chain.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_CHAIN, "causal chain");
+    if (model->chain.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_CHAIN, "chain");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
