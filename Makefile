@@ -1,7 +1,9 @@
 # Build, test and install Ringside. Each build variant has its own folder: make VARIANT=asan.
 #   make run   installs missing packages, builds Ringside and opens the dashboard with five peers, or runs them headless
-#   make test  installs missing packages, builds Ringside and runs the tests
-#   make test-long  runs the searches and long runs that `make test` leaves out
+#   make test  installs missing packages, builds Ringside and runs the short tests
+#   make test-all  does the same for the short and the medium tests
+#   make test-long  runs the searches, and the tests with browsers and other people's programs
+#   make coverage  shows how many lines of the product `make test` and `make test-all` execute; needs gcovr
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
 #   make explore  tries every order of events on the Raft core; ARGS="--peers 2" sets the bounds
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
@@ -27,15 +29,17 @@ FLAGS.release := -O2 -g1
 FLAGS.debug   := -O0 -g3
 FLAGS.asan    := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 FLAGS.tsan    := -O1 -g1 -fsanitize=thread
+FLAGS.coverage := -O1 -g1 --coverage
 ifeq ($(FLAGS.$(VARIANT)),)
-$(error VARIANT is '$(VARIANT)'; it can be release, debug, asan or tsan)
+$(error VARIANT is '$(VARIANT)'; it can be release, debug, asan, tsan or coverage)
 endif
 
-# The libraries by their names for pkg-config, and the Debian packages that `make run` and `make test` install.
+# The libraries by their names for pkg-config, and the Debian packages that the program and its tests need.
 LIBRARIES     := lmdb ncursesw jansson libseccomp libmnl libxxhash zlib
 PACKAGES      := gcc libc6-dev pkgconf liblmdb-dev libncurses-dev libjansson-dev libseccomp-dev libxxhash-dev \
                  libmnl-dev zlib1g-dev uthash-dev
-TEST_PACKAGES := libcmocka-dev parallel python3 bubblewrap g++
+SHORT_TEST_PACKAGES  := libcmocka-dev python3
+MEDIUM_TEST_PACKAGES := bubblewrap g++
 
 # Only recipes expand these variables, so pkg-config runs after the packages are installed. Fused floating-point
 # operations would give a seed different results on different CPUs.
@@ -57,6 +61,12 @@ TEST_SOURCES    := $(sort $(shell find tests -name '*_test.c'))
 BENCH_SOURCES   := $(filter-out %_test.c,$(wildcard tests/bench/*.c))
 EXPLORE_SOURCES := $(filter-out %/main.c %_test.c,$(wildcard tests/explore/*.c))
 
+# Most child processes end with _exit, which would lose their line counts.
+ifeq ($(VARIANT),coverage)
+COVERAGE_EXIT := $(OUT)/tests/tools/coverage_exit.o
+LINK += -Wl,--wrap=_exit
+endif
+
 # The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz/fuzz_test.c runs a short version.
 FUZZ      ?= plan history control wire ring trace reports region
 FUZZ_TIME ?= 60
@@ -66,24 +76,27 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test test-long test-threads test-arm64 test-slurm museum mutants campaign kills rewrite pictures \
-        bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb clean
+.PHONY: all run test test-all test-long test-threads test-arm64 test-slurm coverage museum mutants campaign kills \
+        rewrite pictures bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb clean
 all: deps $(PROGRAM)
 
 run: all
 	@scripts/run.sh $(PROGRAM)
 
 # Run the tests of VARIANT, JOBS programs at a time. TESTS="kv check/" runs only kv_test.c and the folder
-# tests/check, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
-# ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the time, so several run on each
-# CPU. They use the system's Python, because wrappers such as pyenv start slowly.
+# tests/check, whatever their size is, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the
+# machine had booted SECONDS ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the
+# time, so several run on each CPU. They use the system's Python, because wrappers such as pyenv start slowly.
 JOBS ?= $(shell expr 3 '*' $(CPUS))
 RUN_TESTS = PATH="/usr/bin:$$PATH" scripts/run_tests.py --suite $@ --build $(OUT) $(SKIP:%=--skip %) $(TESTS)
 
-test test-long: all
-test test-long test-threads:
+test test-all test-long: all
+test test-all test-long test-threads:
 	+@programs=$$($(RUN_TESTS) --list) && $(MAKE) -s $$programs
 	@$(RUN_TESTS) --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
+
+coverage:
+	+@scripts/coverage.sh $(BUILD)/coverage $(FOLDERS)
 
 test-arm64 test-slurm: test-%: all
 	+@scripts/$*.sh $(PROGRAM)
@@ -131,12 +144,16 @@ fuzz: $(FUZZ_OUT)/ringside-fuzz
 	@scripts/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
 
 packages:
-	@echo $(PACKAGES) $(TEST_PACKAGES)
+	@echo $(PACKAGES.test-all)
 
-# Only `make run` and `make test` install packages.
+# Only these three goals install packages. With TESTS, `make test` also runs medium tests.
+PACKAGES.run      := $(PACKAGES)
+PACKAGES.test     := $(PACKAGES) $(SHORT_TEST_PACKAGES) $(if $(TESTS),$(MEDIUM_TEST_PACKAGES))
+PACKAGES.test-all := $(PACKAGES) $(SHORT_TEST_PACKAGES) $(MEDIUM_TEST_PACKAGES)
+NEEDED_PACKAGES   := $(sort $(foreach goal,$(MAKECMDGOALS),$(PACKAGES.$(goal))))
 deps:
-ifneq ($(filter run test,$(MAKECMDGOALS)),)
-	@scripts/install_packages.sh $(PACKAGES) $(if $(filter test,$(MAKECMDGOALS)),$(TEST_PACKAGES))
+ifneq ($(NEEDED_PACKAGES),)
+	@scripts/install_packages.sh $(NEEDED_PACKAGES)
 endif
 	@{ $(PKG_CONFIG) --exists $(LIBRARIES) && $(CC) $(CPPFLAGS) $(CFLAGS) -include uthash.h -E - </dev/null; } \
 	    >/dev/null 2>&1 || { echo "ringside needs $(CC), pkg-config and the libraries $(LIBRARIES) uthash;" \
@@ -155,7 +172,7 @@ $(EXPLORE): $(OUT)/tests/explore/main.o $(OUT)/explore.a $(OUT)/ringside.a
 $(OUT)/tests/explore_test $(OUT)/tests/scripts_test: | $(EXPLORE)
 
 # The linker takes only the objects that a test uses from these libraries.
-$(OUT)/ringside.a: $(OBJECTS)
+$(OUT)/ringside.a: $(OBJECTS) $(COVERAGE_EXIT)
 $(OUT)/harness.a: $(HARNESS)
 $(OUT)/explore.a: $(EXPLORE_SOURCES:%.c=$(OUT)/%.o)
 %.a:
@@ -202,7 +219,7 @@ $(OUT)/tests/fuzz_test: $(OUT)/tests/fuzz/fuzz_test.o $(ENVIRONMENT) $(FUZZ_TARG
 
 # This is the only test that starts threads. It needs few objects, so `make test-threads VARIANT=tsan` builds quickly.
 $(OUT)/tests/shm_stress_test: $(OUT)/tests/shm/shm_stress_test.o $(ENVIRONMENT) \
-                              $(filter $(OUT)/base/% $(OUT)/shm/%,$(OBJECTS))
+                              $(filter $(OUT)/base/% $(OUT)/shm/%,$(OBJECTS)) $(COVERAGE_EXIT)
 	@$(LINK) $^ -o $@ $(TEST_LIBS)
 
 fuzz-cc:

@@ -3,7 +3,7 @@
 
 Run it in a scratch clone, because it changes the two tables in place:
 
-    scripts/reword.py && make rewrite && make test
+    scripts/reword.py && make rewrite && make test-all
 """
 import pathlib
 import re

@@ -3,10 +3,13 @@
 
 Prints one line for each program, and the end of its output if it fails. The last line counts tests,
 not programs. Exits with 1 if a test failed, or if there were no tests. Run by `make test`.
+
+Each program's source declares the sizes of its tests (tests/harness/sizes.h). Shell scripts are always long.
 """
 import argparse
 import concurrent.futures
 import dataclasses
+import functools
 import os
 import re
 import select
@@ -20,17 +23,26 @@ PLAN = re.compile(r"1\.\.(\d+)")
 # cmocka 1.1.5 reports a skipped test as "not ok", and 1.1.7 as "ok".
 RESULT = re.compile(r"(ok|not ok) (\d+) (-|# SKIP) (.*)")
 NEEDS = re.compile(r"# needs (package|feature): (.*)")  # written by tests/harness/skip.h
+LEFT_OUT = re.compile(r"# medium tests left out: (\d+)")  # written by tests/harness/group.c
 TAIL_LINES = 60
 
 SOURCES = "tests/host/*.sh", "tests/shm/*.sh", "tests/**/*_test.c"
-# These spend all their time in Chromium or in hundreds of seeds, so `make test` runs them only by name.
-ONLY_LONG = "web_slides web_picture chrome_trace scenario".split()
-# These start first, so that no CPU is idle while the last programs sleep.
+DECLARATION = re.compile(r"(?:TESTS|ROWS)_IN\(([A-Z_ |]+),\s*([^;]*)\);")
+SHORT, MEDIUM, LONG = "SHORT_RUN", "MEDIUM_RUN", "LONG_RUN"
+SIZES_OF_SUITE = {"test": {SHORT}, "test-all": {SHORT, MEDIUM}, "test-long": {LONG}, "test-threads": {SHORT, MEDIUM}}
+# These start first, so that no CPU is idle while the last programs sleep. The list has no effect on which tests run.
 LONGEST = """transcripts endings course server_plans course_grade libraries mutants virtual_nodes lab2c lab2d lab2b server
     server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live
     run_seeds stall_sentence""".split()
 
 running = set()  # the programs to kill if this script is interrupted
+
+
+@dataclasses.dataclass
+class Program:
+    """A test program, and the sizes of the tests that it is to run."""
+    path: str
+    sizes: set
 
 
 def name_of(source):
@@ -42,42 +54,75 @@ def matches(source, word):
     return Path(f"tests/{word}") in source.parents if word.endswith("/") else name_of(source) == word
 
 
-def is_in_suite(source, suite, words):
+@functools.cache
+def declared_sizes(source):
+    """Return the sizes in which a program has tests. This reads the source, because the program is not built yet."""
     if source.suffix == ".sh":
-        return suite == "test-long"
-    if suite == "test-threads":
-        return b"pthread_create" in source.read_bytes()
-    if name_of(source) in ONLY_LONG:
-        return suite == "test-long" or name_of(source) in words
-    return suite == "test" or b"tests/harness/long.h" in source.read_bytes()
+        return {LONG}
+    text = source.read_text(errors="replace")
+    if "tests/harness/sizes.h" not in text:
+        return {SHORT}
+
+    sizes = set()
+    for names, patterns in DECLARATION.findall(text):
+        sizes.update(name.strip() for name in names.split("|"))
+        if patterns == '"*"':
+            return sizes
+    return sizes | {SHORT, LONG}  # the default for tests that match no pattern
 
 
-def select_programs(options):
-    """Return the paths of the chosen programs of a suite, in the order in which they should start."""
+def sizes_to_run(source, options):
+    """Return the sizes that a program runs in this suite. A user who names tests wants them whatever their size is."""
+    if options.suite == "test" and options.programs:
+        is_only_long = declared_sizes(source) == {LONG}
+        return {LONG} if is_only_long and name_of(source) in options.programs else {SHORT, MEDIUM}
+    if options.suite == "test-threads" and b"pthread_create" not in source.read_bytes():
+        return set()
+    return SIZES_OF_SUITE[options.suite]
+
+
+def find_sources(options):
+    """Return the sources that the command line asks for, in the order in which their programs should start."""
     sources = [path for pattern in SOURCES for path in sorted(Path().glob(pattern))]
-    for word in options.programs + options.skip:
+    for word in options.programs + options.skip + LONGEST:
         if not any(matches(source, word) for source in sources):
             sys.exit(f"no test program or folder is named '{word}'")
 
     def is_chosen(source):
         is_wanted = any(matches(source, word) for word in options.programs or ["/"])
-        is_skipped = any(matches(source, word) for word in options.skip)
-        return is_wanted and not is_skipped and is_in_suite(source, options.suite, options.programs)
+        return is_wanted and not any(matches(source, word) for word in options.skip)
 
     ranks = {name: rank for rank, name in enumerate(LONGEST)}
-    chosen = sorted(filter(is_chosen, sources), key=lambda source: ranks.get(name_of(source), len(ranks)))
-    return [str(source) if source.suffix == ".sh" else f"{options.build}/tests/{source.stem}" for source in chosen]
+    return sorted(filter(is_chosen, sources), key=lambda source: ranks.get(name_of(source), len(ranks)))
 
 
-def prepare_suite(options):
-    """Set the variables of tests/harness/. Return the seconds after which a test counts as hung."""
-    if options.suite == "test-long":
-        os.environ.update(LONG="1", PATIENCE="600")
-        return 900
-    if options.suite == "test-threads" or options.build.endswith(("asan", "tsan")):
-        os.environ.update(PATIENCE="400")
-        return 600
-    return 115
+def select_programs(options):
+    """Return the programs to run, and the number of programs that are left to `make test-all`."""
+    if not options.suite:
+        return [Program(path, {SHORT, MEDIUM}) for path in options.programs], 0
+
+    programs, left_out = [], 0
+    for source in find_sources(options):
+        sizes = sizes_to_run(source, options)
+        if sizes & declared_sizes(source):
+            path = str(source) if source.suffix == ".sh" else f"{options.build}/tests/{source.stem}"
+            programs.append(Program(path, sizes))
+        elif MEDIUM in declared_sizes(source):
+            left_out += 1
+    return programs, left_out
+
+
+def settings_for(program, options):
+    """Return the variables for tests/harness/, and the seconds after which a test counts as hung."""
+    variables = {"CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs)}
+    if program.sizes == {LONG}:
+        return {**variables, "LONG": "1", "PATIENCE": "600"}, 900
+
+    if program.sizes == {SHORT}:
+        variables["SHORT"] = "1"
+    if options.suite == "test-threads" or options.build.endswith(("asan", "tsan", "coverage")):
+        return {**variables, "PATIENCE": "400"}, 600
+    return variables, 115
 
 
 @dataclasses.dataclass
@@ -86,6 +131,7 @@ class Run:
     name: str
     passed: int = 0
     skipped: int = 0
+    left_out: int = 0  # the number of medium tests that it did not run
     failures: list = dataclasses.field(default_factory=list)
     needs: set = dataclasses.field(default_factory=set)  # pairs of "package" or "feature", and a name
     output: list = dataclasses.field(default_factory=list)
@@ -103,6 +149,8 @@ class Run:
             self.add_result(result)
         elif needs := NEEDS.fullmatch(line):
             self.needs.add(needs.groups())
+        elif left_out := LEFT_OUT.fullmatch(line):
+            self.left_out += int(left_out[1])
         else:
             self.output.append(line)
 
@@ -136,14 +184,14 @@ def read_output(process, run, timeout):
     return False
 
 
-def run_program(path, prefix, options):
-    timeout = options.timeout
-    run = Run(os.path.basename(path))
+def run_program(program, prefix, options):
+    variables, usual_timeout = settings_for(program, options)
+    timeout = options.timeout or usual_timeout
+    run = Run(os.path.basename(program.path))
     began = time.monotonic()
-    command = ["setpriv", "--pdeathsig", "KILL", *prefix(), *options.emulator, path]
+    command = ["setpriv", "--pdeathsig", "KILL", *prefix(), *options.emulator, program.path]
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                               stderr=subprocess.STDOUT, start_new_session=True,
-                               env={**os.environ, "CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs)})
+                               stderr=subprocess.STDOUT, start_new_session=True, env={**os.environ, **variables})
     running.add(process)
 
     if not read_output(process, run, timeout):
@@ -188,6 +236,14 @@ def print_run(run, progress, slow):
         print(f"---- the last lines of {run.name}", *run.output[-TAIL_LINES:], "----", sep="\n")
 
 
+def print_left_out(runs, programs_left_out):
+    """Say what `make test` has left out. A program that is not built cannot count its tests."""
+    tests_left_out = sum(run.left_out for run in runs)
+    if tests_left_out or programs_left_out:
+        print(f"left to `make test-all`: {tests_left_out} more tests of these programs, "
+              f"and {programs_left_out} other programs")
+
+
 def print_summary(runs):
     """Print the failed tests, what the skipped ones need, and the totals. Return the exit code."""
     failures = [f"failed: {run.name}: {failure}" for run in runs for failure in run.failures]
@@ -218,22 +274,19 @@ def main():
     parser.add_argument("--uptime", type=int, help="pretend that the machine booted this many seconds ago")
     parser.add_argument("--slow", type=float, default="inf", help="list tests that take this many seconds")
     parser.add_argument("--emulator", nargs=1, default=[], help="run each program with this one")
-    parser.add_argument("--suite", choices=["test", "test-long", "test-threads"], help="the goal of make")
+    parser.add_argument("--suite", choices=SIZES_OF_SUITE, help="the goal of make")
     parser.add_argument("--build", default="build/release", help="the folder in which the suite is built")
     parser.add_argument("--skip", action="append", default=[], help="leave this name or folder out of the suite")
     parser.add_argument("--list", action="store_true", help="only print the paths of the programs")
     parser.add_argument("programs", nargs="*", help="paths; with --suite, names such as kv and folders such as check/")
     options = parser.parse_args()
 
-    programs = select_programs(options) if options.suite else options.programs
+    programs, programs_left_out = select_programs(options)
     if not programs:
         sys.exit("no test program is selected")
     if options.list:
-        print(*programs)
+        print(*(program.path for program in programs))
         return 0
-
-    usual_timeout = prepare_suite(options)
-    options.timeout = options.timeout or usual_timeout
 
     sys.stdout.reconfigure(line_buffering=True, errors="replace")
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
@@ -242,10 +295,12 @@ def main():
 
     runs = []
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        futures = [pool.submit(run_program, path, prefix, options) for path in programs]
+        futures = [pool.submit(run_program, program, prefix, options) for program in programs]
         for future in concurrent.futures.as_completed(futures):
             runs.append(future.result())
             print_run(runs[-1], f"[{len(runs):3}/{len(futures)}]", options.slow)
+    if options.suite == "test":
+        print_left_out(runs, programs_left_out)
     return print_summary(runs)
 
 

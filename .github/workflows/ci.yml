@@ -7,6 +7,11 @@ permissions:
   contents: read
 jobs:
   ci:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, test, sanitize]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
@@ -15,4 +20,4 @@ jobs:
       options: --privileged --init --shm-size 2g
     steps:
       - uses: actions/checkout@v4
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}

@@ -1,8 +1,8 @@
 /* tests/bench/bench_test.c - ringside-bench starts the programs that its benchmarks need. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <limits.h>

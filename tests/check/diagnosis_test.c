@@ -2,8 +2,8 @@
 #include "base/exit_code.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 
 #include <string.h>
 
@@ -570,9 +570,9 @@ int main(void)
         isolated_candidate_deposes_no_leader, sandbox_setup, sandbox_teardown_failed));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(without_timers_commands_depose_leaders));
 
-    TESTS_IN(LONG_RUN, "a leader that only serves reads *", "a harmless delay does not hide rare *",
-             "short timeouts do not hide *");
-    TESTS_IN(BOTH_RUNS, "isolated_candidate_*");
+    TESTS_IN(MEDIUM_RUN, "a leader that only serves reads *",
+             "a harmless delay does not hide rare *", "short timeouts do not hide *");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "isolated_candidate_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("diagnosis");
 }

@@ -3,8 +3,8 @@
  * these, and no harmless one. All its findings must agree with the simulator's state.
  * With the arguments FIRST_SEED STALLS STALLS_OF_NODES, it also prints each wrong diagnosis. */
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/stall_plan.h"
 
 #include "cluster/sim/world.h"

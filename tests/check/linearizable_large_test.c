@@ -3,7 +3,7 @@
 #include "base/rng.h"
 #include "tests/harness/group.h"
 #include "tests/harness/history_gen.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <stdlib.h>
 

@@ -6,8 +6,8 @@
 #include "base/text.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <ctype.h>
 #include <glob.h>

@@ -4,8 +4,8 @@
 #include "base/rng.h"
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -18,8 +18,8 @@
 #include "tests/explore/explore_describe.h"
 #include "tests/explore/explore_plan.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/wording.h"
 
 #include <limits.h>

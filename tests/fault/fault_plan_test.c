@@ -9,7 +9,7 @@
 #include "tests/fault/fault_equal.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #define PLANS_MIN 12 /* the test must find at least this many plans in plans/ */
 

@@ -4,9 +4,9 @@
 #include "base/exit_code.h"
 #include "cluster/sim/investigate/shrink.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -332,7 +332,7 @@ int main(void)
     GROUP_ROWS(refusals, name, state_is_refused);
     GROUP_TESTS(tests);
 
-    TESTS_IN(BOTH_RUNS, "reached_states_*", "invented_states_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "reached_states_*", "invented_states_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("given_state");
 }

@@ -5,7 +5,7 @@
 #include "fault/node_restrictions.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <regex.h>
 #include <string.h>
@@ -285,7 +285,7 @@ int main(void)
         if (applies) group_add(bug->name, bug_is_found, (void *)(uintptr_t)bug);
     }
 
-    TESTS_IN(BOTH_RUNS, "correct_raft_passes_with_any_features");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "correct_raft_passes_with_any_features");
     TESTS_IN(SHORT_RUN, "old-leader-heard");
     ROWS_IN(SHORT_RUN, tests, name);
     ROWS_IN(SHORT_RUN, draws, name);

@@ -5,7 +5,7 @@
 #include "fault/random/random_plan.h"
 #include "fault/random/situation.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <limits.h>

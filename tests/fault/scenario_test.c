@@ -5,6 +5,7 @@
 #include "fault/random/random_plan.h"
 #include "fault/random/situation_watch.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <limits.h>
@@ -189,5 +190,7 @@ int main(void)
         cmocka_unit_test(scenarios_work_with_etcd),
     };
     GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "*");
     return group_run("scenario");
 }

@@ -4,7 +4,7 @@
 #include "fault/random/random_plan.h"
 #include "fault/random/situation_watch.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <string.h>
 
@@ -326,7 +326,7 @@ int main(void)
     };
     GROUP_TESTS(tests);
 
-    TESTS_IN(BOTH_RUNS, "events_agree_with_the_disks");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "events_agree_with_the_disks");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("situation");
 }

@@ -3,7 +3,7 @@
 #include "base/rng.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <dirent.h>
 #include <stdio.h>

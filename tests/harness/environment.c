@@ -19,8 +19,9 @@ enum { OPEN_FILES = 1024 };
 /* The environment variables that are preserved. A name that ends with '_' stands for all variables
  * with that prefix. */
 static const char *const kept_variables[] = {
-    "PATH",          "HOME",         "RINGSIDE", "REWRITE", "ROUNDS",   "CMOCKA_", "ASAN_OPTIONS",
-    "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",      "PHOTOS",  "PATIENCE", "LONG",    "TEST_JOBS",
+    "PATH",         "HOME",          "RINGSIDE",     "REWRITE", "ROUNDS", "CMOCKA_",
+    "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",     "PHOTOS", "PATIENCE",
+    "LONG",         "TEST_JOBS",     "SHORT",        "GCOV_",
 };
 
 static const struct variable {

@@ -1,7 +1,7 @@
 /* tests/harness/group.c - the list of tests in this program. */
 #include "tests/harness/group.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/storage/test_store.h"
 
 #include <fnmatch.h>
@@ -13,7 +13,7 @@ static char names[64][100];
 static size_t name_count;
 static struct assignment {
     const char *pattern;
-    enum test_runs runs;
+    unsigned runs; /* a set of enum test_runs */
 } assignments[64];
 static size_t assignment_count;
 
@@ -38,7 +38,7 @@ void group_add_in_modes(const char *name, void (*test)(void **))
     }
 }
 
-void group_assign(enum test_runs runs, const char *const *patterns)
+void group_assign(unsigned runs, const char *const *patterns)
 {
     for (; *patterns != NULL; patterns++) {
         CHECK(assignment_count < COUNT(assignments));
@@ -46,12 +46,22 @@ void group_assign(enum test_runs runs, const char *const *patterns)
     }
 }
 
-bool is_in_this_run(const char *name)
+static unsigned runs_of(const char *name)
 {
     for (size_t i = 0; i < assignment_count; i++)
-        if (fnmatch(assignments[i].pattern, name, 0) == 0)
-            return (assignments[i].runs & SHORT_OR_LONG(SHORT_RUN, LONG_RUN)) != 0;
-    return true;
+        if (fnmatch(assignments[i].pattern, name, 0) == 0) return assignments[i].runs;
+    return SHORT_RUN | LONG_RUN;
+}
+
+static unsigned current_runs(void)
+{
+    if (is_long_run()) return LONG_RUN;
+    return getenv("SHORT") != NULL ? SHORT_RUN : SHORT_RUN | MEDIUM_RUN;
+}
+
+bool is_in_this_run(const char *name)
+{
+    return (runs_of(name) & current_runs()) != 0;
 }
 
 static bool matches_a_test(const char *pattern)
@@ -74,8 +84,12 @@ int group_run_with(const char *title, int (*setup)(void **), int (*teardown)(voi
         return 1;
     }
 
-    size_t chosen = 0;
-    for (size_t i = 0; i < test_count; i++)
+    size_t chosen = 0, left = 0;
+    for (size_t i = 0; i < test_count; i++) {
         if (is_in_this_run(tests[i].name)) tests[chosen++] = tests[i];
+        else if (runs_of(tests[i].name) & MEDIUM_RUN) left++;
+    }
+    /* scripts/run_tests.py adds up these lines. */
+    if (left > 0) print_message("# medium tests left out: %zu\n", left);
     return _cmocka_run_group_tests(title, tests, chosen, setup, teardown);
 }

@@ -1,8 +1,8 @@
 /* tests/host/client_links_test.c - faults between clients and peers, in real and virtual time. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <string.h>
 

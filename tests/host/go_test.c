@@ -3,8 +3,8 @@
 #include "ctl/subcommands.h"
 #include "tests/harness/go_toolchain.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <limits.h>
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * tests/host/kit/single.c. tests/host/libraries.sh runs it with a real library. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <fcntl.h>
@@ -217,7 +217,7 @@ int main(void)
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(transcripts, path, transcript_is_current, sandbox_setup, sandbox_teardown);
 
-    TESTS_IN(LONG_RUN, "cpp_node_*", "reply_before_*");
+    TESTS_IN(MEDIUM_RUN, "cpp_node_*", "reply_before_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("kit");
 }

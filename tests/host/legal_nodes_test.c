@@ -2,8 +2,8 @@
  * not blamed for it. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <string.h>
 
@@ -91,7 +91,7 @@ int main(void)
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(LONG_RUN, "range_without_*");
+    TESTS_IN(MEDIUM_RUN, "range_without_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("legal_nodes");
 }

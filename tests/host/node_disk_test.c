@@ -2,9 +2,9 @@
 #include "base/exit_code.h"
 #include "host/node/node_files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -124,8 +124,8 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
 
-    TESTS_IN(LONG_RUN, "template_recovers_from_disk_faults", "stdout-*", "no-msync",
-             "rename-unsynced-file");
+    TESTS_IN(LONG_RUN, "template_recovers_from_disk_faults");
+    TESTS_IN(MEDIUM_RUN, "stdout-*", "no-msync", "rename-unsynced-file");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("node_disk");
 }

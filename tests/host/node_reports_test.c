@@ -1,8 +1,8 @@
 /* tests/host/node_reports_test.c - nodes that are unlike examples/raft.py get the right verdict. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -362,7 +362,7 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(BOTH_RUNS, "* raft retries");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "* raft retries");
     TESTS_IN(SHORT_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",

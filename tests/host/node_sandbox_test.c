@@ -3,9 +3,9 @@
 #include "base/exit_code.h"
 #include "tests/harness/bubblewrap.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

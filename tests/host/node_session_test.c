@@ -6,8 +6,8 @@
 #include "host/process/panic_scanner.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 
 #include <signal.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "host/process/child.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/wording.h"
 
 #include <signal.h>
@@ -465,7 +465,7 @@ int main(void)
     TESTS_IN(LONG_RUN, "missing_init_ok_is_explained", "failure_quotes_the_panic_of_a_thread",
              "course_plan_*", "silence_is_not_*", "half_line", "deaf*", "flood", "crashes_in_*",
              "crashes_with_*");
-    TESTS_IN(BOTH_RUNS, "missing_program_is_reported_once");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "missing_program_is_reported_once");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("node");
 }

@@ -3,9 +3,9 @@
 #include "base/exit_code.h"
 #include "base/text.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -165,7 +165,7 @@ int main(void)
     GROUP_ROWS_WITH(batches, name, correct_server_passes_and_broken_one_fails, sandbox_setup,
                     sandbox_teardown_failed);
     TESTS_IN(LONG_RUN, "slow boot*", "requests hang", "needless_*");
-    TESTS_IN(BOTH_RUNS, "requests fail");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "requests fail");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("server_alarms");
 }

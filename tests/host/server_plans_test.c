@@ -2,9 +2,9 @@
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <stdio.h>
@@ -265,9 +265,10 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(LONG_RUN, "burst_does_not_overload*", "leader_need_*", "dense_*",
-             "a burst writes and reads *", "large values pass", "so is a failed assertion",
-             "a second removal *", "an unconfirmed removal *", "an addition needs *");
+    TESTS_IN(LONG_RUN, "burst_does_not_overload*", "leader_need_*", "dense_*");
+    TESTS_IN(MEDIUM_RUN, "a burst writes and reads *", "large values pass",
+             "so is a failed assertion", "a second removal *", "an unconfirmed removal *",
+             "an addition needs *");
     ROWS_IN(LONG_RUN, long_rows, name);
     TESTS_IN(SHORT_RUN, "*");
     return group_run("server_plans");

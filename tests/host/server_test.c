@@ -3,8 +3,8 @@
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -9,9 +9,9 @@
 #include "host/node/node_files.h"
 #include "host/node/node_warnings.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -649,7 +649,7 @@ int main(void)
     model = mmap(NULL, sizeof(*model), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     GROUP_TESTS(tests);
 
-    TESTS_IN(BOTH_RUNS, "power_cut_leaves_exactly_*", "synced_records_survive_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "power_cut_leaves_exactly_*", "synced_records_survive_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("synced_files");
 }

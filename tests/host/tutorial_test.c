@@ -1,8 +1,8 @@
 /* tests/host/tutorial_test.c - each plan of docs/your-own-raft.md fails a node that lacks its step,
  * whatever the timing is. */
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #define FLAWED "tests/host/programs/flawed.py "
 
@@ -30,6 +30,6 @@ int main(void)
     GROUP_ROWS_WITH(rows, node, missing_step_is_found, sandbox_setup, sandbox_teardown_failed);
 
     TESTS_IN(SHORT_RUN, "* never-saves");
-    TESTS_IN(LONG_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("tutorial");
 }

@@ -5,9 +5,9 @@
 #include "replay/explain/causal_chain/chain_steps.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/stories.h"
 
@@ -544,13 +544,14 @@ int main(void)
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);
 
-    TESTS_IN(BOTH_RUNS, "*/no-sync.sed");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "*/no-sync.sed");
     TESTS_IN(LONG_RUN, "*.sed", "course_plans_*", "deadlines_follow_the_election_timeout",
              "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
              "*without roles", "*resign*", "exception_is_reported", "a node omits the newline",
-             "a node never stops writing", "a bare majority *", "a follower never gets *",
-             "a failed cas *", "a leader counts replies *", "* in nanoseconds");
-    TESTS_IN(BOTH_RUNS, "example_node_passes");
+             "a node never stops writing");
+    TESTS_IN(MEDIUM_RUN, "a bare majority *", "a follower never gets *", "a failed cas *",
+             "a leader counts replies *", "* in nanoseconds");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "example_node_passes");
     TESTS_IN(SHORT_RUN, "*");
     int failed = group_run("virtual_nodes");
     globfree(&bugs);

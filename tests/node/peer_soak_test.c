@@ -10,7 +10,7 @@
 #include "cluster/sim/workload.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/heal_world.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "shm/trace_merge.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
 
 #include <string.h>

@@ -6,8 +6,8 @@
 #include "shm/ring.h"
 #include "shm/trace.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/single_step.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include <fcntl.h>
 #include <linux/futex.h>

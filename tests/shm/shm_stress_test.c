@@ -6,7 +6,7 @@
 #include "shm/ring.h"
 #include "shm/trace.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include <pthread.h>
 #include <sched.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* tests/cluster/lab/lab2c_test.c - MIT 6.824 lab 2C, persistence, on real processes. */
 #include "tests/harness/lab/lab_live.h"
 #include "tests/harness/lab/lab_tests.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 int main(int argc, char **argv)
 {

@@ -5,7 +5,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/lab/lab_sim.h"
 #include "tests/harness/lab/lab_tests.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <errno.h>
 #include <signal.h>

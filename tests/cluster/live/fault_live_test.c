@@ -2,7 +2,7 @@
  * survive, commits continue while a majority is running, and all logs are equal at the end. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -562,7 +562,8 @@ int main(int argc, char **argv)
 
     TESTS_IN(SHORT_RUN, "*killed at before-write");
     TESTS_IN(LONG_RUN, "*killed at *", "kill -9 under load", "the lab's unreliable network",
-             "a leader is paused and *", "a follower is paused and its ring is full");
+             "a leader is paused and *");
+    TESTS_IN(MEDIUM_RUN, "a follower is paused and its ring is full");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("fault live");
 }

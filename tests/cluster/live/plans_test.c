@@ -2,8 +2,8 @@
  * plan passes and that its faults really happened. Plans run two at a time, because they spend most
  * of their time waiting. */
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/tap.h"
 
 #include <glob.h>

@@ -3,8 +3,8 @@
  * many run at the same time. */
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <glob.h>
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * unavailable. See I8..I10 in node/core/raft.h. */
 #include "cluster/sim/runner.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 

@@ -3,8 +3,8 @@
  * tests/cluster/live/client_test.c. */
 #include "base/err.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -231,7 +231,8 @@ int main(void)
     GROUP_ROWS(faults, test, client_finds_the_majority);
     GROUP_TESTS(others);
 
-    TESTS_IN(LONG_RUN, "a client gives up on a paused *", "a client gives up on a leader whose *");
+    TESTS_IN(MEDIUM_RUN, "a client gives up on a paused *",
+             "a client gives up on a leader whose *");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("client");
 }

@@ -2,8 +2,8 @@
  * would outlast the election timeout. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 

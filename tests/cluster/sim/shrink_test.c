@@ -6,8 +6,8 @@
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -4,9 +4,9 @@
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -544,7 +544,7 @@ int main(void)
     GROUP_TESTS(others);
 
     TESTS_IN(LONG_RUN, "random_plans_use_every_verb", "gnu_parallel_runs_shards", "votes_arrive_*");
-    TESTS_IN(BOTH_RUNS, "every_plan_passes", "same_seed_gives_the_same_run");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "every_plan_passes", "same_seed_gives_the_same_run");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("sim");
 }

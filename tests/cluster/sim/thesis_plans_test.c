@@ -2,8 +2,8 @@
  * passes with many seeds, and fails with the bug that it is about. */
 #include "cluster/sim/runner.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -135,7 +135,7 @@ int main(void)
     GROUP_ROWS(unmet_rows, expectation, expectation_on_peers_can_fail);
     GROUP_ROWS(bug_rows, bug, scenario_reveals_its_bug);
 
-    TESTS_IN(BOTH_RUNS, "plans/*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "plans/*");
     TESTS_IN(SHORT_RUN, "*");
     int failed = group_run("thesis_plans");
     globfree(&plans);

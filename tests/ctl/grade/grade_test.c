@@ -5,7 +5,7 @@
 #include "tests/harness/bubblewrap.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,7 +12,7 @@
 #include "ctl/learn/lessons.h"
 #include "fault/plan/plan.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/viz/terminal.h"
 #include "tests/harness/wording.h"

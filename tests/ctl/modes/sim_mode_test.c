@@ -1,8 +1,8 @@
 /* tests/ctl/modes/sim_mode_test.c - what `ringside sim` reports and records after a seed has
  * failed. */
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,8 +3,8 @@
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -501,7 +501,7 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
 
-    TESTS_IN(LONG_RUN, "partition leader *", "* 9s on follower*", "drop 5%", "skew +5%",
+    TESTS_IN(MEDIUM_RUN, "partition leader *", "* 9s on follower*", "drop 5%", "skew +5%",
              "* on followers", "released messages *", "an earlier rate *", "a later fault *",
              "a harmless fault *");
     TESTS_IN(SHORT_RUN, "*");

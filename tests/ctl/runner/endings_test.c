@@ -7,8 +7,8 @@
 #include "tests/harness/files.h"
 #include "tests/harness/go_toolchain.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/tap.h"
 

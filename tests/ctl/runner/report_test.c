@@ -2,8 +2,8 @@
  * signals change a report. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/viz/terminal.h"
 
@@ -295,7 +295,7 @@ int main(void)
     };
     GROUP_TESTS(tests);
     TESTS_IN(LONG_RUN, "interrupted_search_*");
-    TESTS_IN(BOTH_RUNS, "shipped_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "shipped_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("report");
 }

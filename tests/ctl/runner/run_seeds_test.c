@@ -3,8 +3,8 @@
 #include "host/node/node_files.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -287,7 +287,7 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, wrong_answer_is_named, sandbox_setup, sandbox_teardown_failed);
 
     ROWS_IN(LONG_RUN, long_tests, name);
-    TESTS_IN(LONG_RUN, "a peer may lag just *", "a peer may lag behind *",
+    TESTS_IN(MEDIUM_RUN, "a peer may lag just *", "a peer may lag behind *",
              "an isolated peer knows *");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("run_seeds");

@@ -2,8 +2,8 @@
  * plans, and clusters that stop serving. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <jansson.h>
 #include <stdio.h>

@@ -3,8 +3,8 @@
 #include "ctl/modes/sim_record.h"
 #include "node/bugs/bug_story.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/tap.h"
 
 #include <jansson.h>

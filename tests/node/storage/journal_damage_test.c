@@ -2,7 +2,7 @@
  * An interrupted write is discarded. Damage to completed writes is always detected. */
 #include "base/rng.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/storage/random_saves.h"
 #include "tests/harness/storage/test_store.h"
 

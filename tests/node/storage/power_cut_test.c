@@ -5,8 +5,8 @@
 #include "cluster/sim/volatile_files.h"
 #include "node/storage/journal.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/storage/test_snapshots.h"
 
 #include <limits.h>

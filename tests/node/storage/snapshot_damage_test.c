@@ -3,8 +3,8 @@
 #include "base/rng.h"
 #include "node/storage/snapshot_file.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/storage/test_snapshots.h"
 
 #include <fcntl.h>
@@ -267,7 +267,7 @@ int main(void)
     GROUP_TESTS(tests);
 
     TESTS_IN(LONG_RUN, "damaged_structure_gives_no_wrong_answer");
-    TESTS_IN(BOTH_RUNS, "random_damage_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "random_damage_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("snapshot_damage");
 }

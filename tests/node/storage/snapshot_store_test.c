@@ -3,7 +3,7 @@
 #include "base/rng.h"
 #include "node/storage/snapshot_store.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/storage/test_store.h"
 
 #include <errno.h>

@@ -5,8 +5,8 @@
 #include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/model/replay.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
 
 #include <stdio.h>
@@ -137,7 +137,7 @@ int main(void)
     GROUP_TESTS(fixed);
     GROUP_ROWS(turn_rows, name, any_message_of_a_turn_may_be_the_cause);
 
-    TESTS_IN(BOTH_RUNS, "correct_peers_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "correct_peers_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("chain_blame");
 }

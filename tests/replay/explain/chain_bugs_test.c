@@ -5,8 +5,8 @@
 #include "replay/explain/causal_chain/chain_steps.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"
 

@@ -7,8 +7,8 @@
 #include "replay/model/replay.h"
 #include "replay/model/summary/summary.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"
 #include "viz/paint/sentence.h"
@@ -429,7 +429,7 @@ int main(void)
     GROUP_TESTS(fixed);
 
     TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true", "*_with_other_seeds");
-    TESTS_IN(BOTH_RUNS, "steps_of_failing_seeds_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "steps_of_failing_seeds_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("chain_truth");
 }

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <ctype.h>
 #include <stdio.h>

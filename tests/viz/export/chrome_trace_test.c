@@ -4,9 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/browser.h"
 
@@ -56,5 +57,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(devtools_reads_every_slice),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "*");
+    return group_run("chrome_trace");
 }

@@ -3,7 +3,7 @@
 #include "replay/record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 
 #include <stdlib.h>
 

@@ -7,8 +7,8 @@
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/browser.h"
 #include "tests/harness/viz/sample_recording.h"

@@ -5,9 +5,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/pages.h"
 #include "tests/harness/wording.h"
@@ -310,5 +311,8 @@ int main(void)
         cmocka_unit_test(graph_shows_what_a_fault_costs_under_load),
         cmocka_unit_test(page_lists_the_users_writes_but_not_those_of_the_load),
     };
-    return cmocka_run_group_tests(tests, pages_setup, pages_teardown);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "*");
+    return group_run_with("web_picture", pages_setup, pages_teardown);
 }

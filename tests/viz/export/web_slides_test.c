@@ -4,9 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/pages.h"
 
@@ -282,5 +283,8 @@ int main(void)
         cmocka_unit_test(headlines_fit_a_phone),
         cmocka_unit_test(figure_8_is_easy_to_read),
     };
-    return cmocka_run_group_tests(tests, pages_setup, pages_teardown);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "*");
+    return group_run_with("web_slides", pages_setup, pages_teardown);
 }

@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "replay/model/replay.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/sample_recording.h"
 #include "tests/harness/viz/scenes.h"

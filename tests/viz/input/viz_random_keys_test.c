@@ -6,7 +6,7 @@
 #include "base/rng.h"
 #include "replay/model/entries.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 

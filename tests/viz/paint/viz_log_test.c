@@ -7,7 +7,7 @@
 #include "tests/harness/control.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "tests/harness/cmocka.h"
-#include "tests/harness/long.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/scenes.h"
 #include "viz/paint/diagram/placement.h"
 
