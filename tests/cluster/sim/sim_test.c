@@ -9,13 +9,14 @@
 #include "tests/harness/sizes.h"
 
 #include <glob.h>
+#include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* ---- plans ---- */
 
-/* All plans in tests/seeds pass. Each one exposed a bug in the past. */
+/* All plans in tests/seeds pass. Each one exposed a bug in the past, or exposes one of the museum. */
 static void every_saved_seed_passes(void **state)
 {
     UNUSED(state);
@@ -510,13 +511,26 @@ static void bad_input_causes_one_line_of_error(void **state)
     assert_int_equal(strcspn(output.err, "\n") + 1, strlen(output.err));
 }
 
-/* The plans of these seeds once demanded progress that Raft does not guarantee. */
+/* A plan once demanded progress that Ringside's Raft could not make, because it combined a failed
+ * disk with partial cuts. Look for such plans, since their seeds change with the generator. */
 static void random_plans_demand_only_what_raft_promises(void **state)
 {
     UNUSED(state);
-    static const char *const seeds[] = { "114157" };
-    for (size_t i = 0; i < COUNT(seeds); i++)
-        assert_int_equal(RUN("sim", "--seeds", seeds[i], "--no-shrink").code, EXIT_OK);
+    regex_t combination;
+    const char *pattern = "fail-disk eio on [0-9]\ncut [0-9] > [0-9]\n";
+    assert_int_equal(regcomp(&combination, pattern, REG_NOSUB), 0);
+
+    for (uint64_t seed = 1, plans = 0; plans < 3; seed++) {
+        assert_in_range(seed, 1, 50000);
+        char *text = random_plan(seed);
+        if (regexec(&combination, text, 0, NULL, 0) == 0) {
+            struct output output = RUN("sim", "--no-shrink", sandbox_file("a.plan", text));
+            if (output.code != EXIT_OK) fail_msg("%s", output.out);
+            plans++;
+        }
+        free(text);
+    }
+    regfree(&combination);
 }
 
 int main(void)

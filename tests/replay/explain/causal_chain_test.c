@@ -152,29 +152,25 @@ static void chain_of_a_seed_is_marked(void **state)
     assert_steps(sandbox_path("a.rec"), (const char *[]){ row->cause, NULL });
 }
 
-/* Each row names a seed whose random plan fails. */
+/* Each row uses the plan tests/seeds/BUG.plan. It has not been shrunk, so the cause has to be found
+ * among many faults that do not matter. */
 static const struct mistake_row {
-    const char *name, *bug, *seeds, *phrases[3];
+    const char *name, *bug, *phrases[3];
 } mistake_rows[] = {
     { "a late rejection moves nextIndex",
       "next-below-match",
-      "54..54",
       { "Cause: leader ", " moves nextIndex back" } },
     { "a reordered acknowledgment names its fault",
       "match-goes-back",
-      "3..3",
       { "\nFault: ", "will arrive after a newer one" } },
     { "a follower ignores a snapshot",
       "term-from-snapshot",
-      "2..2",
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "3..3",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
-      "327..327",
       { "\nCause: ", " installs a snapshot" } },
 };
 
@@ -182,7 +178,9 @@ static void seed_has_a_cause(void **state)
 {
     const struct mistake_row *row = *state;
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", row->bug, "--seeds", row->seeds, "--no-shrink", "--record", path);
+    char plan[128];
+    snprintf(plan, sizeof(plan), "tests/seeds/%s.plan", row->bug);
+    RUN("sim", "--bug", row->bug, "--no-shrink", "--record", path, plan);
     assert_steps(path, row->phrases);
 }
 
