@@ -27,13 +27,14 @@ static const struct words {
                  "[knows_log?, log ends at index {last_index}"
                  "[knows_last_term? (term {last_term})]]",
     },
-    [TRACE_REPORTS_MORE] = { "reports more of its state" },
+    [TRACE_REPORTS_MORE] = { .text = "reports more of its state" },
     [TRACE_TIMEOUT_FORCED] = {
         .text = "{is} forced to time out by a command[why?: timeout {peers}]",
         .trace = "starts an election on request",
     },
-    [TRACE_BECAME_FOLLOWER] = { "become{s} follower[term? in term {term}]" },
+    [TRACE_BECAME_FOLLOWER] = { .text = "become{s} follower[term? in term {term}]" },
     [TRACE_BECAME_CANDIDATE] = {
+        .text =
         "[waited_ns?[long?become{s}|time{s} out, now]|become{s}] *candidate[many?s]* in term {term}"
         "[waited_for_leader?[long? after waiting {waited_ns.whole_ms} ms for a leader]]"
         "[waited_for_majority?[long? after waiting {waited_ns.whole_ms} ms for a majority]]"
@@ -44,15 +45,16 @@ static const struct words {
         .story = "[term?win{s} term {term}|become{s} *leader*]" VOTES_SUFFICE,
     },
     [TRACE_TERM_SEEN] = {
-        "update{s} term from {old_term} to {term}[other?[why? (message from peer {other})]]",
+        .text =
+            "update{s} term from {old_term} to {term}[other?[why? (message from peer {other})]]",
     },
     [TRACE_STEPPED_DOWN] = {
-        "*step{s} down*[old_term?[long? as leader of term {old_term}]]"
-        "[other?[why?: peer {other} has term {term}]]",
+        .text = "*step{s} down*[old_term?[long? as leader of term {old_term}]]"
+                "[other?[why?: peer {other} has term {term}]]",
     },
-    [TRACE_LEADER_KNOWN] = { "follow{s} {other}[term? in term {term}]" },
+    [TRACE_LEADER_KNOWN] = { .text = "follow{s} {other}[term? in term {term}]" },
     [TRACE_TIMER_RESET] = {
-        "resets its election timer[why?: next timeout at {deadline_ns.ms} ms]",
+        .text = "resets its election timer[why?: next timeout at {deadline_ns.ms} ms]",
     },
 
     /* votes */
@@ -60,29 +62,31 @@ static const struct words {
         .text = "vote{s} for {other} in term {term}",
         .story = "vote{s} for peer {other} in term {term}",
     },
-    [TRACE_VOTE_REJECTED_TERM] = { REJECTS_VOTE STALE_TERM },
+    [TRACE_VOTE_REJECTED_TERM] = { .text = REJECTS_VOTE STALE_TERM },
     [TRACE_VOTE_REJECTED_VOTED] = {
-        REJECTS_VOTE "[why?: [long?already ]voted for {voted_for}][more? (term {term})]",
+        .text = REJECTS_VOTE "[why?: [long?already ]voted for {voted_for}][more? (term {term})]",
     },
     [TRACE_VOTE_REJECTED_LOG] = {
-        REJECTS_VOTE "[why?[newer?, although {other}'s log is newer|: {other}'s log is behind]]"
-        "[more? (it ends at index {candidate_last_index}, term {candidate_last_term}; "
-        "this log at index {voter_last_index}, term {voter_last_term})]",
+        .text =
+            REJECTS_VOTE "[why?[newer?, although {other}'s log is newer|: {other}'s log is behind]]"
+            "[more? (it ends at index {candidate_last_index}, term {candidate_last_term}; "
+            "this log at index {voter_last_index}, term {voter_last_term})]",
     },
-    [TRACE_VOTE_REJECTED_LEADER] = { REJECTS_VOTE "[why?: the leader is alive]" },
+    [TRACE_VOTE_REJECTED_LEADER] = { .text = REJECTS_VOTE "[why?: the leader is alive]" },
     [TRACE_VOTE_COUNTED] = {
-        "receive{s} [own?its own vote|vote from {other}]"
-        "[old_vote? for term {vote_term} in term {term}]"
-        "[why? (has [long?{votes.votes}|{votes}], needs {votes_needed})]",
+        .text = "receive{s} [own?its own vote|vote from {other}]"
+                "[old_vote? for term {vote_term} in term {term}]"
+                "[why? (has [long?{votes.votes}|{votes}], needs {votes_needed})]",
     },
     [TRACE_VOTE_LATE] = {
-        "receive{s} vote from {other} [long?after winning the election|too late]",
+        .text = "receive{s} vote from {other} [long?after winning the election|too late]",
     },
-    [TRACE_VOTE_REJECTION_RECEIVED] = { "*get{s} no vote* from {other} in term {term}" },
-    [TRACE_VOTE_STALE] = { "ignore{s} vote from {other}" STALE_TERM },
+    [TRACE_VOTE_REJECTION_RECEIVED] = { .text = "*get{s} no vote* from {other} in term {term}" },
+    [TRACE_VOTE_STALE] = { .text = "ignore{s} vote from {other}" STALE_TERM },
 
     /* the features of the thesis */
     [TRACE_BECAME_PRE_CANDIDATE] = {
+        .text =
         "become{s} *pre-candidate[many?s]*[waited_ns?[long? after waiting {waited_ns.whole_ms} ms]]"
         "[more?; the term stays {term}]",
     },
@@ -91,40 +95,46 @@ static const struct words {
         .story = "would vote for peer {other} in term {proposed_term}",
     },
     [TRACE_PRE_VOTE_REJECTED] = {
+        .text =
         "*would not vote* for {other}[why?: [term_is_stale?term {proposed_term} has already begun]"
         "[leader_is_alive?the leader is alive][log_is_behind?{other}'s log is behind]]",
     },
     [TRACE_PRE_VOTE_COUNTED] = {
-        "receive{s} [own?its own pre-vote|pre-vote from {other}]"
-        "[why? (has {votes}, needs {votes_needed})]",
+        .text = "receive{s} [own?its own pre-vote|pre-vote from {other}]"
+                "[why? (has {votes}, needs {votes_needed})]",
     },
-    [TRACE_QUORUM_LOST] = { "*has not heard* from a majority[why? for {duration_ns.whole_ms} ms]" },
+    [TRACE_QUORUM_LOST] = {
+        .text = "*has not heard* from a majority[why? for {duration_ns.whole_ms} ms]",
+    },
     [TRACE_LEADER_LOST] = {
-        "lose{s} contact with leader {other}[why?, but cannot start an election]",
+        .text = "lose{s} contact with leader {other}[why?, but cannot start an election]",
     },
     [TRACE_TIMEOUT_NOW_SENT] = {
         .text = "tell{s} {other} to take over[more? (TimeoutNow)]",
         .story = "tell{s} peer {other} to take over[more? (TimeoutNow)]",
     },
-    [TRACE_TIMEOUT_NOW_OBEYED] = { "start{s} an election[why? because leader {other} asks]" },
+    [TRACE_TIMEOUT_NOW_OBEYED] = {
+        .text = "start{s} an election[why? because leader {other} asks]",
+    },
     [TRACE_CHANGE] = {
+        .text =
         "[accepted?accepts][completed?completes][failed?[refused?refuses|gives up]] \"{change}\""
         "[failed?[why?: {outcome.outcome}]]",
     },
     [TRACE_CONFIGURED] = {
-        "[restored?return{s} to|now use{s}] {configuration}"
-        "[configuration_index?[more? (entry {configuration_index})]]",
+        .text = "[restored?return{s} to|now use{s}] {configuration}"
+                "[configuration_index?[more? (entry {configuration_index})]]",
     },
-    [TRACE_CONFIGURING] = { "begins to use {configuration}" },
-    [TRACE_CONFIGURATION_LOADED] = { "loads {configuration}" },
+    [TRACE_CONFIGURING] = { .text = "begins to use {configuration}" },
+    [TRACE_CONFIGURATION_LOADED] = { .text = "loads {configuration}" },
     [TRACE_READS_CONFIRMED] = {
-        "confirm{s} reads at index {index}[why? [by_quorum?with a majority]"
-        "[by_lease?with its lease][by_leader?with leader {other}]]",
+        .text = "confirm{s} reads at index {index}[why? [by_quorum?with a majority]"
+                "[by_lease?with its lease][by_leader?with leader {other}]]",
     },
-    [TRACE_LEASE] = { "has [deadline_ns?a lease until {deadline_ns.ms} ms|no lease]" },
+    [TRACE_LEASE] = { .text = "has [deadline_ns?a lease until {deadline_ns.ms} ms|no lease]" },
 
     /* replication */
-    [TRACE_APPENDED] = { APPENDS "[other? from leader {other}]" },
+    [TRACE_APPENDED] = { .text = APPENDS "[other? from leader {other}]" },
     [TRACE_PROPOSED] = {
         .text = APPENDS,
         .story = APPENDS "[commands? ({commands})] in term {term}",
@@ -133,25 +143,29 @@ static const struct words {
         .text = "delete{s} {entries}[commands?[why? ({commands})]]",
         .story = "delete{s} {entries}[commands? ({commands})]",
     },
-    [TRACE_APPEND_REJECTED_TERM] = { REJECTS_APPEND STALE_TERM },
+    [TRACE_APPEND_REJECTED_TERM] = { .text = REJECTS_APPEND STALE_TERM },
     [TRACE_APPEND_REJECTED_SHORT] = {
-        REJECTS_APPEND "[why?: lacks entry {prev_index}]"
-        "[more?, because its own log ends at {last_index}]",
+        .text = REJECTS_APPEND "[why?: lacks entry {prev_index}]"
+                "[more?, because its own log ends at {last_index}]",
     },
     [TRACE_APPEND_REJECTED_PREV] = {
-        REJECTS_APPEND "[why?: entry {prev_index} has term {own_term}, not {prev_term}]",
+        .text = REJECTS_APPEND "[why?: entry {prev_index} has term {own_term}, not {prev_term}]",
     },
-    [TRACE_BACKED_OFF] = { "move{s} next index for {other} back from {old_index} to {new_index}" },
-    [TRACE_MATCH_BACK] = { "move{s} match index for {other} back from {old_index} to {new_index}" },
+    [TRACE_BACKED_OFF] = {
+        .text = "move{s} next index for {other} back from {old_index} to {new_index}",
+    },
+    [TRACE_MATCH_BACK] = {
+        .text = "move{s} match index for {other} back from {old_index} to {new_index}",
+    },
     [TRACE_FOLLOWER_INDEXES] = {
-        "has match index {match_index} and next index {next_index} for {other}",
+        .text = "has match index {match_index} and next index {next_index} for {other}",
     },
     [TRACE_COMMITTED] = {
         .text = "commit{s} [range?{range}|up to {index}]",
         .story = "commit{s} [range?{range}|up to entry {index}]",
     },
     [TRACE_COMMIT_LEARNED] = {
-        "[range?learn{s} of commits {range}|advance{s} commit index to {index}]",
+        .text = "[range?learn{s} of commits {range}|advance{s} commit index to {index}]",
     },
     [TRACE_APPLIED] = {
         .text = "[many?apply|applies] [range?{range}|entries up to {applied_index}]",
@@ -161,57 +175,70 @@ static const struct words {
 
     /* snapshots */
     [TRACE_SNAPSHOT_TAKEN] = {
+        .text =
         "[maybe_received?[many?have|has] a new|take{s} a] snapshot up to entry {snapshot_index}",
     },
-    [TRACE_COMPACTED] = { "delete{s} log entries up to {index}[why?, which are in its snapshot]" },
+    [TRACE_COMPACTED] = {
+        .text = "delete{s} log entries up to {index}[why?, which are in its snapshot]",
+    },
     [TRACE_SNAPSHOT_SENDING] = {
-        "send{s} a snapshot to {other}[why?: it needs entry {next_index}]"
-        "[more?, but the log starts at {log_first_index}]",
+        .text = "send{s} a snapshot to {other}[why?: it needs entry {next_index}]"
+                "[more?, but the log starts at {log_first_index}]",
     },
     [TRACE_SNAPSHOT_RECEIVED] = {
-        "[many?have|has] received {percent}% of a snapshot from {other}",
+        .text = "[many?have|has] received {percent}% of a snapshot from {other}",
     },
     [TRACE_SNAPSHOT_FAILED] = {
-        "cannot write a snapshot[why? ({error.errno})][more?; will retry]",
+        .text = "cannot write a snapshot[why? ({error.errno})][more?; will retry]",
     },
-    [TRACE_SNAPSHOT_INSTALLED] = { "install{s} a snapshot up to entry {snapshot_index}" },
+    [TRACE_SNAPSHOT_INSTALLED] = { .text = "install{s} a snapshot up to entry {snapshot_index}" },
     [TRACE_SNAPSHOT_IGNORED] = {
-        "ignore{s} [long?a snapshot up to entry|snapshot] {snapshot_index}[more? from {other}]",
+        .text =
+            "ignore{s} [long?a snapshot up to entry|snapshot] {snapshot_index}[more? from {other}]",
     },
 
     /* the disk */
-    [TRACE_DISK_FAILED] = { "*cannot write* to disk[why? ({error.errno})]" },
-    [TRACE_DISK_RESUMED] = { "write{s} to disk again after {duration_ns.ms} ms" },
-    [TRACE_LOADED] = { "loads {entries} of term {entry_term} from disk" },
+    [TRACE_DISK_FAILED] = { .text = "*cannot write* to disk[why? ({error.errno})]" },
+    [TRACE_DISK_RESUMED] = { .text = "write{s} to disk again after {duration_ns.ms} ms" },
+    [TRACE_LOADED] = { .text = "loads {entries} of term {entry_term} from disk" },
     [TRACE_WRITING] = {
+        .text =
         "starts writing to disk[why?: if killed mid-write, the changes that follow may be lost]",
     },
-    [TRACE_STORED] = { "has stored term {term}[other?, a vote for {other}]" },
-    [TRACE_ON_DISK] = { "has term {term} and [other?a vote for {other}|no vote] on its disk" },
+    [TRACE_STORED] = { .text = "has stored term {term}[other?, a vote for {other}]" },
+    [TRACE_ON_DISK] = {
+        .text = "has term {term} and [other?a vote for {other}|no vote] on its disk",
+    },
     [TRACE_PROMISED] = {
-        "sends promises for term {term}"
-        "[why?: [other?a vote for {other}|no vote], log up to {index}]",
+        .text = "sends promises for term {term}"
+                "[why?: [other?a vote for {other}|no vote], log up to {index}]",
     },
 
     /* the network */
-    [TRACE_DROPPED_LOSS] = { "lose{s} {messages} from {other}[why? (lossy link)]" },
-    [TRACE_DROPPED_CUT] = { "lose{s} {messages} from {other}[why? (link is cut)]" },
-    [TRACE_DROPPED_CORRUPT] = { "lose{s} {messages} from {other}[why?: wrong checksum]" },
+    [TRACE_DROPPED_LOSS] = { .text = "lose{s} {messages} from {other}[why? (lossy link)]" },
+    [TRACE_DROPPED_CUT] = { .text = "lose{s} {messages} from {other}[why? (link is cut)]" },
+    [TRACE_DROPPED_CORRUPT] = { .text = "lose{s} {messages} from {other}[why?: wrong checksum]" },
     [TRACE_DROPPED_FULL] = {
-        "cannot send [repeated?{messages} ]to {other}[why?: the ring is full]",
+        .text = "cannot send [repeated?{messages} ]to {other}[why?: the ring is full]",
     },
-    [TRACE_DUPLICATED] = { "receive{s} {messages} from {other} twice[why? (duplicated)]" },
-    [TRACE_RULE] = { "sets the rule of link {other} > {to}" },
-    [TRACE_SENT] = { "sends to {other}: {message}" },
-    [TRACE_HELD] = { "link {other} > {self} delays a message[why?: {message}]" },
-    [TRACE_RECEIVED] = { "receives from {other}: {message}" },
-    [TRACE_LOST_LOSS] = { "loses a message from {other}[why? (lossy link)][more?: {message}]" },
-    [TRACE_LOST_CUT] = { "loses a message from {other}[why? (link is cut)][more?: {message}]" },
+    [TRACE_DUPLICATED] = { .text = "receive{s} {messages} from {other} twice[why? (duplicated)]" },
+    [TRACE_RULE] = { .text = "sets the rule of link {other} > {to}" },
+    [TRACE_SENT] = { .text = "sends to {other}: {message}" },
+    [TRACE_HELD] = { .text = "link {other} > {self} delays a message[why?: {message}]" },
+    [TRACE_RECEIVED] = { .text = "receives from {other}: {message}" },
+    [TRACE_LOST_LOSS] = {
+        .text = "loses a message from {other}[why? (lossy link)][more?: {message}]",
+    },
+    [TRACE_LOST_CUT] = {
+        .text = "loses a message from {other}[why? (link is cut)][more?: {message}]",
+    },
     [TRACE_LOST_CORRUPT] = {
-        "loses a message from {other} with a wrong checksum[more?: {message}]",
+        .text = "loses a message from {other} with a wrong checksum[more?: {message}]",
     },
-    [TRACE_LOST_FULL] = { "cannot send to {other}[why?, the ring is full][more?: {message}]" },
-    [TRACE_LOST_DEAD] = { "is down and loses a message from {other}[more?: {message}]" },
+    [TRACE_LOST_FULL] = {
+        .text = "cannot send to {other}[why?, the ring is full][more?: {message}]",
+    },
+    [TRACE_LOST_DEAD] = { .text = "is down and loses a message from {other}[more?: {message}]" },
 
     /* commands, and their effects on processes */
     [TRACE_KILLED] = {
@@ -229,34 +256,35 @@ static const struct words {
         .text = "{command}[other?[why? (peer {other})]]",
         .trace = "{command}",
     },
-    [TRACE_INJECTED] = { "{command}" },
+    [TRACE_INJECTED] = { .text = "{command}" },
     [TRACE_CLOCK_RATE] = {
         .text = "[rate_ppm?run the clock at {rate_ppm.x}|stop the clock]",
         .trace = "sets the cluster clock to {rate_ppm.x}",
     },
     [TRACE_SLOW_DISK] = {
-        "slow-disk {duration_ns.time}[slow_work? for {slow_work.work}] on {others}",
+        .text = "slow-disk {duration_ns.time}[slow_work? for {slow_work.work}] on {others}",
     },
-    [TRACE_SKEWED] = { "skew {rate_ppm.skew} on {other}" },
+    [TRACE_SKEWED] = { .text = "skew {rate_ppm.skew} on {other}" },
 
     /* plans, clients and verdicts */
-    [TRACE_PLAN_STEP] = { "line {line}: *{command}*" },
+    [TRACE_PLAN_STEP] = { .text = "line {line}: *{command}*" },
     [TRACE_PLAN_FAILED] = {
-        "[failed_line?PLAN FAILED at line {failed_line}|FAILED][why?: {command}]",
+        .text = "[failed_line?PLAN FAILED at line {failed_line}|FAILED][why?: {command}]",
     },
-    [TRACE_UNSAFE] = { "UNSAFE: {failure.failure}[more? ({failure.rule})]" },
-    [TRACE_CALLED] = { "client calls " OPERATION },
-    [TRACE_ANSWERED] = { "answers " OPERATION },
-    [TRACE_CONFLICTING] = { "answers " OPERATION },
+    [TRACE_UNSAFE] = { .text = "UNSAFE: {failure.failure}[more? ({failure.rule})]" },
+    [TRACE_CALLED] = { .text = "client calls " OPERATION },
+    [TRACE_ANSWERED] = { .text = "answers " OPERATION },
+    [TRACE_CONFLICTING] = { .text = "answers " OPERATION },
     [TRACE_STOPPED_WAITING] = {
-        "client [gave_up?gives up on|stops waiting for] operation {operation_number} "
-        "after {duration_ns.ms} ms",
+        .text = "client [gave_up?gives up on|stops waiting for] operation {operation_number} "
+                "after {duration_ns.ms} ms",
     },
 
     /* users' nodes */
-    [TRACE_NODE_PROBLEM] = { "{problem}[why?: {characters}]" },
-    [TRACE_ILLEGAL_STATE] = { "report{s} a state that breaks {broken_rule}" },
+    [TRACE_NODE_PROBLEM] = { .text = "{problem}[why?: {characters}]" },
+    [TRACE_ILLEGAL_STATE] = { .text = "report{s} a state that breaks {broken_rule}" },
     [TRACE_TRAFFIC] = {
+        .text =
         "has [other?sent {message_count} messages to {other}|received {message_count} requests]",
     },
 };

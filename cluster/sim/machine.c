@@ -81,7 +81,7 @@ static bool reach_kill_point(void *context, enum kill_point point)
     if (!machine->up) return false; /* it is still starting */
     if (machine->has_crashed || machine->crash_at != (uint32_t)point) return machine->has_crashed;
     machine->world->counts[COUNT_KILLS_IN_TURN]++;
-    machine->world->counts[COUNT_KILLED_BEFORE_SEND + point - KILL_BEFORE_SEND]++;
+    machine->world->counts[COUNT_KILLED_BEFORE_SEND + (point - KILL_BEFORE_SEND)]++;
     machine_crash_in_turn(machine);
     return true;
 }

@@ -59,7 +59,8 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
 {
     struct world *world = machine->world;
     if (!machine->up || machine->inbox.count == INBOX_MAX) {
-        world->counts[machine->up ? COUNT_FULL : COUNT_DOWN]++;
+        if (machine->up) world->counts[COUNT_FULL]++;
+        else world->counts[COUNT_DOWN]++;
         trace_arrival(world, encoded, machine->up ? TRACE_LOST_FULL : TRACE_LOST_DEAD);
         network_link(&world->network, encoded->from, encoded->to)->losses++;
         free(encoded);

@@ -245,7 +245,7 @@ static void schedule_next_operation(struct workload *workload, struct sim_client
 
 static void count_operation(struct world *world, const struct operation *operation)
 {
-    world->counts[COUNT_OPERATIONS_OK + operation->status]++;
+    world->counts[count_of_status(operation->status)]++;
     world->counts[count_of_operation(operation->op, operation->status)]++;
 }
 

@@ -93,7 +93,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     err_t err = live_backend_history(live, &history);
     for (size_t i = 0; i < history.count; i++) {
         const struct operation *operation = &history.operations[i];
-        result->counts[COUNT_OPERATIONS_OK + operation->status]++;
+        result->counts[count_of_status(operation->status)]++;
         result->counts[count_of_operation(operation->op, operation->status)]++;
         result->counts[COUNT_CAS_REPLACED] += operation->op == OPERATION_CAS && operation->done;
     }

@@ -201,7 +201,7 @@ static void parse_at(struct parser *parser, struct step *step)
 static void report_expected_statement(struct line_parser *line, const char *description,
                                       enum step_kind first)
 {
-    const char *words[STATEMENT_COUNT + VERB_COUNT];
+    const char *words[(size_t)STATEMENT_COUNT + VERB_COUNT];
     size_t count = 0;
     for (size_t i = first; i < STATEMENT_COUNT; i++) words[count++] = statement_rows[i].word;
     for (size_t i = 0; i < VERB_COUNT; i++) words[count++] = verb_rows[i].word;

@@ -13,9 +13,14 @@ const char *count_label(uint32_t count)
     return labels[count];
 }
 
+enum run_count count_of_status(enum history_status status)
+{
+    return (enum run_count)(COUNT_OPERATIONS_OK + (int)status);
+}
+
 enum run_count count_of_operation(enum operation_kind op, enum history_status status)
 {
-    return (enum run_count)(COUNT_PUT_OK + op * HISTORY_STATUS_COUNT + status);
+    return (enum run_count)(COUNT_PUT_OK + (int)op * HISTORY_STATUS_COUNT + (int)status);
 }
 
 void count_events(uint64_t *counts, enum trace_kind kind, uint64_t times)

@@ -71,6 +71,8 @@ enum sim_count { SIM_COUNT_FIRST = RUN_COUNT_COUNT - 1, SIM_COUNT_LIST(COUNT_ENU
 
 /* Return the label of a counter from either list. */
 const char *count_label(uint32_t count);
+/* Return the counter for all operations that ended with the given status. */
+enum run_count count_of_status(enum history_status status);
 /* Return the counter for operations of one kind that ended with the given status. */
 enum run_count count_of_operation(enum operation_kind op, enum history_status status);
 /* Add `times` events of one kind to their counter, if there is one. */

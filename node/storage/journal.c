@@ -515,13 +515,13 @@ static int header_write(const struct store_config *config, const struct data_fil
     union {
         struct journal_header header;
         uint8_t bytes[JOURNAL_HEADER_BYTES];
-    } page = { .header = { .magic = JOURNAL_MAGIC,
-                           .format = JOURNAL_FORMAT,
+    } page = { .header = { .format = JOURNAL_FORMAT,
                            .peer = config->peer,
                            .peers = config->peers,
                            .segment_bytes = config->segment_bytes != 0 ? config->segment_bytes
                                                                        : JOURNAL_SEGMENT_BYTES,
                            .cluster = config->cluster } };
+    memcpy(page.header.magic, JOURNAL_MAGIC, sizeof(page.header.magic));
     if (getrandom(&page.header.seed, sizeof(page.header.seed), 0) < 0) return errno;
     page.header.checksum = journal_header_checksum(&page.header);
     uint64_t none = journal_complete_encode(0);

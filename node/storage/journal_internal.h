@@ -31,7 +31,7 @@ static inline size_t journal_aligned(size_t bytes)
 }
 
 struct journal_header {
-    char magic[16]; /* always JOURNAL_MAGIC */
+    char magic[16]; /* always JOURNAL_MAGIC, without a terminating null */
     uint32_t format, peer, peers;
     uint32_t segment_bytes;
     uint64_t cluster; /* see struct store_config in node/storage/data_file.h */

@@ -180,7 +180,7 @@ static struct phase *phase_at(struct phases *phases, uint64_t time_ns)
 void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns)
 {
     double us = fmax(((double)committed_ns - (double)appended_ns) / NS_PER_US, 1);
-    long bucket = lround(log2(us) * PHASE_BUCKETS_PER_DOUBLING);
+    long bucket = lround(log2(us) * (double)PHASE_BUCKETS_PER_DOUBLING);
     struct phase *phase = phase_at(phases, appended_ns); /* (PH2) */
     if (phase == NULL) return;
     phase->histogram[MIN_OF(bucket, PHASE_BUCKETS - 1)]++;
@@ -278,7 +278,8 @@ uint64_t phase_latency_ns(const struct phase *phase, uint32_t percent)
     for (int bucket = 0; bucket < PHASE_BUCKETS && phase->samples > 0; bucket++) {
         samples += phase->histogram[bucket];
         if (samples * 100 >= phase->samples * percent)
-            return (uint64_t)(exp2((double)bucket / PHASE_BUCKETS_PER_DOUBLING) * NS_PER_US);
+            return (uint64_t)(exp2((double)bucket / (double)PHASE_BUCKETS_PER_DOUBLING) *
+                              NS_PER_US);
     }
     return 0;
 }

@@ -35,7 +35,7 @@ struct model_peer {
 };
 /* The causes of a lost message, in the order of TRACE_LOST_LOSS .. TRACE_LOST_DEAD. */
 enum loss_cause { LOSS_DROP, LOSS_CUT, LOSS_CORRUPT, LOSS_FULL, LOSS_DOWN, LOSS_CAUSES };
-_Static_assert(TRACE_LOST_LOSS + LOSS_DOWN == TRACE_LOST_DEAD, "each kind of loss has a cause");
+_Static_assert(TRACE_LOST_DEAD - TRACE_LOST_LOSS == LOSS_DOWN, "each kind of loss has a cause");
 struct model_link {
     struct link_rule rule;
     uint64_t queued_bytes; /* number of bytes queued in the link's ring */

@@ -6,9 +6,10 @@
 
 #define DIGIT(digits, place) (1u << (digits) / (place) % 10)
 #define SET(d) ((DIGIT(d, 1) | DIGIT(d, 10) | DIGIT(d, 100) | DIGIT(d, 1000)) & ~1u)
-#define EVENT(kind_, ...)                                                                          \
+/* The arguments are the kind of event, and then its other fields, if it has any. */
+#define EVENT(...)                                                                                 \
     {                                                                                              \
-        .self = 1, .term = 2, .kind = TRACE_##kind_, __VA_ARGS__                                   \
+        .self = 1, .term = 2, .kind = TRACE_##__VA_ARGS__                                          \
     }
 #define USES(source, index_, voters_, old)                                                         \
     EVENT(CONFIGURED, .extra = CONFIGURATION_##source, .new_voters = SET(voters_),                 \

@@ -168,8 +168,12 @@ static struct diagnosis play(enum step broken, enum sight sight, int rounds, str
         members |=
             STATE_BIT(VOTED_FOR) | STATE_BIT(ENTRIES) | STATE_BIT(COMMIT) | STATE_BIT(APPLIED);
 
-    scene.facts = (struct cluster_facts){ 3, .coverage = { PROGRAM_NODE, members }, .rule = rule_of,
-                                          .links = &rule, .evidence = scene.evidence };
+    scene.facts =
+        (struct cluster_facts){ .slots = 3,
+                                .coverage = { .program = PROGRAM_NODE, .reported = members },
+                                .rule = rule_of,
+                                .links = &rule,
+                                .evidence = scene.evidence };
     for (uint8_t id = 1; id <= 3; id++) {
         scene.facts.peer[id] =
             (struct peer_facts){ .is_dead = id == 2, .configuration = configuration_initial(3) };

@@ -160,8 +160,9 @@ static void print_statistics(const struct explore_result *result)
     printf("%.2f s, %.1f M states per minute on one core; %.1f MiB, %.0f bytes per state; "
            "probability of a fingerprint collision: %.1g\n",
            (double)result->elapsed_ns / 1e9,
-           millions_per_minute(result->states, result->elapsed_ns), (double)result->bytes / MIB,
-           (double)result->bytes / states, states * states / ldexp(1, 65));
+           millions_per_minute(result->states, result->elapsed_ns),
+           (double)result->bytes / (double)MIB, (double)result->bytes / states,
+           states * states / ldexp(1, 65));
 }
 
 /* Write the violation as a plan. */

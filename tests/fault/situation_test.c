@@ -14,13 +14,14 @@ struct line {
     struct trace_event event;
     bool is_decisive; /* without this event, the story must not reach its situation */
 };
-#define DO(peer, name, ...)                                                                        \
+/* The arguments after the peer are the kind of event, and then its other fields, if it has any. */
+#define DO(peer, ...)                                                                              \
     {                                                                                              \
-        { .kind = TRACE_##name, .self = peer, __VA_ARGS__ }, false                                 \
+        { .self = peer, .kind = TRACE_##__VA_ARGS__ }, false                                       \
     }
-#define ONLY_IF(peer, name, ...)                                                                   \
+#define ONLY_IF(peer, ...)                                                                         \
     {                                                                                              \
-        { .kind = TRACE_##name, .self = peer, __VA_ARGS__ }, true                                  \
+        { .self = peer, .kind = TRACE_##__VA_ARGS__ }, true                                        \
     }
 #define ENTRIES(first, last, of_term)                                                              \
     .first_index = first, .last_index = last, .entry_term = of_term

@@ -8,8 +8,8 @@
 
 static const char *const plain_lines[] = {
     "{\"src\":\"n1\",\"dest\":\"c7\",\"body\":{\"type\":\"read_ok\",\"value\":-20,\"ok\":true}}",
-    "{\"body\": {\"entries\": [[18, 0, \"put x 3\"], []], \"leader\": null, \"a\": false}, \"\": "
-    "{}}",
+    ("{\"body\": {\"entries\": [[18, 0, \"put x 3\"], []], \"leader\": null, \"a\": false}, \"\": "
+     "{}}"),
     "{\"a\":999999999999999999,\"b\":-0,\"a\":[[[[[[[1]]]]]]]}",
 };
 

@@ -54,7 +54,7 @@ static void set_links(struct lab *lab)
             if (a == b) continue;
             struct link_rule *rule = &network_link(network, a + 1, b + 1)->rule;
             rule->cut = !lab->connected[a] || !lab->connected[b];
-            rule->unreliable = lab->unreliable;
+            rule->unreliable = (uint16_t)lab->unreliable;
         }
 }
 

@@ -483,7 +483,8 @@ struct model *scene_unsafe(void)
     model->cluster.page.violations = 1;
     model->cluster.clock.rate_ppm = 0;
     set_role(model, 3, LEADER, 4, 3, 0x2a);
-    struct preview_page preview = { .entries = { { 14, 4, "put color blue" } } };
+    struct preview_page preview = { .entries = {
+                                        { .index = 14, .term = 4, .text = "put color blue" } } };
     preview.entries[0] = preview_from_line(&preview.entries[0]);
     entries_add_page(model->texts, 3, &preview);
     model->cluster.page.first_violation = VIOLATION(TWO_LEADERS, .peer = 2, .other = 3, .term = 4);

@@ -253,7 +253,7 @@ struct delays {
 
 static struct delays measure_delays(enum unreliable_mode network, bool is_request)
 {
-    struct link_rule rule = { .unreliable = network };
+    struct link_rule rule = { .unreliable = (uint16_t)network };
     struct link_state state;
     struct delays delays = { 0 };
     link_state_init(&state, SEED, 1, 2);
@@ -326,7 +326,8 @@ static void only_replies_have_long_delays(void **state)
     network.counts = counts;
     network_link(&network, 1, 2)->rule.unreliable = UNRELIABLE_LONG;
     for (uint32_t i = 0; i < 100; i++) {
-        struct packet packet = { .frame = { .kind = row->kind, .flag = row->flag, .term = 1 } };
+        struct packet packet = { .frame = {
+                                     .kind = (uint8_t)row->kind, .flag = row->flag, .term = 1 } };
         packet.frame.from = 1, packet.frame.to = 2;
         struct link_outcome outcome =
             network_send(&network, encode_packet(&network, &packet, 0), 0);

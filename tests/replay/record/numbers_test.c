@@ -140,7 +140,9 @@ static void commit_times_are_measured(void **state)
 static void add_operation(uint64_t ms, enum trace_kind kind, uint32_t number, uint8_t peer,
                           const char *text)
 {
-    struct trace_event event = { ms * NS_PER_MS, kind, .self = peer, .extra = number };
+    struct trace_event event = {
+        .time_ns = ms * NS_PER_MS, .kind = (uint16_t)kind, .self = peer, .extra = number
+    };
     event_set_line(&event, text);
     numbers_event(&numbers, &event, &cluster);
 }

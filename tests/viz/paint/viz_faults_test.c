@@ -128,7 +128,8 @@ static void stop_commits(struct model *model)
 static void add_keys(struct model *model)
 {
     static struct entry_texts texts = {
-        .version[1] = 1, .state[1] = { 3, { { "k2=a" }, { "k10=b" }, { "k1=c" } } }
+        .version[1] = 1,
+        .state[1] = { 3, { { .text = "k2=a" }, { .text = "k10=b" }, { .text = "k1=c" } } }
     };
     model->texts = &texts;
 }

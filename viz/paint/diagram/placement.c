@@ -28,7 +28,7 @@ static double gap_between(struct rectangle a, struct rectangle b)
 {
     double down = abs(b.y - a.y), across = abs(b.x - a.x);
     double covered = 1 / fmax(fmax(down / a.rows, across / a.columns), 0.5);
-    return sqrt(pow(CELL_ASPECT * down, 2) + pow(across, 2)) * (1 - covered);
+    return sqrt(pow((double)CELL_ASPECT * down, 2) + pow(across, 2)) * (1 - covered);
 }
 
 static double smallest_gap(const struct placement *placement, uint32_t peers)

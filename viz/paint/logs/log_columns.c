@@ -6,7 +6,7 @@
 enum { ENTRIES_AFTER = 4 }; /* the number of entries to show after the selected one */
 /* The threshold is not a round number, because a load of exactly that rate would keep crossing
  * it. */
-enum { LOAD_PER_S = 13 };
+#define LOAD_PER_S 13
 /* Widths of the newest term's bar, and of the text " [+12k]". */
 enum { BAND_MIN = 14, BAND_MAX = 40, TAIL_COLUMNS = 7 };
 

@@ -154,14 +154,14 @@ static void paint_missing(const struct area *row, struct grid *grid, uint32_t id
  * there are so few that a healthy follower could lack them: the commits of a tenth of a second. */
 static uint64_t lag_of(const struct model *model, uint32_t id)
 {
-    enum { LAG_MIN = 3 };
+    const double lag_min = 3;
     if (state_standing(&model->cluster, id) == STANDING_OUTSIDER) return 0;
 
     const struct model_peer *peer = &model->cluster.peer[id];
     uint64_t commit = model->cluster.commit_index;
     uint64_t lag = MAX_OF(commit - MIN_OF(peer->page.durable_index, commit),
                           state_behind(&model->cluster, id));
-    return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, LAG_MIN) ? lag : 0;
+    return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, lag_min) ? lag : 0;
 }
 
 /* Return the width of a lagging peer's newest band. Leave room for the note, and shorten the rest

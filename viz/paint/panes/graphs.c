@@ -11,7 +11,7 @@
  * side of the plot, so that its top label does not look like a second value. */
 enum { LABELS = 23, LEFT = 27, RIGHT = 10, MIN_PLOT = 10, TICK_COLUMNS = 12 };
 enum { EIGHTHS = 8, ROOMY_ROWS = 4, MAX_ROWS = 10 };
-enum { LOG_BOTTOM_US = 1000 }; /* the lower end of the logarithmic axis */
+#define LOG_BOTTOM_US 1000 /* the lower end of the logarithmic axis */
 enum { MIN_SPAN = 10 * NUMBER_CELLS_PER_S, MAX_SPAN = 60 * NUMBER_CELLS_PER_S };
 
 /* The most useful series come first, because small panes omit the others. */

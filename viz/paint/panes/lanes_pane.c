@@ -90,7 +90,7 @@ static bool limits_routine(const struct model *model, const struct view *view)
 /* The commit rate falls to zero while the clock is stopped. */
 static bool is_under_load(const struct model *model)
 {
-    return model->commits_per_s >= LOAD_PER_S ||
+    return model->commits_per_s >= (double)LOAD_PER_S ||
            (!model->past && model->cluster.page.load_on && model->cluster.clock.rate_ppm == 0);
 }
 
