@@ -11,7 +11,8 @@ command -v gcovr >/dev/null || { echo "make coverage needs gcovr; type: sudo apt
 verdict=0
 for suite in test test-all; do
     [ ! -d "$build" ] || find "$build" -name '*.gcda' -delete
-    make -s $suite VARIANT=coverage || verdict=1
+    # environment_test limits the size of files, which would cut off gcov's own.
+    make -s $suite VARIANT=coverage SKIP=environment || verdict=1
     gcovr --exclude tests/ --csv "$build/$suite.csv" $(printf "$build/%s " "$@")
 done
 

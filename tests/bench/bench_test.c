@@ -54,6 +54,6 @@ int main(void)
     };
     GROUP_TESTS(tests);
     TESTS_IN(LONG_RUN, "tcp_*");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("bench");
 }

@@ -570,9 +570,9 @@ int main(void)
         isolated_candidate_deposes_no_leader, sandbox_setup, sandbox_teardown_failed));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(without_timers_commands_depose_leaders));
 
-    TESTS_IN(MEDIUM_RUN, "a leader that only serves reads *",
-             "a harmless delay does not hide rare *", "short timeouts do not hide *");
-    TESTS_IN(SHORT_RUN | LONG_RUN, "isolated_candidate_*");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "isolated_candidate_*");
+    ROWS_IN(SHORT_RUN, fault_rows, name);
+    ROWS_IN(SHORT_RUN, server_rows, name);
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("diagnosis");
 }

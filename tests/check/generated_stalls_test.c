@@ -430,5 +430,7 @@ int main(int argc, char **argv)
 
     GROUP_TEST(stalls_of_own_peers_are_explained);
     GROUP_TEST(stalls_of_nodes_are_explained);
+
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "*");
     return group_run("generated stalls");
 }

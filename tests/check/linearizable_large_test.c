@@ -193,6 +193,6 @@ int main(void)
     TESTS_IN(LONG_RUN, "one stale read in 20000 operations, 10 clients, one key",
              "not enough memory to finish");
     ROWS_IN(LONG_RUN, hard_histories, name);
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("linearizable_large");
 }

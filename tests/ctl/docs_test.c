@@ -10,9 +10,10 @@
 #include "ctl/help.h"
 #include "ctl/options/options.h"
 #include "ctl/subcommands.h"
-#include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -320,5 +321,8 @@ int main(void)
         cmocka_unit_test(pictures_match_the_program),
         cmocka_unit_test(terminal_shows_what_the_transcripts_do),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("docs");
 }

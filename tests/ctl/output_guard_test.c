@@ -1,6 +1,7 @@
 /* tests/ctl/output_guard_test.c - an output replaces only an earlier output of the same kind. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -99,5 +100,7 @@ static void files_are_unchanged(void **state)
 int main(void)
 {
     GROUP_ROWS(rows, name, files_are_unchanged);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("output guard");
 }

@@ -6,6 +6,7 @@
 #include "tests/explore/fingerprint.h"
 #include "tests/explore/visited.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 /* ---- invariants that no single wrong rule violates: states written by hand ---- */
 
@@ -272,5 +273,7 @@ int main(void)
     GROUP_TEST(every_combination_of_losses_is_tried);
     GROUP_TEST(visited_states_are_recognized);
     GROUP_ROWS(invariant_rows, name, violations_are_detected);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("explore_state");
 }

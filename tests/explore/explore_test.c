@@ -379,6 +379,6 @@ int main(void)
     TESTS_IN(LONG_RUN, "three peers*", "a bug is found with no-op *", "unverified entries *",
              "commit-goes-back", "snapshot-deletes-tail");
     ROWS_IN(LONG_RUN, long_rows, name);
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("explore");
 }

@@ -8,6 +8,7 @@
 #include "tests/explore/visited.h"
 #include "tests/harness/capture.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -266,5 +267,7 @@ int main(void)
     GROUP_TEST(wrong_rules_are_detected);
     GROUP_TEST(wrong_states_are_detected);
     GROUP_ROWS(right_rows, name, correct_rules_pass);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("explore_thesis");
 }

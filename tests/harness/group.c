@@ -14,7 +14,7 @@ static size_t name_count;
 static struct assignment {
     const char *pattern;
     unsigned runs; /* a set of enum test_runs */
-} assignments[64];
+} assignments[COUNT(tests)];
 static size_t assignment_count;
 
 void group_add_test(const struct CMUnitTest *test)

@@ -94,6 +94,6 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, plan_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
 
     TESTS_IN(LONG_RUN, "shrunk_plan_keeps_the_fault", "a node with retries *", "a lost write *");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("client_links");
 }

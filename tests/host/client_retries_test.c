@@ -3,6 +3,7 @@
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -66,5 +67,7 @@ int main(void)
     const struct CMUnitTest tests[] = { IN_SANDBOX(retries_do_not_overload_slow_nodes) };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, node_gets_its_requests, sandbox_setup, sandbox_teardown);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("client_retries");
 }

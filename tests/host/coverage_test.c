@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -175,5 +176,7 @@ int main(void)
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, verdict_matches_the_reports, open_sandbox, close_sandbox);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("coverage");
 }

@@ -35,7 +35,7 @@ int main(void)
                                         IN_SANDBOX(course_solution_passes) };
     GROUP_TESTS(tests);
 
-    TESTS_IN(SHORT_RUN, "course_solution_passes");
     TESTS_IN(LONG_RUN, "unit_tests_pass");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("go");
 }

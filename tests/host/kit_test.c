@@ -217,7 +217,6 @@ int main(void)
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(transcripts, path, transcript_is_current, sandbox_setup, sandbox_teardown);
 
-    TESTS_IN(MEDIUM_RUN, "cpp_node_*", "reply_before_*");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("kit");
 }

@@ -91,7 +91,6 @@ int main(void)
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(MEDIUM_RUN, "range_without_*");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("legal_nodes");
 }

@@ -125,7 +125,6 @@ int main(void)
     GROUP_TESTS(tests);
 
     TESTS_IN(LONG_RUN, "template_recovers_from_disk_faults");
-    TESTS_IN(MEDIUM_RUN, "stdout-*", "no-msync", "rename-unsynced-file");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("node_disk");
 }

@@ -362,8 +362,8 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(SHORT_RUN | LONG_RUN, "* raft retries");
-    TESTS_IN(SHORT_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "* raft retries");
+    TESTS_IN(MEDIUM_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
              "own_messages_*", "evidence_*");

@@ -220,6 +220,6 @@ int main(void)
     GROUP_TESTS(tests);
 
     TESTS_IN(LONG_RUN, "memory_of_all_processes_counts", "faults work in real time");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("node_sandbox");
 }

@@ -243,6 +243,8 @@ int main(void)
     GROUP_TEST(long_log_keeps_whole_lines_at_both_ends);
 
     TESTS_IN(LONG_RUN, "a slow exit keeps its reason", "endless work is a storm");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(SHORT_RUN, "a failed assertion is a crash", "a slow sync ends",
+             "a node may refuse a damaged log", "* differ");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("node_session");
 }

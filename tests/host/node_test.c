@@ -465,7 +465,10 @@ int main(void)
     TESTS_IN(LONG_RUN, "missing_init_ok_is_explained", "failure_quotes_the_panic_of_a_thread",
              "course_plan_*", "silence_is_not_*", "half_line", "deaf*", "flood", "crashes_in_*",
              "crashes_with_*");
-    TESTS_IN(SHORT_RUN | LONG_RUN, "missing_program_is_reported_once");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "missing_program_is_reported_once");
+    TESTS_IN(SHORT_RUN, "client_finds_the_node_that_answers");
+    /* With sanitizers, these rows allow more memory, so CI must also run them without. */
+    ROWS_IN(SHORT_RUN, bad_nodes, mode);
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("node");
 }

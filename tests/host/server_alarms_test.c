@@ -165,7 +165,7 @@ int main(void)
     GROUP_ROWS_WITH(batches, name, correct_server_passes_and_broken_one_fails, sandbox_setup,
                     sandbox_teardown_failed);
     TESTS_IN(LONG_RUN, "slow boot*", "requests hang", "needless_*");
-    TESTS_IN(SHORT_RUN | LONG_RUN, "requests fail");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "requests fail");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("server_alarms");
 }

@@ -266,10 +266,7 @@ int main(void)
     GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
 
     TESTS_IN(LONG_RUN, "burst_does_not_overload*", "leader_need_*", "dense_*");
-    TESTS_IN(MEDIUM_RUN, "a burst writes and reads *", "large values pass",
-             "so is a failed assertion", "a second removal *", "an unconfirmed removal *",
-             "an addition needs *");
     ROWS_IN(LONG_RUN, long_rows, name);
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("server_plans");
 }

@@ -489,6 +489,8 @@ int main(void)
     GROUP_ROWS_WITH(refusals, message, error_has_one_line, sandbox_setup, sandbox_teardown);
 
     ROWS_IN(LONG_RUN, long_tests, name);
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(SHORT_RUN, "kill_closes_and_refuses_connections",
+             "power_cut_loses_only_unsynced_writes");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("server");
 }

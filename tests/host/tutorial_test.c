@@ -29,7 +29,6 @@ int main(void)
 {
     GROUP_ROWS_WITH(rows, node, missing_step_is_found, sandbox_setup, sandbox_teardown_failed);
 
-    TESTS_IN(SHORT_RUN, "* never-saves");
     TESTS_IN(MEDIUM_RUN, "*");
     return group_run("tutorial");
 }

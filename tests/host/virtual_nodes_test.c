@@ -544,15 +544,14 @@ int main(void)
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);
 
-    TESTS_IN(SHORT_RUN | LONG_RUN, "*/no-sync.sed");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "*/no-sync.sed");
     TESTS_IN(LONG_RUN, "*.sed", "course_plans_*", "deadlines_follow_the_election_timeout",
              "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
              "*without roles", "*resign*", "exception_is_reported", "a node omits the newline",
              "a node never stops writing");
-    TESTS_IN(MEDIUM_RUN, "a bare majority *", "a follower never gets *", "a failed cas *",
-             "a leader counts replies *", "* in nanoseconds");
-    TESTS_IN(SHORT_RUN | LONG_RUN, "example_node_passes");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "example_node_passes");
+    TESTS_IN(SHORT_RUN, "stale_vote_*", "nodes_die_at_kill_points", "a node writes idle twice");
+    TESTS_IN(MEDIUM_RUN, "*");
     int failed = group_run("virtual_nodes");
     globfree(&bugs);
     return failed;

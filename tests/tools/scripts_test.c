@@ -2,6 +2,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
 
 #include <stdio.h>
@@ -156,6 +157,8 @@ static const struct selection {
     { "test node/network/ --skip wire", "b/tests/link_test\n" },
     { "test kv shm/ --skip shm/", "b/tests/kv_test\n" },
     { "test scenario course", "tests/host/course.sh b/tests/scenario_test\n" },
+    { "test museum", "b/tests/museum_test\n" },
+    { "test-long museum", "no test program is selected\n" },
     { "test-all scenario go", "b/tests/go_test\n" },
     { "test-long kv scenario go", "tests/host/go.sh b/tests/scenario_test b/tests/go_test\n" },
     { "test-threads shm/", "b/tests/shm_stress_test\n" },
@@ -176,8 +179,24 @@ static void runner_selects_programs(void **state)
     free(output);
 }
 
+static void short_suite_builds_no_program_without_short_tests(void **state)
+{
+    UNUSED(state);
+    setenv("D", sandbox_path(""), 1);
+    assert_int_equal(system("scripts/run_tests.py --list --suite test >$D/output"), 0);
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_contains(output, "/kv_test");                          /* it declares no size */
+    assert_contains(output, "/server_test");                      /* it has all three sizes */
+    assert_int_equal(count_matches(output, "/museum_test"), 0);   /* it is medium */
+    assert_int_equal(count_matches(output, "/scenario_test"), 0); /* it is long */
+    free(output);
+}
+
 int main(void)
 {
+    group_add_test(
+        &(struct CMUnitTest)IN_SANDBOX(short_suite_builds_no_program_without_short_tests));
     GROUP_ROWS_WITH(selections, words, runner_selects_programs, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
@@ -191,5 +210,7 @@ int main(void)
         group_add_test(&(struct CMUnitTest){ commands[i], script_fails_if_nothing_was_tested,
                                              sandbox_setup, sandbox_teardown,
                                              (void *)(uintptr_t)commands[i] });
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("scripts");
 }

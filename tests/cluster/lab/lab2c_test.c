@@ -5,7 +5,7 @@
 
 int main(int argc, char **argv)
 {
-    enum { QUICK_TESTS = 3 }; /* the others take half a minute each */
-    size_t first = SHORT_OR_LONG(0, QUICK_TESTS), end = SHORT_OR_LONG(QUICK_TESTS, COUNT(lab_2c));
-    return lab_main("lab 2C", lab_2c + first, end - first, argc, argv);
+    TESTS_IN(MEDIUM_RUN, "TestPersist*");
+    TESTS_IN(LONG_RUN, "*"); /* these take half a minute each */
+    return lab_main("lab 2C", lab_2c, COUNT(lab_2c), argc, argv);
 }

@@ -5,7 +5,7 @@
 
 int main(int argc, char **argv)
 {
-    enum { QUICK_TESTS = 2 };
-    size_t first = SHORT_OR_LONG(0, QUICK_TESTS), end = SHORT_OR_LONG(QUICK_TESTS, COUNT(lab_2d));
-    return lab_main("lab 2D", lab_2d + first, end - first, argc, argv);
+    TESTS_IN(MEDIUM_RUN, "TestSnapshotBasic2D", "TestSnapshotInstall2D");
+    TESTS_IN(LONG_RUN, "*");
+    return lab_main("lab 2D", lab_2d, COUNT(lab_2d), argc, argv);
 }

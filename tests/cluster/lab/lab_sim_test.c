@@ -163,6 +163,7 @@ int main(void)
         group_add(names[i], bug_is_caught, &bug_rows[i]);
     }
 
-    TESTS_IN(SHORT_RUN, "* is detected by *", "the same seed *");
+    TESTS_IN(MEDIUM_RUN, "* is detected by *", "the same seed *");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "*");
     return group_run("lab 2A to 2D in virtual time");
 }

@@ -3,6 +3,7 @@
  * timeout. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -147,5 +148,7 @@ int main(int argc, char **argv)
 {
     GROUP_ROWS_WITH(rows, name, each_write_adds_one_entry, open_cluster, close_cluster);
     if (argc > 1) cmocka_set_test_filter(argv[1]);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("client");
 }

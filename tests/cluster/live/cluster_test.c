@@ -1,6 +1,7 @@
 /* tests/cluster/live/cluster_test.c - starting and stopping a cluster: it leaves no processes or
  * files behind, and its data can be kept for the next cluster. */
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/terminal.h"
 
 #include <fcntl.h>
@@ -587,5 +588,7 @@ int main(int argc, char **argv)
     GROUP_ROWS_WITH(endings, name, cluster_leaves_nothing_behind, forget, close_arena);
     GROUP_ROWS_WITH(sizes, name, cluster_of_any_size_works, forget, close_arena);
     GROUP_TESTS(others);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("cluster");
 }

@@ -387,6 +387,8 @@ int main(int argc, char **argv)
 
     TESTS_IN(LONG_RUN, "replies_behind_*", "pending_requests_*", "large_replies_*",
              "stream_of_requests_*");
-    TESTS_IN(SHORT_RUN, "*");
+    /* With sanitizers, this test allows more memory, so CI must also run it without. */
+    TESTS_IN(SHORT_RUN, "client_that_does_not_read_*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("control limits");
 }

@@ -2,8 +2,9 @@
  * users cannot impersonate a cluster or block its name, and a cluster never removes files that
  * belong to another cluster. */
 #include "cluster/live/control/control_socket.h"
-#include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <errno.h>
@@ -352,5 +353,8 @@ int main(void)
         ARENA_TEST(history_may_take_longer_than_other_replies),
         ARENA_TEST(unreadable_history_is_an_error),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("control_socket");
 }

@@ -1,7 +1,8 @@
 /* tests/cluster/live/control_test.c - the control socket: valid and invalid requests, and clients
  * that misbehave. */
-#include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/wording.h"
 
 #include <signal.h>
@@ -585,5 +586,8 @@ int main(int argc, char **argv)
         TEST(leader_status_lists_its_followers),
     };
     if (argc > 1) cmocka_set_test_filter(argv[1]);
-    return cmocka_run_group_tests_name("control", tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("control");
 }

@@ -563,7 +563,7 @@ int main(int argc, char **argv)
     TESTS_IN(SHORT_RUN, "*killed at before-write");
     TESTS_IN(LONG_RUN, "*killed at *", "kill -9 under load", "the lab's unreliable network",
              "a leader is paused and *");
-    TESTS_IN(MEDIUM_RUN, "a follower is paused and its ring is full");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(SHORT_RUN, "messages are lost, *", "a follower's disk is full");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("fault live");
 }

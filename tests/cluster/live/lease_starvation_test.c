@@ -5,6 +5,7 @@
 #include "node/bugs/bug.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -59,5 +60,7 @@ static void lease_ends_during_a_starved_turn(void **state)
 int main(void)
 {
     GROUP_TEST(lease_ends_during_a_starved_turn);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run_with("lease_starvation", sandbox_setup, sandbox_teardown);
 }

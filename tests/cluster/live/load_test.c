@@ -6,9 +6,10 @@
 #include "cluster/live/live_execute.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/load/load_process.h"
-#include "tests/harness/cmocka.h"
+#include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -394,5 +395,8 @@ int main(void)
         IN_CLUSTER(load_starts_the_requested_number_of_clients),
         IN_CLUSTER(history_does_not_wait_for_other_clients),
     };
-    return cmocka_run_group_tests_name("load", tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("load");
 }

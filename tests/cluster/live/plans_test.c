@@ -130,8 +130,8 @@ int main(void)
     }
     GROUP_TEST(every_documented_behavior_has_a_plan);
 
-    TESTS_IN(SHORT_RUN, "plans/election.plan", "plans/leader-dies.plan", "plans/slow-disk.plan",
-             "plans/tour.plan");
+    TESTS_IN(SHORT_RUN, "plans/leader-dies.plan", "plans/tour.plan");
+    TESTS_IN(MEDIUM_RUN, "plans/election.plan", "plans/slow-disk.plan");
     TESTS_IN(LONG_RUN, "plans/*");
     int failed = group_run_with("plans", sandbox_setup, sandbox_teardown);
     globfree(&found);

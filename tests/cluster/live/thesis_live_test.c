@@ -82,6 +82,7 @@ int main(void)
         group_add(*path, scenario_has_its_outcome, &runs[run_count++]);
     }
 
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "*");
     int failed = group_run_with("thesis_live", sandbox_setup,
                                 SHORT_OR_LONG(sandbox_teardown, sandbox_teardown_failed));
     globfree(&plans);

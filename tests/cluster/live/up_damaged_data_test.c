@@ -2,6 +2,7 @@
  * the file and stops. The other peers continue, and lose nothing. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 #include <stdlib.h>
 
@@ -286,5 +287,7 @@ int main(void)
     GROUP_ROWS_WITH(mishaps, name, intact_peers_start, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(uses, name, running_peer_stops, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(plans, name, both_worlds_agree, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("up_damaged_data");
 }

@@ -231,8 +231,6 @@ int main(void)
     GROUP_ROWS(faults, test, client_finds_the_majority);
     GROUP_TESTS(others);
 
-    TESTS_IN(MEDIUM_RUN, "a client gives up on a paused *",
-             "a client gives up on a leader whose *");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("client");
 }

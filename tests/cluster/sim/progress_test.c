@@ -3,6 +3,7 @@
  * answers. */
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 
@@ -76,5 +77,7 @@ int main(void)
 {
     GROUP_ROWS(rows, name, plan_passes);
     GROUP_TEST(caught_up_ignores_only_unreachable_peers);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("progress");
 }

@@ -307,6 +307,6 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "a value that cannot be read");
     ROWS_IN(LONG_RUN, long_rows, name);
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("shrink");
 }

@@ -16,7 +16,8 @@
 
 /* ---- plans ---- */
 
-/* All plans in tests/seeds pass. Each one exposed a bug in the past, or exposes one of the museum. */
+/* All plans in tests/seeds pass. Each one exposed a bug in the past, or exposes a bug of the
+ * museum. */
 static void every_saved_seed_passes(void **state)
 {
     UNUSED(state);
@@ -558,7 +559,9 @@ int main(void)
     GROUP_TESTS(others);
 
     TESTS_IN(LONG_RUN, "random_plans_use_every_verb", "gnu_parallel_runs_shards", "votes_arrive_*");
-    TESTS_IN(SHORT_RUN | LONG_RUN, "every_plan_passes", "same_seed_gives_the_same_run");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "every_plan_passes", "same_seed_gives_the_same_run");
+    ROWS_IN(SHORT_RUN, verdict_rows, name);
+    TESTS_IN(SHORT_RUN, "every_saved_seed_passes", "failure_is_reported_completely");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("sim");
 }

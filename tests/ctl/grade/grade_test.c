@@ -158,7 +158,7 @@ int main(void)
     GROUP_TESTS(tests);
     if (is_long_run()) GROUP_TESTS(long_tests);
 
-    TESTS_IN(SHORT_RUN, "reads through the log pass", "a false empty log fails",
+    TESTS_IN(MEDIUM_RUN, "reads through the log pass", "a false empty log fails",
              "hidden roles are not checked", "node_without_virtual_time_*", "no_option_*",
              "graded_plans_*");
     TESTS_IN(LONG_RUN, "*");

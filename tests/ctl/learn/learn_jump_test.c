@@ -5,6 +5,7 @@
 
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/terminal.h"
 
 static bool has_shown(struct terminal *terminal, const char *text)
@@ -208,5 +209,8 @@ int main(void)
         IN_SANDBOX(speeding_up_does_not_overshoot_the_next_page),
         IN_SANDBOX(export_has_only_the_pages_of_its_time_range),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("learn_jump");
 }

@@ -3,8 +3,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tests/harness/cmocka.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/terminal.h"
 #include "tests/harness/wording.h"
 
@@ -118,5 +119,8 @@ int main(void)
         IN_SANDBOX_FAILED(n_opens_the_harm_and_goes_back),
         IN_SANDBOX_FAILED(recording_marks_the_start_and_end_of_the_load),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("play_failure");
 }

@@ -152,6 +152,6 @@ int main(void)
     GROUP_TESTS(fixed);
 
     TESTS_IN(LONG_RUN, "shrunk_plan_names_the_seed_that_found_it");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("sim_mode");
 }

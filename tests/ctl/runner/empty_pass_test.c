@@ -501,9 +501,6 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
 
-    TESTS_IN(MEDIUM_RUN, "partition leader *", "* 9s on follower*", "drop 5%", "skew +5%",
-             "* on followers", "released messages *", "an earlier rate *", "a later fault *",
-             "a harmless fault *");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("empty_pass");
 }

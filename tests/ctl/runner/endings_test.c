@@ -284,7 +284,7 @@ int main(void)
                 cell++;
             }
 
-    TESTS_IN(SHORT_RUN, "* own *", "grade node *");
+    TESTS_IN(MEDIUM_RUN, "* own *", "grade node *");
     TESTS_IN(LONG_RUN, "*");
     return group_run("endings");
 }

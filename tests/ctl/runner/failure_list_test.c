@@ -1,6 +1,7 @@
 /* tests/ctl/runner/failure_list_test.c - the order and the groups of failed seeds. */
 #include "ctl/runner/failure_list.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 
 enum { SEEDS = 20000 };
 
@@ -60,5 +61,7 @@ static void large_shards_are_merged_in_order(void **state)
 int main(void)
 {
     GROUP_ROWS(rows, name, large_shards_are_merged_in_order);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("failure_list");
 }

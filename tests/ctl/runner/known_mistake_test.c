@@ -3,6 +3,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -128,5 +129,7 @@ int main(void)
     GROUP_ROWS_WITH(bug_rows, bug, each_output_names_the_mistake_once, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("known mistake");
 }

@@ -1,6 +1,7 @@
 /* tests/ctl/runner/result_formats_test.c - other programs can read the results. */
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
 #include <stdio.h>
@@ -65,5 +66,7 @@ int main(void)
 {
     GROUP_ROWS_WITH(rows, name, command_succeeds, sandbox_setup, sandbox_teardown_failed);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(prove_reads_the_verdicts));
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("result_formats");
 }

@@ -8,6 +8,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/viz/stories.h"
@@ -560,5 +561,7 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(message_rows, name, message_shows_both_sides, sandbox_setup,
                     sandbox_teardown_failed);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("run_failure");
 }

@@ -4,6 +4,7 @@
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/tap.h"
 
 #include <stdio.h>
@@ -191,5 +192,7 @@ int main(void)
     for (size_t i = 0; i < COUNT(plan_rows); i++)
         group_add(plan_rows[i].name, plan_gives_the_expected_result,
                   (void *)(uintptr_t)&plan_rows[i]);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("run plan");
 }

@@ -287,8 +287,6 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, wrong_answer_is_named, sandbox_setup, sandbox_teardown_failed);
 
     ROWS_IN(LONG_RUN, long_tests, name);
-    TESTS_IN(MEDIUM_RUN, "a peer may lag just *", "a peer may lag behind *",
-             "an isolated peer knows *");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("run_seeds");
 }

@@ -240,6 +240,6 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "ping-pong *", "steady traffic *", "a node can flood itself", "chunks *",
              "crashes_differ_*", "merged_shards_*");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("sim_distinct_failures");
 }

@@ -1,7 +1,7 @@
 /* tests/harness/lab/lab_live.c - translates the lab's calls to commands for the control socket. */
 #include "tests/harness/lab/lab_live.h"
-#include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/group.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include <sys/resource.h>
 #include <time.h>
 
-enum { TESTS_MAX = 32, LOG_PRINTED = 16384, CLIENTS_MAX = 8 };
+enum { LOG_PRINTED = 16384, CLIENTS_MAX = 8 };
 
 struct live { /* the state of one test on a live cluster */
     struct lab lab;
@@ -290,18 +290,16 @@ static double seconds(struct timeval time)
 
 int lab_main(const char *group, const struct lab_test *tests, size_t count, int argc, char **argv)
 {
-    struct CMUnitTest rows[TESTS_MAX];
     struct rusage usage;
     uint64_t started_ns = real_now_ns();
-    CHECK(count <= TESTS_MAX);
     for (size_t i = 0; i < count; i++)
-        rows[i] = (struct CMUnitTest){ .name = tests[i].name,
-                                       .test_func = run_live,
-                                       .setup_func = open_live,
-                                       .teardown_func = close_live,
-                                       .initial_state = (void *)(uintptr_t)&tests[i] };
+        group_add_test(&(struct CMUnitTest){ .name = tests[i].name,
+                                             .test_func = run_live,
+                                             .setup_func = open_live,
+                                             .teardown_func = close_live,
+                                             .initial_state = (void *)(uintptr_t)&tests[i] });
     if (argc > 1) cmocka_set_test_filter(argv[1]); /* for example TestBackup2B or *2B */
-    int failed = _cmocka_run_group_tests(group, rows, count, NULL, NULL);
+    int failed = group_run(group);
     /* CPU time of all supervisors and peers; they have all exited by now */
     getrusage(RUSAGE_CHILDREN, &usage);
     print_message("%s: real %.1f s, user %.2f s, sys %.2f s (all processes of all clusters)\n",

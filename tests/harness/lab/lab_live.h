@@ -8,8 +8,8 @@
 
 #include "tests/harness/lab/lab.h"
 
-/* Run the tests, and return the program's exit code. If argv[1] is set, run only tests whose names
- * match this pattern. */
+/* Run those tests that belong to the current run (tests/harness/sizes.h), and return the program's
+ * exit code. If argv[1] is set, run only tests whose names match this pattern. */
 int lab_main(const char *group, const struct lab_test *tests, size_t count, int argc, char **argv);
 
 #endif

@@ -6,6 +6,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sizes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -91,5 +92,7 @@ int main(void)
 
     known_seeds = file_read_text(SEEDS_PATH);
     if (getenv("REWRITE") != NULL) new_seeds = fopen(SEEDS_PATH, "w");
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("museum");
 }

@@ -3,6 +3,7 @@
  * defines its own pwritev2, so that writes can fail. */
 #include "base/rng.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/storage/random_saves.h"
 #include "tests/harness/storage/test_store.h"
@@ -404,5 +405,7 @@ int main(void)
                        acknowledged_saves_survive_kills);
     group_add("the test detects lost saves", lost_saves_are_detected, NULL);
     group_add_in_modes("a store recovers from a full disk", store_works_after_the_disk_was_full);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("journal crashes");
 }

@@ -254,6 +254,6 @@ int main(void)
     group_add("damage never changes the log", damage_never_changes_the_log, NULL);
 
     TESTS_IN(LONG_RUN, "every flipped bit is detected", "*(seed [!1])");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("journal damage");
 }

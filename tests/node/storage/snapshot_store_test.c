@@ -454,6 +454,8 @@ int main(void)
     group_add("flipped bits are detected", flipped_bits_are_detected, NULL);
 
     TESTS_IN(LONG_RUN, "*(disk, unnamed file)", "*(process, directory)");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(SHORT_RUN, "a restarted store *", "deleted records *", "files that *",
+             "flipped bits *");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("snapshot store");
 }

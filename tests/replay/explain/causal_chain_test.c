@@ -633,6 +633,8 @@ int main(void)
 
     TESTS_IN(LONG_RUN, "shrunk_run_starts_*", "steps_say_why_each_event_matters",
              "a follower ignores a snapshot");
-    TESTS_IN(SHORT_RUN, "*");
+    ROWS_IN(SHORT_RUN, chain_rows, name);
+    TESTS_IN(SHORT_RUN, "steps_explain_a_failed_plan_or_check", "exports_mark_*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("causal_chain");
 }

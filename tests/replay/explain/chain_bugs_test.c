@@ -234,6 +234,6 @@ int main(void)
     GROUP_TESTS(fixed); /* last, because TMPDIR still names the deleted sandbox afterwards */
 
     TESTS_IN(LONG_RUN, "no_peer_is_blamed_in_a_scenario");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("chain_bugs");
 }

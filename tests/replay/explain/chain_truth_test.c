@@ -429,7 +429,7 @@ int main(void)
     GROUP_TESTS(fixed);
 
     TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true", "*_with_other_seeds");
-    TESTS_IN(SHORT_RUN | LONG_RUN, "steps_of_failing_seeds_*");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "steps_of_failing_seeds_*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("chain_truth");
 }

@@ -233,8 +233,8 @@ int main(void)
     add_test("live: a removed peer", dashboard_sees_what_the_peers_have_done, NULL);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(narrow_headline_keeps_its_point));
 
-    TESTS_IN(SHORT_RUN, live_rows[0].name); /* each client waits for 8 seconds */
+    TESTS_IN(MEDIUM_RUN, live_rows[0].name); /* each client waits for 8 seconds */
     ROWS_IN(LONG_RUN, live_rows, name);
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("stall_sentence");
 }

@@ -8,10 +8,11 @@
 #include "node/peer_config.h"
 #include "replay/record/apply_event.h"
 #include "replay/record/recording.h"
-#include "tests/harness/cmocka.h"
+#include "tests/harness/group.h"
 #include "tests/harness/heal_world.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "viz/model/live.h"
 
 static uint64_t seen[TRACE_KIND_COUNT];
@@ -343,5 +344,8 @@ int main(void)
         cmocka_unit_test(applied_events_match_live_status_pages),
         cmocka_unit_test(random_events_cause_no_crash),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("apply_event");
 }

@@ -6,6 +6,7 @@
 #include "replay/model/replay.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
 #include "viz/paint/panes/phase_table.h"
 
@@ -232,5 +233,7 @@ int main(void)
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(name_rows, name, phases_are_named, sandbox_setup, sandbox_teardown);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run("phases");
 }

@@ -1,8 +1,8 @@
 /* tests/viz/export/crafted_recording_test.c - every export ends, whatever times the events have. */
 #include "base/rng.h"
 #include "replay/record/recording.h"
-#include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sizes.h"
 
 #include <stdlib.h>
@@ -50,5 +50,8 @@ static void exports_end_if_times_jump(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = { IN_SANDBOX(exports_end_if_times_jump) };
-    return cmocka_run_group_tests_name("crafted recording", tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "*");
+    return group_run("crafted recording");
 }

@@ -468,6 +468,6 @@ int main(void)
     GROUP_TESTS(tests);
 
     TESTS_IN(LONG_RUN, "random_events_make_a_valid_chart");
-    TESTS_IN(SHORT_RUN, "*");
+    TESTS_IN(MEDIUM_RUN, "*");
     return group_run_with("viz_chart", simulate, forget);
 }

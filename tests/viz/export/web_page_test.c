@@ -670,7 +670,7 @@ int main(void)
     };
     GROUP_TESTS(tests);
 
-    TESTS_IN(SHORT_RUN, "frames_match_the_dashboard", "violation_is_explained_*",
+    TESTS_IN(MEDIUM_RUN, "frames_match_the_dashboard", "violation_is_explained_*",
              "page_causes_no_errors");
     TESTS_IN(LONG_RUN, "*");
     return group_run_with("web_page", open_page, close_page);

@@ -8,9 +8,10 @@
 #include "base/events/trace_text.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
-#include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
+#include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/sample_recording.h"
 #include "tests/harness/viz/scenes.h"
@@ -475,8 +476,11 @@ int main(void)
         cmocka_unit_test(shortened_plan_step_keeps_its_command),
         cmocka_unit_test(key_that_explains_an_election_is_shown),
     };
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     frames_open();
-    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int failed = group_run("viz_past");
     frames_close();
     return failed;
 }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/viz/terminal.h"
@@ -59,5 +60,9 @@ int main(void)
     const struct CMUnitTest live[] = { IN_SANDBOX(
         second_q_stops_a_real_cluster_even_after_a_long_time) };
     GROUP_ROWS(quit_rows, name, q_asks_before_it_destroys_work);
-    return cmocka_run_group_tests(live, NULL, NULL) + group_run("quit");
+    GROUP_TESTS(live);
+
+    ROWS_IN(MEDIUM_RUN, live, name);
+    TESTS_IN(SHORT_RUN, "*");
+    return group_run("quit");
 }

@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/harness/cmocka.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "viz/paint/diagram/placement.h"
@@ -556,8 +557,11 @@ int main(void)
         cmocka_unit_test(split_vote_shows_the_deciding_vote),
         cmocka_unit_test(many_candidates_show_the_messages_of_one),
     };
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     frames_open();
-    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int failed = group_run("viz_diagram");
     frames_close();
     return failed;
 }

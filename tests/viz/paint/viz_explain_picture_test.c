@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/stories.h"
 #include "viz/view/playback.h"
@@ -158,6 +159,8 @@ int main(void)
     GROUP_TEST(each_vote_request_has_a_label);
     GROUP_TEST(legend_does_not_deny_a_vote_in_flight);
     GROUP_TEST(first_step_explains_the_election_that_prepares_a_tie);
+
+    TESTS_IN(MEDIUM_RUN, "*");
     frames_open();
     int failed = group_run("explanation pictures");
     frames_close();
