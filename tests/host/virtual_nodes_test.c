@@ -135,10 +135,24 @@ static void stale_vote_explains_two_winners(void **state)
                  value_after(found.out, "# recording: ringside play "));
 }
 
+static void reply_from_an_earlier_term_must_not_count(void **state)
+{
+    UNUSED(state);
+    const char *node = changed_template(
+        "'s/if self.role != LEADER or term < self.current_term:/if self.role != LEADER:/'");
+    struct output output =
+        RUN("sim", "--no-shrink", "--node", node, "tests/seeds/reply-from-an-earlier-term.plan");
+
+    assert_contains(output.out, "early commit");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+}
+
 /* ---- the prelude of a plan ---- */
 
 #define FLAWED "tests/host/programs/variant.py flawed "
 
+/* These seeds were not found by a search. Every seed that ends in 5 has a prelude, and its tens
+ * select the first scene (fault/random/random_prelude.c). */
 static const struct prelude_row {
     const char *name, *node, *sed, *seed, *failure;
 } preludes[] = {
@@ -156,9 +170,6 @@ static const struct prelude_row {
     { "a failed cas is executed again", NULL,
       "'s/if request not in self.answers: /if \"code\" in self.answers.get(request, \"code\"): /'",
       "5", "<<WRONG_ANSWER>>" },
-    { "a leader counts replies from its earlier term", NULL,
-      "'s/if self.role != LEADER or term < self.current_term:/if self.role != LEADER:/'", "7",
-      "early commit" },
 };
 
 static void prelude_gives_verdict(void **state)
@@ -512,6 +523,7 @@ int main(void)
 {
     static const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(stale_vote_explains_two_winners),
+        IN_SANDBOX_FAILED(reply_from_an_earlier_term_must_not_count),
         IN_SANDBOX_FAILED(example_node_passes),
         IN_SANDBOX_FAILED(example_plans_pass),
         IN_SANDBOX_FAILED(full_folder_is_no_failure_of_the_node),

@@ -58,7 +58,7 @@ static void early_stop_is_reported(void **state)
 static void harmless_run_names_one_with_harm(void **state)
 {
     UNUSED(state);
-    assert_contains(RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting").out,
+    assert_contains(RUN("sim", "--seeds", "1..20", "--bug", "commit-by-counting").out,
                     "causes harm: ringside bugs commit-by-counting --play\n");
 }
 
