@@ -12,6 +12,8 @@ run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
 is_fully_checked() { never_says 'has not found\|in your Raft\|warning\|not checked'; }
+# A random plan may slow a disk at a time when no peer writes. That depends on the seed, and not on the lab.
+seeds_are_fully_checked() { sed -i '/not checked: slow disks in at least one run/d' out; is_fully_checked; }
 
 # Make a new lab, and change its raft.go with the arguments of sed.
 variant() {
@@ -23,6 +25,9 @@ variant() {
 correct() {
     variant ''
     passes sim --seeds 1..4 --twice
+    seeds_are_fully_checked
+    printf 'cluster 3\nslow-disk 20ms\nput 0 0\n' >plan
+    passes sim plan
     is_fully_checked
     passes run --lanes - "$root/examples/2-replication.plan"
     for message in 'vote? term' ' heartbeat, term' ' ack, term'; do says "$message"; done
@@ -43,7 +48,7 @@ follower_indexes() {
         -e 's/stored := append.*/var stored []int; for i := range rf.peers { stored = append(stored, rf.behind[i]) }/' \
         -e 's/^\t\tif prev := rf.nextIndex/rf.sent[i] = rf.last(); &/' -e 's/nextIndex/ahead/g; s/matchIndex/behind/g'
     passes sim --seeds 1
-    is_fully_checked
+    seeds_are_fully_checked
 
     # a late reply may lower a match index
     plan=$root/examples/etcd-raft/late-rejection.plan
@@ -76,7 +81,7 @@ layouts() {
     mv lab/raft lab/src/raft1
     mv lab/labgob lab/go.mod lab/src
     passes sim --seeds 3
-    is_fully_checked
+    seeds_are_fully_checked
 }
 
 oddities() {
@@ -110,8 +115,8 @@ parts() {
     never_says 'has not found'
     variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
     passes sim --part B --seeds 1..5
-    is_fully_checked
-    fails sim --part C --seeds 3..8 --no-shrink --no-blame
+    seeds_are_fully_checked
+    fails sim --part C --seeds 1..20 --no-shrink --no-blame
     says 'never persisted anything.*use --part B'
 }
 
@@ -139,7 +144,7 @@ func (rf *Raft) RingsideState() (votedFor, commitIndex, firstIndex int, terms []
 }
 END
     passes sim --seeds 3..4
-    is_fully_checked
+    seeds_are_fully_checked
 }
 
 endless_applies() {
@@ -241,7 +246,7 @@ hidden_vote() {
     hide='s/Term, VotedFor, First int/Term, First int; Box [1]int/; s/VotedFor: -1/Box: [1]int{-1}/; s/VotedFor/Box[0]/g'
     variant "$hide"
     passes sim --seeds 1..3
-    is_fully_checked
+    seeds_are_fully_checked
 
     calm_plan
     variant -e 's/votes == len(rf.peers)\/2+1/votes == 9/' -e "$hide"
@@ -397,7 +402,7 @@ second_vote() {
 styles() {
     variant -f "$root/tests/course/styles/channels.sed" -f "$root/tests/course/styles/small-steps.sed"
     passes sim --seeds 5..8
-    is_fully_checked
+    seeds_are_fully_checked
 }
 
 saves() {
