@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The run that explains a failure. The output and all files describe it. */
+/* The run that explains a failure. The output describes it. */
 struct printed_run {
     struct plan_run plan_run;
     const struct plan *shrunk_from; /* the original plan, or NULL if the run has that one */
@@ -171,7 +171,9 @@ static void record_other_harm(const struct suite *suite, const struct test *test
     plan_run_free(&other);
 }
 
-static err_t record(const struct suite *suite, const struct test *test,
+/* Write the files. For a random plan, they show its smallest form. A plan that the user has written
+ * is recorded as `written`, because its author expects to see its peers and its phases. */
+static err_t record(const struct suite *suite, const struct test *test, struct plan_run *written,
                     struct sim_recording recording, struct printed_run *run, struct tap *tap)
 {
     const struct shared_options *options = recording.options;
@@ -187,6 +189,13 @@ static err_t record(const struct suite *suite, const struct test *test,
     bool wants_harm = options->bug != NULL && (options->record_path != NULL || test->plan != NULL);
     if (may_have_lost_harm && wants_harm)
         record_other_harm(suite, test, recording, &run->harm, tap);
+
+    if (run->shrunk_from != NULL && test->plan != NULL) {
+        recording.shrunk_from = NULL;
+        sim_find_mistake(&recording, &plan_run->plan, &plan_run->result);
+        plan_run = written;
+        path = test->name;
+    }
 
     recording.harm_path = run->harm.files.recording;
     return sim_record_failure(&recording, &plan_run->plan, path, NULL, &run->files,
@@ -408,13 +417,14 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     snprintf(run.command, sizeof(run.command), "%s", failure->command);
     bool can_shrink = repeats && !options->no_shrink && !failed_at_start(&original.result);
     bool is_shrunk = can_shrink && shrink(suite, failure, &original, &run, tap);
+    struct plan_run written = as_written(&original, failure->test->plan);
     if (is_shrunk) save_smallest(&files, failed->failure, &run);
-    else run.plan_run = as_written(&original, failure->test->plan);
+    else run.plan_run = written;
 
     /* if a single run cannot be repeated, its own files are the only evidence */
     recording.writes_named_files = repeats || options->has_seeds;
     err_t err = options->has_seeds ? event_log_open(files.log_path, false, &files.log) : ERR_OK;
-    if (err == ERR_OK) err = record(suite, failure->test, recording, &run, tap);
+    if (err == ERR_OK) err = record(suite, failure->test, &written, recording, &run, tap);
     if (options->has_seeds) event_log_close(files.log, "sim", EXIT_UNMET);
 
     const struct run_result *whole = is_shrunk ? &original.result : &run.plan_run.result;

@@ -1,10 +1,12 @@
 /* tests/ctl/modes/sim_mode_test.c - what `ringside sim` reports and records after a seed has
  * failed. */
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -103,7 +105,7 @@ static void last_time_of_a_shrunk_plan_is_explained(void **state)
                     "s  # run until this time\n");
 }
 
-static void range_of_seeds_records_its_smallest_plan(void **state)
+static void range_of_seeds_records_its_first_failure(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
@@ -118,7 +120,12 @@ static void range_of_seeds_records_its_smallest_plan(void **state)
         RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
     assert_contains(output.out, last_line);
     assert_int_equal(access(page, F_OK), 0);
-    assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
+    assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
+
+    char *smallest = file_read_text(sandbox_path("a-smallest.plan"));
+    assert_null(strstr(smallest, "skew"));
+    free(smallest);
+
     output =
         RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--no-shrink", "--record", path, plan);
     assert_contains(output.out, last_line);
@@ -147,7 +154,7 @@ int main(void)
         IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
         IN_SANDBOX_FAILED(last_time_of_a_shrunk_plan_is_explained),
-        IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
+        IN_SANDBOX_FAILED(range_of_seeds_records_its_first_failure),
     };
     GROUP_TESTS(fixed);
 

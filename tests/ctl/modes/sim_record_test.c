@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define PASSES "cluster 3 seed 1 preset fast\nwait leader\nput a 1\n"
 #define FAILS PASSES "pause follower\nwait 1s\nexpect value a 2\n"
@@ -30,7 +31,7 @@ static void assert_file_equals(const char *path, const char *other_path)
     free(other);
 }
 
-static void files_describe_the_printed_run(void **state)
+static void files_describe_the_written_plan(void **state)
 {
     const struct row *row = *state;
     struct output output = RUN("sim", sandbox_file("a.plan", FAILS), "--log", sandbox_path("a.log"),
@@ -41,10 +42,11 @@ static void files_describe_the_printed_run(void **state)
                                                : "\n# failed: line 6: expect value a 2");
 
     const char *lanes = RUN("play", sandbox_path("a.rec"), "--lanes", "-").out;
-    assert_int_equal(strstr(lanes, "pause") == NULL, row->is_shrunk);
+    assert_contains(lanes, "pause");
+    assert_int_equal(access(sandbox_path("a-smallest.plan"), F_OK) == 0, row->is_shrunk);
 
-    RUN("sim", "--no-shrink", sandbox_path(row->is_shrunk ? "a-smallest.plan" : "a.plan"), "--log",
-        sandbox_path("b.log"), "--history", sandbox_path("b.jsonl"));
+    RUN("sim", "--no-shrink", sandbox_path("a.plan"), "--log", sandbox_path("b.log"), "--history",
+        sandbox_path("b.jsonl"));
     assert_file_equals(sandbox_path("a.log"), sandbox_path("b.log"));
     assert_file_equals(sandbox_path("a.jsonl"), sandbox_path("b.jsonl"));
 }
@@ -54,7 +56,7 @@ static void pipe_gets_only_one_run(void **state)
     UNUSED(state);
     const char *failed = RUN("sim", sandbox_file("a.plan", FAILS), "--lanes", "-").out;
     assert_int_equal(count_matches(failed, "     seconds "), 1);
-    assert_null(strstr(strstr(failed, "     seconds "), "pause"));
+    assert_contains(strstr(failed, "     seconds "), "pause");
 
     const char *passed = RUN("sim", sandbox_file("a.plan", PASSES), "--lanes", "-").out;
     assert_int_equal(count_matches(passed, "     seconds "), 1);
@@ -68,7 +70,7 @@ static void log_keeps_the_plans_before_a_failure(void **state)
 
     char *log = file_read_text(sandbox_path("a.log"));
     assert_contains(log, "line 4: kill 2");
-    assert_null(strstr(log, "pause"));
+    assert_int_equal(count_matches(log, "line 4: pause"), 1); /* the first run was taken back */
     free(log);
 }
 
@@ -119,7 +121,7 @@ int main(void)
         IN_SANDBOX_FAILED(later_failure_does_not_replace_the_recording),
         IN_SANDBOX_FAILED(junit_escapes_markup),
     };
-    GROUP_ROWS_WITH(rows, name, files_describe_the_printed_run, sandbox_setup,
+    GROUP_ROWS_WITH(rows, name, files_describe_the_written_plan, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
     return group_run("sim_record");
