@@ -72,7 +72,17 @@ static err_t wipe_disk(const struct execute_target *target, uint32_t peer)
     err_t err = ERR_OK;
     if (peer_in(view.alive, peer))
         err = target->driver->change_process(target->state, PROCESS_KILL, peer);
-    return err == ERR_OK ? target->driver->damage_disk(target->state, DAMAGE_WIPE, peer) : err;
+    if (err == ERR_OK) err = target->driver->damage_disk(target->state, DAMAGE_WIPE, peer);
+    if (err != ERR_OK) return err;
+
+    /* the event names its peer, so that a recording can forget what the disk has held */
+    struct command wiped = { .verb = VERB_WIPE_DISK,
+                             .groups = 1,
+                             .group[0].peers = peer_bit(peer) };
+    struct trace_event event = command_event_encode(TRACE_INJECTED, &wiped, "");
+    event.other = (uint8_t)peer;
+    target->driver->trace(target->state, &event);
+    return ERR_OK;
 }
 
 static err_t execute_on_peer(const struct execute_target *target, const struct command *command,
@@ -121,7 +131,7 @@ static void trace_peer_fault(const struct execute_target *target, const struct c
 {
     struct command injected = *command;
     if (peers == 0) return;
-    bool is_damage = command->verb == VERB_CORRUPT_DISK || command->verb == VERB_WIPE_DISK;
+    bool is_damage = command->verb == VERB_CORRUPT_DISK;
     if (is_partial || is_damage) injected.group[0] = (struct selector){ .peers = peers };
 
     struct trace_event slowed = { .kind = TRACE_SLOW_DISK,

@@ -72,6 +72,16 @@ static inline bool status_page_has_newer_claim(const struct status_page *page,
     if (page->term != other->term) return page->term > other->term;
     return is_server && page->claimed_ns > other->claimed_ns;
 }
+/* Forget everything that a dead peer had on its disk, because the disk has been wiped. */
+static inline void status_page_wipe(struct status_page *page)
+{
+    page->term = page->voted_for = page->disk_term = page->disk_vote = 0;
+    page->first_index = 1;
+    page->last_index = page->last_term = page->base_term = page->term_run_count = 0;
+    page->durable_index = page->commit_index = page->last_applied = page->log_bytes = 0;
+    page->role = FOLLOWER;
+    page->votes = 0;
+}
 /* Publish a log's newest term runs (consecutive entries with the same term). */
 static inline void status_page_set_runs(struct status_page *page, const struct term_run *runs,
                                         size_t count)

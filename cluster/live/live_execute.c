@@ -86,11 +86,23 @@ static err_t damage_node_disk(const struct node_files *files, enum disk_damage d
     return node_disk_corrupt(id, paths.files, damage == DAMAGE_SNAPSHOT, files->warnings);
 }
 
+/* The page of a dead peer still describes its disk. No other process writes it now. */
+static void wipe_status(struct cluster *cluster, uint32_t peer)
+{
+    struct status_page page;
+    if (cluster_peer_is_alive(cluster, peer) || !cluster_read_status(cluster, peer, &page)) return;
+
+    status_page_wipe(&page);
+    latch_write(region_status_page(cluster->region, peer), &page, STATUS_PAGE_WORDS);
+}
+
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
     const struct store_config *store = &cluster->stores.peer[peer];
     cluster->damaged_on_purpose |= peer_bit(peer);
+    if (damage == DAMAGE_WIPE) wipe_status(cluster, peer);
+
     if (!program_has(cluster->config.program.kind, USES_STORE))
         return damage_node_disk(&cluster->node_files, damage, peer);
 

@@ -3,6 +3,7 @@
 #include "replay/record/apply_event.h"
 #include "base/events/trace_line.h"
 #include "base/exit_code.h"
+#include "fault/command_event.h"
 
 #include "base/raft/change.h"
 #include <string.h>
@@ -356,6 +357,9 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
         other->process.alive = other->process.paused = 0;
         other->process.is_damaged =
             event->signal_number == 0 && event->exit_code == PEER_EXIT_DAMAGED;
+        break;
+    case TRACE_INJECTED:
+        if (command_event_verb(event) == VERB_WIPE_DISK) status_page_wipe(&other->page);
         break;
     case TRACE_PAUSED: other->process.paused = 1; break;
     case TRACE_RESUMED: other->process.paused = 0; break;
