@@ -6,20 +6,21 @@
 
 enum { LOAD_BYTES = 1 << 20 }; /* maximum size of the entries to read at startup */
 
-static void add_entry(struct preview_page *page, uint64_t index, const struct entry *entry)
+static void add_entry(struct previewer *previewer, uint64_t index, const struct entry *entry)
 {
-    page->entries[index % PREVIEW_ENTRIES] = entry_preview(index, entry);
+    previewer->page.entries[index % PREVIEW_ENTRIES] = entry_preview(index, entry);
+    recent_writes_add(&previewer->writes, index, entry);
 }
 
 struct entry_loader {
-    struct preview_page *page;
+    struct previewer *previewer;
     uint64_t bytes;
 };
 
 static bool load_entry(void *context, uint64_t index, const struct entry *entry)
 {
     struct entry_loader *loader = context;
-    add_entry(loader->page, index, entry);
+    add_entry(loader->previewer, index, entry);
     loader->bytes += entry->bytes;
     return true;
 }
@@ -29,7 +30,7 @@ void preview_open(struct previewer *previewer, const struct peer *peer)
 {
     const struct disk *disk = &peer->disk;
     const struct log *log = &peer->raft.log;
-    struct entry_loader loader = { .page = &previewer->page };
+    struct entry_loader loader = { .previewer = previewer };
     for (uint64_t i = 0; i < PREVIEW_ENTRIES && loader.bytes < LOAD_BYTES; i++) {
         uint64_t index = log->last_index - i;
         if (index < log->first_index || index == 0) return;
@@ -37,13 +38,24 @@ void preview_open(struct previewer *previewer, const struct peer *peer)
     }
 }
 
-static void add_cached_entries(struct preview_page *page, const struct log_cache *cache)
+/* Entries that are too old for the page can still be the first copy of a retried write. */
+static void add_cached_entries(struct previewer *previewer, const struct log_cache *cache)
 {
     uint64_t index = cache->last_index;
-    for (uint32_t i = 0; i < PREVIEW_ENTRIES; i++, index--) {
+    for (uint32_t i = 0; i < RECENT_WRITES; i++, index--) {
         const struct entry *entry = log_cache_get(cache, index);
         if (entry == NULL) return;
-        add_entry(page, index, entry);
+
+        if (i < PREVIEW_ENTRIES) add_entry(previewer, index, entry);
+        else recent_writes_add(&previewer->writes, index, entry);
+    }
+}
+
+static void mark_duplicates(struct previewer *previewer)
+{
+    for (uint32_t i = 0; i < PREVIEW_ENTRIES; i++) {
+        struct preview_entry *entry = &previewer->page.entries[i];
+        entry->is_duplicate = recent_writes_is_duplicate(&previewer->writes, entry->index);
     }
 }
 
@@ -79,7 +91,8 @@ uint64_t preview_publish(struct previewer *previewer, const struct peer *peer, s
         return TIME_NEVER; /* nothing has changed, so do not write the page (PV2) */
     const uint64_t burst_ns = PREVIEW_BURST * PREVIEW_NS;
     if (previewer->used_ns > real_ns + burst_ns) return previewer->used_ns - burst_ns;
-    add_cached_entries(&previewer->page, &peer->log_cache);
+    add_cached_entries(previewer, &peer->log_cache);
+    mark_duplicates(previewer);
     add_items(&previewer->page, peer->kv);
     latch_write(latch, &previewer->page, PREVIEW_PAGE_WORDS);
     previewer->last = last;

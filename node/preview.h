@@ -11,6 +11,7 @@
 #define NODE_PREVIEW_H
 
 #include "node/peer.h"
+#include "node/recent_writes.h"
 #include "shm/latch.h"
 #include "shm/preview_page.h"
 
@@ -21,6 +22,7 @@
 
 struct previewer {
     struct preview_page page;
+    struct recent_writes writes;
     /* the last log entry and the last applied index when the page was last written */
     struct entry_id last;
     uint64_t applied;

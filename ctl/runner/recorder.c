@@ -43,7 +43,12 @@ static void flush_batch(struct recorder *recorder)
 void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
                         const struct entry *entry)
 {
+    if (recorder->writes == NULL)
+        recorder->writes = xcalloc(PEER_MAX + 1, sizeof(*recorder->writes));
+    recent_writes_add(&recorder->writes[peer], index, entry);
+
     struct preview_entry preview = entry_preview(index, entry);
+    preview.is_duplicate = recent_writes_is_duplicate(&recorder->writes[peer], index);
     entries_add(recording_texts(recorder->recording), peer, &preview);
 }
 
@@ -269,6 +274,7 @@ struct recording *recorder_take_recording(struct recorder *recorder)
     free(recorder->reader);
     free(recorder->state);
     free(recorder->batch);
+    free(recorder->writes);
     free(recorder->operations);
     *recorder = (struct recorder){ 0 };
     return recording;

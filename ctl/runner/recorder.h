@@ -8,6 +8,7 @@
 #include "cluster/live/supervisor_state.h"
 #include "cluster/temporary_files.h"
 #include "fault/plan/plan.h"
+#include "node/recent_writes.h"
 #include "replay/record/reader.h"
 #include "viz/export/export.h"
 
@@ -24,6 +25,7 @@ struct recorder {
      * order */
     struct trace_event *batch;
     size_t count, capacity;
+    struct recent_writes *writes; /* for each peer; NULL until the first entry is added */
     /* used only for live clusters */
     struct reader *reader;
     struct cluster_state *state;

@@ -214,8 +214,9 @@ int entries_spell(const struct preview_entry *entry, bool has_key, char *text, s
         return (int)strlen(text);
     }
 
-    int from = 0, end = preview_length(entry);
+    if (entry->is_duplicate) return snprintf(text, size, has_key ? "duplicate" : "dup");
 
+    int from = 0, end = preview_length(entry);
     if (preview_is(entry, OPERATION_PUT) && entry->value_at != 0) {
         from = entry->value_at;
         if (has_key) out_add(&out, "%.*s=", from - entry->key_at - 1, entry->text + entry->key_at);

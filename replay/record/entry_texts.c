@@ -27,6 +27,7 @@ static void add_text(struct entry_texts *texts, uint32_t peer, const struct prev
     }
 
     if (!found) *to = (struct entry_text){ .entry = *entry };
+    to->entry.is_duplicate |= entry->is_duplicate; /* not every peer still has the first copy */
     to->peers |= peer_bit(peer);
 }
 
@@ -133,9 +134,11 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
         return false;
     }
 
-    for (uint32_t i = found.write_count; i > 0; i--)
-        out_add(&out, "%s%.*s", out.length > 0 ? ", " : "", preview_length(found.writes[i - 1]),
-                found.writes[i - 1]->text);
+    for (uint32_t i = found.write_count; i > 0; i--) {
+        const struct preview_entry *write = found.writes[i - 1];
+        out_add(&out, "%s%.*s%s", out.length > 0 ? ", " : "", preview_length(write), write->text,
+                write->is_duplicate ? " (duplicate)" : "");
+    }
     if (found.read_count == 0) return true;
 
     if (out.length > 0) out_add(&out, ", ");

@@ -88,6 +88,11 @@ static void paint_command(const struct area *area, int y, int x, const struct en
     cell.columns = x;
     const struct preview_entry *entry = copies->command;
     int length = entry != NULL ? preview_length(entry) : 0;
+    if (entry != NULL && entry->is_duplicate) { /* the mark matters more than the command's end */
+        int end = MIN_OF(COMMAND + length + 1, x - (int)strlen("(retry)"));
+        put_either(&cell, y, end, INK_WARN, "(a client's retry)", "(retry)");
+        x = cell.columns = end - 1;
+    }
 
     if (entry != NULL) put_text(&cell, y, COMMAND, INK_PLAIN, "%.*s", length, entry->text);
     else
@@ -119,7 +124,12 @@ static void paint_entry_copies(const struct area *area, int y, const struct entr
         int width = width_of(i, area, model);
         peer_set set;
         memcpy(&set, (const char *)copies + columns[i].offset, sizeof(set));
-        if (width > 0) put_set(area, y, x + GAP, model, set);
+
+        /* the peers pass over such an entry, but its command has already been applied */
+        bool is_skipped = copies->command != NULL && copies->command->is_duplicate &&
+                          columns[i].offset == offsetof(struct entry_copies, applied);
+        if (width > 0 && is_skipped) put_text(area, y, x + GAP, INK_WARN, "duplicate");
+        else if (width > 0) put_set(area, y, x + GAP, model, set);
         x += width;
     }
 }
