@@ -40,26 +40,11 @@ static bool is_transient(const struct diagnosis *diagnosis, const struct cluster
            state->leaderless_ns < patience_ns;
 }
 
-/* Return true if the running peers would be a majority, but none of them reaches one. */
-static bool is_split_into_minorities(const struct cluster_state *state)
-{
-    peer_set running = state_running(state);
-    for (uint32_t id = 1; id <= state->slots; id++)
-        if (peer_in(running, id) && state_has_quorum(state, id, state_linked(state, id) & running))
-            return false;
-    return state_has_quorum(state, PEER_NONE, running);
-}
-
 /* The first finding is the effect if there is one, and otherwise the main cause. */
-static void add_point(struct out *out, const struct diagnosis *diagnosis,
-                      const struct cluster_state *state)
+static void add_point(struct out *out, const struct diagnosis *diagnosis)
 {
-    if (diagnosis->source != SOURCE_FINDINGS) return;
-
-    const struct finding *first = &diagnosis->findings[0];
-    if (first->kind == FINDING_NO_QUORUM && is_split_into_minorities(state))
-        out_add(out, "no side has a majority");
-    else finding_add_clause(out, first, false);
+    if (diagnosis->source == SOURCE_FINDINGS)
+        finding_add_clause(out, &diagnosis->findings[0], false);
 }
 
 struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
@@ -73,7 +58,7 @@ struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
     struct diagnosis_text text;
     diagnosis_put_in_words(&diagnosis, &text);
     snprintf(report.cause, sizeof(report.cause), "%s", text.cause);
-    add_point(&(struct out){ report.point, sizeof(report.point), 0 }, &diagnosis, state);
+    add_point(&(struct out){ report.point, sizeof(report.point), 0 }, &diagnosis);
 
     struct out details = { report.details, sizeof(report.details), 0 };
     for (uint32_t i = 0; i < text.detail_count; i++) out_add(&details, "%s\n", text.details[i]);

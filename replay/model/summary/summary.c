@@ -29,6 +29,16 @@ static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
     return state_has_quorum(state, id, state_linked(state, id));
 }
 
+/* Return true if the running peers would be a majority, but none of them reaches one. */
+static bool is_split_into_minorities(const struct cluster_state *state)
+{
+    peer_set running = state_running(state);
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (peer_in(running, id) && state_has_quorum(state, id, state_linked(state, id) & running))
+            return false;
+    return state_has_quorum(state, PEER_NONE, running);
+}
+
 /* The ways in which cut links can separate a peer from the majority. */
 enum cut { CUT_BOTH, CUT_SEND, CUT_RECEIVE, CUT_COUNT };
 static const char *const cut_texts[CUT_COUNT][2] = {
@@ -512,8 +522,14 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
 
     peer_set working = state_running(state) & ~failing;
     summary->count = 0;
-    summary->is_stalled = progress == PROGRESS_STALLED;
-    if (summary->is_stalled) {
+
+    /* a diagnosis takes the view of one peer, which suggests that the others have a majority */
+    bool is_split = names_stall && is_split_into_minorities(state);
+    summary->is_stalled = is_split || progress == PROGRESS_STALLED;
+    if (is_split) {
+        struct out out = begin_sentence(summary);
+        out_add(&out, "No side has a majority.");
+    } else if (summary->is_stalled) {
         describe_stall(summary, stall);
         /* the whole cause names those that matter */
         if (!stall->is_abridged) dead = paused = failing = slow = 0;
@@ -546,5 +562,6 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
     describe_fault(summary, slow, FINDING_SLOW_DISK);
     describe_faulty_links(summary, state);
     describe(summary, skewed, "has clock skew", "have clock skew");
-    if (progress == PROGRESS_LAGGING && (cut | failing) == 0) describe_stall(summary, stall);
+    if (progress == PROGRESS_LAGGING && !is_split && (cut | failing) == 0)
+        describe_stall(summary, stall);
 }

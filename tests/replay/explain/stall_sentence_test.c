@@ -70,7 +70,8 @@ static const struct recorded_row {
 };
 
 /* Check the first step, and the headlines in the packed frames. */
-static void assert_page(const char *recording, const char *from, const struct sentence *sentence)
+static void assert_page(const char *recording, const char *from, const struct sentence *sentence,
+                        const struct sentence *headline)
 {
     char text[1024];
     const char *page = RUN("play", recording, "--from", from, "--html", "-").out;
@@ -82,7 +83,7 @@ static void assert_page(const char *recording, const char *from, const struct se
     snprintf(text, sizeof(text), "base64 -d <'%s' | python3 -Sc '%s' | grep -qFf '%s'",
              sandbox_file("frames", packed),
              "import sys, zlib; print(zlib.decompress(sys.stdin.buffer.read()).decode())",
-             sandbox_file("sentence", sentence->text));
+             sandbox_file("sentence", headline->text));
     free(packed);
     assert_int_equal(system(text), 0);
 }
@@ -102,16 +103,21 @@ static void recording_quotes_the_verdict(void **state)
     snprintf(at, sizeof(at), "%.0fms", 1000 * strtod(value_after(run.out, " at: "), NULL) - 1);
 
     assert_contains(value_after(run.out, "# failed: "), sentence.clause);
-    assert_headline(RUN("play", path, "--dump", "--size", WIDE).out, &sentence);
+
+    /* the verdict takes the view of one peer, but after a split, the headline is about all sides */
+    struct sentence headline = sentence;
+    if (strstr(row->plan, "partition") != NULL) strcpy(headline.text, "No side has a majority.");
+
+    assert_headline(RUN("play", path, "--dump", "--size", WIDE).out, &headline);
     assert_first_step(RUN("play", path, "--dump", "--size", WIDE, "--keys", "v").out, &sentence);
-    assert_page(path, at, &sentence);
+    assert_page(path, at, &sentence, &headline);
 
     const char *narrow = RUN("play", path, "--dump").out;
     assert_null(memmem(narrow, strcspn(narrow, "\n"), "...", 3));
     if (row->is_known == LATER) return;
 
     /* just before the failure, the dashboard has to find the same cause by itself */
-    assert_headline(RUN("play", path, "--dump", "--size", WIDE, "--at", at).out, &sentence);
+    assert_headline(RUN("play", path, "--dump", "--size", WIDE, "--at", at).out, &headline);
 }
 
 static void narrow_headline_keeps_its_point(void **state)

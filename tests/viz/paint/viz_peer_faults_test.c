@@ -91,7 +91,7 @@ static const struct fault_row {
     { "timeline of an outdated leader",
       "at 1s partition 1 2 | 3 4 | 5\nwait 3s\n",
       "",
-      { "no majority", "\n 00:00", " no leader ..." } },
+      { "No side has a majority", "\n 00:00", " no leader ..." } },
 };
 
 static struct replay open_at_end(const char *faults)
