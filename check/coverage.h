@@ -20,6 +20,7 @@ struct coverage {
     uint32_t problems;    /* a bit for each enum node_problem that did not end the run */
     uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
     uint8_t disk_gaps;    /* a bit for each enum disk_gap that has prevented a fault */
+    bool follows_clock;   /* a user's live nodes take their time from the cluster clock */
     bool only_elects;     /* all runs were of a lab's part A, in which Ringside looks for no log */
 };
 

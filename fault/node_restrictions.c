@@ -21,9 +21,15 @@ static const char *const kill_reasons[KILL_OFF + 1] = {
     [KILL_DURING_INSTALL] = "only the node knows when it installs a snapshot",
 };
 
-static const char *clock_reason(const struct command *command)
+static const char *clock_reason(const struct command *command, struct coverage coverage)
 {
     if (command->work != WORK_ANY) return "in real time, Ringside can delay only syncs; omit `for`";
+    if (coverage.follows_clock) {
+        bool moves_clock = command->verb == VERB_SKEW || command->verb == VERB_STEP;
+        return moves_clock ? "only `rate` changes the nodes' clock, except in `ringside sim`"
+                           : NULL;
+    }
+
     if (command->verb == VERB_SKEW) return OWN_CLOCK;
     if (command->verb == VERB_STEP) return OWN_CLOCK "; `rate 1` lets them continue";
     if (command->verb == VERB_RATE && command->rate_ppm != 0 && command->rate_ppm != PPM)
@@ -126,7 +132,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (!program_has(coverage.program, RUNS_PROGRAM)) return ERR_OK;
 
     const char *reason = reasons[command->verb];
-    if (reason == NULL && !is_virtual) reason = clock_reason(command);
+    if (reason == NULL && !is_virtual) reason = clock_reason(command, coverage);
     if (command->verb == VERB_KILL) reason = kill_reasons[command->kill_point];
     if (command->verb == VERB_LOAD && command->load.ops != 0 &&
         (command->load.ops & NODE_LOAD_OPS) == 0)

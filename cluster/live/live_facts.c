@@ -15,6 +15,7 @@ struct coverage status_coverage(const struct cluster *cluster)
         if (!cluster_read_status(cluster, id, &page)) continue;
 
         coverage.reported |= page.node_members;
+        coverage.follows_clock |= cluster->config.offers_clock && page.node_traits.is_virtual;
         if (page.node_traits.election_ms <= ELECTION_MS_MAX)
             coverage.election_ms = MAX_OF(coverage.election_ms, page.node_traits.election_ms);
     }

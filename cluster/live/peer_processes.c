@@ -84,6 +84,7 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .files = &cluster->node_files,
         .seed = cluster->config.seed,
         .is_server = program_has(cluster->config.program.kind, SENDS_PACKETS),
+        .offers_clock = cluster->config.offers_clock,
     };
     node_files_paths(&cluster->node_files, peer, &bridge.paths);
     return bridge.is_server ? server_run(&bridge, cluster->switch_socket) : bridge_run(&bridge);

@@ -196,10 +196,12 @@ static bool process_lines(struct bridge *bridge)
         enum child_event event = child_read(session->child, &line, &length);
         if (event == CHILD_NOTHING) return false;
 
-        bridge->unanswered_ns = 0;
         if (event == CHILD_LINE) bridge->last_output_was_bad = false;
         if (!session->is_ready) bridge->ready_ns = real_now_ns();
         session_on_output(session, event, line, length);
+
+        bool owes_idle = session_has_virtual_time(session) && !session->is_idle;
+        bridge->unanswered_ns = owes_idle ? bridge->turn_ns : 0;
         if (session->traits.needs_order) ring_net_keep_order(bridge->ring_net);
     }
     return true;
@@ -240,11 +242,20 @@ static bool receive_packet(void *state, struct packet *packet)
     return bridge->net.receive(bridge->net.state, packet);
 }
 
+/* Return true if the program has read its last line. In virtual time, it must also have ended its
+ * turn, because only then is its next timer known. */
+static bool takes_input(const struct bridge *bridge)
+{
+    const struct session *session = &bridge->session;
+    bool is_in_turn = session_has_virtual_time(session) && !session->is_idle;
+    return child_is_ready(session->child) && !is_in_turn;
+}
+
 /* Pass the next lines to the program (BR1). */
 static void write_lines(struct bridge *bridge)
 {
     struct session *session = &bridge->session;
-    while (!session->is_ready || child_is_ready(session->child)) {
+    while (!session->is_ready || takes_input(bridge)) {
         char *line = session_next_input(session);
         if (line == NULL) return;
 
@@ -294,9 +305,10 @@ static void check_silence(struct bridge *bridge, bool is_held_up)
     if (is_held_up) bridge->unanswered_ns = bridge->turn_ns;
     if (bridge->turn_ns < bridge->unanswered_ns + SILENCE_TIMEOUT_NS) return;
     size_t length = child_unfinished_line(bridge->session.child, &line);
-    const char *detail = length > 0                              ? "its last line has no newline"
-                         : child_is_ready(bridge->session.child) ? "no output for 5 s"
-                                                                 : "its stdin is full";
+    const char *detail =
+        session_has_virtual_time(&bridge->session) ? "no `idle` for 5 s" : "no output for 5 s";
+    if (!child_is_ready(bridge->session.child)) detail = "its stdin is full";
+    if (length > 0) detail = "its last line has no newline";
     on_problem(bridge, &(struct session_problem){ PROBLEM_SILENT, detail, line, length });
 }
 
@@ -385,11 +397,13 @@ static err_t start_program(struct bridge *bridge)
         .disk = { .id = { config->files->root, 0, config->self },
                   .warnings = config->files->warnings,
                   .directory = config->paths.files,
-                  .seed = config->seed + config->incarnation,
+                  /* virtual time passes this to the node, so peers must not share it */
+                  .seed = config->seed + config->incarnation + ((uint64_t)config->self << 32),
                   .is_temporary = config->files->is_temporary,
                   .log = log_disk_fault,
                   .context = bridge },
         .files = config->files,
+        .offers_clock = config->offers_clock,
         .on_problem = on_problem,
         .context = bridge,
     };
@@ -474,9 +488,13 @@ static uint64_t next_delivery(struct bridge *bridge)
     if (!bridge->session.is_ready) return when_ns;
     bool is_busy = !child_is_ready(bridge->session.child);
     child_notify_when_ready(bridge->session.child, is_busy && has_packets(bridge));
-    if (!is_busy) return has_own_input(bridge) ? bridge->turn_ns : when_ns;
     /* the program may have read the message before the signal was requested */
-    return child_is_ready(bridge->session.child) ? bridge->turn_ns : TIME_NEVER;
+    if (is_busy) return takes_input(bridge) ? bridge->turn_ns : TIME_NEVER;
+    if (!takes_input(bridge)) return TIME_NEVER; /* its `idle` will wake this process */
+    if (has_own_input(bridge)) return bridge->turn_ns;
+
+    uint64_t tick_ns = session_input_due_ns(&bridge->session);
+    return MIN_OF(when_ns, clock_when(&bridge->clock.state, tick_ns));
 }
 
 /* Publish what has changed. Return the real time of the next turn. */

@@ -152,13 +152,19 @@ static void reach_kill_point(struct session *session, enum kill_point point)
         session->is_past_kill_point = true;
 }
 
+bool session_has_virtual_time(const struct session *session)
+{
+    bool has_declined = session->is_ready && !session->traits.is_virtual;
+    return session->config.is_virtual || (session->config.offers_clock && !has_declined);
+}
+
 /* ---- the disk ---- */
 
 /* Return for how long a write blocks the node. Deferred work has had its delay already. */
 static uint64_t write_delay_ns(const struct session *session)
 {
     bool is_deferred = session->is_finishing || declares(session, STATE_BIT(DEFERS_WRITES));
-    if (!session->is_ready || (session->config.is_virtual && is_deferred)) return 0;
+    if (!session->is_ready || (session_has_virtual_time(session) && is_deferred)) return 0;
     return slow_disk_delay_ns(session->faults.slow_disk, WORK_WRITE);
 }
 
@@ -175,7 +181,7 @@ void session_advance(struct session *session, uint64_t now_ns, const struct sess
 {
     session->now_ns = now_ns;
     session->faults = *faults;
-    if (session->config.is_virtual) session->deferred.slow_disk = faults->slow_disk;
+    if (session_has_virtual_time(session)) session->deferred.slow_disk = faults->slow_disk;
 
     set_disk_faults(session);
     node_disk_trace(session->disk, &session->reported.reporter); /* a slow sync may have failed */
@@ -288,7 +294,7 @@ static void process_idle(struct session *session, const struct protocol_message 
     session->is_idle = true;
     if (message->failure != NULL && !session->is_past_kill_point)
         report_own_failure(session, "has failed", message->failure);
-    if (!session->config.is_virtual) return;
+    if (!session_has_virtual_time(session)) return;
 
     session->wake_ms = message->wake_ms;
     if (message->wake_ms > session->now_ns / NS_PER_MS) session->ticks = 0;
@@ -436,7 +442,7 @@ void session_on_output(struct session *session, enum child_event event, const ch
 
 static uint64_t protocol_time(const struct session *session)
 {
-    return session->config.is_virtual ? session->now_ns / NS_PER_MS : PROTOCOL_REAL_TIME;
+    return session_has_virtual_time(session) ? session->now_ns / NS_PER_MS : PROTOCOL_REAL_TIME;
 }
 
 static char *encode_init(const struct session *session)

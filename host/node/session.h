@@ -44,7 +44,10 @@ struct session_config {
     struct child_config child;
     struct node_disk_config disk;
     const struct node_files *files;
-    bool is_virtual;
+    bool is_virtual; /* the host is the simulator, so the node must support virtual time */
+    /* In a live cluster, offer the cluster clock to the node as its virtual time. A node that does
+     * not declare support for it keeps the machine's clock. */
+    bool offers_clock;
     struct node_trial *trial; /* can be NULL */
     void (*on_problem)(void *context, const struct session_problem *problem);
     void *context;
@@ -102,6 +105,8 @@ bool session_is_reusable(const struct session *session);
 
 /* Set the time and the faults, and finish the writes that are due. Call this before each turn. */
 void session_advance(struct session *session, uint64_t now_ns, const struct session_faults *faults);
+/* Return true if the node takes turns, and its time from session_advance(). */
+bool session_has_virtual_time(const struct session *session);
 /* Return true while the node waits for a slow write. */
 bool session_is_blocked(const struct session *session);
 /* Return true if the node has begun or announced a write, and not synced it yet. */
