@@ -279,9 +279,9 @@ static void handle_mouse(struct view *view, const struct model *model)
     MEVENT mouse;
     if (getmouse(&mouse) != OK) return;
     const struct hit *hit = hits_find(&hits, mouse.y, mouse.x);
-    struct hit wheel = key_hit((mouse.bstate & BUTTON4_PRESSED) != 0 ? VIEW_UP : VIEW_DOWN);
     if ((mouse.bstate & (BUTTON4_PRESSED | BUTTON5_PRESSED)) != 0) {
-        mouse_click(view, model, &wheel, false);
+        int rows = (mouse.bstate & BUTTON4_PRESSED) != 0 ? -1 : 1;
+        mouse_wheel(view, model, hits_find_pane(&hits, mouse.y, mouse.x), rows);
     } else if ((mouse.bstate & BUTTON1_PRESSED) != 0 && hit != NULL) {
         uint64_t now_ns = real_now_ns();
         bool is_double =
@@ -382,6 +382,15 @@ static bool sleep_until(uint64_t deadline_ns, int reply_fd, struct scene *scene,
     return ready <= 0 || (fds[0].revents & (POLLHUP | POLLERR | POLLNVAL)) == 0;
 }
 
+/* Change the colors if the terminal has said what its background is. */
+static void follow_background(struct theme *theme)
+{
+    if (theme->background == input.background) return;
+    theme->background = input.background;
+    theme_define_colors(theme);
+    clearok(curscr, TRUE);
+}
+
 static void run_loop(const struct viz_options *options, struct scene *scene, struct view *view)
 {
     uint64_t period_ns = NS_PER_S / MIN_OF(MAX_OF(options->frames_per_second, 1), 60);
@@ -406,9 +415,8 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         int reply_fd = view->replies_pending > 0 ? options->reply_fd : -1;
         if (!sleep_until(now_ns + pause_ns, reply_fd, scene, view)) break;
         send_commands(view, scene, scene->live, options);
-        bool was_light = input.is_light;
         handle_keys(view, scene, options);
-        if (input.is_light != was_light) theme_define_colors(&view->theme, input.is_light);
+        follow_background(&view->theme);
         commands_show_replies(view, scene->live, options);
         terminal_suspend_if_requested();
     }
@@ -418,12 +426,12 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
 static struct theme open_theme(const struct viz_options *options)
 {
     struct theme theme = theme_choose(options->scheme, options->ascii);
-    input = (struct terminal_input){ 0 };
-    if (theme.scheme != VIZ_256 || options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT)
+    input = (struct terminal_input){ .background = theme.background };
+    if (theme.scheme == VIZ_MONO || options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT)
         return theme;
     terminal_enter(); /* in curses mode, the reply is not echoed */
     terminal_ask_background(&input);
-    theme_define_colors(&theme, input.is_light);
+    follow_background(&theme);
     return theme;
 }
 
@@ -597,6 +605,7 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
     view_init(view, scene.live != NULL ? scene.live : scene.past, theme);
     if (scene.live == NULL) open_replay(view, &scene, options);
     view->is_exported = is_exported;
+    view->is_text = !dump->svg && !has_colors;
     view->rows = dump->rows;
     view->columns = dump->columns;
     read_cluster(&scene, view);

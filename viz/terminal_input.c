@@ -18,9 +18,13 @@ enum { ESC = '\033' };
 
 void terminal_ask_background(struct terminal_input *input)
 {
-    /* COLORFGBG ends with the number of the background color: 7 is light gray and 15 is white */
+    /* COLORFGBG ends with the background's number: 0 is black, 7 light gray and 15 white */
     const char *colors = getenv("COLORFGBG"), *last = colors != NULL ? strrchr(colors, ';') : NULL;
-    input->is_light = last != NULL && (strcmp(last, ";7") == 0 || strcmp(last, ";15") == 0);
+    input->background = BACKGROUND_UNKNOWN;
+    if (last != NULL && strcmp(last, ";0") == 0) input->background = BACKGROUND_DARK;
+    if (last != NULL && (strcmp(last, ";7") == 0 || strcmp(last, ";15") == 0))
+        input->background = BACKGROUND_LIGHT;
+
     input->query_ns = real_now_ns();
     fputs("\033]11;?\033\\\033[c", stdout);
     fflush(stdout);
@@ -48,7 +52,7 @@ static void parse_background(struct terminal_input *input)
     for (size_t i = 0; i < COUNT(weights); i++)
         brightness +=
             weights[i] * (double)strtoul(digits[i], NULL, 16) / ((1u << 4 * strlen(digits[i])) - 1);
-    input->is_light = brightness > 0.5;
+    input->background = brightness > 0.5 ? BACKGROUND_LIGHT : BACKGROUND_DARK;
 }
 
 /* Add a character to the current sequence. Return false if it cannot be a part of it. */

@@ -10,6 +10,7 @@
 #define VIZ_TERMINAL_INPUT_H
 
 #include "viz/view/prompt.h"
+#include "viz/viz.h"
 #include <curses.h>
 
 enum { TERMINAL_PASTE = KEY_CODE_YES + 1 }; /* a result of terminal_read_key */
@@ -25,7 +26,7 @@ struct paste {
 
 struct terminal_input {
     struct paste paste;
-    bool is_light;     /* the terminal has a light background, as far as is known */
+    enum viz_background background;
     uint64_t query_ns; /* real time of the question; 0: no reply is outstanding */
     bool in_sequence;  /* Esc has been read, and the sequence is not complete yet */
     bool may_be_key;   /* that Esc is a key if nothing follows it */
@@ -39,7 +40,7 @@ void terminal_ask_background(struct terminal_input *input);
 /* Return true if the reply is still worth waiting for before the first frame is drawn. */
 bool terminal_reply_is_due(const struct terminal_input *input);
 /* Get the next key. Return the same values as get_wch, or TERMINAL_PASTE if input->paste is
- * complete. A key can be a raw byte (UC2). A reply updates input->is_light. */
+ * complete. A key can be a raw byte (UC2). A reply updates input->background. */
 int terminal_read_key(struct terminal_input *input, wint_t *key);
 
 #endif

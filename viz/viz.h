@@ -12,8 +12,9 @@
 struct command_reply;
 struct recording;
 
-/* VIZ_DARK and VIZ_LIGHT are VIZ_256 without asking the terminal for its background color. */
+/* VIZ_DARK and VIZ_LIGHT are like VIZ_AUTO, but do not ask the terminal for its background. */
 enum viz_scheme { VIZ_AUTO, VIZ_256, VIZ_8, VIZ_MONO, VIZ_DARK, VIZ_LIGHT };
+enum viz_background { BACKGROUND_DARK, BACKGROUND_LIGHT, BACKGROUND_UNKNOWN };
 /* A command that the reader gave on an earlier page of a lesson. The lesson replays up to that page
  * with a new dashboard process, which sends the command. Both dashboards share this memory. */
 struct what_if {

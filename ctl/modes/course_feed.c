@@ -384,7 +384,7 @@ struct course_feed *course_feed_open(const struct course_feed_config *config)
     safety_ignore(feed->safety, &feed->ignored);
 
     if (config->timeline != NULL)
-        fputs(" seconds  prints; lines with -- are Ringside's, whose peer 1 is me 0\n",
+        fputs(" seconds  prints; lines with -- are Ringside's, whose peer 1 has me = 0\n",
               config->timeline);
     return feed;
 }

@@ -72,7 +72,7 @@ static void draw_frame(struct fuzz_input *input, const struct region *region, ui
     uint8_t flags = input_byte(input);
     live_model_read(reader, now_ns);
     live_model_read(reader, now_ns + NS_PER_S);
-    view_init(view, model, (struct theme){ VIZ_MONO, flags & 1 });
+    view_init(view, model, (struct theme){ .scheme = VIZ_MONO, .ascii = flags & 1 });
     view->rows = flags & 8 ? VIEW_ROWS_FULL : ROWS_MAX;
     view->columns = flags & 16 ? VIEW_COLUMNS_FULL : COLUMNS_MAX;
     wresize(frame, view->rows, view->columns);

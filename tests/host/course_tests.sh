@@ -274,7 +274,7 @@ recording() {
     exits 2 tests AfterCuts --seeds 2 --no-blame --record a.rec --html a.html --lanes lanes
     says 'its peer 1, or n1, is `me` 0'
     never_says 'broken rule'
-    for text in 'peer 1 is me 0' 'Test failed' 'on purpose'; do grep -q "$text" a.html || fail "the page lacks '$text'"; done
+    for text in 'peer 1 has me = 0' 'Test failed' 'on purpose'; do grep -q "$text" a.html || fail "the page lacks '$text'"; done
 
     cp "$(sed -n 's/^# output: //p' out)" out
     says '^ *0\.[0-9]*  2020/09/1. ..:..:40 me . leads'
@@ -284,7 +284,7 @@ recording() {
     [ "$(grep -c 'leads$' out)" = "$(grep -c 'becomes leader' out)" ] || fail 'the calibration has printed'
 
     exits 0 ringside play a.rec --dump events
-    for text in 'TEST FAILED' 'peer 1 is me 0'; do says "$text"; done
+    for text in 'TEST FAILED' 'peer 1 has me = 0'; do says "$text"; done
     for text in 'vote? term 1' 'append 1, term 1' 'the link is cut' 'takes a snapshot' 'action: restart 2'; do
         grep -q "$text" lanes || fail "the lanes lack '$text'"
     done

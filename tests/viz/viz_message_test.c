@@ -66,7 +66,7 @@ static void message_follows_a_split_vote(void **state)
     add_event(model, TRACE_BECAME_CANDIDATE, 6);
     add_event(model, TRACE_BECAME_LEADER, 6);
     commands_track_election(view, model);
-    assert_non_null(wcsstr(view->message, L"split, so no candidate won. Press v"));
+    assert_non_null(wcsstr(view->message, L"split, so no candidate won."));
     add_event(model, TRACE_BECAME_CANDIDATE, 7);
     commands_track_election(view, model);
     assert_int_equal(view->message[0], L'\0');

@@ -142,7 +142,7 @@ void commands_track_writes(struct view *view, const struct model *model)
 
 void commands_track_election(struct view *view, const struct model *model)
 {
-    static const char split[] = "The vote was split, so no candidate won. Press v to see why.";
+    static const char split[] = "The vote was split, so no candidate won.";
     const struct feed *feed = &model->feed;
     bool is_split = false, is_won = false, is_replaced = false;
     for (const struct feed_line *line = feed->lines; line < feed->lines + feed->count; line++) {
@@ -203,7 +203,7 @@ static void explain_peers(struct out *out, const struct command_reply *reply)
                          "A paused peer keeps its role, but does nothing." },
         [VERB_RESUME] = { "runs again", "run again", "Messages that have waited arrive now." },
         [VERB_TIMEOUT_NOW] = { "started an election", "started an election",
-                               "Press v to see each step." },
+                               "A candidate needs the votes of a majority." },
     };
     if (effects[reply->verb].one == NULL || reply->peers == 0) return;
 
@@ -262,9 +262,8 @@ static void explain_links(struct out *out, const struct command_reply *reply, co
     if (reply->links < 2 || reply->peers != 0) return;
 
     if (reply->verb == VERB_HEAL) out_add(out, "Those links work again.");
-    else if (verb_is_link_fault(reply->verb))
-        out_add(out, "Now in effect: %.80s. H heals the links.", line);
-    else out_add(out, "The cut links lose every message. H heals them.");
+    else if (verb_is_link_fault(reply->verb)) out_add(out, "Now in effect: %.80s.", line);
+    else out_add(out, "The cut links lose every message.");
 }
 
 static void show_effect(struct view *view, const struct model *model,

@@ -27,10 +27,7 @@ static void move_by(struct view *view, const struct model *model, int rows)
 {
     const struct pane_row *pane = &pane_rows[view->pane];
     if (pane->move_selection != NULL) pane->move_selection(view, model, rows);
-    else {
-        int back = (int)view->scroll_offset + (view_scrolls_from_top(view) ? rows : -rows);
-        view->scroll_offset = (uint32_t)MIN_OF(MAX_OF(back, 0), FEED_LINES);
-    }
+    else view_scroll(view, view->pane, rows);
 }
 
 static void drop_font_hint(struct view *view)

@@ -3,6 +3,7 @@
 
 #include "viz/input/keys.h"
 #include "viz/input/menu_keys.h"
+#include "viz/paint/panes.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
@@ -44,4 +45,18 @@ void mouse_click(struct view *view, const struct model *model, const struct hit 
         if (model->recording != NULL) past_show(view, model->recording, hit->a);
         break;
     }
+}
+
+void mouse_wheel(struct view *view, const struct model *model, enum pane pane, int rows)
+{
+    /* the help and the menu cover the panes */
+    if (view->help || view->menu.selected != 0) {
+        keys_handle(view, model, true, rows < 0 ? KEY_UP : KEY_DOWN);
+        return;
+    }
+    if (pane == PANE_COUNT) return;
+
+    const struct pane_row *row = &pane_rows[pane];
+    if (row->move_selection == NULL) view_scroll(view, pane, rows);
+    else if (row->move_selection != view_move_peer) row->move_selection(view, model, rows);
 }

@@ -22,7 +22,7 @@ static void paint_tabs(const struct area *area, const struct model *model, const
 {
     uint32_t waiting = count_waiting(model);
     bool has_keys = area->columns >= LONG_LABEL_COLUMNS;
-    int x = has_keys ? 0 : put_text(area, 0, 1, INK_KEY, "tab ");
+    int x = 0;
     for (unsigned i = 0; i < PANE_COUNT; i++) {
         int begin = x;
         if (has_keys) x = put_text(area, 0, x, INK_PLAIN, " F%u", pane_rows[i].function_key);
@@ -33,11 +33,12 @@ static void paint_tabs(const struct area *area, const struct model *model, const
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
         x += has_keys;
     }
+    if (!has_keys) put_either(area, 0, x, INK_QUIET, "(Tab key)", "(Tab)");
 }
 
 /* Starting at column x, report which events are hidden from the events pane. Return false if none
  * are hidden. */
-static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
+static bool put_hidden_events(const struct area *area, int x, enum pane pane, bool hides_minor,
                               const struct model *model, const struct view *view)
 {
     char count[32];
@@ -55,8 +56,8 @@ static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
         x = put_text(area, 0, x, INK_QUIET, " hidden: minor events%s ",
                      area->options.omits_keys ? "" : " (z zoom)");
 
-    if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
-        x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
+    if (pane == PANE_EVENTS && view_events_offset(view) > 0)
+        x = put_text(area, 0, x, INK_WARN, " %u newer ", view_events_offset(view));
     if (model->skipped > 0)
         x = put_text(area, 0, x, INK_QUIET, " %s events skipped ",
                      text_count(model->skipped, count));
@@ -75,6 +76,7 @@ static void paint_pane(const struct layout *layout, enum area_name name, enum pa
     struct area edge = area_part(area, 0, 0, 1, area->columns - layout->has_boxes);
     struct area body = area_part(area, 1, 0, area->rows - 1, area->columns);
     int x = 0;
+    put_pane_place(area, pane);
     if (layout->has_boxes) {
         bool has_focus = name == AREA_PANE && layout->part[AREA_DIAGRAM].rows > 0;
         body = put_box(area, has_focus ? INK_TIMER : INK_FAINT);
@@ -83,7 +85,8 @@ static void paint_pane(const struct layout *layout, enum area_name name, enum pa
     }
 
     bool hides_minor = pane == PANE_EVENTS && events_hide_minor(&body, model, view);
-    bool has_report = has_filter(pane) && put_hidden_events(&edge, x, hides_minor, model, view);
+    bool has_report =
+        has_filter(pane) && put_hidden_events(&edge, x, pane, hides_minor, model, view);
     if (layout->has_boxes && !has_report)
         put_title(area, 1, pane_titles[pane], pane_rows[pane].subtitle);
 
@@ -142,6 +145,8 @@ static int paint_areas(const struct layout *layout, const struct model *model,
     for (enum area_name name = 0; name < AREA_COUNT; name++) {
         const struct area *area = &layout->part[name];
         if (area->rows == 0) continue;
+
+        if (name == AREA_LOGS || name == AREA_FIGURE) put_pane_place(area, PANE_LOG);
 
         switch (name) {
         case AREA_HEADER:
@@ -203,8 +208,10 @@ static struct layout paint_parts(struct area all, const struct model *model,
         paint_strip(&layout.part[AREA_LESSON], view);
     else legend_x = paint_areas(&layout, model, view);
 
-    paint_keys(&layout, legend_x, model, view);
-    paint_prompt(&layout, model, view);
+    /* a long message covers the keys on the edges of the boxes */
+    paint_keys(&layout, legend_x, model, view, "");
+    bool offers_explanation = paint_prompt(&layout, model, view);
+    if (offers_explanation) paint_keys(&layout, legend_x, model, view, "v");
     if (all.options.has_callouts && !has_manual) paint_help_overview(&layout, model, view);
     return layout;
 }
@@ -215,7 +222,10 @@ struct layout paint_frame(WINDOW *window, const struct model *model, const struc
     struct area all = { .window = window, .theme = &view->theme, .hits = hits };
     getmaxyx(window, all.rows, all.columns);
     werase(window);
-    if (hits != NULL) hits->count = 0;
+    if (hits != NULL) {
+        hits->count = 0;
+        memset(hits->pane, 0, sizeof(hits->pane));
+    }
 
     struct model *before = highlight_undo_deletions(view, model);
     struct view copy;

@@ -20,6 +20,7 @@ enum rank {
     RANK_SPEED,
     RANK_SECOND_SENTENCE,
     RANK_TIME,
+    RANK_NUMBERING,
     RANK_SENTENCES,
     RANK_STALL = RANK_SENTENCES + SUMMARY_SENTENCES,
     RANK_MILLISECONDS,
@@ -242,7 +243,7 @@ static void add_fields(struct header *header, const struct model *model, const s
     header->bar.right = header->bar.spans.count;
     if (strcmp(model->cluster.name, "main") != 0 && !is_brief)
         add(header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
-    if (model->cluster.is_course) add(header, RANK_BUG, INK_BAR_QUIET, "peer 1 is me 0");
+    if (model->cluster.is_course) add(header, RANK_NUMBERING, INK_BAR_QUIET, COURSE_NUMBERING);
     if (model->cluster.bug[0] != '\0')
         add(header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
 

@@ -182,6 +182,13 @@ static int width_of(const struct key_bar *bar)
     return spans_width(&bar->row.spans, SPAN_ALL);
 }
 
+/* Leave the place of a key empty, so that later keys stay in place. */
+static void add_gap(struct key_bar *bar, const char *hint)
+{
+    bar_next(&bar->row);
+    bar_add(&bar->row, bar->label_ink, "%*s", (int)strlen(hint) + GAP, "");
+}
+
 /* Leave room for the longest text of the slot that began at column x, so that later keys stay in
  * place. */
 static void end_slot(struct key_bar *bar, int x, const char *longest)
@@ -237,14 +244,18 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
     const struct cluster_state *cluster = &bar->model->cluster;
     add_keys(bar, "w");
     int x = width_of(bar);
+    bool wants_split = bar->view->marked != 0 && !is_isolated(bar);
     bool needs_heal =
-        !state_is_faultless(cluster) && bar->view->marked == 0 && !lesson_owns_faults(bar->view);
+        !state_is_faultless(cluster) && !wants_split && !lesson_owns_faults(bar->view);
     add_keys(bar, needs_heal && !has_room && !bar->is_listed['H'] ? "H" : "P");
     end_slot(bar, x, "P partition");
     if (has_room && bar->area->options.turns_pages) add_keys(bar, "H");
     else if (has_room)
         add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
-    add_keys(bar, "v:");
+    x = width_of(bar);
+    add_keys(bar, "v");
+    if (width_of(bar) == x) add_gap(bar, "v explain");
+    add_keys(bar, ":");
     if (strip_is_on_earlier_page(bar->view)) return; /* Space would play the recording */
     x = width_of(bar);
     add_view_key(bar, VIEW_CLOCK, cluster->clock.rate_ppm == 0 ? "run" : "freeze");
@@ -293,6 +304,7 @@ static void paint_peer_keys(const struct area *box, int end, const struct model 
     out_add(&out, view->marked != 0 ? " marked " : " peer ");
     out_peers(&out, view_targets(view));
 
+    bar.is_listed['H'] = true; /* the last row has it */
     add_keys(&bar, view->marked != 0 ? "TKIrcZ" : "rKcIZT");
     paint_row(&bar, put_if_fits(&edge, 0, 1, INK_PLAIN, "%s: ", text));
 }
@@ -386,7 +398,7 @@ static void add_big_type_keys(struct key_bar *bar)
 }
 
 void paint_keys(const struct layout *layout, int legend_x, const struct model *model,
-                const struct view *view)
+                const struct view *view, const char *omitted)
 {
     bool is_playback = view->past && model->recording != NULL && !strip_is_on_earlier_page(view);
     bool has_boxes = layout->manual.rows == 0;
@@ -405,6 +417,7 @@ void paint_keys(const struct layout *layout, int legend_x, const struct model *m
     paint_row(&quit, row.columns - QUIT_COLUMNS + GAP);
     row.columns -= QUIT_COLUMNS;
 
+    for (; *omitted != '\0'; omitted++) bar.is_listed[(int)*omitted] = true;
     add_keys(&bar, "?");
     if (row.options.is_distant) add_big_type_keys(&bar);
     if (is_playback) {

@@ -258,6 +258,26 @@ const struct hit *hits_find(const struct hits *hits, int y, int x)
     return NULL;
 }
 
+void put_pane_place(const struct area *area, enum pane pane)
+{
+    if (area->hits == NULL) return;
+    area->hits->pane[pane].y = area->y;
+    area->hits->pane[pane].x = area->x;
+    area->hits->pane[pane].rows = area->rows;
+    area->hits->pane[pane].columns = area->columns;
+}
+
+enum pane hits_find_pane(const struct hits *hits, int y, int x)
+{
+    for (enum pane pane = 0; pane < PANE_COUNT; pane++) {
+        int top = hits->pane[pane].y, left = hits->pane[pane].x;
+        bool has_row = y >= top && y < top + hits->pane[pane].rows;
+        bool has_column = x >= left && x < left + hits->pane[pane].columns;
+        if (has_row && has_column) return pane;
+    }
+    return PANE_COUNT;
+}
+
 const char *text_count(uint64_t number, char text[32])
 {
     char digits[24];

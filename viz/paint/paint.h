@@ -43,6 +43,10 @@ struct hits {
         int y, x, rows, columns;
         struct hit hit;
     } place[HITS_MAX];
+    /* where each pane is, for the wheel; a pane that is not shown has no rows */
+    struct {
+        int y, x, rows, columns;
+    } pane[PANE_COUNT];
 };
 
 /* How painters should present their contents. viz/paint/layout.c derives this from the modes. */
@@ -209,6 +213,10 @@ void put_hit(const struct area *area, int y, int x, int rows, int columns, struc
 struct hit key_hit(enum view_key key);
 /* Return the mouse target at a position, or NULL. */
 const struct hit *hits_find(const struct hits *hits, int y, int x);
+/* Note that `area` shows a pane. */
+void put_pane_place(const struct area *area, enum pane pane);
+/* Return the pane at a position of the screen, or PANE_COUNT if there is none. */
+enum pane hits_find_pane(const struct hits *hits, int y, int x);
 
 /* Format a number as 1,234. */
 const char *text_count(uint64_t number, char text[32]);
@@ -299,14 +307,16 @@ void paint_current_event(const struct area *box, const struct model *model,
 int current_event_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return true if one of the user's writes is outstanding, or has just been committed or lost. */
 bool has_writes(const struct view *view);
-/* Draw the write that changed last and one other write. An outstanding write is preferred. */
-void paint_writes(const struct area *area, const struct view *view);
+/* Draw the write that changed last and one other write. An outstanding write is preferred.
+ * Return true if the row also offers the key `v`. */
+bool paint_writes(const struct area *area, const struct view *view);
 /* If the supervisor has paused all peers after a violation, say so in the status row and return
  * true. */
 bool paint_pause_reason(const struct area *area, const struct model *model,
                         const struct view *view);
-/* If a returning peer has just made the leader step down, offer `v` in the status row. */
-void paint_step_down_offer(const struct area *area, const struct model *model,
+/* If a returning peer has just made the leader step down, offer `v` in the status row and return
+ * true. */
+bool paint_step_down_offer(const struct area *area, const struct model *model,
                            const struct view *view);
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
@@ -337,9 +347,10 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
 int help_overview_rows(int spare_rows);
 /* Draw the list of keys, commands and symbols. */
 void paint_help(const struct area *area, const struct view *view);
-/* Draw the keys that are useful at the moment. The table's lower edge is free up to `legend_x`. */
+/* Draw the keys that are useful at the moment. The table's lower edge is free up to `legend_x`.
+ * The last row leaves out the ASCII keys in `omitted`, because they are hinted elsewhere. */
 void paint_keys(const struct layout *layout, int legend_x, const struct model *model,
-                const struct view *view);
+                const struct view *view, const char *omitted);
 /* Return the height of the explanation, including its top edge; 0 if none is shown. */
 int explanation_rows(const struct view *view, int columns);
 void paint_explanation(const struct area *area, const struct view *view);
@@ -356,8 +367,9 @@ int put_bar_key(const struct area *area, int x, const wchar_t *name, const char 
                 struct hit hit);
 /* Draw the menu of lessons on the whole screen. */
 void paint_lesson_menu(const struct area *all, const struct view *view);
-/* Draw the prompt in place of the keys, or the status row above them. */
-void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
+/* Draw the prompt in place of the keys, or the status row above them. Return true if the status
+ * row offers the key `v`. */
+bool paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 
 /* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL.
  * Return the layout, which is empty if the frame shows no cluster. */

@@ -39,39 +39,72 @@ static enum viz_scheme best_scheme(enum viz_scheme wanted)
     return COLORS >= 256 && wanted != VIZ_8 ? VIZ_256 : VIZ_8;
 }
 
-void theme_define_colors(const struct theme *theme, bool is_light)
+/* Of the 8 colors, blue cannot be read on black, and green, cyan and yellow not on white (PT3). */
+static struct ink_style style_with_8_colors(enum ink ink, bool is_light)
+{
+    struct ink_style style = { inks[ink].plain_foreground, inks[ink].plain_background,
+                               inks[ink].plain };
+    int color = style.foreground;
+    if (style.background != -1) return style;
+
+    if (!is_light && color == COLOR_BLUE) style.foreground = COLOR_MAGENTA;
+    if (is_light && (color == COLOR_GREEN || color == COLOR_CYAN)) style.foreground = COLOR_BLUE;
+
+    /* no dark color is left for yellow, so it becomes a fill; bold would turn the black gray */
+    if (is_light && color == COLOR_YELLOW)
+        style = (struct ink_style){ COLOR_BLACK, COLOR_YELLOW, style.attributes & ~A_BOLD };
+    return style;
+}
+
+struct ink_style ink_style(const struct theme *theme, enum ink ink)
+{
+    enum { OWN_TEXT = 252, OWN_BACKGROUND = 233 };
+    CHECK(ink < INK_COUNT);
+    enum ink row = ink % INK_EDGE;
+    bool is_light = theme->background == BACKGROUND_LIGHT, is_rich = theme->scheme == VIZ_256;
+    bool is_edge = ink % INK_CARD >= INK_EDGE;
+    if (!is_rich && theme->scheme != VIZ_8)
+        return (struct ink_style){ -1, -1, is_edge ? A_NORMAL : inks[row].mono };
+
+    struct ink_style style = { .attributes = inks[row].rich };
+    if (is_rich) ink_colors(ink, is_light, &style.foreground, &style.background);
+    else style = style_with_8_colors(row, is_light);
+    if (is_edge) style.attributes = A_NORMAL;
+    if (theme->background != BACKGROUND_UNKNOWN) return style;
+
+    /* hardly any color can be read on both black and white, so paint a dark background (PT3) */
+    if (style.foreground == -1) style.foreground = is_rich ? OWN_TEXT : COLOR_WHITE;
+    if (style.background == -1) style.background = is_rich ? OWN_BACKGROUND : COLOR_BLACK;
+    return style;
+}
+
+void theme_define_colors(const struct theme *theme)
 {
     if (theme->scheme == VIZ_MONO) return;
-    bool has_default = use_default_colors() != ERR;
+
+    /* empty cells have pair 0; some terminals have no default colors */
+    struct theme usable = *theme;
+    struct ink_style plain = ink_style(theme, INK_PLAIN);
+    if (assume_default_colors(plain.foreground, plain.background) == ERR)
+        usable.background = BACKGROUND_UNKNOWN;
+
     for (int i = 0; i < (theme->scheme == VIZ_256 ? INK_COUNT : INK_EDGE); i++) {
-        int foreground, background;
-        if (theme->scheme == VIZ_256) {
-            ink_colors((enum ink)i, is_light && has_default, &foreground, &background);
-        } else {
-            foreground = inks[i].plain_foreground;
-            background = inks[i].plain_background;
-        }
-        if (!has_default && foreground == -1) foreground = COLOR_WHITE;
-        if (!has_default && background == -1) background = COLOR_BLACK;
-        init_pair((short)(i + 1), (short)foreground, (short)background);
+        struct ink_style style = ink_style(&usable, (enum ink)i);
+        init_pair((short)(i + 1), (short)style.foreground, (short)style.background);
     }
 }
 
 struct theme theme_choose(enum viz_scheme wanted, bool ascii)
 {
-    struct theme theme = { best_scheme(wanted),
-                           ascii || strcmp(nl_langinfo(CODESET), "UTF-8") != 0 };
-    theme_define_colors(&theme, wanted == VIZ_LIGHT);
+    struct theme theme = { best_scheme(wanted), ascii || strcmp(nl_langinfo(CODESET), "UTF-8") != 0,
+                           wanted == VIZ_LIGHT ? BACKGROUND_LIGHT : BACKGROUND_DARK };
+    theme_define_colors(&theme);
     return theme;
 }
 
 attr_t ink_attributes(const struct theme *theme, enum ink ink)
 {
-    CHECK(ink < INK_COUNT);
-    ink %= INK_CARD;
-    if (ink >= INK_EDGE) return A_NORMAL;
-    if (theme->scheme == VIZ_256) return inks[ink].rich;
-    return theme->scheme == VIZ_8 ? inks[ink].plain : inks[ink].mono;
+    return ink_style(theme, ink).attributes;
 }
 
 short ink_pair(const struct theme *theme, enum ink ink)
@@ -83,8 +116,7 @@ short ink_pair(const struct theme *theme, enum ink ink)
 /* Return a similar color that has enough contrast on the fill of a card (PT3). */
 static int color_on_card(int color)
 {
-    static const int replacements[][2] = { { 203, 210 }, { 242, 241 }, { 28, 22 },
-                                           { 130, 94 },  { 160, 124 }, { 61, 60 } };
+    static const int replacements[][2] = { { 203, 210 }, { 242, 241 }, { 28, 22 }, { 160, 124 } };
     for (size_t i = 0; i < COUNT(replacements); i++)
         if (replacements[i][0] == color) return replacements[i][1];
     return color;
@@ -102,6 +134,10 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
         *background = -1;
     }
     if (ink < INK_CARD || *background != -1) return;
+
+    /* the terminal's own color for text need not suit the card's fill */
+    if (!is_edge && *foreground == -1)
+        *foreground = is_light ? inks[INK_BAR].light_foreground : inks[INK_BAR].dark_foreground;
     if (!is_edge) *foreground = color_on_card(*foreground);
     *background = is_light ? inks[INK_BAR].light_background : inks[INK_BAR].dark_background;
 }

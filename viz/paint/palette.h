@@ -6,7 +6,11 @@
  * Always (PT1) the screen is complete without colors and Unicode: every state has its own
  *              glyph or word
  *        (PT2) the legend on the help page is generated from the table of glyphs
- *        (PT3) with 256 colors, text has a contrast ratio of at least 4.5. FAINT is for lines. */
+ *        (PT3) every ink has a contrast ratio of at least 3 in every scheme. With 256 colors, all
+ *              except FAINT have 4.5. If the terminal's background is unknown, the dashboard paints
+ *              its own
+ *        (PT4) with red-green color blindness, the leader, a stale leader and a candidate still
+ *              differ, and so do consecutive terms. */
 #ifndef VIZ_PAINT_PALETTE_H
 #define VIZ_PAINT_PALETTE_H
 
@@ -19,14 +23,14 @@
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * Green means success, yellow an election, peach or maroon a warning, red a failure and violet a
  * fault. Orange is only for stale leaders.
- * Terms cycle through muted shades of blue, rose, teal, indigo, sand and plum. The hues of
- * neighbors are far apart. All six fills are light, so that no term looks more important than
- * another. Only Figure 7 uses the two fills that follow them. */
+ * Terms cycle through muted shades of blue, rose, indigo, plum, teal and sand. Neighbors differ in
+ * hue and also in lightness (PT4). All six fills are light, so that no term looks more important
+ * than another. Only Figure 7 uses the two fills that follow them. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
     X(QUIET, 248, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
-    X(FAINT, 240, -1, 250, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
+    X(FAINT, 244, -1, 244, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
     X(BAR, 253, 236, 236, 254, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                           \
     X(BAR_STRONG, 231, 236, 16, 254, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)  \
     X(BAR_QUIET, 248, 236, 240, 254, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
@@ -38,15 +42,15 @@
     X(TAB, 16, 252, 16, 250, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)            \
     X(TITLE, 248, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
     X(SELECTED, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                    \
-    X(LEADER, 77, -1, 28, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                             \
-    X(STALE_LEADER, 208, -1, 130, -1, A_BOLD, COLOR_YELLOW, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)  \
-    X(CANDIDATE, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                   \
+    X(LEADER, 85, -1, 28, -1, A_BOLD, COLOR_CYAN, -1, A_BOLD, A_BOLD)                              \
+    X(STALE_LEADER, 173, -1, 52, 223, A_BOLD, COLOR_RED, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)     \
+    X(CANDIDATE, 220, -1, 94, 229, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                  \
     X(BADGE, 255, 239, 235, 251, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                         \
     X(BADGE_NAMED, 231, 242, 16, 247, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD) \
-    X(BADGE_LEADER, 16, 114, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)     \
-    X(BADGE_STALE_LEADER, 16, 215, 16, 215, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0,                   \
+    X(BADGE_LEADER, 16, 114, 231, 28, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE | A_BOLD)      \
+    X(BADGE_STALE_LEADER, 16, 208, 16, 215, A_BOLD, COLOR_WHITE, COLOR_RED, A_UNDERLINE,           \
       A_REVERSE | A_DIM | A_UNDERLINE)                                                             \
-    X(BADGE_CANDIDATE, 16, 221, 16, 221, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0,                     \
+    X(BADGE_CANDIDATE, 16, 227, 16, 227, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0,                     \
       A_REVERSE | A_UNDERLINE)                                                                     \
     X(BADGE_PAUSED, 231, 97, 16, 183, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)         \
     X(BADGE_DEAD, 231, 124, 231, 160, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                         \
@@ -64,26 +68,26 @@
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
     X(LABEL, 231, 16, 16, 231, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                     \
-    X(TERM_0, 110, -1, 25, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_0, 153, -1, 26, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_1, 175, -1, 125, -1, 0, -1, -1, 0, 0)                                                   \
-    X(TERM_2, 73, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
-    X(TERM_3, 147, -1, 61, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_4, 187, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
-    X(TERM_5, 176, -1, 90, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
-    X(COMMITTED_0, 16, 110, 16, 153, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
-    X(COMMITTED_1, 16, 175, 16, 218, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
-    X(COMMITTED_2, 16, 73, 16, 116, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                 \
-    X(COMMITTED_3, 16, 104, 16, 147, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
-    X(COMMITTED_4, 16, 144, 16, 187, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
-    X(COMMITTED_5, 16, 182, 16, 176, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                \
-    X(COMMITTED_6, 16, 195, 16, 66, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                \
+    X(TERM_2, 147, -1, 21, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_3, 225, -1, 127, -1, 0, -1, -1, 0, 0)                                                   \
+    X(TERM_4, 109, -1, 23, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_5, 187, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
+    X(COMMITTED_0, 16, 153, 16, 153, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
+    X(COMMITTED_1, 16, 175, 16, 175, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
+    X(COMMITTED_2, 16, 147, 16, 147, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
+    X(COMMITTED_3, 16, 225, 16, 225, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
+    X(COMMITTED_4, 16, 109, 16, 109, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
+    X(COMMITTED_5, 16, 187, 16, 187, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
+    X(COMMITTED_6, 16, 30, 16, 30, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                 \
     X(COMMITTED_7, 231, 23, 231, 23, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
-    X(PENDING_0, 110, 236, 25, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_0, 153, 236, 26, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
     X(PENDING_1, 175, 236, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
-    X(PENDING_2, 73, 236, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
-    X(PENDING_3, 147, 236, 60, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
-    X(PENDING_4, 187, 236, 58, 254, A_BOLD, -1, -1, 0, 0)                                          \
-    X(PENDING_5, 176, 236, 90, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)
+    X(PENDING_2, 147, 236, 21, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_3, 225, 236, 127, 254, A_BOLD, -1, -1, 0, 0)                                         \
+    X(PENDING_4, 109, 236, 23, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_5, 187, 236, 58, 254, A_BOLD, -1, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
@@ -181,16 +185,22 @@ enum glyph { GLYPH_LIST(GLYPH_ENUM) GLYPH_COUNT };
 /* Choose the best scheme for the current terminal and locale, and define its color pairs. If
  * NO_COLOR is set, use no colors. If the locale does not use UTF-8, use ASCII. */
 struct theme theme_choose(enum viz_scheme wanted, bool ascii);
-/* Redefine the color pairs for a light or a dark terminal. */
-void theme_define_colors(const struct theme *theme, bool is_light);
+/* Redefine the color pairs, after theme->background has changed. */
+void theme_define_colors(const struct theme *theme);
+/* How an ink looks. A color is a number of the terminal's palette, or -1 for its default. */
+struct ink_style {
+    int foreground, background;
+    attr_t attributes;
+};
+struct ink_style ink_style(const struct theme *theme, enum ink ink);
 /* Return the attributes and the color pair of an ink. An ink is a color named after its purpose. */
 attr_t ink_attributes(const struct theme *theme, enum ink ink);
 short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
-/* Return the color of a term: one of six, or of three if the terminal has 8 colors. These colors
- * have no other meaning. A term without a leader is gray. */
+/* Return the color of a term: one of six, which have no other meaning, or one of two if the
+ * terminal has 8 colors. A term without a leader is gray. */
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(const struct model *model, uint64_t term);

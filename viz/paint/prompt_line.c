@@ -171,23 +171,24 @@ static void paint_message(const struct area *area, const struct view *view)
 
 static void paint_welcome(const struct area *row)
 {
-    int x = put_text(row, 0, 1, INK_QUIET, "New here? Press ");
-    x = put_text(row, 0, x, INK_KEY, "?");
-    put_text(row, 0, x, INK_QUIET, " for things to try, or run \"ringside learn\" for lessons.");
+    put_text(row, 0, 1, INK_QUIET,
+             "New here? The help has five things to try, and \"ringside learn\" has lessons.");
 }
 
-void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
+bool paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
 {
     struct area hint = layout->part[AREA_KEYS];
     hint.y--;
     if (view->prompt.open) paint_input(layout, model, view);
+
     /* the results of writes matter more than the hint about the font */
     bool is_hidden = view->message_topic == ABOUT_FONT && has_writes(view);
     if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
-    else if (paint_pause_reason(&hint, model, view)) return;
-    else if (!view->prompt.open && layout->part[AREA_STATUS].rows > 0)
-        paint_writes(&layout->part[AREA_STATUS], view);
-    else if (view->shows_welcome && !hint.options.omits_remarks) paint_welcome(&hint);
-    if (!view->prompt.open && !view->shows_welcome) paint_step_down_offer(&hint, model, view);
+    else if (paint_pause_reason(&hint, model, view)) return true;
+    else if (!view->prompt.open && layout->part[AREA_STATUS].rows > 0) {
+        if (paint_writes(&layout->part[AREA_STATUS], view)) return true;
+    } else if (view->shows_welcome && !hint.options.omits_remarks) paint_welcome(&hint);
+
+    return !view->prompt.open && !view->shows_welcome && paint_step_down_offer(&hint, model, view);
 }

@@ -98,7 +98,7 @@ static int offer_explanation(const struct area *area, const char *label)
     return width + 1;
 }
 
-void paint_step_down_offer(const struct area *area, const struct model *model,
+bool paint_step_down_offer(const struct area *area, const struct model *model,
                            const struct view *view)
 {
     const uint64_t keep_ns = 15 * NS_PER_S;
@@ -107,11 +107,13 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
     bool is_recent =
         event != NULL && model->cluster.time_ns <= event->time_ns + keep_ns && !view->past;
     bool allows_offer = !area->options.has_callouts && !area->options.omits_remarks;
-    if (!is_recent || !allows_offer || has_writes(view)) return;
+    if (!is_recent || !allows_offer || has_writes(view)) return false;
 
     int length = snprintf(label, sizeof(label), "explain why leader %u stepped down", event->self);
-    if ((int)wcslen(view->message) + length + 2 * GAP <= area->columns)
-        offer_explanation(area, label);
+    if ((int)wcslen(view->message) + length + 2 * GAP > area->columns) return false;
+
+    offer_explanation(area, label);
+    return true;
 }
 
 bool paint_pause_reason(const struct area *area, const struct model *model, const struct view *view)
@@ -132,7 +134,7 @@ bool paint_pause_reason(const struct area *area, const struct model *model, cons
     return true;
 }
 
-void paint_writes(const struct area *area, const struct view *view)
+bool paint_writes(const struct area *area, const struct view *view)
 {
     struct shown_write shown[SHOWN];
     int count = choose_writes(shown, view), room = area->columns - 2, x = 1;
@@ -140,7 +142,8 @@ void paint_writes(const struct area *area, const struct view *view)
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
 
     for (int i = 0; i < count; i++) has_loss |= shown[i].write->is_lost;
-    if (has_loss && !area->options.omits_remarks) room -= offer_explanation(area, "explain");
+    bool offers = has_loss && !area->options.omits_remarks;
+    if (offers) room -= offer_explanation(area, "explain");
     if (count == SHOWN) {
         /* the details of a success matter least */
         int minor = shown[0].write->state == WRITE_DONE ? 0 : 1;
@@ -154,9 +157,10 @@ void paint_writes(const struct area *area, const struct view *view)
         x += width + GAP;
         room -= width;
     }
-    if (count == 0) return;
+    if (count == 0) return false;
 
     struct area newer = area_part(area, 0, x, 1, room);
     fit_status(&shown[0], room);
     paint_write(&newer, &shown[0]);
+    return offers;
 }

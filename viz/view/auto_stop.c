@@ -9,9 +9,9 @@
 enum moment { NO_MOMENT, NEW_CANDIDATE, SPLIT_VOTE, NEW_LEADER, MOMENTS };
 
 static const char *const reasons[MOMENTS] = {
-    [NEW_CANDIDATE] = "Frozen as the election begins. Space continues; s delivers one message.",
-    [SPLIT_VOTE] = "Frozen at the split vote: no candidate can win. Space continues.",
-    [NEW_LEADER] = "Frozen as the new leader takes over. Space continues.",
+    [NEW_CANDIDATE] = "Frozen as the election begins. s delivers one message.",
+    [SPLIT_VOTE] = "Frozen at the split vote: no candidate can win.",
+    [NEW_LEADER] = "Frozen as the new leader takes over.",
 };
 
 void auto_stop_report_split_vote(struct view *view)

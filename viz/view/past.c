@@ -22,6 +22,7 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
     view->at = MIN_OF(MAX_OF(position, first), end - 1);
     /* scroll to the current event in panes that list the newest events last */
     if (!view_scrolls_from_top(view)) view->scroll_offset = 0;
+    view->side_offset = 0;
 }
 
 bool past_seek(struct view *view, const struct recording *recording, bool back,

@@ -53,7 +53,20 @@ peer_set view_targets(const struct view *view)
 void view_show_pane(struct view *view, enum pane pane)
 {
     view->pane = pane;
-    view->scroll_offset = 0;
+    view->scroll_offset = view->side_offset = 0;
+}
+
+void view_scroll(struct view *view, enum pane pane, int rows)
+{
+    bool is_selected = pane == view->pane;
+    uint32_t *offset = is_selected ? &view->scroll_offset : &view->side_offset;
+    int moved = (int)*offset + (is_selected && view_scrolls_from_top(view) ? rows : -rows);
+    *offset = (uint32_t)MIN_OF(MAX_OF(moved, 0), FEED_LINES);
+}
+
+uint32_t view_events_offset(const struct view *view)
+{
+    return view->pane == PANE_EVENTS ? view->scroll_offset : view->side_offset;
 }
 
 bool view_scrolls_from_top(const struct view *view)

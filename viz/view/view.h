@@ -20,6 +20,7 @@ enum { MESSAGE_MAX = 512, LINE_MAX_BYTES = 4096 };
 struct theme {
     enum viz_scheme scheme;
     bool ascii;
+    enum viz_background background;
 };
 
 /* The playback of a recording (viz/view/playback.h). */
@@ -95,6 +96,7 @@ struct view {
     /* the index at which the d key last found diverging logs, or 0 */
     uint64_t divergence;
     uint32_t scroll_offset; /* number of lines by which the selected pane is scrolled */
+    uint32_t side_offset;   /* the same for the events, while they are next to another pane */
     uint32_t slider;        /* the selected slider in the faults pane (enum slider) */
     uint32_t pending_row;   /* number of the selected row in the pending pane */
     wchar_t filter[64];     /* see viz/view/filter.h; "": show all events */
@@ -105,6 +107,7 @@ struct view {
     uint64_t opened_at;     /* the value of `at` when the dashboard opened */
     bool replay;            /* there is no live cluster, only a recording */
     bool is_exported;       /* the frames are exported, so the panes offer no keys */
+    bool is_text;           /* the frame becomes plain text, which has neither colors nor fills */
     bool help;
     uint32_t help_top;
     struct playback playback;
@@ -161,6 +164,10 @@ void view_move_peer(struct view *view, const struct model *model, int rows);
 peer_set view_targets(const struct view *view);
 /* Show a pane, scrolled to its start. */
 void view_show_pane(struct view *view, enum pane pane);
+/* Scroll the selected pane, or the events next to it, down by `rows`, or up if that is negative. */
+void view_scroll(struct view *view, enum pane pane, int rows);
+/* Return the number of newest events that are scrolled out of the events pane. */
+uint32_t view_events_offset(const struct view *view);
 /* Return true if the selected pane's scroll offset counts from the top rather than the bottom. */
 bool view_scrolls_from_top(const struct view *view);
 /* Show a message above the keys for a few seconds. `ok` is false for errors. */

@@ -9,6 +9,9 @@
 #include "replay/model/summary/stall_report.h"
 #include "replay/record/state_facts.h"
 
+/* The course numbers its peers from 0, and gives each one its own number in a variable `me`. */
+#define COURSE_NUMBERING "in your code, peer 1 has me = 0"
+
 enum { SUMMARY_SENTENCES = 18, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {
     uint32_t count;  /* at least 1 */

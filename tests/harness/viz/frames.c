@@ -17,7 +17,7 @@ struct view *new_view(const struct model *model, bool ascii)
 {
     struct view *view = calloc(1, sizeof(*view));
     assert_non_null(view);
-    view_init(view, model, (struct theme){ VIZ_MONO, ascii });
+    view_init(view, model, (struct theme){ .scheme = VIZ_MONO, .ascii = ascii });
     return view;
 }
 

@@ -263,7 +263,9 @@ static void isolated_peer_has_a_label_and_offers_heal(void **state)
     for (uint32_t id = 1; id <= 5; id++)
         model->cluster.link[2][id].rule.cut = model->cluster.link[id][2].rule.cut = id != 2;
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "K kill  H heal"));
+    const char *hint = strstr(frame, "H heal");
+    assert_non_null(hint);
+    assert_null(strstr(hint + 1, "H heal")); /* each key is hinted in one place */
     assert_null(strstr(frame, "I isolate"));
     free(frame);
     view->big_type = true;

@@ -312,7 +312,7 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     assert_shows(model, "│ 4   t1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "timeout or votes", false);
-    assert_shows(model, "commit 2 voted 2", true);
+    assert_shows(model, "commit 2  vote: 2", true);
     assert_shows(model, "term 1 ● ● ● ● ●", true);
     free(model);
     model = scene_led_by(2, 7);

@@ -405,7 +405,7 @@ static void untouched_cluster_offers_help_and_lessons(void **state)
     struct view *view = new_view(model, true);
     view->shows_welcome = true;
     char *first = frame_text(model, view, 80, 24);
-    assert_contains(first, "\"ringside learn\" for lessons.\n");
+    assert_contains(first, "\"ringside learn\" has lessons.\n");
     type_keys(view, model, "g");
     char *second = frame_text(model, view, 80, 24);
     assert_null(strstr(second, "ringside learn"));

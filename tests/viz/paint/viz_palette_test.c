@@ -23,15 +23,17 @@ static double hue_distance(int color, int other)
     return MIN_OF(angle, 360 - angle);
 }
 
+/* Return the linear intensity of red (0), green (1) or blue (2) in an sRGB color. */
+static double intensity_of(unsigned rgb, size_t channel)
+{
+    double value = (rgb >> 8 * (2 - channel) & 0xff) / 255.0;
+    return value <= 0.04045 ? value / 12.92 : pow((value + 0.055) / 1.055, 2.4);
+}
+
 static double luminance_of(unsigned rgb)
 {
-    static const double weights[] = { 0.0722, 0.7152, 0.2126 };
-    double sum = 0;
-    for (size_t i = 0; i < COUNT(weights); i++) {
-        double value = (rgb >> 8 * i & 0xff) / 255.0;
-        sum += weights[i] * (value <= 0.04045 ? value / 12.92 : pow((value + 0.055) / 1.055, 2.4));
-    }
-    return sum;
+    return 0.2126 * intensity_of(rgb, 0) + 0.7152 * intensity_of(rgb, 1) +
+           0.0722 * intensity_of(rgb, 2);
 }
 
 /* Return the contrast ratio of two colors, as WCAG 2 defines it. */
@@ -80,7 +82,7 @@ static void contrast_suits_the_terminal(void **state)
         unsigned background = color_rgb(background_color(ink, row->is_light), row->background);
         double ratio =
             contrast_of(color_rgb(text_color(ink, row->is_light), row->text), background);
-        if (ink == INK_FAINT) assert_true(ratio > 1.5 && ratio < 3);
+        if (ink == INK_FAINT) assert_true(ratio >= 3 && ratio < 6);
         else if (ratio < 4.5) fail_msg("ink %d has a contrast of %.2f", ink, ratio);
         if (ink == INK_BAR) assert_true(contrast_of(background, row->background) < 2);
         enum ink on_card = ink_on_card(ink);
@@ -90,6 +92,123 @@ static void contrast_suits_the_terminal(void **state)
             fail_msg("ink %d has a contrast of %.2f on a card", ink, ratio);
     }
 }
+
+/* ---- every scheme, whether or not the terminal tells its background ---- */
+
+struct look {
+    unsigned text, fill;
+};
+
+static struct look look_of(const struct theme *theme, enum ink ink,
+                           const struct terminal_row *terminal)
+{
+    struct ink_style style = ink_style(theme, ink);
+    return (struct look){ color_rgb(style.foreground, terminal->text),
+                          color_rgb(style.background, terminal->background) };
+}
+
+/* Check a property of each theme that the dashboard may choose in a terminal. A terminal with 8
+ * colors defines them to suit its own background. These are xterm's, which is black or white. */
+static void for_each_theme(const struct terminal_row *terminal,
+                           void (*check)(const struct theme *, const struct terminal_row *))
+{
+    enum viz_background told = terminal->is_light ? BACKGROUND_LIGHT : BACKGROUND_DARK;
+    bool has_own_colors = !terminal->is_light && terminal->background != 0;
+
+    for (enum viz_scheme scheme = VIZ_256; scheme <= VIZ_8; scheme++) {
+        check(&(struct theme){ scheme, .background = BACKGROUND_UNKNOWN }, terminal);
+        if (scheme == VIZ_256 || !has_own_colors)
+            check(&(struct theme){ scheme, .background = told }, terminal);
+    }
+}
+
+static void check_contrast(const struct theme *theme, const struct terminal_row *terminal)
+{
+    for (enum ink ink = 0; ink < INK_EDGE; ink++)
+        for (int is_on_card = 0; is_on_card <= (theme->scheme == VIZ_256); is_on_card++) {
+            struct look look = look_of(theme, is_on_card ? ink_on_card(ink) : ink, terminal);
+            double ratio = contrast_of(look.text, look.fill);
+            if (ratio < 3)
+                fail_msg("%s, scheme %d, background %d: ink %d has a contrast of %.2f",
+                         terminal->name, theme->scheme, theme->background, ink, ratio);
+        }
+}
+
+static void every_style_is_readable(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < COUNT(terminal_rows); i++)
+        for_each_theme(&terminal_rows[i], check_contrast);
+}
+
+/* Protanopia and deuteranopia, in linear RGB (Machado, Oliveira and Fernandes, 2009). */
+static const double blindness[][3][3] = {
+    { { 0.152, 1.053, -0.205 }, { 0.115, 0.786, 0.099 }, { -0.004, -0.048, 1.052 } },
+    { { 0.367, 0.861, -0.228 }, { 0.280, 0.673, 0.047 }, { -0.012, 0.043, 0.969 } },
+};
+
+/* Convert a color to CIELAB, as it looks with a kind of color blindness. */
+static void lab_of(unsigned rgb, size_t kind, double lab[3])
+{
+    static const double to_xyz[3][3] = { { 0.434, 0.376, 0.190 },
+                                         { 0.213, 0.715, 0.072 },
+                                         { 0.018, 0.109, 0.873 } };
+    double seen[3] = { 0 }, xyz[3] = { 0 };
+    for (size_t i = 0; i < 3; i++)
+        for (size_t k = 0; k < 3; k++) seen[i] += blindness[kind][i][k] * intensity_of(rgb, k);
+
+    for (size_t i = 0; i < 3; i++) {
+        for (size_t k = 0; k < 3; k++) xyz[i] += to_xyz[i][k] * fmin(fmax(seen[k], 0), 1);
+        xyz[i] = xyz[i] > 0.008856 ? cbrt(xyz[i]) : 7.787 * xyz[i] + 16.0 / 116;
+    }
+
+    lab[0] = 116 * xyz[1] - 16;
+    lab[1] = 500 * (xyz[0] - xyz[1]);
+    lab[2] = 200 * (xyz[1] - xyz[2]);
+}
+
+/* A distance of 2 is just noticeable, and one of 20 is obvious. */
+static bool colors_differ(unsigned rgb, unsigned other, size_t kind)
+{
+    double a[3], b[3];
+    lab_of(rgb, kind, a);
+    lab_of(other, kind, b);
+    return hypot(hypot(a[0] - b[0], a[1] - b[1]), a[2] - b[2]) >= 20;
+}
+
+/* Check that each of `count` consecutive inks differs from the next one, in a cycle. */
+static void check_neighbors(const struct theme *theme, const struct terminal_row *terminal,
+                            enum ink first, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        for (size_t kind = 0; kind < COUNT(blindness); kind++) {
+            struct look a = look_of(theme, first + i, terminal);
+            struct look b = look_of(theme, first + (i + 1) % count, terminal);
+            if (!colors_differ(a.text, b.text, kind) && !colors_differ(a.fill, b.fill, kind))
+                fail_msg("%s, scheme %d, background %d: ink %u looks like the next one",
+                         terminal->name, theme->scheme, theme->background, first + i);
+        }
+}
+
+static void check_color_blindness(const struct theme *theme, const struct terminal_row *terminal)
+{
+    enum { ROLES = 3 }; /* the leader, a stale leader and a candidate */
+    check_neighbors(theme, terminal, INK_LEADER, ROLES);
+    check_neighbors(theme, terminal, INK_BADGE_LEADER, ROLES);
+    check_neighbors(theme, terminal, INK_TERM_0, TERM_COLORS);
+    check_neighbors(theme, terminal, INK_COMMITTED_0, TERM_COLORS);
+    check_neighbors(theme, terminal, INK_PENDING_0, TERM_COLORS);
+}
+
+/* (PT4) */
+static void roles_and_terms_differ_with_color_blindness(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < COUNT(terminal_rows); i++)
+        for_each_theme(&terminal_rows[i], check_color_blindness);
+}
+
+/* ---- the 256 colors ---- */
 
 /* The colors of terms are not used for anything else, and a term has the same hue as text and as
  * the background of committed entries. */
@@ -145,7 +264,8 @@ static void fills_are_calm(void **state)
             int fill = fill_of(term, is_light);
             unsigned rgb = color_rgb(fill, 0);
             int red = (int)(rgb >> 16), green = rgb >> 8 & 0xff, blue = rgb & 0xff;
-            bool is_warm = hue_distance(fill, text_color(INK_STALE_LEADER, is_light)) <= 55;
+            bool is_warm =
+                hue_distance(fill, background_color(INK_BADGE_STALE_LEADER, is_light)) <= 55;
             assert_int_equal(color_rgb(text_color(ink_of_committed(&model, term), is_light), 1), 0);
             assert_in_range(abs(red - green) + abs(green - blue) + abs(blue - red), 80,
                             is_warm ? 80 : 160);
@@ -277,6 +397,8 @@ static void warnings_do_not_look_like_candidates(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_style_is_readable),
+        cmocka_unit_test(roles_and_terms_differ_with_color_blindness),
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(all_terms_have_different_colors),
         cmocka_unit_test(fills_are_calm),

@@ -384,16 +384,19 @@ static bool paint_own_vote(const struct card *card, const struct area *body, int
     char forms[3][32] = { "has not voted", "no vote", " " }; /* the last one starts with a symbol */
     if (vote != 0) {
         snprintf(forms[0], sizeof(forms[0]), "voted for %" PRIu64, vote);
-        snprintf(forms[1], sizeof(forms[1]), "voted %" PRIu64, vote);
+        snprintf(forms[1], sizeof(forms[1]), "vote: %" PRIu64, vote);
         snprintf(forms[2], sizeof(forms[2]), " %" PRIu64, vote);
     }
 
+    /* with only one space after another text, "commit 1 no vote" would read as one phrase */
+    const int gaps[COUNT(forms)] = { x > 0, x > 0, 0 };
     size_t form = 0;
-    while (form < COUNT(forms) && x + (int)strlen(forms[form]) > body->columns + 1) form++;
+    while (form < COUNT(forms) && x + gaps[form] + (int)strlen(forms[form]) > body->columns + 1)
+        form++;
     if (form == COUNT(forms)) return false;
 
     /* after another text, the vote is at the right end; the spaces interrupt an outline */
-    if (x > 0) x = MAX_OF(x, body->columns - (int)strlen(forms[form]));
+    if (x > 0) x = MAX_OF(x + gaps[form], body->columns - (int)strlen(forms[form]));
     struct area row = area_part(body, y, x - 1, 1, body->columns + PADDING - x);
     enum ink ink = state_chosen_candidate(cluster, card->id) != 0 ? INK_GOOD : INK_QUIET;
     put_text(&row, 0, 0, ink, " %s ", forms[form]);

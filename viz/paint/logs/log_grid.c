@@ -93,7 +93,8 @@ static struct log_cell cell_at(const struct grid *grid, const struct log_column 
     return cell;
 }
 
-/* Neighboring compact cells of one term are joined if they are committed. */
+/* Neighboring compact cells of one term are joined if they are committed. They then share one label
+ * on one fill, so in plain text, all but one would be blank. */
 static void paint_cells(const struct area *row, struct grid *grid, uint32_t id)
 {
     int y = grid->is_wide ? row->rows / 2 : 0;
@@ -115,7 +116,8 @@ static void paint_cells(const struct area *row, struct grid *grid, uint32_t id)
         cell_paint(&place, grid, &cell);
 
         bool is_named = highlight_has_entry(grid->view, grid->model, id, column->last);
-        bool joins = cell.content == COMMITTED && !is_named && !grid->is_wide && !grid->is_close;
+        bool can_join = !grid->is_wide && !grid->is_close && !grid->view->is_text;
+        bool joins = can_join && cell.content == COMMITTED && !is_named;
         if (is_named) named = place;
         if (cell.term != band_term) band = area_part(&place, 0, 0, 1, 0);
         band.columns = place.x + place.columns - band.x;

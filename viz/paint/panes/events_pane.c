@@ -309,7 +309,7 @@ static void collect_events(struct event_list *list, const struct area *area,
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
     bool skips_details = is_summary(view) && model->chain.count == 0;
-    uint32_t skip = view->scroll_offset, combined;
+    uint32_t skip = view_events_offset(view), combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     list->count = list->rows = list->minor_rows = 0;
     list->hides_minor = false;
