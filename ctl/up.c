@@ -1,8 +1,12 @@
 /* ctl/up.c - `ringside up`: start a cluster, supervise it in this process, and open a dashboard in
  * another. The cluster stops when this process exits. */
+#include "cluster/live/live_facts.h"
+#include "cluster/live/slow_motion.h"
 #include "cluster/live/supervisor.h"
 #include "ctl/client/dashboard.h"
+#include "ctl/learn/given_plan.h"
 #include "ctl/options/shared_options.h"
+#include "ctl/runner/plan_files.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"
@@ -12,6 +16,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,7 +29,9 @@ struct up {
     uint64_t duration_ns;
     const char *overrides[SETTING_COUNT]; /* the values of --voters and so on, or NULL */
     struct recorder recorder; /* records the run if a recording or a diagram was requested */
-    bool is_headless, has_size;
+    struct plan_files plans;  /* the plan that prepares the cluster, if there is one */
+    struct given_plan *given; /* runs that plan, or NULL */
+    bool is_headless, has_size, has_preset, has_seed;
 };
 
 static err_t parse_data(const char *directory, void *context)
@@ -41,6 +48,50 @@ static err_t parse_preset(const char *name, void *context)
     if (preset_find(name) == NULL) return ERR_INPUT;
 
     *settings = preset_settings(name);
+    return ERR_OK;
+}
+
+/* Return the name of an option that was given although a plan decides the same, or NULL. */
+static const char *option_against_plan(const struct up *up)
+{
+    for (enum setting setting = 0; setting < SETTING_COUNT; setting++)
+        if (up->overrides[setting] != NULL) return setting_rows[setting].word;
+
+    if (up->has_size) return "peers";
+    if (up->has_preset) return "preset";
+    return up->config.cluster.log_limit != 0 ? "log-limit" : NULL;
+}
+
+/* Load the plan at `path`, and take the cluster's size and settings from it. */
+static err_t load_plan(struct up *up, char *path)
+{
+    struct cluster_config *cluster = &up->config.cluster;
+    const char *option = option_against_plan(up);
+    if (option != NULL)
+        return err_set(ERR_INPUT,
+                       "--%s does not work with a plan; set it in the plan's `cluster` line",
+                       option);
+    if (strcmp(path, "-") == 0 && !up->is_headless)
+        return err_set(ERR_INPUT, "the dashboard needs standard input (expected the plan's file)");
+
+    up->plans.program = up->shared.program.kind;
+    err_t err = plan_files_add(&up->plans, &path, 1);
+    if (err == ERR_OK && up->plans.count > 1)
+        err = err_set(ERR_INPUT, "%s has %zu plans (expected one)", path, up->plans.count);
+    if (err == ERR_OK) err = plan_files_load(&up->plans, up->has_seed ? &cluster->seed : NULL);
+    if (err != ERR_OK) return err;
+
+    const struct plan *plan = up->plans.plans;
+    if (plan->given != NULL && cluster->data_dir != NULL)
+        return err_set(ERR_INPUT, "a plan with `log` lines needs empty disks; omit --data");
+
+    up->has_size = true;
+    cluster->slots = plan->peers;
+    cluster->spares += plan->spares;
+    cluster->seed = plan->seed;
+    cluster->settings = plan->settings;
+    cluster->given = plan->given;
+    cluster->log_limit = plan->log_limit;
     return ERR_OK;
 }
 
@@ -92,14 +143,45 @@ static err_t open_log(struct up *up)
     return err;
 }
 
-/* Open the recorder after the cluster has started. If that fails, stop the cluster. */
-static err_t open_recorder(struct up *up, struct supervisor *supervisor)
+/* Start the cluster, check that it can run the plan, and open the recorder. */
+static err_t start_cluster(struct up *up, struct supervisor *supervisor)
 {
-    if (up->shared.record_path == NULL && export_option_name(&up->shared.exports) == NULL)
-        return ERR_OK;
-    err_t err = recorder_open_live(&up->recorder, supervisor, &up->shared.exports, true);
+    err_t err = supervisor_open(&up->config, supervisor);
+    if (err != ERR_OK) return err;
+
+    if (up->plans.count > 0)
+        err = plan_check_support(up->plans.paths[0], up->plans.plans,
+                                 status_coverage(supervisor->cluster), false);
+
+    bool records =
+        up->shared.record_path != NULL || export_option_name(&up->shared.exports) != NULL;
+    if (err == ERR_OK && records)
+        err = recorder_open_live(&up->recorder, supervisor, &up->shared.exports, true);
     if (err != ERR_OK) supervisor_close(supervisor);
     return err;
+}
+
+/* Only the preset `watch` is made for the eye. Users of the others want their real speed. */
+static bool wants_slow_motion(const struct up *up)
+{
+    return !up->is_headless && strcmp(up->config.cluster.settings.preset, "watch") == 0;
+}
+
+/* Switch slow motion on, unless the peers have their own clocks and would only time out. */
+static void open_slow_motion(struct up *up, struct supervisor *supervisor)
+{
+    struct coverage coverage = status_coverage(supervisor->cluster);
+    bool has_own_clock = program_has(coverage.program, RUNS_PROGRAM) && !coverage.follows_clock;
+    if (!wants_slow_motion(up) || has_own_clock) return;
+
+    /* the mapping lasts until this process exits */
+    struct slow_motion_wishes *wishes =
+        mmap(NULL, sizeof(*wishes), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(wishes != MAP_FAILED);
+
+    atomic_store(&wishes->is_on, true);
+    up->dashboard.slow_motion = wishes;
+    supervisor->slow_motion = slow_motion_open(supervisor->cluster, wishes);
 }
 
 /* Save the recording. Return `code`, raised to at least EXIT_INPUT if there is an error. */
@@ -155,15 +237,25 @@ static int supervise(struct up *up, struct supervisor *supervisor)
     int code = EXIT_OK;
     pid_t dashboard = 0;
     uint64_t end_ns = up->duration_ns != TIME_NEVER ? real_now_ns() + up->duration_ns : TIME_NEVER;
+    open_slow_motion(up, supervisor);
     if (!up->is_headless && (dashboard = dashboard_fork(&up->dashboard)) < 0) {
         err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
         return subcommand_fail("up");
     }
     if (up->is_headless) supervisor->each_event = report_disk;
+    if (up->plans.count > 0)
+        up->given =
+            given_plan_open(supervisor, up->plans.plans, up->plans.paths[0], !up->is_headless);
+
     while (!supervisor->stop && real_now_ns() < end_ns) {
-        supervisor_poll(supervisor, end_ns);
+        uint64_t plan_ns = up->given != NULL ? given_plan_poll(up->given) : TIME_NEVER;
+        supervisor_poll(supervisor, MIN_OF(end_ns, plan_ns));
         if (dashboard_has_exited(supervisor, &dashboard, &code)) break;
+
+        bool has_crashed = dashboard == 0 && up->dashboard.slow_motion != NULL;
+        if (has_crashed) atomic_store(&up->dashboard.slow_motion->is_on, false);
     }
+
     /* stop the dashboard first, so that it restores the terminal */
     if (dashboard > 0) dashboard_stop(dashboard);
     if (supervisor->cluster->packet_switch.death_reason[0] != '\0') code = EXIT_INPUT;
@@ -199,31 +291,38 @@ static void print_warnings(const struct cluster *cluster)
         fprintf(stderr, "%s: %s\n", warning_label(&list.items[i]), list.items[i].text);
 }
 
-static int run(struct up *up)
+static int run(struct up *up, char *plan_path)
 {
     struct supervisor_config *config = &up->config;
     struct supervisor supervisor;
     config->topics = up->shared.topics;
     config->cluster.bug = up->shared.bug;
 
-    config->cluster.adopts_size = !up->has_size;
     config->cluster.defers_stderr = !up->is_headless;
     up->dashboard.ends_cluster = true;
     up->dashboard.name = config->cluster.name;
     err_t err = export_options_check(&up->shared.exports);
+    if (err == ERR_OK && plan_path != NULL) err = load_plan(up, plan_path);
     if (err == ERR_OK) err = override_preset(up);
     if (err == ERR_OK && !up->is_headless) err = terminal_check();
     if (err == ERR_OK) err = shared_options_build_node(&up->shared);
-    config->cluster.program = up->shared.program;
     if (err == ERR_OK) err = open_log(up);
-    if (err == ERR_OK) err = supervisor_open(config, &supervisor);
-    if (err == ERR_OK) err = open_recorder(up, &supervisor);
+
+    config->cluster.program = up->shared.program;
+    config->cluster.adopts_size = !up->has_size;
+    config->cluster.offers_clock =
+        wants_slow_motion(up) && !program_has(up->shared.program.kind, SENDS_PACKETS);
+    if (err == ERR_OK) err = start_cluster(up, &supervisor);
     if (err != ERR_OK) return subcommand_fail("up");
+
     if (up->is_headless) print_start(up, supervisor.cluster->peers);
     fflush(NULL);
     int code = supervise(up, &supervisor);
     print_warnings(supervisor.cluster);
     supervisor_close(&supervisor);
+
+    int plan_code = up->given != NULL ? given_plan_close(up->given) : EXIT_OK;
+    code = MAX_OF(code, plan_code);
     return close_recorder(up, code);
 }
 
@@ -251,7 +350,8 @@ static const struct option_row option_rows[] = {
       SETS_FLAG(up, config.cluster.accepts_data_loss) },
     { .heading = "Raft settings" },
     { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
-      PARSES(up, config.cluster.settings, parse_preset), .offer = OFFER_PRESETS },
+      SETS_FLAG(up, has_preset), PARSES(up, config.cluster.settings, parse_preset),
+      .offer = OFFER_PRESETS },
     { .table = setting_option_rows },
     { "log-limit", 0, "BYTES",
       "take a snapshot after BYTES of log entries, such as 1M (default: 64M, or "
@@ -263,7 +363,7 @@ static const struct option_row option_rows[] = {
       SETS_FLAG(up, is_headless) },
     { "for", 0, "TIME", "stop the cluster after TIME", SETS_TIME(up, duration_ns) },
     { "seed", 0, "S", "seed for random timeouts and link faults (default: the current time)",
-      SETS_NUMBER(up, config.cluster.seed, 0, UINT64_MAX) },
+      SETS_FLAG(up, has_seed), SETS_NUMBER(up, config.cluster.seed, 0, UINT64_MAX) },
     { INCLUDES(up, shared, shared_options, shared_option_rows) },
     { INCLUDES(up, shared, shared_options, server_option_rows) },
     { .heading = "Output" },
@@ -275,14 +375,17 @@ static const struct option_row option_rows[] = {
 };
 
 const struct syntax up_syntax = {
-    NULL,
+    "[PLAN]",
     "Start a Raft cluster and open the dashboard. Each peer "
-    "is a process. The cluster stops when this command ends.",
+    "is a process. The cluster stops when this command ends.\v"
+    "A plan sets the size and the settings, and runs first. The cluster is then yours, even if "
+    "the plan has failed.",
     0,
-    0,
+    1,
     .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",
                   "ringside up --node ./my-raft.py" },
     .options = option_rows,
+    .offer = OFFER_FILES,
 };
 
 int up_main(int argc, char **argv)
@@ -298,7 +401,10 @@ int up_main(int argc, char **argv)
                      .shared.topics = TOPICS_DEFAULT,
                      .dashboard = dashboard_defaults("up"),
                      .duration_ns = TIME_NEVER };
-    if (options_parse(&up_syntax, &up, argc, argv) < 0) return EXIT_INPUT;
-    int code = run(&up);
+    int first = options_parse(&up_syntax, &up, argc, argv);
+    if (first < 0) return EXIT_INPUT;
+
+    int code = run(&up, first < argc ? argv[first] : NULL);
+    plan_files_free(&up.plans);
     return event_log_close(up.config.log, "up", code);
 }

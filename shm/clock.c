@@ -67,6 +67,16 @@ void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm)
 {
     struct clock_state state = read_rebased(latch, real_ns);
     state.rate_ppm = rate_ppm;
+    state.is_slow_motion = false;
+    publish(latch, &state);
+}
+
+void clock_slow_down(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm, uint64_t stop_ns)
+{
+    struct clock_state state = read_rebased(latch, real_ns);
+    state.rate_ppm = rate_ppm;
+    state.stop_ns = stop_ns;
+    state.is_slow_motion = true;
     publish(latch, &state);
 }
 

@@ -18,12 +18,17 @@ struct clock_state {
     uint64_t rate_ppm;
     /* cluster time at which the clock stops automatically, or 0 for never */
     uint64_t stop_ns;
+    /* 1 if the rate comes from clock_slow_down(), and the user's own rate is 1 */
+    uint64_t is_slow_motion;
 };
 #define CLOCK_WORDS (sizeof(struct clock_state) / sizeof(uint64_t))
 #define CLOCK_RATE_MAX (100 * PPM)
 
 /* Change the rate without making the clock jump (C1). Only the supervisor may call this. */
 void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm);
+/* Set the rate and the time of the next stop for automatic slow motion, in one step. The next
+ * clock_set_rate() ends slow motion, but leaves the stop in place. */
+void clock_slow_down(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm, uint64_t stop_ns);
 /* Move a stopped clock forward to `cluster_ns`, for example to the next deadline. Does nothing if
  * that time has already passed. */
 void clock_step_to(struct latch *latch, uint64_t real_ns, uint64_t cluster_ns);
@@ -45,6 +50,11 @@ uint64_t clock_now(struct clock_view *view, uint64_t real_ns);
 /* Read the current state. Return false and leave `state` unchanged if the writer kept changing it
  * mid-read. */
 bool clock_read(const struct latch *latch, struct clock_state *state);
+/* Return the rate that the user has chosen, to which the clock returns after slow motion. */
+static inline uint64_t clock_chosen_rate(const struct clock_state *state)
+{
+    return state->is_slow_motion ? PPM : state->rate_ppm;
+}
 /* Return the cluster time at `real_ns`. */
 uint64_t clock_time_at(const struct clock_state *state, uint64_t real_ns);
 /* Return the real time at which cluster time reaches `cluster_ns`, or TIME_NEVER if the clock stops

@@ -263,6 +263,11 @@ static void read_cluster(struct scene *scene, struct view *view)
     prompt_keys_release_write(view, scene->live);
 }
 
+static uint64_t frame_period_ns(const struct viz_options *options)
+{
+    return NS_PER_S / MIN_OF(MAX_OF(options->frames_per_second, 1), 60);
+}
+
 static void draw_frame(struct scene *scene, struct view *view)
 {
     paint_frame(stdscr, current_model(scene, view), view, &hits);
@@ -331,11 +336,25 @@ static void exchange(void *context)
     read_cluster(with->scene, with->view);
 }
 
+static void show_frames(void *context, uint64_t duration_ns)
+{
+    const struct exchange *with = context;
+    int period_ms = (int)(frame_period_ns(with->options) / NS_PER_MS);
+    struct pollfd keys = { STDIN_FILENO, POLLIN, 0 };
+
+    uint64_t end_ns = real_now_ns() + duration_ns;
+    for (int wait_ms = 0; !end_requested && real_now_ns() < end_ns; wait_ms = period_ms) {
+        if (poll(&keys, 1, wait_ms) != 0) return;
+        read_cluster(with->scene, with->view);
+        draw_frame(with->scene, with->view);
+    }
+}
+
 static void split_vote(struct view *view, struct scene *scene, const struct viz_options *options)
 {
     struct exchange with = { view, scene, options };
     model_set_baseline(scene->live);
-    split_vote_force(&(struct split_vote){ view, scene->live, exchange, &with });
+    split_vote_force(&(struct split_vote){ view, scene->live, exchange, show_frames, &with });
 }
 
 /* Handle all keys that were pressed, and send their commands. */
@@ -393,7 +412,7 @@ static void follow_background(struct theme *theme)
 
 static void run_loop(const struct viz_options *options, struct scene *scene, struct view *view)
 {
-    uint64_t period_ns = NS_PER_S / MIN_OF(MAX_OF(options->frames_per_second, 1), 60);
+    uint64_t period_ns = frame_period_ns(options);
     while (!view->quit && !end_requested &&
            (options->has_ended == NULL || !options->has_ended(options->context))) {
         terminal_enter();
@@ -453,6 +472,7 @@ static struct view *open_view(struct scene *scene, const struct viz_options *opt
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;
     view->menu = options->menu;
+    view->slow_motion = options->slow_motion;
     if (options->big_type != NULL) view->big_type = *options->big_type;
     return view;
 }

@@ -7,6 +7,7 @@
 #define VIZ_VIZ_H
 
 #include "shm/region.h"
+#include "shm/slow_motion_wishes.h"
 #include <stdio.h>
 
 struct command_reply;
@@ -43,10 +44,11 @@ struct viz_options {
     bool ascii;
     bool ends_cluster; /* the caller stops the cluster when the user quits */
     bool *big_type;    /* whether big type is on: read at startup, updated on exit; may be NULL */
-    struct recording *previous_part; /* the previous part of the lesson, or NULL */
-    struct what_if *what_if;         /* NULL outside of `ringside learn` */
-    struct lesson_menu menu;         /* the menu at startup */
-    uint32_t frames_per_second;      /* 1 to 60 */
+    struct recording *previous_part;        /* the previous part of the lesson, or NULL */
+    struct what_if *what_if;                /* NULL outside of `ringside learn` */
+    struct lesson_menu menu;                /* the menu at startup */
+    struct slow_motion_wishes *slow_motion; /* NULL if this dashboard cannot ask for it */
+    uint32_t frames_per_second;             /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into `answer`. This and the next two functions are NULL for a recording. */
     bool (*send)(void *context, const char *line, char *answer, size_t size);

@@ -19,8 +19,10 @@ struct live_client {
     uint32_t claimant; /* the last argument of live_client_set_leader() */
     struct client_timeouts timeouts;
     struct clock_view clock;
-    uint64_t clock_moved_ns;            /* real time at which the cluster's clock last advanced */
-    uint64_t next_check_ns;             /* real time of the next check for lost messages */
+    uint64_t clock_moved_ns; /* the client's time when the cluster's clock last advanced */
+    uint64_t read_ns;        /* real time at which the cluster's clock was last read */
+    uint64_t slowed_ns;      /* the real time that automatic slow motion has cost so far */
+    uint64_t next_check_ns;  /* real time of the next check for lost messages */
     uint64_t loss_counts[PEER_MAX + 1]; /* each peer's loss count at the last check */
 };
 
@@ -168,10 +170,18 @@ void live_client_close(struct live_client *live)
 static uint64_t client_now(struct live_client *live, uint64_t real_ns)
 {
     uint64_t before_ns = live->clock.now_ns, cluster_ns = clock_now(&live->clock, real_ns);
-    if (cluster_ns != before_ns) live->clock_moved_ns = real_ns;
     if (!live->timeouts.is_interactive) return cluster_ns;
+
+    /* The user has not asked for slow motion, so it must not make a request time out or repeat. */
+    uint64_t passed_ns = real_ns - live->read_ns;
+    if (live->clock.state.is_slow_motion && live->read_ns != 0)
+        live->slowed_ns += passed_ns - MIN_OF(cluster_ns - before_ns, passed_ns);
+    live->read_ns = real_ns;
+
+    uint64_t now_ns = real_ns - live->slowed_ns;
+    if (cluster_ns != before_ns) live->clock_moved_ns = now_ns;
     client_clock_moved(live->client, live->clock_moved_ns);
-    return real_ns;
+    return now_ns;
 }
 
 uint64_t live_client_deadline(const struct live_client *live)

@@ -6,6 +6,7 @@
 #include "cluster/live/control/control_server.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
+#include "cluster/live/slow_motion.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -48,6 +49,7 @@ static void on_trace_event(void *context, const struct trace_event *event)
 {
     struct supervisor *supervisor = context;
     if (supervisor->control != NULL) control_server_send_event(supervisor->control, event);
+    if (supervisor->slow_motion != NULL) slow_motion_see(supervisor->slow_motion, event);
     if (supervisor->each_event != NULL) supervisor->each_event(supervisor->context, event);
 }
 
@@ -160,6 +162,15 @@ static void measure_starvation(struct supervisor *supervisor, uint64_t sleep_ns)
     supervisor->awake_waited_ns = waited_ns;
 }
 
+/* A typed write must find the clock slowed, and a command can suspend or end slow motion. So slow
+ * motion is polled both before and after the commands. */
+static void execute_commands(struct supervisor *supervisor, struct pollfd *fds, nfds_t count)
+{
+    if (supervisor->slow_motion != NULL) slow_motion_poll(supervisor->slow_motion);
+    if (supervisor->control != NULL) control_server_poll(supervisor->control, fds, count);
+    if (supervisor->slow_motion != NULL) slow_motion_poll(supervisor->slow_motion);
+}
+
 void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
 {
     struct pollfd fds[FDS_MAX];
@@ -194,7 +205,7 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
         supervisor->recorder.poll(supervisor->recorder.state, real_now_ns());
     if (supervisor->violated && !supervisor->peers_paused && !supervisor->config.runs_if_unsafe)
         pause_all_peers(supervisor);
-    if (supervisor->control != NULL) control_server_poll(supervisor->control, fds, count);
+    execute_commands(supervisor, fds, count);
 }
 
 void supervisor_close(struct supervisor *supervisor)
@@ -202,6 +213,7 @@ void supervisor_close(struct supervisor *supervisor)
     if (supervisor->recorder.end != NULL) supervisor->recorder.end(supervisor->recorder.state);
     history_file_close(&supervisor->history);
     if (supervisor->load != NULL) load_close(supervisor->load);
+    slow_motion_close(supervisor->slow_motion);
     live_client_close(supervisor->client);
     trace_monitor_close(supervisor->monitor);
     cluster_stop(supervisor->cluster);

@@ -12,6 +12,7 @@
 
 struct control_server;
 struct load;
+struct slow_motion;
 
 /* The requests that the user of a lesson has made with `next`, `lesson`, `page` and verbs. */
 struct lesson_reader {
@@ -21,7 +22,7 @@ struct lesson_reader {
     uint32_t lesson_count;    /* the highest number that `lesson` accepts */
     uint32_t wanted_lesson;   /* N after `lesson N`, otherwise 0 */
     uint32_t wanted_page;     /* the page at which that lesson starts, from 1 */
-    uint32_t lesson;          /* the number of the running lesson */
+    uint32_t lesson;          /* the number of the running lesson; 0 for a plan of `up` */
     uint32_t (*count_pages)(uint32_t lesson);
 };
 
@@ -42,6 +43,7 @@ struct supervisor {
     struct live_client *client;     /* sends requests to peers from the supervisor's endpoint */
     struct control_server *control; /* the control socket, or NULL */
     struct load *load; /* the current or last load, or NULL if no load was ever started */
+    struct slow_motion *slow_motion; /* NULL unless the caller opens one; closed with the rest */
     struct history_file history;
     uint32_t operation_count;   /* number of operations that the supervisor has submitted */
     struct violation violation; /* the first violation */

@@ -256,6 +256,7 @@ static int show(const struct dashboard_options *options)
                                .previous_part = options->previous_part,
                                .what_if = options->what_if,
                                .menu = options->menu,
+                               .slow_motion = options->slow_motion,
                                .recording_minutes = options->recording_minutes,
                                .recording_mib = options->recording_mib,
                                .frames_per_second = options->frames_per_second };

@@ -28,6 +28,7 @@ struct dashboard_options {
     struct recording *previous_part;
     struct what_if *what_if;
     struct lesson_menu menu;
+    struct slow_motion_wishes *slow_motion;
 };
 struct dashboard_options dashboard_defaults(const char *command);
 /* Option tables, in order: common dashboard options, options for live clusters only, and options

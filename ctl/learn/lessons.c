@@ -143,7 +143,7 @@ void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
         switch (step->direction) {
         case WITH_CHOICE:
         case WITH_RIGHT_CHOICE:
-            CHECK(choices < LESSON_CHOICES);
+            if (choices == LESSON_CHOICES) break; /* a user's plan may have more */
             SET_TEXT(page->choices[choices], step->value);
             choices++;
             if (step->direction == WITH_RIGHT_CHOICE) page->right_choice = choices;

@@ -33,7 +33,7 @@ uint32_t lesson_count_pages(uint32_t number);
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
 /* Store a text in a page, and remove the directions that belonged to the previous text. */
 void lesson_set_text(struct lesson_page *page, const char *text);
-/* Apply the `with` statements from step `first` of a built-in plan up to its next `say`. */
+/* Apply the `with` statements from step `first` of a plan up to its next `say`. */
 void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
                              const struct step *first);
 /* Store the text, the pane and the directions of `say`, which is a step of `plan`. */

@@ -302,6 +302,11 @@ void ring_net_trace(const struct ring_net *net, struct trace_event event)
     uint64_t real_ns = net->decided_ns != 0 ? net->decided_ns : real_now_ns();
     event.time_ns = net->traffic.now_ns;
     trace_write_at(region_trace(net->region, net->self), &event, real_ns);
+
+    /* The supervisor reads traces only every 10 ms. By then, the vote requests would have arrived,
+     * and it would be too late to show them in slow motion. */
+    if (event.kind == TRACE_BECAME_CANDIDATE || event.kind == TRACE_BECAME_PRE_CANDIDATE)
+        doorbell_ring(region_doorbell(net->region, SUPERVISOR), net->supervisor_eventfd);
 }
 
 void ring_net_execute_commands(struct ring_net *net, const struct control_page *page, bool is_first)

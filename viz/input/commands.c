@@ -96,6 +96,16 @@ static bool is_verb(const struct model *model, const char *line)
     return command_parse_line(copy, model->cluster.slots, &command, &error) == ERR_OK;
 }
 
+/* Ask for slow motion if the outgoing command is a write, and send the command. */
+static bool send_outgoing(const struct view *view, const struct viz_options *options, char *reply,
+                          size_t size)
+{
+    enum verb verb = verb_of_line(view->outgoing);
+    bool is_write = verb_is_operation(verb) && verb != VERB_GET;
+    if (is_write && view->slow_motion != NULL) atomic_fetch_add(&view->slow_motion->writes, 1);
+    return options->send(options->context, view->outgoing, reply, size);
+}
+
 void commands_send(struct view *view, const struct model *model, const struct viz_options *options)
 {
     char reply[MESSAGE_MAX] = "";
@@ -107,7 +117,7 @@ void commands_send(struct view *view, const struct model *model, const struct vi
     else if (!is_jump && view_refuse_command(view)) view->next_command[0] = '\0';
     else if (view->replies_pending >= WAITING_MAX)
         view_show_message(view, false, "too many commands are waiting for a reply");
-    else if (options->send(options->context, view->outgoing, reply, sizeof(reply))) {
+    else if (send_outgoing(view, options, reply, sizeof(reply))) {
         view->replies_pending++;
         track_operation(view, model, view->outgoing);
         memcpy(view->last_command, view->outgoing, sizeof(view->last_command));

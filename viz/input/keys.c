@@ -159,7 +159,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_CLEAR: clear_view(view, model); break;
     case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;
     case VIEW_PANE_BACK: view_show_pane(view, (view->pane + PANE_COUNT - 1) % PANE_COUNT); break;
-    case VIEW_AUTO_STOP: auto_stop_toggle(view); break;
+    case VIEW_AUTO_STOP: auto_stop_choose_next(view); break;
     case VIEW_ZOOM: view->zoom = !view->zoom; break;
     case VIEW_BIG_TYPE: toggle_big_type(view); break;
     case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;

@@ -10,6 +10,10 @@
 #include <stdio.h>
 
 #define PATIENCE_NS (5 * NS_PER_S)
+/* In slow motion, the messages of a round travel for this long, and then arrive one by one. */
+#define ROUND_NS (700 * NS_PER_MS)
+#define ARRIVAL_NS (100 * NS_PER_MS)
+enum { SHOWN_PEERS_MAX = 5 }; /* in a larger cluster, that would take too long */
 
 void split_vote_request(struct view *view, const struct model *model)
 {
@@ -34,6 +38,15 @@ __attribute__((format(printf, 2, 3))) static void run(const struct split_vote *s
     vsnprintf(split->view->outgoing, sizeof(split->view->outgoing), format, arguments);
     va_end(arguments);
     split->exchange(split->context);
+}
+
+/* In slow motion, let the user watch the cluster for a while. */
+static void show(const struct split_vote *split, uint64_t duration_ns)
+{
+    if (!view_wants_slow_motion(split->view)) return;
+
+    view_show_message(split->view, true, "Several timers have run out at the same moment.");
+    split->show(split->context, duration_ns);
 }
 
 /* Wait a moment and read the cluster. Return false if the wait has lasted too long. */
@@ -72,7 +85,10 @@ static bool deliver(const struct split_vote *split, const struct tie *tie, enum 
             if (held->kind != kind || held->from != from || held->to != to) continue;
             if (held->term != tie->term) continue;
             run(split, "deliver %u > %u message %llu", from, to, U(held->sequence));
-            return settle(split, peer_bit(to));
+            if (!settle(split, peer_bit(to))) return false;
+
+            if (split->live->cluster.slots <= SHOWN_PEERS_MAX) show(split, ARRIVAL_NS);
+            return true;
         }
     } while (keep_waiting(split, since_ns));
     return false;
@@ -85,6 +101,8 @@ static bool deliver_round(const struct split_vote *split, const struct tie *tie,
 {
     uint32_t peers = split->live->cluster.slots;
     bool is_ok = true;
+    if (round != OTHER_REQUESTS) show(split, ROUND_NS);
+
     for (uint32_t id = 1; id <= peers; id++)
         for (uint32_t voter = 1; voter <= peers && peer_in(tie->candidates, id) && is_ok; voter++) {
             if (voter == id || !peer_in(tie->voters, voter)) continue;
@@ -128,12 +146,12 @@ static const char *hold_election(const struct split_vote *split)
 void split_vote_force(const struct split_vote *split)
 {
     struct view *view = split->view;
-    uint64_t rate_ppm = split->live->cluster.clock.rate_ppm;
+    uint64_t rate_ppm = clock_chosen_rate(&split->live->cluster.clock);
     bool was_holding = split->live->cluster.page.holding != 0;
-    view->splits_vote = false;
     run(split, "rate 0");
     run(split, "hold on");
     const char *obstacle = hold_election(split);
+    view->splits_vote = false;
     if (!was_holding) run(split, "hold off");
     if (rate_ppm != 0) view->previous_rate_ppm = rate_ppm;
     if (obstacle == NULL) {

@@ -17,10 +17,13 @@ struct split_vote {
     const struct model *live;
     /* Send view->outgoing unless it is empty, and update `live`. */
     void (*exchange)(void *context);
+    /* Draw frames for `duration_ns` of real time. Return at once if a key is waiting. */
+    void (*show)(void *context, uint64_t duration_ns);
     void *context;
 };
 /* Split the vote and leave the clock frozen. Blocks until the candidates have all replies, which
- * usually takes less than a frame, or until a peer has not reacted for a few seconds. */
+ * usually takes less than a frame, or until a peer has not reacted for a few seconds. If the user
+ * wants slow motion, each round of messages is shown, until the user presses a key. */
 void split_vote_force(const struct split_vote *split);
 
 #endif

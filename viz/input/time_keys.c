@@ -17,16 +17,15 @@ static void send_rate(struct view *view, uint64_t rate_ppm)
 /* Stop the clock, or restart it at its previous rate. */
 static void toggle_clock(struct view *view, const struct model *model)
 {
-    bool stopped = model->cluster.clock.rate_ppm == 0;
-    if (!stopped) view->previous_rate_ppm = model->cluster.clock.rate_ppm;
-    send_rate(view, stopped ? view->previous_rate_ppm : 0);
+    uint64_t rate_ppm = clock_chosen_rate(&model->cluster.clock);
+    if (rate_ppm != 0) view->previous_rate_ppm = rate_ppm;
+    send_rate(view, rate_ppm == 0 ? view->previous_rate_ppm : 0);
 }
 
 static void change_rate(struct view *view, const struct model *model, bool faster)
 {
-    bool stopped = model->cluster.clock.rate_ppm == 0;
-    send_rate(view, speed_next(stopped ? view->previous_rate_ppm : model->cluster.clock.rate_ppm,
-                               faster));
+    uint64_t rate_ppm = clock_chosen_rate(&model->cluster.clock);
+    send_rate(view, speed_next(rate_ppm == 0 ? view->previous_rate_ppm : rate_ppm, faster));
 }
 
 /* Switch manual delivery on or off. Restore the previous clock rate when switching it off. */
@@ -34,7 +33,7 @@ static void toggle_manual_mode(struct view *view, const struct model *model)
 {
     bool on = model->cluster.page.holding == 0;
     if (on && model->cluster.clock.rate_ppm != 0)
-        view->previous_rate_ppm = model->cluster.clock.rate_ppm;
+        view->previous_rate_ppm = clock_chosen_rate(&model->cluster.clock);
     snprintf(view->outgoing, sizeof(view->outgoing), "hold %s", on ? "on" : "off");
     snprintf(view->next_command, sizeof(view->next_command), "rate %g",
              on ? 0.0 : (double)view->previous_rate_ppm / PPM);

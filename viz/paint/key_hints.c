@@ -232,7 +232,7 @@ static void add_pane_keys(struct key_bar *bar)
 {
     const struct view *view = bar->view;
     /* at this speed, the user cannot select a message, so suggest step mode */
-    bool too_fast = bar->model->cluster.clock.rate_ppm > PPM / 10;
+    bool too_fast = clock_chosen_rate(&bar->model->cluster.clock) > PPM / 10;
     if (bar->model->cluster.page.holding) add_keys(bar, "S");
     add_keys(bar, view->pane == PANE_PENDING && too_fast ? "S" : pane_rows[view->pane].hints);
     if (view->link_to != 0) add_keys(bar, "X");

@@ -1,6 +1,7 @@
 /* viz/paint/lesson_text.c - the strip that shows a lesson's title, keys and text. */
 #include "viz/paint/paint.h"
 
+#include "base/character.h"
 #include "viz/view/lesson_strip.h"
 
 #include <string.h>
@@ -137,8 +138,10 @@ static void paint_title(const struct area *area, const struct view *view)
     int keys = (int)(wcslen(enter) + strlen(word) + strlen("   b big type "));
 
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
-    int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
-                     TITLE_MAX, page->title);
+    int x = 1;
+    if (page->number != 0)
+        x = put_text(area, 0, x, INK_BAR_STRONG, "lesson %u: ", (unsigned)page->number);
+    x = put_text(area, 0, x, INK_BAR_STRONG, "%.*s", TITLE_MAX, page->title);
     if (strip_is_returning(view)) {
         put_text(area, 0, x + 2, INK_BAR_WARN, "returning to page %u",
                  (unsigned)strip->lesson.wanted_page);
@@ -146,8 +149,10 @@ static void paint_title(const struct area *area, const struct view *view)
     }
     if (!strip_is_active(view)) return;
 
-    x = put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
-                 (unsigned)page->page, (unsigned)page->pages);
+    if (page->pages != 0)
+        x = put_text(area, 0, x + 1, INK_BAR_QUIET,
+                     area->columns < WIDE ? "%u/%u" : " page %u of %u", (unsigned)page->page,
+                     (unsigned)page->pages);
     /* the page's text stays, although the cluster has moved on */
     if (is_running(view) && x + (int)strlen("  running") < area->columns - keys)
         put_text(area, 0, x + 2, INK_BAR_WARN, "running");
@@ -264,12 +269,15 @@ static void paint_text(const struct area *area, const struct view *view)
     int y = paint_heading(area, view);
     for (int length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, text_columns(view, area), &length);
-        for (int i = 0, x = margin; i < length; i++)
-            if (row[i] == '`') ink = ink == INK_PLAIN ? INK_KEY : INK_PLAIN;
-            else { /* a plural ending belongs to the marked word */
-                bool is_ending = i > 0 && row[i - 1] == '`' && row[i] == 's';
-                x = put_char(area, y, x, is_ending ? INK_KEY : ink, (wchar_t)row[i]);
-            }
+        for (int i = 0, x = margin; i < length;) {
+            /* a plural ending belongs to the marked word */
+            bool is_ending = i > 0 && row[i - 1] == '`' && row[i] == 's';
+            wchar_t character;
+            i += (int)character_decode(row + i, (size_t)(length - i), &character);
+
+            if (character == L'`') ink = ink == INK_PLAIN ? INK_KEY : INK_PLAIN;
+            else x = put_char(area, y, x, is_ending ? INK_KEY : ink, character);
+        }
     }
 
     /* the text describes an earlier moment than the picture */

@@ -19,13 +19,20 @@ void auto_stop_report_split_vote(struct view *view)
     view->auto_stop.reason = reasons[SPLIT_VOTE];
 }
 
-void auto_stop_toggle(struct view *view)
+void auto_stop_choose_next(struct view *view)
 {
-    view->auto_stop.at_elections = !view->auto_stop.at_elections;
-    view_show_message(view, true,
-                      view->auto_stop.at_elections
-                          ? "The clock will freeze at each new candidate and leader. e ends this."
-                          : "The clock no longer freezes during elections.");
+    bool can_slow = view->slow_motion != NULL, was_stopping = view->auto_stop.at_elections;
+    bool slows = can_slow && !was_stopping && !view_wants_slow_motion(view);
+    bool stops = !slows && !was_stopping;
+
+    view->auto_stop.at_elections = stops;
+    if (can_slow) atomic_store(&view->slow_motion->is_on, slows);
+
+    const char *message = "The clock no longer freezes during elections.";
+    if (can_slow) message = "Elections run at full speed. e shows them in slow motion.";
+    if (slows) message = "Elections and your writes run in slow motion. e freezes at each step.";
+    if (stops) message = "The clock will freeze at each new candidate and leader. e ends this.";
+    view_show_message(view, true, message);
 }
 
 bool auto_stop_is_armed(const struct view *view, const struct model *live)
@@ -88,7 +95,7 @@ bool auto_stop_check(struct view *view, const struct model *live)
     enum moment news = find_news(stop, &live->cluster);
     if (news == NO_MOMENT || !auto_stop_is_armed(view, live)) return false;
     stop->reason = reasons[news];
-    view->previous_rate_ppm = live->cluster.clock.rate_ppm;
+    view->previous_rate_ppm = clock_chosen_rate(&live->cluster.clock);
     snprintf(view->outgoing, sizeof(view->outgoing), "rate 0");
     return true;
 }

@@ -7,8 +7,9 @@
 
 #include "viz/view/view.h"
 
-/* Switch the stops at every new candidate, split vote and new leader on or off. */
-void auto_stop_toggle(struct view *view);
+/* Go to the next way of showing elections: in slow motion if the cluster offers that, with a stop
+ * at every new candidate, split vote and new leader, or at full speed. */
+void auto_stop_choose_next(struct view *view);
 /* Say that the clock is frozen at a split vote, until it runs again. */
 void auto_stop_report_split_vote(struct view *view);
 /* Return true if the clock may have to stop at any moment. Check it more often than once per frame

@@ -31,7 +31,7 @@
     X(STEP, ".s", ". s", "next", NULL,                                                             \
       "advance the stopped clock to the next message delivery or timeout")                         \
     X(AUTO_STOP, "e", "e", NULL, NULL,                                                             \
-      "freeze the clock at every new candidate, split vote and new leader; on or off")             \
+      "show elections in slow motion, with a freeze at each step, or at full speed")               \
     X(MANUAL, "S", "S", "step mode", NULL,                                                         \
       "step mode: stop the clock and deliver each message yourself")                               \
     X(DELIVER, "\r\n", "enter", "deliver", NULL,                                                   \

@@ -159,7 +159,12 @@ void strip_update(struct view *view, const struct model *live)
 {
     struct lesson_strip *strip = &view->strip;
     uint64_t say_count = strip->lesson.say_count;
-    if (live->lesson.state == LESSON_NONE) return;
+    if (live->lesson.state == LESSON_NONE) {
+        /* the pages of `ringside up PLAN` disappear when the user continues */
+        if (strip->lesson.state != LESSON_NONE) memset(strip, 0, sizeof(*strip));
+        return;
+    }
+
     if (is_waiting(strip) && live->lesson.state == LESSON_RUNS) strip->continued_ns = live->view_ns;
     if (strip->lesson.state == LESSON_RUNS && live->lesson.state != LESSON_RUNS &&
         strip_is_active(view) && live->view_ns >= strip->continued_ns + LONG_RUN_NS)
@@ -286,6 +291,7 @@ void strip_back(struct view *view)
     uint64_t lesson = strip_shown(&view->strip)->page.number;
     if (strip_is_returning(view)) return;
     if (view->strip.back + 1 < view->strip.count) show_page(view, view->strip.back + 1);
+    else if (lesson == 0) view_show_message(view, false, "this is the first page");
     else if (page > 1) request_page(view, lesson, page - 1);
     else view_show_message(view, false, "this is the first page; :lesson lists all lessons");
 }

@@ -19,8 +19,8 @@ void view_init(struct view *view, const struct model *model, struct theme theme)
     view->columns = VIEW_COLUMNS_FULL;
     view->selected = 1;
     view->pane = PANE_CLUSTER;
-    view->previous_rate_ppm =
-        model->cluster.clock.rate_ppm > 0 ? model->cluster.clock.rate_ppm : PPM;
+    uint64_t rate_ppm = clock_chosen_rate(&model->cluster.clock);
+    view->previous_rate_ppm = rate_ppm > 0 ? rate_ppm : PPM;
 }
 
 void view_select_peer(struct view *view, const struct model *model, uint32_t peer)
@@ -106,6 +106,11 @@ bool view_refuse_command(struct view *view)
         view_show_message(view, false, "commands need the live cluster: press Esc");
     else view_show_message(view, false, "commands need the live cluster: press End or type :live");
     return true;
+}
+
+bool view_wants_slow_motion(const struct view *view)
+{
+    return view->slow_motion != NULL && atomic_load(&view->slow_motion->is_on);
 }
 
 bool view_has_live_lanes(const struct view *view, const struct model *model)

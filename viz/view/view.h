@@ -114,6 +114,7 @@ struct view {
     struct lesson_strip strip;
     struct lesson_menu menu;
     struct auto_stop auto_stop;
+    struct slow_motion_wishes *slow_motion; /* see viz/viz.h */
     struct prompt prompt;
     char outgoing[LINE_MAX_BYTES];     /* the command to send next, or "" */
     char next_command[64];             /* the command to send after `outgoing`, or "" */
@@ -180,6 +181,8 @@ bool view_refuse_command(struct view *view);
 uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit,
                          uint32_t max);
 
+/* Return true if the user wants elections and typed writes to be shown in slow motion. */
+bool view_wants_slow_motion(const struct view *view);
 /* Return true if the lanes pane shows a cluster that runs by itself. Routine rows would then push
  * all others off the screen within seconds. */
 bool view_has_live_lanes(const struct view *view, const struct model *model);

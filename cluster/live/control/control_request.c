@@ -466,7 +466,7 @@ static void go_to_page(struct lesson_reader *reader, struct control_request *req
 static void on_page(struct supervisor *supervisor, struct control_request *request, char *rest)
 {
     struct lesson_reader *reader = supervisor->lesson_reader;
-    if (reader == NULL) reply_error(request, NULL, "%s", no_lesson);
+    if (reader == NULL || reader->lesson == 0) reply_error(request, NULL, "%s", no_lesson);
     else go_to_page(reader, request, reader->lesson, rest);
 }
 
@@ -475,7 +475,7 @@ static void on_lesson(struct supervisor *supervisor, struct control_request *req
     struct lesson_reader *reader = supervisor->lesson_reader;
     char *end;
     unsigned long number = strtoul(rest, &end, 10);
-    if (reader == NULL) reply_error(request, NULL, "%s", no_lesson);
+    if (reader == NULL || reader->lesson == 0) reply_error(request, NULL, "%s", no_lesson);
     else if ((*end != '\0' && *end != ' ') || number < 1 || number > reader->lesson_count)
         reply_error(request, NULL, "unknown lesson '%.40s' (expected 1-%u)", rest,
                     reader->lesson_count);

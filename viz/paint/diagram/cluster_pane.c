@@ -279,8 +279,9 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram.occupied = xcalloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.wire_count = xcalloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.router = router_new(&inside);
-    diagram.is_still =
-        model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
+    const struct clock_state *clock = &model->cluster.clock;
+    bool is_clock_slow = clock->is_slow_motion || clock->rate_ppm <= PPM / SLOW_CLOCK;
+    diagram.is_still = model->past ? !view->playback.on : is_clock_slow;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
     diagram_summarize(&diagram);
     reserve_cards(&diagram);

@@ -6,6 +6,7 @@
 
 /* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;
+#define HELD_FLIGHT_NS (600 * NS_PER_MS) /* in a live cluster, they take this long to get there */
 /* With the default timing, a heartbeat arrives just as the next one leaves. A wire of an idle
  * cluster then shows one arrowhead at a time. */
 #define HEARTBEAT_FLIGHT_NS (300 * NS_PER_MS)
@@ -53,6 +54,7 @@ static bool is_slow(const struct model *model, const struct transit *transit)
 {
     uint64_t sent_ns = transit->sent.time_ns, arrives_ns = transit->deliver_at_ns;
     if (arrives_ns <= sent_ns) return false;
+    if (model->cluster.clock.is_slow_motion) return true;
     double real_ns = (double)(arrives_ns - sent_ns) * PPM / (double)model->cluster.clock.rate_ppm;
     return real_ns >= (double)FLIGHT_NS / 2;
 }
@@ -91,8 +93,9 @@ bool message_position(const struct model *model, const struct transit *transit, 
                               is_heartbeat ? HEARTBEAT_FLIGHT_NS : FLIGHT_NS);
     if (waits && now_ns < begin_ns) return false;
     *progress = seen;
-    if (transit->deliver_at_ns == TIME_NEVER) *progress = HELD_PROGRESS;
-    else if (slow) {
+    if (transit->deliver_at_ns == TIME_NEVER) {
+        *progress = HELD_PROGRESS * progress_of(now_ns - MIN_OF(begin_ns, now_ns), HELD_FLIGHT_NS);
+    } else if (slow) {
         uint64_t at_ns = MIN_OF(model->cluster.time_ns, transit->deliver_at_ns);
         *progress =
             (double)(at_ns - MIN_OF(sent_ns, at_ns)) / (double)(transit->deliver_at_ns - sent_ns);

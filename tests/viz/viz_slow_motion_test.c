@@ -1,0 +1,284 @@
+/* tests/viz/viz_slow_motion_test.c - `ringside up` shows elections and typed writes in slow motion,
+ * and never leaves the cluster slow. */
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
+#include "tests/harness/viz/terminal.h"
+
+static struct terminal terminal = { .name = "main" };
+
+#define UP(...) up((const char *const[]){ "up", __VA_ARGS__, NULL })
+
+static void up(const char *const *words)
+{
+    json_t *status;
+    terminal_open(&terminal, 120, 40, words);
+    WAIT_UNTIL((status = terminal_ask(&terminal, "status\n")) != NULL);
+    json_decref(status);
+}
+
+static void command(const char *line)
+{
+    char request[64];
+    snprintf(request, sizeof(request), "%s\n", line);
+
+    json_t *reply = terminal_ask(&terminal, request);
+    if (!json_flag(reply, "ok")) fail_msg("%s: %s", line, json_text(reply, "error"));
+    json_decref(reply);
+}
+
+static void down(void)
+{
+    command("down");
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
+struct snapshot {
+    double rate;
+    uint32_t leader;    /* a running leader of the highest term, or 0 */
+    long long term;     /* the highest term of a running peer */
+    long long last;     /* the highest index in any log */
+    bool is_replicated; /* all running peers have committed that index */
+};
+
+static struct snapshot look(void)
+{
+    json_t *status = terminal_ask(&terminal, "status\n"), *peer;
+    json_t *peers = json_object_get(status, "peers");
+    struct snapshot seen = { .rate = json_number_value(
+                                 json_object_get(json_object_get(status, "clock"), "rate")) };
+
+    size_t i;
+    long long least_commit = INT32_MAX;
+    json_array_foreach (peers, i, peer) {
+        if (!json_flag(peer, "alive")) continue;
+
+        long long term = json_number(peer, "term");
+        if (term > seen.term) seen.leader = 0;
+        seen.term = MAX_OF(seen.term, term);
+        if (term == seen.term && strcmp(json_text(peer, "role"), "leader") == 0)
+            seen.leader = (uint32_t)i + 1;
+        seen.last = MAX_OF(seen.last, json_number(peer, "last_index"));
+        least_commit = MIN_OF(least_commit, json_number(peer, "commit_index"));
+    }
+
+    seen.is_replicated = least_commit == seen.last;
+    json_decref(status);
+    return seen;
+}
+
+static bool is_calm(struct snapshot seen)
+{
+    return seen.leader != 0 && seen.is_replicated && seen.rate == 1;
+}
+
+/* Wait for a leader in a later term than `term`. Return true if the clock was slowed meanwhile. */
+static bool is_election_slow(long long term, double own_rate)
+{
+    struct snapshot seen;
+    bool was_slow = false;
+    WAIT_UNTIL((seen = look(), was_slow |= seen.rate != own_rate, seen.term > term && seen.leader));
+    return was_slow;
+}
+
+/* Wait until the dashboard has drawn a text. Fail if the election ends without that. */
+static void see_during_election(long long term, const char *text)
+{
+    struct snapshot seen;
+    WAIT_UNTIL((seen = look(), seen.term > term && is_calm(seen)) ||
+               strstr(terminal.output, text) != NULL);
+    if (strstr(terminal.output, text) == NULL) fail_msg("an election has not shown '%s'", text);
+}
+
+static void see_election(long long term)
+{
+    see_during_election(term, "vote?");
+    see_during_election(term, "yes");
+    see_during_election(term, "slow motion");
+    WAIT_UNTIL(is_calm(look()));
+}
+
+/* ---- what is shown ---- */
+
+static void every_election_shows_its_requests_and_votes(void **state)
+{
+    UNUSED(state);
+    UP("-n", "5");
+    see_election(0);
+
+    for (int round = 0; round < SHORT_OR_LONG(2, 8); round++) {
+        long long term = look().term;
+        terminal_type(&terminal, "gK", "");
+        see_election(term);
+
+        command("restart all");
+        WAIT_UNTIL(is_calm(look()));
+    }
+    down();
+}
+
+static void typed_write_is_shown_and_appended_once(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(is_calm(look()));
+
+    /* a script's write must not wait for the viewer */
+    command("put a 1");
+    assert_true(look().rate == 1);
+    WAIT_UNTIL(is_calm(look()));
+
+    long long last = look().last;
+    terminal_type(&terminal, "wx=1\r", "slow motion");
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "+1") != NULL));
+    WAIT_UNTIL(look().last > last && is_calm(look()));
+    assert_int_equal(look().last, last + 1); /* the client has not lost patience and retried */
+    down();
+}
+
+static void split_vote_is_shown_before_the_clock_freezes(void **state)
+{
+    UNUSED(state);
+    UP("-n", "4");
+    WAIT_UNTIL(is_calm(look()));
+
+    terminal_type(&terminal, "V", "no candidate can win");
+    assert_contains(terminal.output, "vote?");
+    assert_contains(terminal.output, "slow motion");
+    assert_true(look().rate == 0);
+    down();
+}
+
+static void node_follows_the_cluster_clock(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3", "--node", "examples/raft.py");
+    WAIT_UNTIL(is_calm(look()));
+
+    long long term = look().term;
+    terminal_type(&terminal, "gK", "slow motion");
+    assert_true(is_election_slow(term, 1));
+    WAIT_UNTIL(is_calm(look()));
+
+    command("rate 0.5");
+    command("put x 1");
+    down();
+}
+
+/* ---- when it is off ---- */
+
+static const struct off_row {
+    const char *name;
+    const char *option, *value; /* for `up` */
+    const char *line;           /* a command, or NULL */
+    const char *keys, *answer;  /* what to type and to wait for, or NULL */
+    double rate;
+} off_rows[] = {
+    { "another preset runs at full speed", "--preset", "lab", .rate = 1 },
+    { "a headless cluster runs at full speed", "--headless", "--ascii", .rate = 1 },
+    { "a load runs at full speed", "--seed", "1", .line = "load 20/s", .rate = 1 },
+    { "the user's own speed wins", "--seed", "1", .line = "rate 2", .rate = 2 },
+    { "e switches slow motion off", "--seed", "1", .keys = "ee", .answer = "full", .rate = 1 },
+};
+
+static void clock_keeps_its_rate(void **state)
+{
+    const struct off_row *row = *state;
+    UP("-n", "3", row->option, row->value);
+    if (row->line != NULL) command(row->line);
+    if (row->keys != NULL) terminal_type(&terminal, row->keys, row->answer);
+    WAIT_UNTIL(look().leader != 0 && look().rate == row->rate);
+
+    long long term = look().term;
+    command("kill leader");
+    assert_false(is_election_slow(term, row->rate));
+    down();
+}
+
+static void node_with_its_own_clock_is_not_slowed(void **state)
+{
+    char line[PATH_MAX + 64];
+    UNUSED(state);
+    snprintf(line, sizeof(line),
+             "sed 's/\"clock\": \"virtual\", //; s/\"now_ms\"/\"unknown\"/' examples/raft.py >%s",
+             sandbox_path("own.py"));
+    assert_int_equal(system(line), 0);
+
+    snprintf(line, sizeof(line), "python3 %s", sandbox_path("own.py"));
+    UP("-n", "3", "--node", line);
+    assert_false(is_election_slow(0, 1));
+    down();
+}
+
+/* ---- how it ends ---- */
+
+static void isolated_peer_is_slowed_only_once(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(is_calm(look()));
+
+    long long term = look().term;
+    command("isolate follower");
+    WAIT_UNTIL(look().term > term);
+    WAIT_UNTIL(look().rate == 1);
+
+    struct snapshot seen;
+    for (term = look().term; (seen = look()).term < term + 2;) assert_true(seen.rate == 1);
+    down();
+}
+
+static void freezing_the_clock_does_not_keep_the_slow_rate(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(look().term > 0);
+
+    terminal_type(&terminal, " ", "stopped");
+    WAIT_UNTIL(look().rate == 0);
+    assert_int_equal(write(terminal.master, " ", 1), 1);
+    WAIT_UNTIL(is_calm(look()));
+    down();
+}
+
+static void killed_dashboard_leaves_the_clock_at_full_speed(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(look().rate < 1);
+
+    kill(find_child_process(terminal.pid, "ringside-view"), SIGKILL);
+    WAIT_UNTIL(is_calm(look()));
+
+    long long term = look().term;
+    command("kill leader");
+    assert_false(is_election_slow(term, 1));
+    down();
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(every_election_shows_its_requests_and_votes),
+        IN_SANDBOX(typed_write_is_shown_and_appended_once),
+        IN_SANDBOX(split_vote_is_shown_before_the_clock_freezes),
+        IN_SANDBOX(node_follows_the_cluster_clock),
+        IN_SANDBOX(node_with_its_own_clock_is_not_slowed),
+        IN_SANDBOX(isolated_peer_is_slowed_only_once),
+        IN_SANDBOX(freezing_the_clock_does_not_keep_the_slow_rate),
+        IN_SANDBOX(killed_dashboard_leaves_the_clock_at_full_speed),
+    };
+    GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(off_rows, name, clock_keeps_its_rate, sandbox_setup, sandbox_teardown);
+
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "every_election_shows_its_requests_and_votes");
+    TESTS_IN(SHORT_RUN, "typed_write_is_shown_and_appended_once");
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("slow motion");
+}
