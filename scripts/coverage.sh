@@ -18,14 +18,16 @@ done
 
 # sum SUITE COLUMN PREFIX: add up a column over the files whose paths begin with PREFIX.
 sum() {
-    awk -F , -v column="$2" -v prefix="^$3" 'NR > 1 && $1 ~ prefix { sum += $column } END { print sum }' "$build/$1.csv"
+    awk -F , -v column="$2" -v prefix="^$3" 'NR > 1 && $1 ~ prefix { sum += $column } END { print sum + 0 }' \
+        "$build/$1.csv"
 }
 LINES=2 EXECUTED=3
 
 # row TITLE PREFIX
 row() {
     short=$(sum test $EXECUTED "$2") all=$(sum test-all $EXECUTED "$2")
-    printf '%-14s %7d %10d %14d %6d%%\n' "$1" "$(sum test $LINES "$2")" "$short" "$all" $((100 * short / all))
+    [ "$all" != 0 ] || return 0 # with TESTS, a folder may not have run at all
+    printf '%-14s %7d %10d %14d %6d%%\n' "$1" "$(sum test-all $LINES "$2")" "$short" "$all" $((100 * short / all))
 }
 
 printf '%-14s %7s %10s %14s %7s\n' folder lines 'make test' 'make test-all' ratio
