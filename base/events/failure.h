@@ -14,8 +14,8 @@
       "each term has at most one leader, elected by a majority")                                   \
     X(ONE_VOTE, "one-vote", "The one-vote rule", "vote changed",                                   \
       "a peer votes at most once in a term, even if it restarts")                                  \
-    X(MONOTONIC_TERM, "monotonic-term", "The term rule", "term decreased",                         \
-      "a peer's term never decreases")                                                             \
+    X(MONOTONIC_TERM, "monotonic-term", "The term rule", "term too low",                           \
+      "a peer's term never decreases, and is never behind its log")                                \
     X(LEADER_APPEND_ONLY, "leader-append-only", "Leader Append-Only", "leader lost entries",       \
       "a leader never changes or deletes entries of its own log")                                  \
     X(LOG_MATCHING, "log-matching", "Log Matching", "logs do not match",                           \

@@ -304,6 +304,8 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_TOO_FEW_HEARD] =
         "peer {peer} commits index {index} term {term}, but can have heard from only {count} "
         "of {total} peers since they stored it",
+    [VIOLATION_WINS_WITHOUT_OWN_VOTE] =
+        "peer {peer} became leader of term {term}, but has not stored a vote for itself",
 };
 
 const char *violation_words(enum violation_reason reason)

@@ -63,7 +63,16 @@
  *             this from the other nodes' events, which must come first
  *        (Y7) each majority is a quorum of the peer's latest CONFIGURED or CONFIGURATION_LOADED
  *             event. If there is none, or one may have been missed, only counts are compared.
- *             After CONFIGURING, a quorum of that configuration also suffices. */
+ *             After CONFIGURING, a quorum of that configuration also suffices
+ *        (Y8) a user's node does not say why its commit index has risen, so a commit is early only
+ *             if nothing justifies it. An entry of an older term is justified if it was already
+ *             committed, if a quorum has a later entry of the leader's term, or if every voter has
+ *             it [R §5.4.2]
+ *        (Y9) a winner has stored its own vote [R §5.2], because it could otherwise restart and
+ *             elect a rival in the same term. A sole voter has no rival, and a peer that is not a
+ *             voter does not count its own vote [T §4.2.2], so these two need none
+ *        (Y10) an election is judged once, by the configuration of its time. A peer that resumes
+ *             its candidacy or its leadership after a restart has not begun another. */
 #ifndef CHECK_SAFETY_SAFETY_H
 #define CHECK_SAFETY_SAFETY_H
 

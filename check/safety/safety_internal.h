@@ -33,6 +33,8 @@ struct leadership {
     struct trace_event leader;
     /* this leader's COMMITTED event with the highest index; its `self` is 0 if there is none */
     struct trace_event commit;
+    /* the lowest index that a peer in this term was the first to report as committed, or 0 */
+    uint64_t first_new_commit;
     struct leadership *older;
     UT_hash_handle hh;
 };
@@ -81,6 +83,7 @@ struct observed_quorum {
     struct trace_event
         deletion; /* the event that has deleted `latest`; its `self` is 0 if none has */
     uint64_t start_commit_index; /* the end of the snapshot with which the peer started */
+    uint64_t resumed_term;       /* a term in which it had campaigned before its restart, or 0 */
     peer_set votes, pre_votes;
     bool is_taking_over; /* true between TimeoutNow and the election */
 };
@@ -151,9 +154,14 @@ void remember_quorum(struct safety *safety, const struct trace_event *event);
 /* Turn on the optional rules that a user's node declares. */
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event);
 void remember_power_cuts(struct safety *safety, const struct trace_event *event);
-/* Return true if a quorum may have a later entry of the leader's own term. A node may then raise
- * its commit index in steps, through entries of older terms (Y6). */
-bool is_step_of_commit(const struct safety *safety, const struct trace_event *event);
+/* Return true if a node's COMMITTED event only repeats what was committed in its term or an earlier
+ * one. By Leader Completeness [R §5.4.3], the leader has those very entries, so it does not matter
+ * how it has learned of the commit (Y8). */
+bool is_known_commit(const struct safety *safety, const struct trace_event *event);
+/* Return true if a node may be right to commit an entry of an older term (Y8). */
+bool may_commit_old_entry(const struct safety *safety, const struct trace_event *event);
+/* Return true if the winner of a BECAME_LEADER event needs its own vote, but has none (Y9). */
+bool lacks_own_vote(const struct safety *safety, const struct trace_event *event);
 /* Return the nodes that may have voted for the winner of a BECAME_LEADER event (Y6). */
 peer_set infer_votes(const struct safety *safety, const struct trace_event *event);
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined

@@ -55,9 +55,11 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
     if (event->kind != TRACE_COMMITTED || event->index_term == 0) return false;
+    if (is_known_commit(safety, event)) return false;
+
     const struct leadership *leadership = find_or_add_leadership(safety, event->term);
     const struct trace_event *first = leadership->leader.self != 0 ? &leadership->leader : event;
-    if (event->index_term != event->term && !is_step_of_commit(safety, event))
+    if (event->index_term != event->term && !may_commit_old_entry(safety, event))
         return REPORT(safety, first, COMMITS_OLD_TERM, .peer = event->self, .term = event->term,
                       .index = event->index, .other_term = event->index_term);
     if (check_is_quorum(safety, first, VIOLATION_TOO_FEW_HOLDERS, event->holders, event->peers))

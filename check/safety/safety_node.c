@@ -161,22 +161,69 @@ static peer_set voters_of(const struct safety *safety, uint32_t id, uint64_t cou
     return configuration_voters(&configuration) | configuration_voters(&safety->quorums[id].next);
 }
 
+/* Return true if only the votes of other peers can decide an election of peer `id`, or none do. */
+static bool needs_no_own_vote(const struct configuration *configuration, uint32_t id)
+{
+    if (configuration->voters == 0) return false; /* there is no such configuration */
+    return !peer_in(configuration_voters(configuration), id) ||
+           quorum_is_met(configuration, peer_bit(id));
+}
+
+bool lacks_own_vote(const struct safety *safety, const struct trace_event *event)
+{
+    uint32_t id = event->self;
+    bool shows_votes = (safety->reported & STATE_BIT(VOTED_FOR)) != 0 &&
+                       safety->peers[id].has_all_events; /* (Y5) */
+    if (!shows_votes || find_vote(safety, id, event->term) != NULL) return false;
+
+    struct configuration configuration = configuration_of(safety, id, event->voters);
+    return !needs_no_own_vote(&configuration, id) &&
+           !needs_no_own_vote(&safety->quorums[id].next, id);
+}
+
 peer_set infer_votes(const struct safety *safety, const struct trace_event *event)
 {
-    peer_set voters = voters_of(safety, event->self, event->voters), votes = 0;
+    if (is_configuration_outdated(safety, event->self)) return peers_up_to(PEER_MAX);
+
+    peer_set voters = voters_of(safety, event->self, event->voters);
+    bool has_vote = find_vote(safety, event->self, event->term) != NULL;
+    if (!has_vote && !(safety->reported & STATE_BIT(VOTED_FOR))) return voters;
+
+    peer_set votes = has_vote ? 0 : peer_bit(event->self); /* lacks_own_vote() judges that */
     for (uint32_t id = 1; id <= PEER_MAX; id++)
         if (peer_in(voters, id) && has_voted_for(safety, id, event->term, event->self))
             votes |= peer_bit(id);
-
-    /* if a node does not even report its own vote, assume that nodes report no votes at all */
-    if (find_vote(safety, event->self, event->term) == NULL) votes = voters;
-    return is_configuration_outdated(safety, event->self) ? peers_up_to(PEER_MAX) : votes;
+    return votes;
 }
 
-bool is_step_of_commit(const struct safety *safety, const struct trace_event *event)
+bool is_known_commit(const struct safety *safety, const struct trace_event *event)
 {
-    if (!(event->extra & COMMIT_HOLDERS_GUESSED)) return false;
+    if (!(event->extra & COMMIT_HOLDERS_GUESSED) || event->index > safety->highest_commit)
+        return false;
 
+    /* a later leader may have committed another entry at this index */
+    for (const struct leadership *later = safety->newest;
+         later != NULL && later->term > event->term; later = later->older)
+        if (later->first_new_commit != 0 && later->first_new_commit <= event->index) return false;
+    return true;
+}
+
+/* Return true if each voter may have told the leader that it has the entry. It then also has the
+ * leader's term, so no older leader can still replace the entry. */
+static bool may_be_on_all_voters(const struct safety *safety, const struct trace_event *event)
+{
+    peer_set voters = voters_of(safety, event->self, event->peers), holders = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        const struct observed_disk *disk = &safety->disks[id];
+        if (!disk->known || disk->event.term >= event->term) holders |= peer_bit(id);
+    }
+    return (voters & ~(holders & event->holders)) == 0;
+}
+
+/* Return true if a quorum may have a later entry of the leader's own term. The leader may then
+ * raise its commit index in steps, through entries of older terms. */
+static bool is_step_of_commit(const struct safety *safety, const struct trace_event *event)
+{
     peer_set holders = 0;
     for (uint32_t id = 1; id <= PEER_MAX; id++)
         if (may_have_entry(safety, id, event->index + 1, event->term)) holders |= peer_bit(id);
@@ -184,6 +231,12 @@ bool is_step_of_commit(const struct safety *safety, const struct trace_event *ev
     struct configuration configuration = configuration_of(safety, event->self, event->peers);
     return quorum_can_commit(&configuration, holders, safety->has_half_commits) ||
            quorum_can_commit(&safety->quorums[event->self].next, holders, safety->has_half_commits);
+}
+
+bool may_commit_old_entry(const struct safety *safety, const struct trace_event *event)
+{
+    if (!(event->extra & COMMIT_HOLDERS_GUESSED)) return false;
+    return is_step_of_commit(safety, event) || may_be_on_all_voters(safety, event);
 }
 
 static void complete_commit(const struct safety *safety, struct trace_event *event)
@@ -238,12 +291,23 @@ static bool is_superseded(const struct leadership *later, const struct trace_eve
            commit->index > later->leader.leader_last_index;
 }
 
+/* Remember an index that no peer has reported as committed before. */
+static void remember_new_commit(struct safety *safety, const struct trace_event *event)
+{
+    uint64_t first = safety->highest_commit + 1;
+    safety->highest_commit = event->index;
+    if (safety->newest == NULL) return; /* bootstrap entries precede all leaders */
+
+    struct leadership *leadership = find_or_add_leadership(safety, event->term);
+    if (leadership->first_new_commit == 0) leadership->first_new_commit = first;
+}
+
 bool check_learned_commit(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind != TRACE_COMMITTED && event->kind != TRACE_COMMIT_LEARNED) return false;
 
     bool is_new = event->index > safety->highest_commit;
-    if (is_new) safety->highest_commit = event->index;
+    if (is_new) remember_new_commit(safety, event);
     /* only nodes set `peers`, and their bootstrap entries need no quorum */
     if (event->kind == TRACE_COMMITTED || event->peers == 0 || safety->newest == NULL) return false;
 

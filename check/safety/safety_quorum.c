@@ -61,7 +61,8 @@ bool check_half_commit(struct safety *safety, const struct trace_event *event)
 
     struct configuration latest = trace_configuration(&quorum->latest);
     bool is_settled = quorum->voters_index <= safety->highest_commit;
-    if (is_settled || quorum_is_met(&latest, event->holders)) return false;
+    if (is_settled || is_known_commit(safety, event)) return false;
+    if (quorum_is_met(&latest, event->holders)) return false;
     if (!quorum_is_met(&quorum->previous, ~event->holders)) return false;
 
     return REPORT(safety, &quorum->latest, QUORUMS_DISJOINT, .peer = event->self,
@@ -85,10 +86,16 @@ bool check_election(struct safety *safety, const struct trace_event *event)
     if (event->kind != TRACE_BECAME_LEADER) return false;
 
     struct leadership *leadership = find_or_add_leadership(safety, event->term);
+    if (leadership->leader.self == event->self) return false; /* (Y10) */
+
     if (leadership->leader.self == 0) leadership->leader = *event;
     if (leadership->leader.self != event->self)
         return REPORT(safety, &leadership->leader, TWO_WINNERS, .peer = leadership->leader.self,
                       .other = event->self, .term = event->term);
+
+    if (event->votes == 0 && lacks_own_vote(safety, event))
+        return REPORT(safety, event, WINS_WITHOUT_OWN_VOTE, .peer = event->self,
+                      .term = event->term);
 
     const struct observed_quorum *quorum = &safety->quorums[event->self];
     peer_set votes = quorum->is_known ? quorum->votes : first_peers(event->votes);
@@ -118,6 +125,7 @@ bool check_candidacy(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_quorum *quorum = &safety->quorums[event->self];
     if (event->kind != TRACE_BECAME_CANDIDATE || !quorum->is_known) return false;
+    if (quorum->resumed_term != 0 && event->term == quorum->resumed_term) return false; /* (Y10) */
 
     if (safety->rules.has_thesis_membership && !may_be_candidate(safety, event->self))
         return REPORT(safety, &quorum->latest, NON_VOTER_CAMPAIGNS, .peer = event->self,
@@ -252,6 +260,8 @@ void remember_quorum(struct safety *safety, const struct trace_event *event)
         *quorum = (struct observed_quorum){ .latest = quorum->latest,
                                             .before_restart = trace_configuration(&quorum->latest),
                                             .start_commit_index = event->extra };
+        if (event->other == event->self && event->incarnation > 1)
+            quorum->resumed_term = event->term;
         break;
     case TRACE_CONFIGURING: quorum->next = trace_configuration(event); break;
     case TRACE_CONFIGURATION_LOADED:

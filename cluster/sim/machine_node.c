@@ -78,15 +78,20 @@ static bool shows_voters(const struct reported_state *reported)
     return (members & STATE_BIT(VOTERS)) != 0 || (members & STATE_ANY_CHANGES) == 0;
 }
 
-/* Return the followers that have no entry of this term, according to their leader's reports. */
-static peer_set find_unmatched(const struct reporter *reporter, uint32_t leader)
+/* Compare a leader's new commit index with the match indexes that it has reported. */
+static struct reported_commit describe_commit(const struct reporter *reporter,
+                                              const struct report_effect *effect)
 {
     const struct reported_indexes *match = &reporter->followers.match;
-    peer_set unmatched = match->named & ~peer_bit(leader);
-    for (uint32_t id = 1; id <= PEER_MAX; id++)
-        if (node_log_term(&reporter->log, match->of[id]) == reporter->now.term)
-            unmatched &= ~peer_bit(id);
-    return unmatched;
+    struct reported_commit commit = { .has_counted = effect->has_counted };
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        if (!peer_in(match->named, id) || id == reporter->config.self) continue;
+
+        if (node_log_term(&reporter->log, match->of[id]) != reporter->now.term)
+            commit.unmatched |= peer_bit(id);
+        if (match->of[id] < reporter->now.commit) commit.behind |= peer_bit(id);
+    }
+    return commit;
 }
 
 static void check_report(void *context, const struct reported_state *reported,
@@ -119,7 +124,7 @@ static void check_report(void *context, const struct reported_state *reported,
     bool is_first_to_commit = status.commit_index > oracle->committed.count;
     oracle_check_commits(oracle, &status, machine->commit_seen);
     if (is_first_to_commit && shows_voters(reported))
-        oracle_check_knowledge(oracle, &status, find_unmatched(&reported->reporter, machine->id));
+        oracle_check_knowledge(oracle, &status, describe_commit(&reported->reporter, effect));
     oracle_note_configuration(oracle, machine->id, &status.configuration);
     machine->commit_seen = status.commit_index;
 }

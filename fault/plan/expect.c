@@ -168,6 +168,25 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
             U(leader->last_index), copies, peer_count(voters), id);
 }
 
+/* Return true if the leader should have stepped down, because it has committed a configuration in
+ * which it has no vote [T §4.2.2]. */
+static bool has_overstayed(const struct expect_view *view, uint32_t id, char *observed, size_t size)
+{
+    const struct peer_facts *leader = &view->peer[id];
+    peer_set voters = configuration_voters(&leader->configuration);
+    if (!coverage_has(view->coverage, STATE_BIT(VOTERS) | STATE_BIT(COMMIT))) return false;
+    if (voters == 0 || peer_in(voters, id)) return false;
+
+    /* without its index, the configuration can be any entry of the log */
+    uint64_t index = leader->configuration.index;
+    if (index == 0 && coverage_has(view->coverage, STATE_BIT(LOG))) index = leader->last_index;
+    if (index == 0 || leader->commit_index < index) return false;
+
+    describe(observed, size,
+             "peer %u has committed its own removal from the voters, but has not stepped down", id);
+    return true;
+}
+
 /* Return true if a majority follows `wanted`, or any leader if `wanted` is 0. */
 static bool has_followed_leader(const struct expect_view *view, uint32_t wanted, char *observed,
                                 size_t size)
@@ -177,6 +196,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
         describe(observed, size, "no leader");
         return false;
     }
+    if (has_overstayed(view, leader, observed, size)) return false;
 
     peer_set followers = followers_of(view, leader) & view->reaches[leader];
     peer_set voters = configuration_voters(&view->peer[leader].configuration);
@@ -230,7 +250,8 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
         }
     }
 
-    if (leader != 0 && view->peer[leader].term == highest) return true;
+    if (leader != 0 && view->peer[leader].term == highest)
+        return !has_overstayed(view, leader, observed, size);
     if (among == 0) describe(observed, size, "no peer can reach a majority");
     else describe(observed, size, "no connected peer leads term %llu", U(highest));
     return false;

@@ -460,6 +460,17 @@ static const struct move last_changes[] = {
     { 1, 0, .print = print_cas_of_absent_key },
 };
 
+/* A leader that removes itself must step down [T §4.2.2], unless it refuses the request. This
+ * comes last, because the voters are unknown afterwards. */
+static void print_last_removal(struct plan_generator *plan)
+{
+    uint32_t needs = SINGLE_CHANGES | THREE_VOTERS | ROLES | TURNS;
+    if (!has(plan, needs) || has(plan, REAL_TIME) || !chance(plan, 30)) return;
+
+    emit(plan, "remove leader nowait\nwait 1s");
+    expect_leader(plan);
+}
+
 void generator_print_agreement(struct plan_generator *plan)
 {
     if (!has(plan, CLIENTS)) {
@@ -482,6 +493,7 @@ void generator_print_agreement(struct plan_generator *plan)
         generator_expect_progress(plan);
         print_final_reads(plan);
     }
+    if (hides_state) print_last_removal(plan);
     emit(plan, "expect linearizable");
 }
 

@@ -653,6 +653,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
     if (is_first && expects_more(reporter, report)) return effect;
 
     reporter->has_state = true;
+    effect.has_counted = !is_first && has_counted(reporter, &before);
     check_log_parts(reporter, report, &effect);
     if (is_first) emit_first_report(reporter, report, cause);
     else emit_later_report(reporter, report, &before, &effect.log, cause);

@@ -77,7 +77,8 @@ struct reporter { /* other modules only read the members */
     struct preview_page preview; /* the newest entries, for the dashboard */
 };
 struct report_effect {
-    bool is_new_log; /* true if the log was unknown before this report */
+    bool is_new_log;  /* true if the log was unknown before this report */
+    bool has_counted; /* true if a new commit index would be this node's decision as the leader */
     struct node_log_change log;
 };
 

@@ -106,7 +106,9 @@ static peer_set check_removals(const struct plan *plan)
         peer_set named = command->group[0].peers;
         if (verb != VERB_ADD && verb != VERB_VOTERS && verb != VERB_REMOVE) continue;
 
-        assert_int_equal(command->group[0].words, 0);
+        /* a word such as `leader` can stand for any peer */
+        if (command->group[0].words != 0) named = peers_up_to(plan->peers);
+        if (verb != VERB_REMOVE) assert_int_equal(command->group[0].words, 0);
         if (verb == VERB_REMOVE) removed |= named;
         else assert_int_equal(named & removed, 0);
         if (verb == VERB_VOTERS) removed |= peers_up_to(plan->peers) & ~named;
@@ -128,6 +130,21 @@ static void removed_ids_never_return(void **state)
         plan_free(&plan);
     }
     assert_in_range(removing, 100, 400);
+}
+
+static void some_plans_require_a_removed_leader_to_step_down(void **state)
+{
+    UNUSED(state);
+    uint32_t count = 0;
+    for (uint64_t seed = 1; seed <= 100; seed++) {
+        struct node_traits traits = { .is_virtual = true, .members = SINGLE };
+        struct plan plan = plan_for(seed, &traits);
+        const struct step *last = &plan.steps[plan.count - 1];
+        count += last[-3].command != NULL && last[-3].command->verb == VERB_REMOVE &&
+                 last[-1].kind == STEP_EXPECT && last[-1].expect == EXPECT_LEADER;
+        plan_free(&plan);
+    }
+    assert_in_range(count, 5, 50);
 }
 
 static void times_follow_the_election_timeout(void **state)
@@ -273,6 +290,7 @@ int main(void)
         cmocka_unit_test(plans_suit_any_combination_of_traits),
         cmocka_unit_test(real_plans_suit_nodes_and_servers),
         cmocka_unit_test(removed_ids_never_return),
+        cmocka_unit_test(some_plans_require_a_removed_leader_to_step_down),
         cmocka_unit_test(times_follow_the_election_timeout),
         cmocka_unit_test(few_plans_have_one_or_two_nodes),
         cmocka_unit_test(correct_raft_passes_with_any_features),

@@ -121,6 +121,19 @@ static const struct script {
     { SCRIPTED "adds-again", NULL },
     { SCRIPTED "index-of-nobody", NULL },
     { SCRIPTED "next-becomes-a-list", NULL },
+    { SCRIPTED "wins-without-own-vote", "<<WINS_WITHOUT_OWN_VOTE peer=1 term=1>>" },
+    { SCRIPTED "sole-voter-needs-no-vote", NULL },
+    { SCRIPTED "outsider-needs-no-own-vote", NULL },
+    { SCRIPTED "outsider-needs-other-votes", "<<TOO_FEW_VOTES>>" },
+    { SCRIPTED "resumes-in-later-configuration", NULL },
+    { SCRIPTED "wins-again-in-later-configuration", "<<TOO_FEW_VOTES term=2>>" },
+    { SCRIPTED "resumes-candidacy pre_vote", NULL },
+    { SCRIPTED "learns-old-commit", NULL },
+    { SCRIPTED "counts-old-entry", "<<COMMITS_OLD_TERM peer=2>>" },
+    { SCRIPTED "all-have-old-entry", NULL },
+    { SCRIPTED "ignores-match-of-old-entry", "<<COMMITS_OLD_TERM peer=2>>" },
+    { SCRIPTED "all-have-old-index", "<<COMMITS_OLD_TERM peer=1 term=3>>" },
+    { SCRIPTED "stale-leader-commits", RULE("") },
 };
 
 static void script_gets_its_verdict(void **state)
@@ -128,6 +141,19 @@ static void script_gets_its_verdict(void **state)
     const struct script *script = *state;
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
     assert_verdict(RUN("sim", "--no-shrink", "--node", script->node, plan), script->failure);
+}
+
+static void removed_leader_must_step_down(void **state)
+{
+    UNUSED(state);
+    const char *plans[] = { "cluster 3\nwait 80ms\nexpect leader\n",
+                            "cluster 3\nwait 80ms\nexpect one leader\n" };
+    for (size_t i = 0; i < COUNT(plans); i++) {
+        const char *plan = sandbox_file("plan", plans[i]);
+        assert_verdict(RUN("sim", "--node", SCRIPTED "leads-until-removal-commits", plan), NULL);
+        assert_verdict(RUN("sim", "--no-shrink", "--node", SCRIPTED "leads-after-removal", plan),
+                       "peer 1 has committed its own removal");
+    }
 }
 
 /* Version 1.0 ignored these members, so its nodes may have them in any form. */
@@ -165,6 +191,7 @@ static const struct script real_scripts[] = {
     { SCRIPTED "one-tally-of-copies", "commit-quorum" },
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG>>" },
+    { SCRIPTED "wins-without-own-vote", "<<WINS_WITHOUT_OWN_VOTE>>" },
     { SCRIPTED "starts-too-far-back", "<<NEXT_NOT_ABOVE_MATCH>>" },
 };
 
@@ -353,6 +380,7 @@ int main(void)
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
         IN_SANDBOX_FAILED(random_plans_make_only_declared_requests),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
+        IN_SANDBOX_FAILED(removed_leader_must_step_down),
         IN_SANDBOX_FAILED(unusable_indexes_are_unchecked),
         IN_SANDBOX_FAILED(situations_need_their_reports),
     };
@@ -366,7 +394,8 @@ int main(void)
     TESTS_IN(MEDIUM_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
-             "own_messages_*", "evidence_*");
+             "* wins-without-own-vote", "* learns-old-commit", "* all-have-old-index",
+             "removed_leader_*", "own_messages_*", "evidence_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("node_reports");
 }

@@ -671,29 +671,40 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
     }
 }
 
-/* A leader may commit old entries in steps, but only once it can know that a quorum has an entry of
- * its own term. If no quorum has one, check/safety/safety.h reports that. */
-static void check_step_of_commit(struct oracle *oracle, const struct peer_status *peer,
-                                 peer_set unmatched)
+/* Return the peers whose disks have this entry. */
+static peer_set holders_of(const struct oracle *oracle, struct entry_id entry)
 {
-    struct entry_id own = { peer->term, peer->commit_index + 1 };
+    peer_set holders = 0;
+    for (uint32_t id = 1; id <= oracle->slots; id++)
+        if (stored_term(&oracle->disks[id], entry.index) == entry.term) holders |= peer_bit(id);
+    return holders;
+}
+
+/* A leader may commit an entry of an older term once it can know that every voter has it, or that a
+ * quorum has an entry of its own term [R §5.4.2]. check/safety/safety.h checks this too (Y8), but
+ * it sees neither the messages nor whole logs. */
+static void check_old_commit(struct oracle *oracle, const struct peer_status *peer,
+                             struct entry_id old, struct reported_commit reported)
+{
+    peer_set have_old = holders_of(oracle, old) & ~reported.behind &
+                        knowledge_holders(oracle->knowledge, peer->self, old);
+    if ((configuration_voters(&peer->configuration) & ~have_old) == 0) return;
+
+    struct entry_id own = { peer->term, old.index + 1 };
     const struct disk_contents *disk = &oracle->disks[peer->self];
     while (own.index < disk->count && stored_term(disk, own.index) < own.term) own.index++;
 
-    peer_set holders = 0;
-    for (uint32_t id = 1; id <= oracle->slots; id++)
-        if (stored_term(&oracle->disks[id], own.index) == own.term) holders |= peer_bit(id);
-    if (!can_commit(oracle, &peer->configuration, holders)) return;
+    peer_set have_own = holders_of(oracle, own);
+    if (!reported.has_counted && !can_commit(oracle, &peer->configuration, have_own)) return;
 
-    peer_set known = knowledge_holders(oracle->knowledge, peer->self, own) & ~unmatched;
-    if (!can_commit(oracle, &peer->configuration, known))
+    have_own &= knowledge_holders(oracle->knowledge, peer->self, own) & ~reported.unmatched;
+    if (!can_commit(oracle, &peer->configuration, have_own))
         ORACLE_REPORT(oracle, COMMITS_OLD_TERM, .peer = peer->self, .term = peer->term,
-                      .index = peer->commit_index,
-                      .other_term = stored_term(&oracle->committed, peer->commit_index));
+                      .index = old.index, .other_term = old.term);
 }
 
 void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer,
-                            peer_set unmatched)
+                            struct reported_commit reported)
 {
     /* otherwise, the quorum may belong to a configuration that this report does not show */
     uint64_t index = peer->commit_index, term = stored_term(&oracle->committed, index);
@@ -702,7 +713,7 @@ void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *pee
         return;
 
     if (term != peer->term) {
-        check_step_of_commit(oracle, peer, unmatched);
+        check_old_commit(oracle, peer, (struct entry_id){ term, index }, reported);
         return;
     }
 

@@ -119,11 +119,16 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event);
 /* Check the entries that a running peer considers committed. `before` is its previous commit
  * index. */
 void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer, uint64_t before);
+/* What the reports of a user's node say about its new commit index. */
+struct reported_commit {
+    bool has_counted; /* see struct report_effect */
+    /* the followers whose match index is below the node's first own entry, and below the commit */
+    peer_set unmatched, behind;
+};
 /* Check that a user's node, which is the first to reach its commit index, can know of a quorum.
- * `unmatched` are the followers whose reported match index is below its first own entry.
  * Call this before oracle_note_configuration(). */
 void oracle_check_knowledge(struct oracle *oracle, const struct peer_status *peer,
-                            peer_set unmatched);
+                            struct reported_commit reported);
 /* Record the configuration with which peer `id` may commit, even before it is on disk. */
 void oracle_note_configuration(struct oracle *oracle, uint32_t id,
                                const struct configuration *configuration);

@@ -186,7 +186,11 @@ static const struct raft_rule *check_commit(const struct suspect *now)
 {
     const struct trace_event *commit = now->event;
     peer_set holders = commit->holders | peer_bit(commit->self);
-    if (commit->index_term != 0 && commit->index_term < commit->term) {
+    bool is_early = suspect_has_failed(now, FAILURE_COMMIT_QUORUM);
+
+    /* a user's node names no holders, and may have had another reason than a count (Y8) */
+    bool has_counted = commit->holders != 0 || is_early;
+    if (has_counted && commit->index_term != 0 && commit->index_term < commit->term) {
         out_add(now->out, "leader %u of term %llu ", commit->self, U(commit->term));
         explanation_verb(now->out, commit, 0);
         explanation_value(now->out, now->recording, commit->self, commit->index,
@@ -194,7 +198,6 @@ static const struct raft_rule *check_commit(const struct suspect *now)
         out_add(now->out, " of term %llu by counting copies", U(commit->index_term));
         return &raft_rules[MUST_COMMIT_OWN_TERM];
     }
-    bool is_early = suspect_has_failed(now, FAILURE_COMMIT_QUORUM);
     if (commit->holders == 0) return is_early ? check_followers(now) : NULL;
     if (state_has_quorum(now->state, commit->self, holders)) return NULL;
 

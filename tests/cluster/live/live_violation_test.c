@@ -135,7 +135,7 @@ static void violation_pauses_all_peers(void **state)
     reports("monotonic-term", part);
     struct output status = RUN("status", "--name", cluster.name);
     assert_contains(status.out, "UNSAFE");
-    assert_contains(status.out, "monotonic-term: term decreased: <<TERM_DECREASED>>");
+    assert_contains(status.out, "monotonic-term: term too low: <<TERM_DECREASED>>");
     assert_contains(RUN("watch", "--dump", "--name", cluster.name).out, "UNSAFE");
     /* the peers resume, but the status still reports the violation */
     control_do(&cluster.control, "resume all");
@@ -145,7 +145,7 @@ static void violation_pauses_all_peers(void **state)
     reports("monotonic-term", part);
     assert_int_equal(ringside_down(&cluster), 3);
     assert_true(program_has_printed(cluster.program.err,
-                                    "safety was violated: monotonic-term: term decreased: "));
+                                    "safety was violated: monotonic-term: term too low: "));
 }
 
 static void lanes_show_operations(void **state)

@@ -134,6 +134,36 @@ SCRIPTS |= {
     "half-after-change": REMOVING + [(6, 2, log(Y)), (7, 1, BOTH), (8, 1, log(SECOND) | dict(commit=3))],
 }
 
+UNVOTED, LEAD_2, VOTE_2 = LEAD | dict(voted_for=None), LEAD | dict(term=2), VOTE | dict(term=2)
+REMOVED = SETTLED + [(5, 1, log(Y) | uses("23", at=Y)), (5, 2, log(Y)), (5, 3, log(X, Y))]
+# n2 leads term 2, and has X from term 1
+LEAD_N2 = FOLLOW | dict(role="leader")
+INHERITED = ELECTED + COPIED + [(5, 1, FOLLOW), (5, 3, FOLLOW), (6, 2, LEAD_N2)]
+# n3 has led term 2 and has Z; n1 leads term 3 with X, as in Figure 8 (c)
+FIGURE_8 = ELECTED + COPIED[:1] + [(3, 2, dict(term=2, voted_for="n3")), (4, 3, dict(term=2, role="leader", voted_for="n3") | log(Z)),
+                                   (5, 2, VOTE | dict(term=3)), (5, 3, dict(term=3, role="follower")),
+                                   (6, 1, LEAD | dict(term=3)), (7, 2, log(X))]
+# n1 has won with the vote of n2, which is no longer a voter
+OUTGROWN = elected(ALL, voters=[2]) + COPIED + [(4, 1, COMMIT), (5, 1, log(Y) | uses("13", at=Y))]
+SCRIPTS |= {
+    "wins-without-own-vote": ELECTED[:-1] + [(2, 1, UNVOTED)],
+    "sole-voter-needs-no-vote": elected(ALONE, voters=())[:-1] + [(2, 1, UNVOTED), (9, 1, UNVOTED | ALONE | log())],
+    "outsider-needs-no-own-vote": elected(uses("23"))[:-1] + [(2, 1, UNVOTED)],
+    "outsider-needs-other-votes": elected(uses("23"), voters=[2])[:-1] + [(2, 1, UNVOTED)],
+    "resumes-in-later-configuration": OUTGROWN + [(9, 1, LEAD | log(X, Y) | COMMIT | uses("13", at=Y))],
+    "wins-again-in-later-configuration": OUTGROWN + [(6, 2, VOTE_2), (9, 1, LEAD_2 | log(X, Y) | uses("13", at=Y))],
+    "resumes-candidacy": SCRIPTS["has-pre-votes"] + [(9, 1, LEAD | log())],
+    "learns-old-commit": INHERITED + [(4, 1, COMMIT), (7, 2, COMMIT)],
+    "counts-old-entry": INHERITED + [(7, 2, COMMIT)],
+    "all-have-old-entry": INHERITED + [(6, 3, log(X)), (7, 2, COMMIT)],
+    "ignores-match-of-old-entry": INHERITED + [(6, 3, log(X)), (7, 2, COMMIT | dict(match_index=dict(n1=1, n3=0)))],
+    "all-have-old-index": FIGURE_8 + [(8, 1, COMMIT)],
+    "stale-leader-commits": ELECTED + COPIED[:1] + [(4, 3, FOLLOW), (5, 2, LEAD_N2 | log(Z)), (6, 3, log(Z)), (7, 2, COMMIT),
+                                                    (8, 1, COMMIT)],
+    "leads-until-removal-commits": REMOVED,
+    "leads-after-removal": REMOVED + [(6, 1, BOTH)],
+}
+
 
 def tracks(match, next, node="n2"):
     return dict(match_index={node: match}, next_index={node: next})
