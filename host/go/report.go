@@ -63,7 +63,9 @@ func (n *Node) report(state Body) {
 	if state != nil && (n.Log.isChanged || !state.equals(n.reported)) {
 		n.reported = state
 		members, entries := n.Log.takeChanges()
-		n.conn.Report(state.with(members), entries)
+		if n.Log.checkGap(state) {
+			n.conn.Report(state.with(members), entries)
+		}
 	}
 }
 
@@ -84,8 +86,9 @@ type Log struct {
 	deleted  map[uint64]Entry // recently, for entries that are applied late
 	snapshot Entry
 	reported uint64 // Ringside knows the entries up to this index
+	highest  uint64 // the index of the last entry, which is above `reported` if there is a gap
 
-	isChanged, hasNewSnapshot bool
+	isChanged, hasNewSnapshot, hasNamedGap bool
 }
 
 // Store adds or replaces entries. Those after a gap are not reported until the gap is filled.
@@ -96,16 +99,22 @@ func (l *Log) Store(entries ...Entry) {
 	for _, e := range entries {
 		l.entries[e.Index] = e
 		l.touch(e.Index)
+		if e.Index > l.highest {
+			l.highest = e.Index
+		}
 	}
 }
 
 // Delete removes the entries from first to last, inclusive.
 func (l *Log) Delete(first, last uint64) {
+	l.highest = 0
 	for index, e := range l.entries {
 		if index >= first && index <= last {
 			l.deleted[index] = e
 			delete(l.entries, index)
 			l.touch(index)
+		} else if index > l.highest {
+			l.highest = index
 		}
 	}
 }
@@ -153,6 +162,36 @@ func (l *Log) takeChanges() (members Body, entries []Entry) {
 	}
 	l.isChanged, l.hasNewSnapshot = false, false
 	return members, entries
+}
+
+// checkGap names the missing entries of a log that continues after them. A report cannot express that, so Ringside
+// would say that the log ends there. It returns false if the state relies on them. Call it after takeChanges.
+func (l *Log) checkGap(state Body) bool {
+	if l.highest <= l.reported {
+		return true
+	}
+
+	next := l.highest
+	for index := range l.entries {
+		if index > l.reported && index < next {
+			next = index
+		}
+	}
+	gap := fmt.Sprintf("it lacks the entries %d to %d, and continues up to %d", l.reported+1, next-1, l.highest)
+
+	for _, name := range []string{"commit", "applied", "durable"} {
+		index := reflect.ValueOf(state[name])
+		if index.CanUint() && index.Uint() > l.reported || index.CanInt() && index.Int() > int64(l.reported) {
+			applies.fail("`%s` is %v, but the log has a gap: %s", name, state[name], gap)
+			return false
+		}
+	}
+
+	if !l.hasNamedGap {
+		l.hasNamedGap = true
+		sched.Hint("a log has a gap, and only the part before it counts: " + gap)
+	}
+	return true
 }
 
 // Peek reads a field, even an unexported one: Peek[uint64](raft, "log.committed"). It returns zero if a pointer

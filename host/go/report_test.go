@@ -1,6 +1,12 @@
 package ringside
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"ringside/sched"
+)
 
 // A node's own snapshot can be finished after it has installed a newer one from the leader.
 func TestLateSnapshotDeletesNoEntry(t *testing.T) {
@@ -12,4 +18,36 @@ func TestLateSnapshotDeletesNoEntry(t *testing.T) {
 	if members, _ := log.takeChanges(); members["last"] != uint64(60) {
 		t.Errorf("the log ends at %v (expected 60)", members["last"])
 	}
+}
+
+func TestGapIsNotCalledTheEnd(t *testing.T) {
+	for _, row := range []struct {
+		name    string
+		deleted [2]uint64
+		commit  any
+		outcome string
+	}{
+		{"a commit after the gap", [2]uint64{2, 3}, uint64(4), "`commit` is 4, but the log has a gap: it lacks the entries 2 to 3,"},
+		{"a commit in the gap", [2]uint64{2, 3}, 2, "`commit` is 2, but the log has a gap"},
+		{"a commit before the gap", [2]uint64{2, 3}, 1, "only the part before it counts: it lacks the entries 2 to 3,"},
+		{"a log that really ends", [2]uint64{2, 5}, 4, ""},
+	} {
+		outcome := ""
+		applies, sched.Hint = applyChecker{}, func(text string) { outcome = text }
+
+		var log Log
+		for index := uint64(1); index <= 5; index++ {
+			log.Store(Entry{index, 1, "noop"})
+		}
+		log.Delete(row.deleted[0], row.deleted[1])
+		log.takeChanges()
+
+		if !log.checkGap(Body{"commit": row.commit}) {
+			outcome = fmt.Sprint(applies.violation)
+		}
+		if !strings.Contains(outcome, row.outcome) || row.outcome == "" && outcome != "" {
+			t.Errorf("%s: %q (expected %q)", row.name, outcome, row.outcome)
+		}
+	}
+	applies = applyChecker{}
 }
