@@ -1,7 +1,7 @@
 /* fault/change_order.c - finds the peers that a change names, and the peer to ask. */
 #include "fault/change_order.h"
 
-static enum change_kind kind_of(const struct command *command)
+enum change_kind change_order_kind(const struct command *command)
 {
     switch (command->verb) {
     case VERB_ADD: return command->as_learner ? CHANGE_ADD_LEARNERS : CHANGE_ADD;
@@ -48,7 +48,7 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
     err_t err = choose_receiver(command, view, links, rng, &order->peer);
     if (err != ERR_OK) return err;
 
-    order->request = (struct change_request){ kind_of(command),
+    order->request = (struct change_request){ change_order_kind(command),
                                               selector_resolve(&command->group[0], view, 0, rng),
                                               command->is_forced };
     return order->request.peers != 0 ? ERR_OK : err_set(ERR_DOWN, "no peer matches");

@@ -17,6 +17,8 @@ struct change_order {
     uint32_t peer; /* the receiver */
 };
 
+/* Return the kind of request for one of the verbs of verb_is_change. */
+enum change_kind change_order_kind(const struct command *command);
 /* Fill `order` for one of the verbs of verb_is_change. Return ERR_FULL if there is no leader to ask
  * now, and ERR_DOWN if no peer matches or the peer after `on` is dead. */
 err_t change_order_prepare(const struct command *command, const struct cluster_view *view,

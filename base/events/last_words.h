@@ -6,11 +6,12 @@
 
 #include <stdbool.h>
 
-enum { LAST_CAUSE_SIZE = 320, LAST_LINES = 10, LAST_LINE_SIZE = 200 };
+enum { LAST_CAUSE_SIZE = 320, LAST_INPUT_SIZE = 400, LAST_LINES = 10, LAST_LINE_SIZE = 200 };
 
 /* A zeroed struct has no words. */
 struct last_words {
-    char cause[LAST_CAUSE_SIZE];             /* its panic, or the error that it has reported */
+    char cause[LAST_CAUSE_SIZE]; /* its panic, or the error that it has reported */
+    char input[LAST_INPUT_SIZE]; /* the last message that a node had read, in virtual time */
     char lines[LAST_LINES * LAST_LINE_SIZE]; /* of a server; printable, each with a newline */
     bool has_first_lines; /* it has ended during its start, so `lines` also has the first ones */
 };

@@ -39,7 +39,11 @@ struct missing_write {
     uint64_t call_ns;
     uint64_t missed_ns;     /* when that answer arrived, or 0 if there is no such write */
     uint64_t last_read_ns;  /* the call of the key's last operation if it says the same, or 0 */
-    uint64_t is_built_over; /* 1 if the answer is that of a write, which has replaced older data */
+    uint16_t is_built_over; /* 1 if the answer is that of a write, which has replaced older data */
+    /* The peer that has acknowledged the write, or 0 if it is unknown, and how long that took.
+     * These two and `call_ns` are set even if a later answer shows the write. */
+    uint16_t peer;
+    uint32_t wait_us;
 };
 
 /* Members that the reason does not name are 0. Explanations start their search at `peer`, `term`

@@ -57,6 +57,11 @@ const struct operation *missing_write_find(const struct history *history,
     const struct operation *wrong = result->reason.suspect, *write = ignored_write(&result->reason);
     if (write == NULL) return NULL;
 
+    uint64_t wait_us = (write->return_ns - write->call_ns) / NS_PER_US;
+    *missing = (struct missing_write){ .call_ns = write->call_ns,
+                                       .peer = wait_us <= UINT32_MAX ? write->peer : 0,
+                                       .wait_us = (uint32_t)wait_us };
+
     bool has_appends = false;
     const struct operation *last = last_answer(history, wrong, &has_appends);
 
@@ -71,9 +76,8 @@ const struct operation *missing_write_find(const struct history *history,
     }
 
     bool is_repeated = last == wrong || saw_same(last, wrong);
-    *missing = (struct missing_write){ .call_ns = write->call_ns,
-                                       .missed_ns = wrong->return_ns,
-                                       .last_read_ns = is_repeated ? last->call_ns : 0,
-                                       .is_built_over = operation_may_write(wrong) };
+    missing->missed_ns = wrong->return_ns;
+    missing->last_read_ns = is_repeated ? last->call_ns : 0;
+    missing->is_built_over = operation_may_write(wrong);
     return write;
 }

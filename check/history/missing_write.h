@@ -9,7 +9,7 @@
 #include "check/history/linearizable.h"
 
 /* Search at the contradiction in a history that is not linearizable. Return the write and fill
- * `missing`, or return NULL. */
+ * `missing`, or return NULL. If a later answer shows the write, fill only its origin. */
 const struct operation *missing_write_find(const struct history *history,
                                            const struct linearizable_result *result,
                                            struct missing_write *missing);

@@ -17,6 +17,7 @@ cause_finder cause_needed_peer_blocked, cause_transfer, cause_old_entry, cause_r
 cause_finder cause_slow_candidate, cause_slow_quorum, cause_slow_followers, cause_slow_clients;
 cause_finder cause_wanted_leader, cause_hopeless_clients, cause_no_member;
 cause_finder cause_no_timers, cause_no_heartbeats, cause_same_timers, cause_held_messages;
+cause_finder cause_unrepeated_write;
 
 /* In causes_of_behavior.c. They also need facts.evidence. */
 cause_finder cause_lost_leader, cause_changing_leaders, cause_higher_term, cause_disruptions,

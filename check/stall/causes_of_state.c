@@ -328,6 +328,28 @@ void cause_clients_cut_off(struct diagnosis *diagnosis)
     }
 }
 
+/* The cluster may work again, but the write went to a peer that could not get it committed, such
+ * as an isolated leader, or a follower that has forwarded it to a dead one. */
+void cause_unrepeated_write(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint32_t receiver = diagnosis->question.lone_receiver;
+    if (receiver == PEER_NONE || program_has(facts->coverage.program, SENDS_PACKETS)) return;
+
+    bool has_roles = coverage_has(facts->coverage, STATE_BIT(ROLE));
+    if (has_roles ? !diagnosis->can_commit : diagnosis->has_obstacle) return;
+
+    peer_set leaders = has_roles ? peer_bit(diagnosis->leader) : peers_up_to(facts->slots);
+    bool is_apart = (leaders & ~support_of(diagnosis, link_obstacle, receiver)) != 0 ||
+                    !peer_in(diagnosis->working, receiver);
+    bool has_new_leader =
+        facts->evidence != NULL && facts->evidence->leadership_ns > diagnosis->question.since_ns;
+    if (!is_apart && !has_new_leader) return;
+
+    diagnosis_add(diagnosis, (struct finding){ FINDING_UNREPEATED_WRITE, .other = receiver });
+    if (has_roles) diagnosis_add(diagnosis, link_obstacle(diagnosis, diagnosis->leader, receiver));
+}
+
 static void add_client_handicaps(struct diagnosis *diagnosis, uint64_t severity_min)
 {
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
@@ -555,6 +577,14 @@ bool causes_are_needless(const struct diagnosis *diagnosis)
     bool has_reason = facts->error.count > 0 && facts->error.text[0] != '\0' &&
                       !facts->error.is_redirection && question->wait.kind == LIMIT_CLIENT;
     if (question->wait.ns == 0 || has_reason) return true;
+
+    /* `expect caught up` says itself that a removed leader has not stepped down */
+    bool is_removed =
+        diagnosis->leader != PEER_NONE &&
+        !peer_in(configuration_voters(&diagnosis->configuration), diagnosis->leader) &&
+        facts->peer[diagnosis->leader].commit_index >= diagnosis->configuration.index;
+    if (is_removed && question->skips_unreachable) return true;
+
     if (!diagnosis->can_commit || question->wait.kind == LIMIT_CLIENT || question->needs_all)
         return false;
 

@@ -54,6 +54,9 @@ static const struct cause {
     { cause_no_heartbeats, IS_FALLBACK | NEEDS_DELAY },
     { cause_timers_running, NEEDS_EVIDENCE | IS_FALLBACK },
 
+    /* the cluster has recovered, but too late for the caller's only attempt */
+    { cause_unrepeated_write, 0 },
+
     /* nothing is in the way, but another peer leads than the caller wants */
     { cause_former_leader, NEEDS_EVIDENCE | IS_FALLBACK },
 };

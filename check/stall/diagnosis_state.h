@@ -19,6 +19,7 @@ struct question {
     bool needs_load;        /* it has waited for entries that a load should bring */
     uint64_t since_ns;      /* the cluster time at which that period or the command began */
     uint32_t leader;        /* the peer that should lead, or 0 */
+    uint32_t lone_receiver; /* the silent peer that got a write which was sent only once, or 0 */
     bool has_failed; /* it has really waited in vain, and does not only ask what would happen */
     struct time_limit wait; /* how long it has waited */
 };

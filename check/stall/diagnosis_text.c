@@ -176,10 +176,12 @@ static void add_last_error(struct diagnosis_text *text, const struct diagnosis *
 static void add_lack_of_retries(struct diagnosis_text *text, const struct diagnosis *diagnosis)
 {
     struct coverage coverage = diagnosis->facts.coverage;
-    if (coverage.program != PROGRAM_NODE || coverage_has(coverage, STATE_BIT(RETRIES))) return;
+    bool can_declare = !program_has(coverage.program, SERVES_SESSIONS | HAS_PARTS | SENDS_PACKETS);
+    if (!can_declare || coverage_has(coverage, STATE_BIT(RETRIES))) return;
 
     for (uint32_t i = 0; i < diagnosis->count; i++) {
-        if (diagnosis->findings[i].kind != FINDING_CLIENTS_CUT_OFF) continue;
+        enum finding_kind kind = diagnosis->findings[i].kind;
+        if (kind != FINDING_CLIENTS_CUT_OFF && kind != FINDING_UNREPEATED_WRITE) continue;
 
         struct out line = next_detail(text);
         out_add(&line,

@@ -110,7 +110,8 @@
     X(NO_WINNER, "no-winner", NO_SUBJECT)                                                          \
     X(ALL_LOSSY, "all-lossy", NO_SUBJECT)                                                          \
     X(HELD, "held", NO_SUBJECT)                                                                    \
-    X(UNKNOWN_VOTERS, "unknown-voters", NO_SUBJECT)
+    X(UNKNOWN_VOTERS, "unknown-voters", NO_SUBJECT)                                                \
+    X(UNREPEATED_WRITE, "unrepeated-write", NO_SUBJECT)
 #define FINDING_ENUM(kind, ...) FINDING_##kind,
 enum finding_kind { FINDING_LIST(FINDING_ENUM) FINDING_NONE };
 #undef FINDING_ENUM

@@ -328,16 +328,39 @@ static bool would_serve(const struct diagnosis *diagnosis, uint32_t leader)
            support_has_majority(diagnosis, speed_obstacle, leader);
 }
 
+/* Return true if a peer with a fast clock can win the elections that it keeps starting. Its timer
+ * is then no obstacle. An unknown timeout is assumed to be the paper's shortest [R §5.2]. */
+static bool can_outrun_own_timer(const struct diagnosis *diagnosis, uint32_t id)
+{
+    enum { ROUND_TRIPS_MIN = 4 };
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint64_t longest_ns = facts_election_ns(facts);
+    uint64_t timeout_ns = longest_ns != 0 ? longest_ns / 2 : 150 * NS_PER_MS;
+    if (program_has(facts->coverage.program, OBEYS_SETTINGS))
+        timeout_ns = facts->settings.election_min_ns;
+    timeout_ns = timeout_ns / facts->peer[id].clock_rate_ppm * PPM;
+
+    peer_set votes = support_of(diagnosis, vote_obstacle, id);
+    for (uint32_t voter = 1; voter <= facts->slots; voter++) {
+        uint64_t vote_ns = facts->peer[id].slow_disk_ns + facts_reply_ns(facts, id, voter);
+        if (ROUND_TRIPS_MIN * vote_ns > timeout_ns) votes &= ~peer_bit(voter);
+    }
+    return support_may_lead(diagnosis, id) && would_serve(diagnosis, id) &&
+           support_suffices(diagnosis, id, votes);
+}
+
 /* A leader that cannot serve still keeps the peers that hear it from electing another [T §6.2]. A
- * peer with a fast clock can keep deposing theirs. */
+ * peer with a fast clock can keep deposing theirs, without ever taking its place. */
 static bool is_disruptive(const struct diagnosis *diagnosis, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     if (finding_blocks(reach_obstacle(diagnosis, id, id).kind)) return false;
 
+    if (has_fast_clock(facts, id)) return !can_outrun_own_timer(diagnosis, id);
+
     bool may_lead =
         facts->peer[id].role == LEADER || !coverage_has(facts->coverage, STATE_BIT(ROLE));
-    return has_fast_clock(facts, id) || (may_lead && !would_serve(diagnosis, id));
+    return may_lead && !would_serve(diagnosis, id);
 }
 
 /* Return the peers that hear no disruptive peer, and that notice in time if a leader is gone. */

@@ -485,6 +485,12 @@ static err_t add_peer(struct cluster *cluster)
 err_t cluster_add_peers(struct cluster *cluster, uint32_t count)
 {
     uint32_t slots = region_config(cluster->region)->slots;
+    enum program_kind program = cluster->config.program.kind;
+    if (!program_has(program, STARTS_SPARES))
+        return err_set(ERR_INPUT,
+                       "with --%s, all peers start with the cluster; start it with `-n %u --voters "
+                       "%u`, so that new peers wait outside the configuration",
+                       program_rows[program].option, slots + count, slots);
     if (cluster->peers + count > slots)
         return err_set(ERR_INPUT,
                        "there is no slot for peer %u in this run (expected at most %u); with "

@@ -94,6 +94,7 @@ struct pending_operation {
     bool has_result, unanswered;
     uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
     const char *failure_reason; /* why the operation did not succeed */
+    uint32_t lone_receiver;
     enum change_outcome outcome;
     struct pending_operation *next;
 };
@@ -105,6 +106,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
                        pending->history_number, result);
     pending->has_result = true;
     pending->unanswered = result->unanswered;
+    pending->lone_receiver = result->lone_receiver;
     pending->failure_reason = client_result_reason(result);
     if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
     else if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
@@ -137,7 +139,8 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
     if (!pending->has_result) return false;
     if (verb_is_change(pending->command.verb)) {
         live_backend_await_peers(live); /* a peer replies before it publishes its state */
-        *answer = (struct answer){ .outcome = pending->outcome };
+        *answer = (struct answer){ .outcome = pending->outcome,
+                                   .peers = pending->peer_request.change.peers };
         return true;
     }
 
@@ -148,7 +151,8 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .found = operation->done,
                                .unanswered = pending->unanswered,
                                .output = operation->output,
-                               .reason = pending->failure_reason };
+                               .reason = pending->failure_reason,
+                               .lone_receiver = pending->lone_receiver };
     /* the leader replies just before it publishes its new commit index, so count the commit here */
     live->counts.commits = MAX_OF(live->counts.commits, pending->index);
     return true;

@@ -281,7 +281,9 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .found = operation->done,
                                .output = get && operation->done ? operation->output : NULL,
                                .reason = client->failure_reason,
-                               .outcome = client->outcome };
+                               .lone_receiver = client->lone_receiver,
+                               .outcome = client->outcome,
+                               .peers = client->changed_peers };
     return true;
 }
 

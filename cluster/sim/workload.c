@@ -350,6 +350,7 @@ static void handle_result(struct workload *workload, const struct client_result 
 
     client->operation.gave_up = client_gave_up(result);
     client->unanswered = result->unanswered;
+    client->lone_receiver = result->lone_receiver;
     client->failure_reason = client_result_reason(result);
     bool can_expire = workload->sessions > KV_SESSIONS;
     if (result->reply == REPLY_BAD || (result->reply == REPLY_STALE && !can_expire)) {
@@ -538,6 +539,7 @@ err_t workload_submit_change(struct workload *workload, uint32_t peer,
     query.give_up_ns = workload->world->now_ns + patience_ns(workload, CHANGE_OUTCOME_WAIT_NS);
     query.tag = client;
     client->is_change = true;
+    client->changed_peers = request->peers;
     endpoint->changing_peer = peer;
     endpoint->changing_starts = workload->world->machines[peer].starts;
     client->is_pending = client_send_query(endpoint->client, &query);

@@ -36,6 +36,8 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     bool unanswered;
     bool is_change; /* true if it asks for a change, which is not part of the history */
     enum change_outcome outcome;
+    peer_set changed_peers;     /* the peers that its change names */
+    uint32_t lone_receiver;     /* see struct client_result */
     const char *failure_reason; /* why the last operation did not succeed */
     /* start of the client's next operation, or TIME_NEVER if none is scheduled */
     uint64_t due_ns;

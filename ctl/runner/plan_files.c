@@ -20,6 +20,24 @@ static bool suits_servers(const struct step *step)
            step->expect == EXPECT_DEAD || step->expect == EXPECT_ELECTIONS;
 }
 
+/* Return true if the step names a peer that Ringside would first have to start. */
+static bool starts_spare(const struct plan *plan, const struct step *step)
+{
+    return step->command != NULL && verb_is_change(step->command->verb) &&
+           (step->command->group[0].peers & ~peers_up_to(plan->peers)) != 0;
+}
+
+static err_t refuse_spare(const char *path, const struct plan *plan, const struct step *step,
+                          enum program_kind program)
+{
+    uint32_t voters = plan->settings.voters != 0 ? plan->settings.voters : plan->peers;
+    return err_set(ERR_INPUT,
+                   "%s:%u: with --%s, all peers start with the cluster; write `cluster %u voters "
+                   "%u`, so that new peers wait outside the configuration",
+                   path, step->line, program_rows[program].option, plan->peers + plan->spares,
+                   voters);
+}
+
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual)
 {
@@ -45,6 +63,8 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
             node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)
             return err_prefix(ERR_INPUT, "%s:%u: %s", path, step->line,
                               verb_rows[step->command->verb].word);
+        if (!program_has(coverage.program, STARTS_SPARES) && starts_spare(plan, step))
+            return refuse_spare(path, plan, step, coverage.program);
     }
     return ERR_OK;
 }

@@ -118,12 +118,12 @@ void result_print_limits(const struct run_result *result, const struct plan *pla
 {
     bool has_failed = result->end != PLAN_DONE;
 
-    /* in a run that has passed, a fault without an effect is a warning */
+    /* in a run that has passed, the summary prints the warnings */
     for (size_t i = 0; i < result->idle_count; i++) {
         const struct idle_line *idle = &result->idle_lines[i];
-        if (idle->is_fault && !has_failed) continue;
+        if (idle->is_warning && !has_failed) continue;
 
-        tap_comment(idle->is_fault ? tap : tap_detail(tap), "no effect: %s", idle->text);
+        tap_comment(idle->is_warning ? tap : tap_detail(tap), "no effect: %s", idle->text);
     }
 
     if (result->longest_starvation_ns >= plan->settings.election_min_ns)
@@ -170,6 +170,8 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
                     "add --ignore %s",
                     passed);
 
+    const char *input = result->last_words.input;
+    if (input[0] != '\0') tap_comment(tap, "the node had read: %s", input);
     if (result->sequel[0] != '\0') tap_comment(tap, "afterwards, %s", result->sequel);
     if (result->last_words.lines[0] == '\0') return;
     tap_comment(

@@ -58,7 +58,7 @@ __attribute__((format(printf, 5, 6))) static void warn(struct totals *totals, ui
     warning_list_add(&totals->warnings, &warning);
 }
 
-/* Only the author of a plan can repair a fault that hits no peer. */
+/* Only the author of a plan can repair a line that has no effect. */
 static void warn_of_idle_faults(struct totals *totals, const struct job *job,
                                 const struct run_result *result)
 {
@@ -66,7 +66,7 @@ static void warn_of_idle_faults(struct totals *totals, const struct job *job,
         const struct idle_line *idle = &result->idle_lines[i];
         char id[WARNING_ID_SIZE];
         snprintf(id, sizeof(id), "no-effect/%u", idle->line);
-        if (idle->is_fault) warn(totals, job->seed, WARNING, id, "no effect: %s", idle->text);
+        if (idle->is_warning) warn(totals, job->seed, WARNING, id, "no effect: %s", idle->text);
     }
 }
 

@@ -31,8 +31,10 @@ struct answer {
     /* why the operation did not succeed, such as "no answer in time"; only set if status is not
      * OK */
     const char *reason;
-    /* for a change, this is the only member; it is CHANGE_PENDING if the peer did not answer */
-    enum change_outcome outcome;
+    uint32_t lone_receiver; /* see struct client_result */
+    /* A change has only these two members. */
+    enum change_outcome outcome; /* CHANGE_PENDING if the peer did not answer */
+    peer_set peers; /* that the request has named, after resolving `leader` and so on */
 };
 struct verdict {
     err_t err; /* ERR_OK, or the reason why there is no verdict; the other members are then empty */

@@ -19,8 +19,69 @@ void fault_log_add(struct fault_log *log, const struct step *step,
     log->faults[log->count++] = (struct logged_fault){ step, time_ns, effect->peers };
 }
 
+/* Return peer `id`, and the running peers to which its messages can get, directly or not. */
+static peer_set find_audience(const struct expect_view *view, uint32_t id)
+{
+    peer_set running = view->live | view->starting, audience = peer_bit(id);
+    for (peer_set left = audience; left != 0;) {
+        uint32_t from = (uint32_t)__builtin_ctzll(left);
+        left &= ~peer_bit(from);
+
+        for (uint32_t to = 1; to <= view->slots; to++) {
+            if (!peer_in(running & ~audience, to)) continue;
+            if (link_rule_blocks(&view->links->rule[from][to])) continue;
+
+            audience |= peer_bit(to);
+            left |= peer_bit(to);
+        }
+    }
+    return audience;
+}
+
+static peer_set find_minority(const struct expect_view *view)
+{
+    struct configuration configuration = expect_view_configuration(view);
+    bool has_half_commits = coverage_has_half_commits(view->coverage);
+
+    peer_set minority = 0;
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (!configuration_can_commit(&configuration, find_audience(view, id), has_half_commits))
+            minority |= peer_bit(id);
+    return minority;
+}
+
+void fault_log_add_minority(struct fault_log *log, const struct command *command,
+                            const struct expect_view *view, uint64_t before_ns, uint64_t after_ns)
+{
+    log->has_changed_members |= verb_is_change(command->verb) && command->verb != VERB_TRANSFER;
+    peer_set peers = log->has_changed_members || view->links == NULL ? 0 : find_minority(view);
+
+    size_t count = log->minority_count;
+    if (peers == (count > 0 ? log->minorities[count - 1].peers : 0)) return;
+
+    log->minorities = xreallocarray(log->minorities, count + 1, sizeof(*log->minorities));
+    log->minorities[log->minority_count++] = (struct minority_change){ before_ns, after_ns, peers };
+}
+
+bool fault_log_shows_minority(const struct fault_log *log, const struct missing_write *write)
+{
+    if (write->peer == PEER_NONE || write->peer > PEER_MAX) return false;
+
+    uint64_t return_ns = write->call_ns + write->wait_us * NS_PER_US;
+    bool is_in_minority = false;
+    for (size_t i = 0; i < log->minority_count; i++) {
+        const struct minority_change *change = &log->minorities[i];
+        bool is_named = peer_in(change->peers, write->peer);
+
+        if (change->after_ns <= write->call_ns) is_in_minority = is_named;
+        else if (change->before_ns < return_ns) is_in_minority &= is_named;
+    }
+    return is_in_minority;
+}
+
 void fault_log_free(struct fault_log *log)
 {
+    free(log->minorities);
     free(log->faults);
     *log = (struct fault_log){ 0 };
 }
@@ -28,7 +89,7 @@ void fault_log_free(struct fault_log *log)
 /* Return the part of the log between the write and the answer that missed it. */
 static struct fault_log faults_since(const struct fault_log *log, const struct missing_write *write)
 {
-    struct fault_log part = { log->faults, log->count, 0 };
+    struct fault_log part = { .faults = log->faults, .count = log->count };
     for (; part.count > 0 && part.faults->time_ns <= write->call_ns; part.count--) part.faults++;
     while (part.count > 0 && part.faults[part.count - 1].time_ns > write->missed_ns) part.count--;
     return part;

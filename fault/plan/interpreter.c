@@ -286,6 +286,7 @@ static void decide_result(struct interpreter *run)
     transfer_watch_observe(&run->transfers, &view, run->backend->cluster_now(run->backend->state));
     struct attempts transfers = transfer_watch_attempts(&run->transfers);
     attempt_list_add(&run->result.attempts, &transfers);
+    request_watch_finish(&run->requests, &view, &run->result.attempts);
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)
@@ -341,6 +342,7 @@ void interpreter_close(struct interpreter *run)
     free(run->effects);
     free(run->backgrounds);
     fault_log_free(&run->faults);
+    request_watch_free(&run->requests);
     conditions_free(&run->conditions);
     free(run);
 }

@@ -14,7 +14,12 @@ static bool submit_change(struct interpreter *run, const struct step *step)
 {
     interpreter_observe_conditions(run);
     err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
-    if (err == ERR_OK) interpreter_update_conditions(run, step->command);
+    if (err == ERR_OK) {
+        struct expect_view view;
+        run->backend->observe(run->backend->state, &view);
+        run->witnesses = view.live | view.starting;
+        interpreter_update_conditions(run, step->command);
+    }
 
     bool may_wait = may_wait_for_leader(run);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) {
@@ -52,28 +57,19 @@ static void check_outcome(struct interpreter *run, const struct step *step,
     }
 }
 
-/* Return true if all peers report voters without the effect of this change. Only peers that the
- * command names by number are known here. */
+/* Return true if all peers report voters without the effect of this change. One of the witnesses
+ * has made it, so they must all still be there. */
 static bool is_change_denied(const struct interpreter *run, const struct command *command)
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
 
     bool is_visible =
-        coverage_has(view.coverage, STATE_BIT(VOTERS)) && view.live == peers_up_to(view.slots);
+        coverage_has(view.coverage, STATE_BIT(VOTERS)) && (run->witnesses & ~view.live) == 0;
     bool moves_voters = command->verb != VERB_TRANSFER && !command->as_learner;
     if (!is_visible || !moves_voters || run->has_unawaited_changes) return false;
 
-    peer_set named = command->group[0].peers;
-    bool must_leave = command->verb == VERB_REMOVE || command->verb == VERB_DEMOTE;
-    for (uint32_t id = 1; id <= view.slots; id++) {
-        /* a peer outside the cluster may only be assumed to have these voters */
-        if (!must_leave && view.peer[id].term == 0 && view.counts.term > 0) continue;
-
-        peer_set voters = view.peer[id].configuration.voters;
-        if (voters != 0 && (voters & named) == (must_leave ? 0 : named)) return false;
-    }
-    return true;
+    return !request_change_is_shown(&view, change_order_kind(command), run->changed_peers);
 }
 
 /* A node may report its voters some time after its reply. Return true when the step is done. */
@@ -112,6 +108,7 @@ bool interpreter_run_change(struct interpreter *run, const struct step *step)
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
     run->result.tolerance.is_disturbed |= answer.outcome != CHANGE_DONE;
     run->transfers.worked += step->command->verb == VERB_TRANSFER && answer.outcome == CHANGE_DONE;
+    run->changed_peers = answer.peers;
     if (answer.outcome == CHANGE_DONE) return confirm_change(run, step);
 
     check_outcome(run, step, answer.outcome);

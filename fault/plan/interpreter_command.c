@@ -48,6 +48,7 @@ void interpreter_observe_conditions(struct interpreter *run)
     run->backend->observe(run->backend->state, &view);
     conditions_observe(&run->conditions, &view, interpreter_history_now(run));
     transfer_watch_observe(&run->transfers, &view, run->backend->cluster_now(run->backend->state));
+    request_watch_observe(&run->requests, &view);
 }
 
 void interpreter_expect_stall(struct interpreter *run)
@@ -60,7 +61,10 @@ void interpreter_update_conditions(struct interpreter *run, const struct command
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    conditions_add_command(&run->conditions, command, &view, interpreter_history_now(run));
+
+    uint64_t now_ns = interpreter_history_now(run);
+    fault_log_add_minority(&run->faults, command, &view, run->conditions.observed_ns, now_ns);
+    conditions_add_command(&run->conditions, command, &view, now_ns);
 }
 
 static void watch_transfer(struct interpreter *run, const struct command_effect *effect)
@@ -108,8 +112,10 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
 
     interpreter_observe_conditions(run);
     err_t err = run->backend->execute(run->backend->state, command, &effect);
-    if (err == ERR_OK && command_had_effect(command, &effect))
+    if (err == ERR_OK && command_had_effect(command, &effect)) {
         interpreter_update_conditions(run, command);
+        request_watch_add(&run->requests, step, effect.peers);
+    }
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, command, &effect);

@@ -8,7 +8,7 @@
 #define WHOLE_HISTORY "all operations of the run"
 
 /* Report a wrong answer, or the lost write that has caused it. */
-static void fail_history(struct interpreter *run, const char *name, const struct violation *wrong)
+static void fail_answer(struct interpreter *run, const char *name, const struct violation *wrong)
 {
     if (wrong->missing.missed_ns == 0) {
         interpreter_fail_unsafe(run, name, wrong);
@@ -33,6 +33,17 @@ static void fail_history(struct interpreter *run, const char *name, const struct
     if (!is_lost && run->tap != NULL)
         tap_comment(run->tap, "either the answer is stale, or a write was lost (%s); %s",
                     wrong->headline, faults);
+}
+
+/* If a minority has acknowledged the write that an answer ignores, the write is the mistake. */
+static void fail_history(struct interpreter *run, const char *name, const struct violation *wrong)
+{
+    struct violation explained = *wrong;
+    struct out detail = { explained.detail, sizeof(explained.detail), strlen(explained.detail) };
+    if (fault_log_shows_minority(&run->faults, &wrong->missing))
+        out_add(&detail, "; peer %u acknowledged that write while it could not reach a majority",
+                wrong->missing.peer);
+    fail_answer(run, name, &explained);
 }
 
 static void report_verdict(struct interpreter *run, const struct step *step,

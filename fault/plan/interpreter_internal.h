@@ -8,6 +8,7 @@
 #include "fault/plan/fault_log.h"
 #include "fault/plan/interpreter.h"
 #include "fault/plan/leader_gaps.h"
+#include "fault/plan/request_watch.h"
 #include "fault/plan/transfer_watch.h"
 
 enum { MESSAGE_SIZE = 768 };
@@ -66,6 +67,8 @@ struct interpreter {
     bool is_decided;
     bool restarting;
     uint64_t report_due_ns;  /* a change is done, and the voters must show it by then; or 0 */
+    peer_set changed_peers;  /* that this change has named */
+    peer_set witnesses;      /* the peers that were live when it was sent */
     uint64_t burst_left;     /* its operations that had not succeeded at the last poll, or 0 */
     uint64_t burst_moved_ns; /* when that number last changed */
     struct pending_operation *pending;
@@ -87,6 +90,7 @@ struct interpreter {
     bool has_unawaited_changes;
     struct fault_log faults;
     struct transfer_watch transfers;
+    struct request_watch requests;
     struct conditions conditions;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
@@ -112,11 +116,11 @@ struct expect_counts interpreter_counts_now(const struct interpreter *run);
 
 /* Return true if all members run, and no link between them is cut. */
 bool interpreter_is_cluster_whole(const struct expect_view *view);
-/* Show the current state of the cluster to `conditions` and `transfers`. */
+/* Show the current state of the cluster to `conditions`, `transfers` and `requests`. */
 void interpreter_observe_conditions(struct interpreter *run);
 /* Note that the current step expects the cluster to make no progress. */
 void interpreter_expect_stall(struct interpreter *run);
-/* Tell `conditions` about a command that has had an effect. */
+/* Tell `conditions` and `faults` about a command that has had an effect. */
 void interpreter_update_conditions(struct interpreter *run, const struct command *command);
 /* Execute a command that completes immediately. If TAP output is enabled, describe the effect
  * or the error in `outcome`. */

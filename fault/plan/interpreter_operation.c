@@ -36,13 +36,19 @@ static void check_no_answer(struct interpreter *run, const struct step *step,
     else interpreter_fail_step(run, step, text);
 }
 
-void interpreter_fail_command(struct interpreter *run, const struct step *step, bool has_timed_out,
-                              const char *symptom)
+static struct question question_of(const struct interpreter *run, const struct step *step,
+                                   bool has_timed_out)
 {
     uint64_t waited_ns = has_timed_out ? run->now_ns - run->step_start_ns : 0;
     struct question question = command_question(step->command, waited_ns);
     question.since_ns = run->cluster_start_ns + run->step_start_ns;
-    interpreter_fail_stalled(run, step, question, symptom);
+    return question;
+}
+
+void interpreter_fail_command(struct interpreter *run, const struct step *step, bool has_timed_out,
+                              const char *symptom)
+{
+    interpreter_fail_stalled(run, step, question_of(run, step, has_timed_out), symptom);
 }
 
 static void fail_operation(struct interpreter *run, const struct step *step,
@@ -68,7 +74,11 @@ static void fail_operation(struct interpreter *run, const struct step *step,
         expect_add_uncommitted(&view, &out);
         out_add(&out, "%s", answer->reason);
     }
-    interpreter_fail_command(run, step, answer->unanswered && !has_asked_wrong_peer, text);
+
+    struct question question = question_of(run, step, answer->unanswered && !has_asked_wrong_peer);
+    bool has_chosen_peer = step->command->groups > 0;
+    if (!has_chosen_peer) question.lone_receiver = answer->lone_receiver;
+    interpreter_fail_stalled(run, step, question, text);
 }
 
 /* Return true if a server's client sends the step's write again after an unknown outcome. Each

@@ -316,20 +316,28 @@ static const char *ineffective_reason(const struct step_effect *effect, peer_set
     return is_still_pending ? "no peer has reached that point" : NULL;
 }
 
-static bool should_disturb(const struct command *command, const struct step_effect *effect)
+/* Return true if the command should make something happen. Others, such as `heal` and `rate 1`,
+ * ask for a state, and lose nothing if the cluster is already in it. */
+static bool should_act(const struct command *command, const struct step_effect *effect)
 {
-    if (command->verb == VERB_SKEW) return command->rate_ppm != PPM;
+    enum verb verb = command->verb;
+    if (verb == VERB_SKEW) return command->rate_ppm != PPM;
+    if (verb == VERB_SNAPSHOT || verb == VERB_HEARTBEAT) return true;
+
+    /* a plan may ask a certain peer in order to test that it refuses */
+    if (verb == VERB_PROPOSE) return command->group[0].peers == 0;
+    if (verb_is_change(verb)) return command->groups <= 1;
     return command_is_fault(command) && !effect->has_found_leader;
 }
 
 /* Add the step, which is number `count` of those without an effect. */
 static void add_idle_line(struct run_result *result, size_t count, const struct step *step,
-                          bool is_fault, const char *reason)
+                          bool is_warning, const char *reason)
 {
     result->idle_count = MIN_OF(count, (size_t)IDLE_LINES_MAX);
     struct idle_line *idle = &result->idle_lines[result->idle_count - 1];
     struct out out = { idle->text, sizeof(idle->text), 0 };
-    idle->is_fault |= is_fault;
+    idle->is_warning |= is_warning;
     idle->line = count <= IDLE_LINES_MAX ? step->line : 0;
 
     char statement[160];
@@ -345,11 +353,12 @@ void interpreter_list_ineffective(struct interpreter *run)
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     for (size_t i = 0, count = 0; i < run->plan->count; i++) {
+        const struct step *step = &run->plan->steps[i];
         const char *reason = ineffective_reason(&run->effects[i], view.kill_pending);
+        if (reason == NULL) reason = request_watch_lack(&run->requests, step);
         if (reason == NULL) continue;
 
-        const struct step *step = &run->plan->steps[i];
-        add_idle_line(&run->result, ++count, step, should_disturb(step->command, &run->effects[i]),
+        add_idle_line(&run->result, ++count, step, should_act(step->command, &run->effects[i]),
                       reason);
     }
 }

@@ -99,7 +99,7 @@ void run_result_count_operations(struct run_result *result, const struct history
     for (size_t op = 0; op < OPERATION_COUNT; op++) attempt_list_add(list, &operations.kinds[op]);
 
     for (struct attempts *item = list->items; item < list->items + list->count; item++) {
-        item->is_disturbed = result->tolerance.is_disturbed;
+        item->is_disturbed |= result->tolerance.is_disturbed;
         item->tolerated = MIN_OF(item->tolerated, item->tried - item->worked);
     }
 }

@@ -37,8 +37,8 @@ struct comeback {
 enum { IDLE_LINES_MAX = 12 };
 struct idle_line {
     uint32_t line;
-    bool is_fault;  /* it should have disturbed the cluster */
-    char text[320]; /* such as "line 4: kill leader: no peer matches" */
+    bool is_warning; /* the plan has tested less than it says, so this is more than a remark */
+    char text[320];  /* such as "line 4: kill leader: no peer matches" */
 };
 
 /* What a plan says about the attempts that may fail in it. */

@@ -264,19 +264,22 @@ void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out, struc
     }
 }
 
-/* Keep the first problem, and quote the last line that the node has read. */
+/* Keep the first problem, and the last line that the node has read. */
 static void set_problem(const struct node *node, const struct violation *failure)
 {
     struct violation *problem = &node->nodes->problem;
     if (problem->reason != VIOLATION_NONE) return;
 
     *problem = *failure;
-    node->nodes->last_words = node->session.last_words;
-
-    struct out out = { problem->detail, sizeof(problem->detail), strlen(problem->detail) };
-    if (node->input != NULL && failure->reason != VIOLATION_NODE_FAILED)
-        out_add(&out, "; it had read: %.*s", NODE_QUOTE_MAX, node->input);
     protocol_clean_text(problem->detail);
+
+    struct last_words *words = &node->nodes->last_words;
+    *words = node->session.last_words;
+    if (node->input == NULL || failure->reason == VIOLATION_NODE_FAILED) return;
+
+    out_add(&(struct out){ words->input, sizeof(words->input), 0 }, "%.*s", NODE_QUOTE_MAX,
+            node->input);
+    protocol_clean_text(words->input);
 }
 
 /* Report a broken rule of virtual time. Each format is a distinct failure. */

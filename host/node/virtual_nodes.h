@@ -15,7 +15,7 @@
  * Always (VN1) a node's only inputs are its messages, the time and a seed, so a program that uses
  *              no other clock and no other source of random numbers behaves the same in every run
  *        (VN2) if a node violates the protocol, exits or does not answer, the run ends. The
- *              description of the problem contains the last line that the node had read
+ *              last line that the node had read is kept with its last words
  *        (VN3) a slow write suspends the turn. The node's later lines stay unread until it ends. */
 #ifndef HOST_NODE_VIRTUAL_NODES_H
 #define HOST_NODE_VIRTUAL_NODES_H

@@ -25,6 +25,7 @@ struct slot {
     /* true for a write that must not be retried, because a user's node could apply it twice
      * (CL6) */
     bool send_once;
+    uint32_t last_receiver;
     bool is_spread;     /* true for a read that did not start at the presumed leader (CL9) */
     uint32_t only_peer; /* the peer the operation is pinned to, or 0 for any peer */
     /* changes whenever the slot is reused, so that late replies do not match */
@@ -228,6 +229,7 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
     }
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
+    slot->last_receiver = peer;
     slot->uncertain_sends++;
     slot->sends++;
     slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
@@ -743,6 +745,8 @@ static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns
                                           .session = slot->session,
                                           .sequence = slot->sequence };
         result->status = may_take_effect(client, slot, 0) ? RESULT_UNKNOWN : RESULT_FAIL;
+        if (slot->is_command && slot->send_once && result->status == RESULT_UNKNOWN)
+            result->lone_receiver = slot->last_receiver;
         free_slot(client, slot);
         return true;
     }

@@ -66,6 +66,8 @@ struct client_result {
     uint64_t session;
     /* true if no leader answered in time, or if the requested peer follows a different leader */
     bool unanswered;
+    /* the silent peer that got a write which must not be repeated (CL6), or 0 */
+    uint32_t lone_receiver;
     bool is_clock_stopped; /* true if the client gave up because the cluster clock is stopped */
     /* the reply; NULL if the operation timed out. Valid until the next client_poll */
     const struct packet *packet;

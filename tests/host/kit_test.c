@@ -85,6 +85,7 @@ static void c_node_passes_in_virtual_and_real_time(void **state)
                            "load put+get+cas 200/s keys 1\n"
                            "wait 1s\n"
                            "snapshot 1\n"
+                           "await snapshot within 5s\n"
                            "kill 1\n"
                            "restart 1\n"
                            "wait 1s\n"

@@ -34,6 +34,12 @@ static const struct row {
       "cluster 3\nevery 1s get x\nwait 500ms\nremove 3 on 1\n", EXIT_OK },
     { "they must show a change that is done", "sim", "tests/host/programs/primary.py reports lies",
       "cluster 3\nevery 1s get x\nwait 500ms\nremove 3 on 1\n", EXIT_UNMET },
+    { "a change may name its peer by a word", "sim", "tests/host/programs/primary.py reports",
+      "cluster 3\nevery 1s get x\nwait 500ms\nremove random on 1\n", EXIT_OK },
+    { "the voters must show such a change", "sim", "tests/host/programs/primary.py reports lies",
+      "cluster 3\nevery 1s get x\nwait 500ms\nremove random on 1\n", EXIT_UNMET },
+    { "a dead peer hides no false answer", "sim", "tests/host/programs/primary.py reports lies",
+      "cluster 3\nevery 1s get x\nwait 500ms\nkill 2\nremove 2 on 1\n", EXIT_UNMET },
 };
 
 static void plan_has_result(void **state)

@@ -365,9 +365,9 @@ static void exception_is_reported(void **state)
     const char *node = changed_template("'s/self.votes.add(src)/1 \\/ 0/'");
     struct output output = RUN("sim", "--no-shrink", "--node", node, "--seeds", "2..2");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(
-        output.out,
-        " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0); it had read: ");
+    assert_contains(output.out,
+                    " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0)\"\n");
+    assert_contains(value_after(output.out, "# the node had read: "), "\"type\":\"vote\"");
     snprintf(command, sizeof(command), "grep -q 'writes to stderr: ZeroDivisionError' %s",
              value_after(output.out, "# stderr of the nodes: "));
     assert_int_equal(system(command), 0);

@@ -16,6 +16,8 @@ class Raft(raft.Raft):
     def turn(self, now, src, type, **arguments):
         if "deadlocks" in sys.argv and self.last_applied > 20:
             self.timeout = now + 1000
+        elif type == "snapshot":
+            pass
         elif self.role == raft.LEADER and now - self.elected > REIGN_MS and self.must_interrupt():
             self.elected = float("inf")
             if "is-stopped" in sys.argv:
@@ -63,6 +65,8 @@ class Raft(raft.Raft):
             thread.start()
             thread.join()
         elif "reads-memory" in sys.argv and operation == "read" and self.role == raft.LEADER:
+            self.send(client, in_reply_to=msg_id, **self.execute(operation, **arguments))
+        elif "answers-alone" in sys.argv and self.role == raft.LEADER:
             self.send(client, in_reply_to=msg_id, **self.execute(operation, **arguments))
         elif "only-elects" not in sys.argv:
             super().on_request(client, operation, msg_id, **arguments)

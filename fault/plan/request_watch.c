@@ -1,0 +1,146 @@
+/* fault/plan/request_watch.c - looks for the effects of requests in the state of the peers. */
+#include "fault/plan/request_watch.h"
+
+#include "fault/change_order.h"
+
+#include <stdlib.h>
+
+static bool is_made_in(const struct configuration *configuration, enum change_kind kind,
+                       peer_set peers)
+{
+    switch (kind) {
+    case CHANGE_ADD_LEARNERS: return (peers & ~configuration_members(configuration)) == 0;
+    case CHANGE_REMOVE:
+    case CHANGE_DEMOTE: return (peers & configuration->voters) == 0;
+    case CHANGE_VOTERS: return peers == configuration->voters;
+    default: return (peers & ~configuration->voters) == 0;
+    }
+}
+
+bool request_change_is_shown(const struct expect_view *view, enum change_kind kind, peer_set peers)
+{
+    bool must_leave = kind == CHANGE_REMOVE || kind == CHANGE_DEMOTE;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        if (!peer_in(view->live, id) || peer->configuration.voters == 0) continue;
+
+        /* a peer outside the cluster may only be assumed to have these voters */
+        if (!must_leave && peer->term == 0 && view->counts.term > 0) continue;
+        if (is_made_in(&peer->configuration, kind, peers)) return true;
+    }
+    return false;
+}
+
+static bool is_snapshot(const struct watched_request *request)
+{
+    return request->step->command->verb == VERB_SNAPSHOT;
+}
+
+void request_watch_add(struct request_watch *watch, const struct step *step, peer_set peers)
+{
+    enum verb verb = step->command->verb;
+    if (verb != VERB_SNAPSHOT && (!verb_is_change(verb) || verb == VERB_TRANSFER)) return;
+    if (verb == VERB_SNAPSHOT && (peers & ~watch->doomed) == 0) return; /* (RW3) */
+
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->requests[i].step != step || watch->requests[i].peers != peers) continue;
+
+        watch->requests[i].count++;
+        return;
+    }
+
+    watch->requests = xreallocarray(watch->requests, watch->count + 1, sizeof(*watch->requests));
+    watch->requests[watch->count++] = (struct watched_request){
+        .step = step, .peers = peers, .count = 1, .snapshots = watch->snapshots
+    };
+}
+
+static bool is_shown(const struct watched_request *request, const struct expect_view *view)
+{
+    if (is_snapshot(request)) return view->counts.snapshots > request->snapshots; /* (RW2) */
+
+    /* a new voter may begin as a learner [T §4.2.1] */
+    enum change_kind kind = change_order_kind(request->step->command);
+    return request_change_is_shown(view, kind == CHANGE_ADD ? CHANGE_ADD_LEARNERS : kind,
+                                   request->peers);
+}
+
+void request_watch_observe(struct request_watch *watch, const struct expect_view *view)
+{
+    watch->snapshots = view->counts.snapshots;
+    watch->doomed = view->kill_pending;
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id) && view->peer[id].has_failed_disk)
+            watch->doomed |= peer_bit(id);
+
+    for (size_t i = 0; i < watch->count; i++) {
+        struct watched_request *request = &watch->requests[i];
+        request->has_worked = request->has_worked || is_shown(request, view);
+    }
+}
+
+/* Return true if a node has discarded entries, but has not reported a snapshot. */
+static bool hides_snapshots(const struct expect_view *view)
+{
+    if (coverage_has(view->coverage, STATE_BIT(SNAPSHOT))) return false;
+
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id) && view->peer[id].first_index > 1) return true;
+    return false;
+}
+
+/* Return true if Ringside would have seen the effect of the request (RW1). */
+static bool is_visible(const struct watched_request *request, const struct expect_view *view)
+{
+    struct coverage coverage = view->coverage;
+    if (!program_has(coverage.program, REPORTS_EACH_CHANGE)) return false;
+
+    if (is_snapshot(request))
+        return coverage_has(coverage, STATE_BIT(LOG)) && view->counts.missed == 0 &&
+               !hides_snapshots(view);
+
+    bool adds_learner = request->step->command->as_learner;
+    return coverage_has(coverage, STATE_BIT(VOTERS) | (adds_learner ? STATE_BIT(LEARNERS) : 0));
+}
+
+void request_watch_finish(struct request_watch *watch, const struct expect_view *view,
+                          struct attempt_list *attempts)
+{
+    request_watch_observe(watch, view);
+
+    /* a fault, or the end of the run, can overtake any single request */
+    struct attempts snapshots = { "snapshot", .is_disturbed = true };
+    struct attempts changes = { "changes", .is_disturbed = true };
+    for (size_t i = 0; i < watch->count; i++) {
+        struct watched_request *request = &watch->requests[i];
+        if (!request->has_worked && !is_visible(request, view)) request->count = 0;
+
+        struct attempts *sum = is_snapshot(request) ? &snapshots : &changes;
+        sum->tried += request->count;
+        sum->worked += request->has_worked;
+    }
+
+    attempt_list_add(attempts, &snapshots);
+    attempt_list_add(attempts, &changes);
+    watch->is_finished = true;
+}
+
+const char *request_watch_lack(const struct request_watch *watch, const struct step *step)
+{
+    const char *lack = NULL;
+    for (size_t i = 0; i < watch->count && watch->is_finished; i++) {
+        const struct watched_request *request = &watch->requests[i];
+        if (request->step != step) continue;
+        if (request->has_worked || request->count == 0) return NULL;
+
+        lack = is_snapshot(request) ? "no peer has reported a new snapshot"
+                                    : "no peer has reported such members";
+    }
+    return lack;
+}
+
+void request_watch_free(struct request_watch *watch)
+{
+    free(watch->requests);
+    *watch = (struct request_watch){ 0 };
+}

@@ -1,0 +1,94 @@
+/* tests/host/node_causes_test.c - a verdict on a node names a cause or a gap in the test, but only
+ * if there is one. */
+#include "base/exit_code.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
+
+#include <string.h>
+
+#define VARIANT "--node=tests/host/programs/variant.py "
+#define PRIMARY "--node=tests/host/programs/primary.py reports"
+#define PUPPET "--node=python3 -S tests/host/programs/puppet.py busy"
+#define DEAF VARIANT "flawed snapshots=true"
+#define ONCE VARIANT "raft retries"
+
+#define SNAPSHOT "cluster 3\nput x 1\nwait 200ms\nsnapshot all\nwait 200ms\nget x\n"
+#define ADD(receiver) "cluster 4 voters 3\nwait leader\nadd 4" receiver " nowait\nwait 1s\n"
+#define SPLIT "cluster 3\nwait leader\nput x 1\nisolate leader\nput x 2\nwait 2s\nget x on leader\n"
+#define STALE                                                                                      \
+    "cluster 3\nawait election within 5s\nput x 1\nisolate actor\nput x 2\nget x on actor\n"
+
+#define UNREPEATED "and was not repeated"
+#define MINORITY "acknowledged that write while it could not reach a majority"
+
+static const struct row {
+    const char *name, *node, *plan;
+    int code;
+    const char *said, *unsaid;
+} rows[] = {
+    { "an ignored snapshot is a warning", DEAF, SNAPSHOT, EXIT_UNMET,
+      "no effect: line 4: snapshot all: no peer has reported a new snapshot", NULL },
+    { "a snapshot that is taken is none", NULL, SNAPSHOT, EXIT_OK, NULL, "no effect" },
+    { "a snapshot may be meant to fail", NULL,
+      "cluster 1\nput x 1\nget x\nkill 1 during-snapshot\nsnapshot 1\nwait 1s\n", EXIT_OK, NULL,
+      "no effect" },
+    { "an unreported log may have a snapshot", DEAF " entries last", SNAPSHOT, EXIT_OK, NULL,
+      "no effect" },
+    { "an ignored change is a warning", PUPPET, ADD(""), EXIT_UNMET,
+      "no peer has reported such members", NULL },
+    { "a change that is made is none", NULL, ADD(""), EXIT_OK, NULL, "no effect" },
+    { "a chosen peer may refuse", PUPPET, ADD(" on 2"), EXIT_OK, NULL, "warning:" },
+    { "a needless repair is none", NULL, "cluster 3\nput x 1\nheal\nrestart all\nget x\n", EXIT_OK,
+      NULL, "warning:" },
+
+    { "a new node needs its place", PRIMARY, "cluster 3\nadd 4\nadd 5\n", EXIT_INPUT,
+      "write `cluster 5 voters 3`", NULL },
+    { "it then works", PRIMARY, "cluster 4 voters 3\nget x\nput x 1\nadd 4 on 1\nget x\n", EXIT_OK,
+      NULL, "all peers start" },
+
+    { "a write to an isolated leader", ONCE, "cluster 3\nput x 1\nisolate leader\nput x 2\n",
+      EXIT_UNMET, UNREPEATED, "cause is unknown" },
+    { "a write to a paused leader", ONCE, "cluster 3\nput x 1\npause leader\nput x 2\n", EXIT_UNMET,
+      "declare `retries`", "cause is unknown" },
+    { "retries would not help a stuck leader", VARIANT "flawed never-commits retries",
+      "cluster 3\nwait leader\nkill follower\nput x 1\n", EXIT_UNMET, "commit", UNREPEATED },
+
+    { "a split brain", VARIANT "flawed answers-alone", SPLIT, EXIT_UNSAFE, MINORITY, NULL },
+    { "a stale read is no split brain", VARIANT "flawed reads-memory", STALE, EXIT_UNSAFE,
+      "not linearizable", MINORITY },
+};
+
+static void verdict_says_what_is_known(void **state)
+{
+    const struct row *row = *state;
+    struct output output =
+        RUN("sim", "--strict", "--no-shrink", sandbox_file("plan", row->plan), row->node);
+    if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
+
+    const char *text = row->code == EXIT_INPUT ? output.err : output.out;
+    if (row->said != NULL) assert_contains(text, row->said);
+    if (row->unsaid != NULL) assert_null(strstr(text, row->unsaid));
+}
+
+static void range_warns_of_ignored_snapshots(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nput x 1\nevery 100ms snapshot all\n"
+                                            "wait 1s\nget x\n");
+    assert_contains(RUN("sim", "--seeds=1..2", DEAF, plan).out, "snapshot never worked");
+    assert_int_equal(RUN("sim", "--seeds=1..2", "--strict", plan).code, EXIT_OK);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(range_warns_of_ignored_snapshots),
+    };
+    GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(rows, name, verdict_says_what_is_known, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(SHORT_RUN, "an ignored snapshot *", "a write to an isolated *", "a split brain");
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("node_causes");
+}
