@@ -423,7 +423,7 @@ static void plan_of_a_bug_names_the_option(void **state)
     assert_null(strstr(RUN("sim", "--no-shrink", "--bug", "two-terms", plan).out, "add --bug"));
 }
 
-static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
+static void last_line_names_the_recording_of_the_written_plan(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
@@ -434,7 +434,7 @@ static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
     assert_memory_equal(strstr(rest, recording) + strlen(recording), "\n# 1 distinct", 13);
     const char *frame = RUN("play", recording, "--dump").out;
     assert_contains(frame, " UNSAFE: sent before stored ");
-    assert_null(strstr(frame, "skew"));
+    assert_contains(frame, "skew"); /* the smallest plan has none */
 }
 
 static void long_shrunk_plan_is_saved_but_not_printed(void **state)
@@ -551,7 +551,7 @@ int main(void)
         IN_SANDBOX_FAILED(terminal_gets_no_counters_or_abbreviations_after_a_failure),
         IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),
         IN_SANDBOX_FAILED(plan_of_a_bug_names_the_option),
-        IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
+        IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_written_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(full_disks_are_reported),
