@@ -161,6 +161,10 @@ uint64_t given_plan_poll(struct given_plan *given)
         return TIME_NEVER;
     }
 
+    /* While the clock is stopped, a plan counts real time (LB1). Reading a page must not count, or
+     * all later `at` statements would be due at once. */
+    if (given->page.state == LESSON_WAITS) given->live.real_ns = real_now_ns();
+
     interpreter_poll(given->interpreter);
     if (!is_over(given))
         return live_backend_real_ns(&given->live, interpreter_wake_ns(given->interpreter));
