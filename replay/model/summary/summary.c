@@ -5,6 +5,7 @@
 #include "base/text.h"
 
 #include "replay/model/feed.h"
+#include "replay/model/summary/quorum_text.h"
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -32,6 +33,8 @@ static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
 /* Return true if the running peers would be a majority, but none of them reaches one. */
 static bool is_split_into_minorities(const struct cluster_state *state)
 {
+    if (!quorum_is_known(state)) return false;
+
     peer_set running = state_running(state);
     for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(running, id) && state_has_quorum(state, id, state_linked(state, id) & running))
