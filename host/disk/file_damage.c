@@ -3,11 +3,13 @@
 #include "host/disk/file_damage.h"
 
 #include "base/base.h"
+#include "base/text.h"
 
 #include <fcntl.h>
 #include <fts.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static bool contains_any(const char *name, const char *const *words)
@@ -48,6 +50,18 @@ static uint64_t count_data(const char *path, uint64_t limit, off_t *last)
     return count;
 }
 
+/* Return true if a server's script has written the file, and the server has not changed it since.
+ * The script leaves a mark for each such file beside the directory (host/server/ringside.py). */
+static bool is_from_script(const char *directory, const struct stat *file)
+{
+    char mark[PATH_MAX];
+    uint64_t written_ns =
+        (uint64_t)file->st_mtim.tv_sec * NS_PER_S + (uint64_t)file->st_mtim.tv_nsec;
+    snprintf(mark, sizeof(mark), "%s/../script-files/%llu-%llu-%llu", directory, U(file->st_ino),
+             U(file->st_size), U(written_ns));
+    return access(mark, F_OK) == 0;
+}
+
 static int compare_names(const FTSENT **a, const FTSENT **b)
 {
     return strcmp((*a)->fts_name, (*b)->fts_name);
@@ -65,6 +79,7 @@ bool file_damage_choose(const char *directory, bool in_snapshot, struct file_dam
     for (const FTSENT *entry; (entry = fts_read(walk)) != NULL;) {
         int rank = rank_name(entry->fts_path + strlen(directory), in_snapshot);
         if (entry->fts_info != FTS_F || rank < best_rank) continue;
+        if (is_from_script(directory, entry->fts_statp)) continue;
 
         uint64_t bytes = count_data(entry->fts_path, UINT64_MAX, &damage->offset);
         if (bytes == 0 || (rank == best_rank && bytes < best_bytes)) continue;

@@ -1,6 +1,7 @@
 /* host/disk/file_damage.h - chooses the byte that `corrupt-disk` changes in a node's directory.
  * Ringside does not know the node's formats, so it goes by names and sizes (docs/node-disks.md).
- * The choice depends only on the files' names and contents. */
+ * The choice depends only on the files' names and contents, except that it skips the files that a
+ * server's script has written, such as a configuration. */
 #ifndef HOST_DISK_FILE_DAMAGE_H
 #define HOST_DISK_FILE_DAMAGE_H
 

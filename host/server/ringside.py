@@ -6,7 +6,9 @@ import collections
 import contextlib
 import ctypes
 import json
+import math
 import os
+import pathlib
 import re
 import signal
 import socket
@@ -26,14 +28,16 @@ class Refused(Exception):
     """The request had no effect and will never have one. The client asks another server."""
 
 
-_POLL_S, _SLOW_S = 0.2, 2
+_POLL_S, _HANG_S, _SLOW_S = 0.2, 1, 2
 _REQUESTS_MAX = 256
 _PROBE_KEY, _ABSENT_KEY = "ringside-probe", "ringside-absent"
 _UNSUPPORTED, _REFUSED, _UNKNOWN, _DIFFERS = 10, 11, 13, 22
 _PR_SET_CHILD_SUBREAPER = 36
+_TCP_ESTABLISHED = "01"  # as in /proc/net/tcp
 _CRASH_SIGNALS = signal.SIGSEGV, signal.SIGABRT, signal.SIGBUS, signal.SIGILL, signal.SIGFPE
 _ROLES = "leader", "follower", "candidate", "pre-candidate"
 _SCRIPT_MARK = b"[script] "  # see host/process/panic_scanner.c
+_SCRIPT_FILES = "script-files"  # see host/disk/file_damage.c
 
 
 def serve(start, read, write, cas=None, status=None, setup=None,
@@ -61,15 +65,18 @@ def serve(start, read, write, cas=None, status=None, setup=None,
         is_member = admin.begin(peers, init["ringside"].get("voters", peers))
     _mark_own_output()
 
-    # After a restart, there may be no quorum to wait for.
+    # A new cluster must serve. After a restart, there may be no quorum to wait for.
     if is_member and not init["ringside"].get("restarted"):
         if setup and is_new and node.name == "n1":
             node.set_up(setup, start_timeout_s)
         node.await_service(start_timeout_s, election_timeout_ms / 1000, status)
         os.write(admin.log, _SCRIPT_MARK + b"finds the server ready\n")
         os.sync()  # a power cut must not undo the installation
-    elif is_member and is_new:
-        node.warn("a server restarts with an empty directory: it was wiped, or the data is elsewhere")
+    elif is_member:
+        if is_new:
+            node.warn("a server restarts with an empty directory: it was wiped, or the data is "
+                      "elsewhere")
+        node.await_connection(start_timeout_s, admin.has_exited)
 
     node.send("c0", "init_ok", in_reply_to=init["msg_id"], ringside={
         "syncs": True, "election_timeout_ms": election_timeout_ms, "min_nodes": min_nodes,
@@ -87,7 +94,9 @@ def serve(start, read, write, cas=None, status=None, setup=None,
 
 
 def _spawn(function, *arguments):
-    threading.Thread(target=function, args=arguments, daemon=True).start()
+    thread = threading.Thread(target=function, args=arguments, daemon=True)
+    thread.start()
+    return thread
 
 
 def _repeat(function, period_s):
@@ -140,6 +149,26 @@ def _start_server(command, log, tolerates_exit):
     os._exit(_exit_code(status))
 
 
+def _file_versions(directory):
+    """Return a name for each file below the directory. The name changes if the file is written."""
+    versions = set()
+    for path in directory.rglob("*"):
+        with contextlib.suppress(OSError):
+            file = path.lstat()
+            versions.add(f"{file.st_ino}-{file.st_size}-{file.st_mtime_ns}")
+    return versions
+
+
+@contextlib.contextmanager
+def _marking_own_files(directory):
+    """Keep `corrupt-disk` away from the files that the block writes, such as a configuration."""
+    marks, before = directory.parent / _SCRIPT_FILES, _file_versions(directory)
+    yield
+    for version in _file_versions(directory) - before:
+        marks.mkdir(exist_ok=True)
+        (marks / version).touch()
+
+
 def _mark_own_output():
     """Mark the lines of the script and its helpers, so that a crash quotes only the server."""
     log, (source, sink) = os.dup(2), os.pipe()
@@ -158,6 +187,29 @@ def _describe(error):
 def _is_refusal(error):
     cause = getattr(error, "reason", None)  # urllib wraps the errors of sockets
     return any(isinstance(each, (Refused, ConnectionRefusedError)) for each in (error, cause))
+
+
+def _finds_no_listener(error):
+    """Client libraries wrap the socket's error in their own, or only quote it."""
+    chain = []
+    while error is not None and error not in chain:
+        chain.append(error)
+        error = error.__cause__ or error.__context__
+
+    # A Unix socket does not exist until its server listens.
+    return any(isinstance(each, (ConnectionRefusedError, FileNotFoundError))
+               or "connection refused" in str(each).lower() for each in chain)
+
+
+def _has_local_connection():
+    """Return True if a TCP connection is established within this peer's network."""
+    rows = []
+    for table in "/proc/net/tcp", "/proc/net/tcp6":
+        with contextlib.suppress(FileNotFoundError), open(table) as file:
+            rows += [line.split()[1:4] for line in file]
+
+    return any(state == _TCP_ESTABLISHED and local.split(":")[0] == remote.split(":")[0]
+               for local, remote, state in rows)
 
 
 def _protocol_value(value):
@@ -273,6 +325,41 @@ class _Node:
                 if is_late:
                     return self.warn(f"{self.name} has served nothing at the start: {self.obstacle}")
 
+    def await_connection(self, timeout_s, has_exited):
+        """Wait until a restarted server accepts a connection, so that deadlines follow its boot.
+
+        Any answer will do, because the server may lack a quorum. For the same reason, it may accept
+        a read and never answer. Some servers do not even listen without a quorum, so the peer also
+        starts when the time is over.
+        """
+        def knock():
+            while not is_over.is_set():
+                try:
+                    self.read(_PROBE_KEY)
+                except BaseException as error:
+                    if _finds_no_listener(error):
+                        is_refused.set()
+                        time.sleep(_POLL_S / 4)
+                        continue
+                return
+
+        is_over, is_refused = threading.Event(), threading.Event()
+        knocker, unanswered_s = _spawn(knock), 0
+
+        # Count short waits, so that the time in `pause` is left out.
+        for _ in range(math.ceil(timeout_s / _POLL_S)):
+            knocker.join(_POLL_S)
+            unanswered_s = 0 if is_refused.is_set() else unanswered_s + _POLL_S
+            is_refused.clear()
+
+            is_accepted = unanswered_s >= _HANG_S and _has_local_connection()
+            if is_accepted or not knocker.is_alive() or has_exited():
+                break
+        else:
+            self.count(f"a restarted server accepts no connection within {timeout_s} s "
+                       "(start_timeout_s)", is_note=True)
+        is_over.set()
+
     def probe(self, served):
         self.write(_PROBE_KEY, "ready")
         os.makedirs(served, exist_ok=True)
@@ -386,6 +473,7 @@ class _Admin:
         self.node, self.timeout_s, self.functions = node, timeout_s, functions
         self.peers = self.members = self.reported = None
         self.terms, self.failing = _Terms(node), set()
+        self.directory = pathlib.Path.cwd()
         self.log = os.dup(2)  # the server's lines bypass _mark_own_output()
         self.report_lock, self.snapshot_lock = threading.Lock(), threading.Lock()
 
@@ -403,7 +491,13 @@ class _Admin:
 
     def launch(self, me, members, tolerates_exit):
         self.terms = _Terms(self.node)
-        return _start_server(self.functions["start"](me, members), self.log, tolerates_exit)
+        with _marking_own_files(self.directory):
+            command = self.functions["start"](me, members)
+        return _start_server(command, self.log, tolerates_exit)
+
+    def has_exited(self):
+        """Only a server that joins or leaves may exit. Any other would have ended the script."""
+        return self.members is not None and self.members.keeper is None
 
     def count_exit(self, code):
         os.write(self.log, b"\n%ssees a join or a removal end with code %d\n" % (_SCRIPT_MARK, code))

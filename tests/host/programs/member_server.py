@@ -118,8 +118,9 @@ def transfer(peer):
         write("leader", str(peer.id))
 
 
+is_hopeless = FLAW.startswith("never") or FLAW == "stays-down" and (SHARED / "ready").exists()
 ringside.serve(start, read, write, status=status, election_timeout_ms=300, compaction_writes=300,
-               start_timeout_s=5 if FLAW.startswith("never") else 100,
+               start_timeout_s=5 if is_hopeless else 100,
                max_value_bytes=4096 if FLAW == "limits" else None,
                add_member=lambda peer: member(peer).touch(), remove_member=remove_member,
                transfer=transfer,
