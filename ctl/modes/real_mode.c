@@ -23,15 +23,37 @@ static bool hides_stderr(const struct suite *suite)
     return !printer_of(&tap)->shows_steps;
 }
 
+static void warn_of_busy_machine(const struct suite *suite, const struct job *job,
+                                 struct job_outcome *outcome)
+{
+    struct warning warning = { WARNING_INCONCLUSIVE, .runs = 1, .first_seed = job->seed };
+    bool has_other_jobs = suite->options->workers > 1 && job->test->job_count > 1;
+    const char *files = outcome->folder[0] != '\0' ? outcome->folder : outcome->artifacts.recording;
+    out_add(&(struct out){ warning.text, sizeof(warning.text), 0 },
+            "inconclusive: %s in line %u, while the machine was too busy; see %s%s",
+            outcome->result.id.text, outcome->result.violation.line, files,
+            has_other_jobs ? " and try fewer --jobs" : "");
+    warning_list_add(&outcome->warnings, &warning);
+}
+
 /* ---- a single run ---- */
 
 static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
                       struct job_outcome *outcome)
 {
     const char *const *name = suite->context;
-    struct run_config config = { *name, suite->options->shared, .hides_stderr = hides_stderr(suite),
-                                 .times = job->times };
-    return run_plan(&config, job->test->name, job->test->plan, steps, outcome);
+    const struct shared_options *options = &suite->options->shared;
+    struct run_config config = { .name = *name,
+                                 .shared = *options,
+                                 .checks_machine =
+                                     program_has(options->program.kind, SENDS_PACKETS),
+                                 .hides_stderr = hides_stderr(suite),
+                                 .times = job->times,
+                                 .job = job };
+    err_t err = run_plan(&config, job->test->name, job->test->plan, steps, outcome);
+
+    if (outcome->is_inconclusive) warn_of_busy_machine(suite, job, outcome);
+    return err;
 }
 
 static err_t explain_run(const struct suite *suite, const struct failure_case *failure,
@@ -77,18 +99,6 @@ static err_t run_quietly(const struct run_config *config, const struct plan_run 
     return err;
 }
 
-static void warn_of_busy_machine(const struct suite *suite, const struct job *job,
-                                 struct job_outcome *outcome)
-{
-    struct warning warning = { WARNING_INCONCLUSIVE, .runs = 1, .first_seed = job->seed };
-    bool has_other_jobs = suite->options->workers > 1 && job->test->job_count > 1;
-    out_add(&(struct out){ warning.text, sizeof(warning.text), 0 },
-            "inconclusive: %s in line %u, while the machine was too busy; see %s%s",
-            outcome->result.id.text, outcome->result.violation.line, outcome->folder,
-            has_other_jobs ? " and try fewer --jobs" : "");
-    warning_list_add(&outcome->warnings, &warning);
-}
-
 static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
                       struct job_outcome *outcome)
 {
@@ -99,7 +109,8 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
                                  .keeps = KEEPS_FOLDER,
                                  .checks_machine = true,
                                  .hides_stderr = hides_stderr(suite),
-                                 .times = is_random ? NULL : job->times };
+                                 .times = is_random ? NULL : job->times,
+                                 .job = job };
 
     /* A plan of the user's keeps its own line numbers, which the warnings name. */
     struct plan_run plan_run;

@@ -3,11 +3,13 @@
 
 #include "base/events/node_problem.h"
 #include "base/process/interrupt.h"
+#include "base/progress_line.h"
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/live_backend.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/starvation.h"
 #include "ctl/runner/plan_files.h"
+#include "ctl/runner/progress.h"
 #include "ctl/runner/recorder.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
@@ -24,6 +26,8 @@
 #include <unistd.h>
 
 enum { CODE_NOT_SUPPORTED = 10 }; /* an error of the node protocol */
+/* How long an interrupted run may check its history. It must also save its files in time (IR1). */
+static const uint64_t LAST_CHECK_NS = 3 * NS_PER_S;
 
 /* ---- collecting results ---- */
 
@@ -80,6 +84,12 @@ static void summarize(struct live_backend *live, struct run_result *result)
     sum_links(cluster, result->counts);
 }
 
+/* Their open operations get an unknown outcome. */
+static void kill_clients(struct cluster *cluster)
+{
+    for (uint32_t i = 0; i < cluster->config.clients; i++) cluster_kill_client(cluster, i);
+}
+
 static err_t read_history(const struct run_config *config, struct supervisor *supervisor,
                           const struct live_backend *live, const struct conditions *conditions,
                           struct run_result *result)
@@ -87,9 +97,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     struct history history;
     history_init(&history);
     if (config->shared.history_path == NULL) history.shorten = load_mix_shorten;
-    /* clients may still be working if the run was interrupted */
-    for (uint32_t i = 0; i < supervisor->cluster->config.clients; i++)
-        cluster_kill_client(supervisor->cluster, i);
+    kill_clients(supervisor->cluster); /* they may still be working after a failure */
     err_t err = live_backend_history(live, &history);
     for (size_t i = 0; i < history.count; i++) {
         const struct operation *operation = &history.operations[i];
@@ -152,9 +160,11 @@ static void copy_log(const struct node_files *files, uint32_t peer, const char *
  * data, with which many failures could fill the disk. */
 static err_t make_folder(const struct live_backend *live, uint64_t seed, struct job_outcome *run)
 {
-    if (!artifact_make_folder(seed, run->folder))
-        return err_set(ERR_STORAGE, "%s: cannot create the directory: %s", run->folder,
-                       strerror(errno));
+    if (!artifact_make_folder(seed, run->folder)) {
+        err_set(ERR_STORAGE, "%s: cannot create the directory: %s", run->folder, strerror(errno));
+        run->folder[0] = '\0';
+        return ERR_STORAGE;
+    }
 
     const struct cluster *cluster = live->supervisor->cluster;
     for (uint32_t id = 1; id <= cluster->peers && cluster->node_files.root != NULL; id++)
@@ -180,7 +190,7 @@ static void save_events(const struct run_config *config, FILE *trace, uint32_t p
         run->result.mistake = chain_known_mistake(recorder->recording);
 
     struct artifacts *paths = &run->artifacts;
-    bool has_folder = config->keeps == KEEPS_FOLDER;
+    bool has_folder = run->folder[0] != '\0';
     FILE *file = has_folder ? artifact_open_in(run->folder, "trace.log", paths->trace)
                             : artifact_open("trace", ".log", paths->trace);
     if (file != NULL) {
@@ -216,13 +226,21 @@ static bool keeps_leader(const struct step *step)
            (step->expect == EXPECT_ELECTIONS || (is_about_leader && step->for_ns > 0));
 }
 
+static void begin_wait(const struct job *job, const struct interpreter *interpreter)
+{
+    char activity[sizeof(job->wait->text)];
+    interpreter_name_activity(interpreter, activity, sizeof(activity));
+    progress_begin_wait(job, activity);
+}
+
 /* Run to the end of the plan and its last check. If `starvation` is not NULL, return at such a
  * failure. */
 static void run_steps(struct live_backend *live, struct interpreter *interpreter,
-                      struct starvation_watch *starvation)
+                      const struct job *job, struct starvation_watch *starvation)
 {
     struct supervisor *supervisor = live->supervisor;
     const struct step *waiting = NULL;
+    begin_wait(job, interpreter);
     interpreter_watch_leader(interpreter); /* before the first step changes the cluster */
     while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
         if (starvation != NULL && may_be_lateness(interpreter_result(interpreter))) return;
@@ -231,13 +249,61 @@ static void run_steps(struct live_backend *live, struct interpreter *interpreter
         const struct step *step = interpreter_current_step(interpreter);
         if (starvation != NULL && step != NULL && step != waiting)
             starvation_begin_wait(starvation, keeps_leader(step));
+        if (step != waiting) begin_wait(job, interpreter);
         waiting = step;
+        progress_poll(job);
 
         uint64_t wake_ns =
             MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));
         supervisor_poll(supervisor, live_backend_real_ns(live, wake_ns));
-        if (starvation != NULL) starvation_poll(starvation, supervisor->cluster);
+        if (starvation != NULL) starvation_poll(starvation, supervisor);
     }
+}
+
+/* Run the plan. Return true if it has failed, but a busy machine may be the cause. */
+static bool run_and_watch_machine(const struct run_config *config, struct live_backend *live,
+                                  struct interpreter *interpreter)
+{
+    struct starvation_watch starvation = { 0 };
+    starvation_begin_wait(&starvation, false);
+    run_steps(live, interpreter, config->job, config->checks_machine ? &starvation : NULL);
+    if (!config->checks_machine || !may_be_lateness(interpreter_result(interpreter))) return false;
+
+    bool was_starved = starvation_explains_failure(&starvation, live->supervisor);
+    run_steps(live, interpreter, config->job, NULL);
+    return was_starved;
+}
+
+/* What a signal or `down` has left of a run. */
+struct interruption {
+    bool has_verdict;
+    bool was_waiting; /* for the cluster or for the check, so the files may show why */
+    char activity[160];
+};
+
+/* Check the history of a run that has to stop. The sender of the signal may also have ended the
+ * peers, so only a wrong answer, a broken rule or an earlier failure is a verdict. */
+static struct interruption check_interrupted_run(struct live_backend *live,
+                                                 struct interpreter *interpreter)
+{
+    const struct run_result *result = interpreter_result(interpreter);
+    struct interruption interruption = {
+        .has_verdict = result->end != PLAN_RUNNING,
+        .was_waiting = interpreter_awaits_result(interpreter),
+    };
+    interpreter_name_activity(interpreter, interruption.activity, sizeof(interruption.activity));
+
+    kill_clients(live->supervisor->cluster);
+    interpreter_skip_steps(interpreter);
+    uint64_t end_ns = real_now_ns() + LAST_CHECK_NS;
+    while (interpreter_poll(interpreter) == PLAN_RUNNING && real_now_ns() < end_ns)
+        supervisor_poll(live->supervisor, TIME_NEVER);
+
+    bool is_wrong = result->checked && result->linearizable == LINEARIZABLE_NO;
+    bool is_broken = is_wrong || failure_is_rule(violation_kind(&result->violation));
+    interruption.has_verdict |= is_broken && result->end == PLAN_UNSAFE;
+    interruption.was_waiting |= interpreter_awaits_result(interpreter);
+    return interruption;
 }
 
 /* A run that passes although it should fail gives EXIT_UNMET. So does a run in which a step other
@@ -268,23 +334,50 @@ static err_t keep_logs_for_warnings(const struct live_backend *live, uint64_t se
     return make_folder(live, seed, run);
 }
 
+/* Keep what a finished run needs. */
+static err_t keep_files(const struct run_config *config, const struct live_backend *live,
+                        uint64_t seed, struct job_outcome *run)
+{
+    struct node_files *files = &live->supervisor->cluster->node_files;
+    if (run->result.end != PLAN_DONE) {
+        err_t err = node_files_check_room(files, run_result_has_real_enospc(&run->result));
+        if (err != ERR_OK) return err;
+    }
+
+    if (config->keeps == KEEPS_NOTHING) return ERR_OK;
+    if (!keeps_files(config, run)) return keep_logs_for_warnings(live, seed, run);
+    if (config->keeps == KEEPS_FOLDER) return make_folder(live, seed, run);
+
+    node_files_keep(files, run->artifacts.logs, ARTIFACT_PATH_MAX);
+    return ERR_OK;
+}
+
+/* A time limit often ends a plan that is stuck, and only the files can show why. */
+static err_t end_without_verdict(const struct run_config *config, const struct live_backend *live,
+                                 uint64_t seed, const struct interruption *interruption,
+                                 struct job_outcome *run)
+{
+    bool may_keep = config->keeps == KEEPS_FILES || config->keeps == KEEPS_FOLDER;
+    if (may_keep && interruption->was_waiting && make_folder(live, seed, run) == ERR_OK)
+        progress_line_interrupt("seed %llu: stopped in %s, see %s\n", U(seed),
+                                interruption->activity, run->folder);
+    return err_set(ERR_INPUT, "stopped by `down`");
+}
+
 /* Run the plan on a running cluster, then stop the cluster. Return an error if the run was
- * interrupted. */
+ * interrupted, and has no verdict. */
 static err_t run_cluster(const struct run_config *config, const struct plan *plan,
                          struct supervisor *supervisor, struct tap *tap, struct job_outcome *run)
 {
     struct live_backend live;
     live_backend_open(&live, supervisor);
     struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
-    struct starvation_watch starvation = { 0 };
-    starvation_begin_wait(&starvation, false);
-    run_steps(&live, interpreter, config->checks_machine ? &starvation : NULL);
-    if (config->checks_machine && may_be_lateness(interpreter_result(interpreter))) {
-        run->is_inconclusive = starvation_explains_failure(&starvation, supervisor);
-        run_steps(&live, interpreter, NULL);
-    }
+    run->is_inconclusive = run_and_watch_machine(config, &live, interpreter);
+    struct interruption interruption = { .has_verdict = true };
+    if (supervisor->stop) interruption = check_interrupted_run(&live, interpreter);
 
     run->result = *interpreter_result(interpreter);
+    if (!interruption.has_verdict) run->result.end = PLAN_RUNNING;
     summarize(&live, &run->result);
     run->is_inconclusive &= may_be_lateness(&run->result); /* a worse failure may have followed */
     if (config->traits != NULL)
@@ -299,17 +392,9 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     node_warnings_read_counted(supervisor->cluster->node_files.warnings, plan->seed,
                                &run->warnings);
 
-    err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;
-    if (err == ERR_OK && run->result.end != PLAN_DONE)
-        err = node_files_check_room(&supervisor->cluster->node_files,
-                                    run_result_has_real_enospc(&run->result));
-
-    bool keeps = err == ERR_OK && keeps_files(config, run);
-    if (keeps && config->keeps != KEEPS_FOLDER)
-        node_files_keep(&supervisor->cluster->node_files, run->artifacts.logs, ARTIFACT_PATH_MAX);
-    else if (keeps) err = make_folder(&live, plan->seed, run);
-    else if (err == ERR_OK && config->keeps != KEEPS_NOTHING)
-        err = keep_logs_for_warnings(&live, plan->seed, run);
+    err = interruption.has_verdict
+              ? keep_files(config, &live, plan->seed, run)
+              : end_without_verdict(config, &live, plan->seed, &interruption, run);
 
     supervisor_close(supervisor);
     interpreter_close(interpreter);
@@ -352,6 +437,7 @@ static err_t supervise(const struct run_config *config, const char *path, const 
     supervisor_config.trace = trace;
 
     struct supervisor supervisor;
+    progress_begin_wait(config->job, "the start of the peers");
     err_t err = supervisor_open(&supervisor_config, &supervisor);
     if (err != ERR_OK) return err;
 
@@ -380,8 +466,9 @@ err_t run_plan(const struct run_config *config, const char *path, const struct p
     supervisor_release_signals();
     if (err != ERR_OK && interrupt_has_arrived()) err = interrupt_check();
     if (err != ERR_OK) outcome->result.end = PLAN_RUNNING;
-    else if (keeps_files(config, outcome))
-        save_events(config, trace, plan->peers, &recorder, outcome);
+
+    bool needs_events = err == ERR_OK ? keeps_files(config, outcome) : outcome->folder[0] != '\0';
+    if (needs_events) save_events(config, trace, plan->peers, &recorder, outcome);
     fclose(trace);
 
     uint64_t missed = recorder_missed(&recorder);

@@ -29,12 +29,14 @@ struct run_config {
     bool checks_machine;        /* if a step fails, take a second for cluster/live/starvation.h */
     bool hides_stderr;          /* see struct cluster_config */
     struct run_times *times;    /* the run adds its samples; may be NULL */
+    const struct job *job;      /* for the progress line; may be NULL */
     struct node_traits *traits; /* receives those of the program; may be NULL */
 };
 
 /* Run `plan`, which came from the file `path`, write its steps to `steps`, and fill `outcome`.
  * Return an error if the run has no result, because no cluster could be started or because it was
- * interrupted. outcome->result.end is then PLAN_RUNNING. */
+ * interrupted before anything had failed. outcome->result.end is then PLAN_RUNNING. An interrupted
+ * run still checks its history, and keeps a folder if it was waiting for the cluster. */
 err_t run_plan(const struct run_config *config, const char *path, const struct plan *plan,
                struct tap *steps, struct job_outcome *outcome);
 /* Also print the result as the next test point of `tap`. */

@@ -15,11 +15,20 @@ struct test {
     uint64_t job_count; /* 0 if the test belongs to another shard */
 };
 
+/* What a running job is waiting for. The job writes it, and the progress line shows it. */
+struct job_wait {
+    _Atomic uint64_t since_ns; /* real time, or 0 if the job names no waits */
+    char text[160];            /* such as "line 12: wait leader" */
+    /* If the job runs in the loop's own process, it must keep this line up to date. Or NULL. */
+    struct progress *progress;
+};
+
 struct job {
     size_t index; /* of the test */
     const struct test *test;
     uint64_t seed;
     struct run_times *times; /* empty; the job may add its samples */
+    struct job_wait *wait;
 };
 
 /* It has no pointers, because it is copied between processes. */

@@ -18,12 +18,15 @@
 #include <unistd.h>
 
 enum { POLL_MS = 100, ERROR_SIZE = 1024, NO_TEST = -1 };
+/* After a signal, a run in real time still checks its history and saves its files (IR1). */
+static const uint64_t LAST_CHECK_NS = 6 * NS_PER_S;
 
 /* It belongs to the worker while its job runs, and otherwise to the loop. */
 struct exchange {
     struct job job;
     struct job_outcome outcome;
     struct run_times times;
+    struct job_wait wait; /* the loop also reads it while the job runs */
     err_t err;
     char error[ERROR_SIZE];
 };
@@ -51,6 +54,7 @@ struct state {
     struct test_state *tests;
     size_t ended;             /* number of tests for which end_test() has been called */
     struct progress progress; /* knows when the loop began */
+    uint64_t interrupted_ns;  /* when the workers were first told to stop, or 0 */
     err_t err;
     char error[ERROR_SIZE];
 };
@@ -189,6 +193,18 @@ static void explain_death(const struct worker *worker, int status)
     run_result_set_unsafe(&exchange->outcome.result, &violation);
 }
 
+/* Ask a worker to stop, or kill it if it has had enough time for that. */
+static void interrupt_worker(struct state *state, const struct worker *worker)
+{
+    uint64_t now_ns = real_now_ns();
+    if (state->interrupted_ns == 0) state->interrupted_ns = now_ns;
+
+    bool has_plan = worker->exchange->wait.since_ns != 0;
+    bool is_overdue =
+        has_plan ? now_ns >= state->interrupted_ns + LAST_CHECK_NS : interrupt_is_overdue();
+    kill(worker->pid, is_overdue ? SIGKILL : SIGTERM);
+}
+
 static void check_worker(struct state *state, struct worker *worker)
 {
     char byte;
@@ -202,11 +218,23 @@ static void check_worker(struct state *state, struct worker *worker)
         explain_death(worker, status);
         end_job(state, worker);
     } else if (interrupt_has_arrived()) {
-        kill(worker->pid, interrupt_is_overdue() ? SIGKILL : SIGTERM);
+        interrupt_worker(state, worker);
         stop_at_error(state, interrupt_check());
     } else if (job_clock_ns(worker) > worker->started_ns + state->loop->hang_ns) {
         worker->has_hung = kill(worker->pid, SIGKILL) == 0;
     }
+}
+
+/* Return the running job that has been waiting longest for one step, or NULL. */
+static const struct job *slowest_job(const struct state *state)
+{
+    const struct job *slowest = NULL;
+    for (size_t i = 0; i < state->worker_count; i++) {
+        const struct job *job = &state->workers[i].exchange->job;
+        if (!state->workers[i].is_busy || job->wait->since_ns == 0) continue;
+        if (slowest == NULL || job->wait->since_ns < slowest->wait->since_ns) slowest = job;
+    }
+    return slowest;
 }
 
 static void wait_for_jobs(struct state *state)
@@ -221,7 +249,7 @@ static void wait_for_jobs(struct state *state)
 
     for (size_t i = 0; i < state->worker_count; i++)
         if (state->workers[i].is_busy) check_worker(state, &state->workers[i]);
-    progress_show(&state->progress);
+    progress_show(&state->progress, slowest_job(state));
 }
 
 /* ---- the next job ---- */
@@ -257,7 +285,11 @@ static void assign_job(struct state *state, struct worker *worker, size_t index)
     if (progress->started == 0) progress->began_ns = real_now_ns();
 
     uint64_t seed = test->first_seed + progress->started++ * test->seed_step; /* (SR3) */
-    worker->exchange->job = (struct job){ index, test, seed, &worker->exchange->times };
+    struct exchange *exchange = worker->exchange;
+    exchange->job = (struct job){ index, test, seed, &exchange->times, &exchange->wait };
+    exchange->wait.since_ns = 0;
+    exchange->wait.progress = worker->pid == 0 ? &state->progress : NULL;
+
     progress->running++;
     worker->test = (ssize_t)index;
     worker->is_busy = true;

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 static const uint64_t TERMINAL_INTERVAL_NS = NS_PER_S / 5, FILE_INTERVAL_NS = 5 * NS_PER_S;
+static const uint64_t LONG_WAIT_NS = 3 * NS_PER_S;
 
 struct progress progress_begin(const char *name, const struct summary *summary, uint64_t until_ns)
 {
@@ -41,28 +42,81 @@ static void add_pace(struct out *out, const struct progress *progress, uint64_t 
             U(left_s % 60));
 }
 
-void progress_show(struct progress *progress)
+/* Return true if it is time for the next line. */
+static bool take_turn(struct progress *progress, uint64_t now_ns)
+{
+    uint64_t interval_ns = progress->is_terminal ? TERMINAL_INTERVAL_NS : FILE_INTERVAL_NS;
+    if (progress->name == NULL || now_ns - progress->shown_ns < interval_ns) return false;
+
+    progress->shown_ns = now_ns;
+    return true;
+}
+
+static bool has_waited_long(const struct job *job, uint64_t now_ns)
+{
+    uint64_t since_ns = job != NULL ? job->wait->since_ns : 0;
+    return since_ns != 0 && now_ns >= since_ns + LONG_WAIT_NS;
+}
+
+/* A worker may be replacing the text, so it need not end with a 0. */
+static void add_wait(struct out *out, const struct job_wait *wait, uint64_t now_ns)
+{
+    uint64_t since_ns = wait->since_ns;
+    out_add(out, "%llu s in %.*s", U((now_ns - MIN_OF(since_ns, now_ns)) / NS_PER_S),
+            (int)sizeof(wait->text), wait->text);
+}
+
+void progress_show(struct progress *progress, const struct job *slowest)
 {
     uint64_t now_ns = real_now_ns();
-    uint64_t interval_ns = progress->is_terminal ? TERMINAL_INTERVAL_NS : FILE_INTERVAL_NS;
-    if (progress->name == NULL || now_ns - progress->shown_ns < interval_ns) return;
-    progress->shown_ns = now_ns;
+    if (!take_turn(progress, now_ns)) return;
 
-    char line[128];
+    /* a terminal's line has no room for both the pace and a step */
+    bool names_wait = has_waited_long(slowest, now_ns);
+    bool has_pace = progress->done > 0 && !(names_wait && progress->is_terminal);
+
+    char line[320];
     struct out out = { line, sizeof(line), 0 };
     out_add(&out, "%s: %llu of %llu %s, ", progress->name, U(progress->done),
             U(summary_planned(progress->summary)),
             progress->summary->test_count > 1 ? "runs" : "seeds");
-    if (progress->done > 0) add_pace(&out, progress, now_ns);
+    if (has_pace) add_pace(&out, progress, now_ns);
     out_add(&out, "%llu failed", U(progress->failed));
+    if (names_wait) {
+        out_add(&out, "; seed %llu: ", U(slowest->seed));
+        add_wait(&out, slowest->wait, now_ns);
+    }
+
+    text_replace_controls(line);
     if (progress->is_terminal) progress_line_show(line);
     else fprintf(stderr, "%s\n", line);
 }
 
 void progress_show_job(const struct progress *progress, const struct job *job)
 {
-    char line[256];
-    snprintf(line, sizeof(line), "running %s", job->test->name);
+    uint64_t now_ns = real_now_ns();
+    char line[320];
+    struct out out = { line, sizeof(line), 0 };
+    out_add(&out, "running %s", job->test->name);
+    if (has_waited_long(job, now_ns)) {
+        out_add(&out, ": ");
+        add_wait(&out, job->wait, now_ns);
+    }
+
     text_replace_controls(line);
     if (progress->name != NULL) progress_line_show(line);
+}
+
+void progress_begin_wait(const struct job *job, const char *text)
+{
+    if (job == NULL) return;
+
+    job->wait->since_ns = real_now_ns();
+    snprintf(job->wait->text, sizeof(job->wait->text), "%s", text);
+}
+
+void progress_poll(const struct job *job)
+{
+    struct progress *progress = job != NULL ? job->wait->progress : NULL;
+    if (progress != NULL && take_turn(progress, real_now_ns())) progress_show_job(progress, job);
 }

@@ -1,5 +1,6 @@
-/* ctl/runner/progress.h - shows on stderr how many jobs have ended. In a terminal, it keeps
- * updating one line. Otherwise, it prints a line every five seconds. */
+/* ctl/runner/progress.h - shows on stderr how many jobs have ended, and names a step that a plan
+ * has long been waiting for. In a terminal, it keeps updating one line. Otherwise, it prints a line
+ * every five seconds. */
 #ifndef CTL_RUNNER_PROGRESS_H
 #define CTL_RUNNER_PROGRESS_H
 
@@ -18,9 +19,15 @@ struct progress progress_begin(const char *name, const struct summary *summary, 
 /* Count a job that has ended. Name its folder at once if the rest of its test may take hours. */
 void progress_add_job(struct progress *progress, const struct job *job,
                       const struct job_outcome *outcome, bool ends_test);
-/* Show the numbers, unless they were shown a moment ago. */
-void progress_show(struct progress *progress);
+/* Show the numbers, unless they were shown a moment ago. `slowest` is the running job that has been
+ * waiting longest, or NULL. */
+void progress_show(struct progress *progress, const struct job *slowest);
 /* In a terminal, name the job that this process is about to run. */
 void progress_show_job(const struct progress *progress, const struct job *job);
+
+/* A job calls these two functions; `job` may be NULL. Note that it begins to wait for `text`. */
+void progress_begin_wait(const struct job *job, const char *text);
+/* Call this often while the job runs. */
+void progress_poll(const struct job *job);
 
 #endif

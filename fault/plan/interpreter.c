@@ -320,6 +320,31 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     return run->result.end;
 }
 
+void interpreter_skip_steps(struct interpreter *run)
+{
+    if (run->phase != PHASE_STEPS) return;
+
+    interpreter_end_backgrounds(run, 0);
+    run->phase = PHASE_HISTORY;
+    interpreter_wake_at(run, run->now_ns);
+}
+
+bool interpreter_awaits_result(const struct interpreter *run)
+{
+    if (run->phase != PHASE_STEPS || !run->has_step_begun) return run->checking;
+
+    const struct step *step = interpreter_current_step(run);
+    bool is_timed = step->kind == STEP_AT || (step->kind == STEP_WAIT && step->time_ns > 0);
+    return !is_timed;
+}
+
+void interpreter_name_activity(const struct interpreter *run, char *text, size_t size)
+{
+    const struct step *step = interpreter_current_step(run);
+    if (run->phase == PHASE_STEPS && step != NULL) interpreter_name_step(run, step, text, size);
+    else snprintf(text, size, "the check of the history");
+}
+
 const struct step *interpreter_current_step(const struct interpreter *run)
 {
     return run->pc < run->plan->count ? &run->plan->steps[run->pc] : NULL;

@@ -48,6 +48,12 @@ uint64_t interpreter_wake_ns(const struct interpreter *run);
 /* Measure how long the cluster has no leader, with a precision of 10 ms. The summary contains the
  * result. Call this between polls. Return when to call it next, on the plan's clock. */
 uint64_t interpreter_watch_leader(struct interpreter *run);
+/* Skip the remaining steps. The next polls check the history so far, and end the run. */
+void interpreter_skip_steps(struct interpreter *run);
+/* Return true if the plan is waiting for the cluster or for a check, and not only for a time. */
+bool interpreter_awaits_result(const struct interpreter *run);
+/* Write what the plan is doing, such as "line 12: wait leader". */
+void interpreter_name_activity(const struct interpreter *run, char *text, size_t size);
 /* Return the current step, or NULL after the last one. */
 const struct step *interpreter_current_step(const struct interpreter *run);
 const struct run_result *interpreter_result(const struct interpreter *run);

@@ -6,6 +6,9 @@
 
 #include <errno.h>
 
+/* No peer may take longer to start, but `every` can kill and restart it before it is ready. */
+static const uint64_t RESTART_WITHIN_NS = 600 * NS_PER_S;
+
 bool interpreter_is_cluster_whole(const struct expect_view *view)
 {
     struct configuration newest = { 0 };
@@ -135,14 +138,18 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     return err;
 }
 
-/* Return true if no peer is starting. The plan waits for this after `restart`, because a peer that
- * is still starting would miss the next command. */
+/* Return true once each peer in run->restarting has started, or has been stopped again. The plan
+ * waits for this after `restart`, because a peer that is still starting would miss the next
+ * command, and would use up the time of the next expectation. */
 static bool all_have_started(struct interpreter *run)
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    if (view.starting != 0) interpreter_poll_again_soon(run);
-    return view.starting == 0;
+    run->restarting &= view.starting;
+    if (run->now_ns >= run->step_start_ns + RESTART_WITHIN_NS) run->restarting = 0;
+
+    if (run->restarting != 0) interpreter_poll_again_soon(run);
+    return run->restarting == 0;
 }
 
 /* Return true when a burst has ended. It may take any time, as long as operations succeed. */
@@ -176,10 +183,7 @@ bool interpreter_run_command(struct interpreter *run, const struct step *step)
     if (verb_is_operation(step->command->verb)) return interpreter_run_operation(run, step);
     if (command_awaits_change(step->command)) return interpreter_run_change(run, step);
     if (run->burst_left > 0) return run_burst(run, step);
-    if (run->restarting) {
-        run->restarting = !all_have_started(run);
-        return !run->restarting;
-    }
+    if (run->restarting != 0) return all_have_started(run);
     if (command_is_fault(step->command)) run->latest_counts = interpreter_counts_now(run);
     /* trace the step before its effects, which cause events of their own */
     interpreter_trace_step(run, step, NULL);
@@ -190,6 +194,8 @@ bool interpreter_run_command(struct interpreter *run, const struct step *step)
     interpreter_comment_step(run, step, outcome);
     if (step->command->load.burst > 0) return run_burst(run, step);
 
-    run->restarting = step->command->verb == VERB_RESTART && !all_have_started(run);
-    return !run->restarting;
+    if (step->command->verb != VERB_RESTART) return true;
+
+    run->restarting = ~(peer_set)0;
+    return all_have_started(run);
 }

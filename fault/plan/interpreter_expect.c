@@ -280,9 +280,10 @@ bool interpreter_run_expect(struct interpreter *run, const struct step *step)
         interpreter_pass_step(run, step);
         return true;
     }
-    /* Without `within`, wait for the answer to a single get, however long it takes. */
-    bool has_no_answer =
-        step->expect == EXPECT_VALUE && step->within_ns == 0 && run->observed[0] == '\0';
+    /* Without `within`, wait for the answer to a single get, until its client gives up. */
+    bool has_no_answer = step->expect == EXPECT_VALUE && step->within_ns == 0 &&
+                         run->observed[0] == '\0' &&
+                         (run->pending != NULL || interpreter_may_wait_for_client(run));
     if (run->now_ns < until_ns || has_no_answer) {
         if (!has_no_answer) interpreter_wake_at(run, until_ns);
         if (step->expect != EXPECT_VALUE) keep_watching(run);

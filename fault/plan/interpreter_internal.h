@@ -65,7 +65,7 @@ struct interpreter {
                                           * was met */
     /* true if, since the last poll, the expectation has held, or with `for` has failed */
     bool is_decided;
-    bool restarting;
+    peer_set restarting;     /* the peers that a `restart` is still waiting for */
     uint64_t report_due_ns;  /* a change is done, and the voters must show it by then; or 0 */
     peer_set changed_peers;  /* that this change has named */
     peer_set witnesses;      /* the peers that were live when it was sent */
@@ -134,6 +134,9 @@ bool interpreter_run_command(struct interpreter *run, const struct step *step);
 /* Start a client operation, and note that the history needs another check. */
 err_t interpreter_submit(struct interpreter *run, const struct command *command,
                          struct pending_operation **pending);
+/* Return true if the step may still wait for room in the client. The wait needs a limit, because
+ * the operations of `every` can keep the client full. */
+bool interpreter_may_wait_for_client(const struct interpreter *run);
 /* Get the result of the pending operation. Return false if there is none yet. */
 bool interpreter_get_answer(struct interpreter *run, struct answer *answer);
 /* Fail a command that has made no progress, with a diagnosis. */

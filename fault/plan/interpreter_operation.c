@@ -17,6 +17,11 @@ err_t interpreter_submit(struct interpreter *run, const struct command *command,
     return err;
 }
 
+bool interpreter_may_wait_for_client(const struct interpreter *run)
+{
+    return run->now_ns - run->step_start_ns < interpreter_patience_ns(run, WAIT_WITHIN_NS);
+}
+
 bool interpreter_get_answer(struct interpreter *run, struct answer *answer)
 {
     if (run->backend->get_answer(run->backend->state, run->pending, answer)) return true;
@@ -103,8 +108,11 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         if (!interpreter_has_reached(run, run->next_call_ns)) return false;
         err_t err = interpreter_submit(run, step->command, &run->pending);
         interpreter_poll_again_soon(run);
-        if (err == ERR_OK || err == ERR_FULL) return false;
-        if (err == ERR_DOWN && (step->no_answer || step->any_result))
+        if (err == ERR_OK || (err == ERR_FULL && interpreter_may_wait_for_client(run)))
+            return false;
+
+        bool is_unanswered = err == ERR_DOWN || err == ERR_FULL;
+        if (is_unanswered && (step->no_answer || step->any_result))
             interpreter_pass_step(run, step);
         else interpreter_fail_step(run, step, err_context());
         return true;

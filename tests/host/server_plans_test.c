@@ -1,5 +1,6 @@
 /* tests/host/server_plans_test.c - bursts, large values and membership changes for servers. */
 #include "base/exit_code.h"
+#include "tests/harness/busy_machine.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -104,7 +105,7 @@ static void plan_has_result(void **state)
     const struct row *row = *state;
     const char *command = server(row->flaw);
     struct output output = RUN("run", "--server", command, sandbox_file("plan", row->plan));
-    if (output.code != row->code)
+    if (idle_exit_code(output) != row->code)
         fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
 
     assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->output);
@@ -213,8 +214,9 @@ static void dense_plan_accepts_a_voter_that_redirects(void **state)
 static void dense_plan_fails_a_voter_that_stays_down(void **state)
 {
     UNUSED(state);
-    struct output output = recover("stays-down", "kill 5\nrestart 5\n");
-    assert_contains(value_after(output.out, "failure: "), "get ringside-absent on 5");
+    struct output output = recover("stays-down", "put ready 1\nkill 5\nrestart 5\n");
+    assert_int_equal(idle_exit_code(output), EXIT_UNMET);
+    assert_contains(value_after(output.out, "    not ok "), "get ringside-absent on 5");
     sandbox_delete_node_logs();
 }
 

@@ -1,5 +1,6 @@
 /* tests/host/server_test.c - unmodified servers in their own networks (`--server`). */
 #include "base/exit_code.h"
+#include "tests/harness/busy_machine.h"
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
@@ -20,7 +21,8 @@ static struct output run(const char *server, const char *plan, int code)
 {
     skip_without_namespaces();
     struct output output = RUN("run", "--server", server, sandbox_file("plan", plan));
-    if (output.code != code) fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
+    if (idle_exit_code(output) != code)
+        fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
     sandbox_delete_warning_logs(output.out);
     return output;
 }

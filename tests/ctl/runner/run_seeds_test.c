@@ -1,6 +1,7 @@
 /* tests/ctl/runner/run_seeds_test.c - ranges of seeds in real time, and lost writes. */
 #include "base/exit_code.h"
 #include "host/node/node_files.h"
+#include "tests/harness/busy_machine.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -209,13 +210,23 @@ static void only_starved_peers_may_miss_a_deadline(void **state)
     const char *plan = sandbox_file("plan", "cluster 1\nexpect value a 1 within 10ms");
     assert_int_equal(RUN("run", "--node", NODE, "--seeds", "1", plan).code, EXIT_UNMET);
 
-    const char *starved = NODE " starves";
+    const char *starved = NODE " works";
+    struct busy_loops loops = busy_loops_start();
     struct output output = RUN("run", "--node", starved, "--seeds", "1", plan);
+    busy_loops_stop(&loops);
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.err, "too busy");
     assert_contains(output.out, "inconclusive: unmet-expectation/value in line 2");
     assert_contains(output.out, "too busy; see /");
     assert_null(strstr(output.out, "--jobs"));
+}
+
+static void peers_cannot_starve_themselves(void **state)
+{
+    UNUSED(state);
+    const char *node = NODE " spins drops-read";
+    const char *plan = sandbox_file("plan", "cluster 1\nexpect value a 1 within 2s");
+    assert_int_equal(RUN("run", "--node", node, "--seeds", "1", plan).code, EXIT_UNMET);
 }
 
 static void prompt_answers_show_that_time_was_not_lacking(void **state)
@@ -276,6 +287,7 @@ int main(void)
         KEEPING_FILES(only_starved_peers_may_miss_a_deadline),
     };
     const struct CMUnitTest long_tests[] = {
+        KEEPING_FILES(peers_cannot_starve_themselves),
         KEEPING_FILES(prompt_answers_show_that_time_was_not_lacking),
         KEEPING_FILES(standstill_extends_only_its_own_wait),
         KEEPING_FILES(only_stalled_peers_may_lose_their_leader),

@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -BS
 """Each node has its own keys, and only in memory. Arguments such as min_nodes=4 are declared in init_ok.
-With `starves`, the node competes with its children for one CPU. With `cannot-read`, `cannot-write` or `cannot-cas`,
-each such request fails. With `drops-write`, writes get no answer. With `hides-values`, only absent keys can be read.
+With `works` or `spins`, one or many of its children loop on the first CPU.
+With `cannot-read`, `cannot-write` or `cannot-cas`, each such request fails.
+With `drops-write`, writes get no answer. With `hides-values`, only absent keys can be read.
 With `busy`, writes of the value 9 fail. The key `crash` ends the node, and `freeze` stops its supervisor for a while.
 With `stops-child`, one of its processes never runs.
 With `reports`, a single node claims that it has committed one entry."""
@@ -14,12 +15,14 @@ import time
 import register
 
 declared = {name: json.loads(value) for name, _, value in (word.partition("=") for word in sys.argv) if value}
-if "starves" in sys.argv:
-    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
-    for _ in range(8):
-        if os.fork() == 0:
-            while True:
-                os.sched_yield()
+for _ in range(24 if "spins" in sys.argv else "works" in sys.argv):
+    if os.fork() == 0:
+        if "spins" in sys.argv:
+            os.setsid()  # the kernel may share a CPU among sessions, and other tests also want it
+        os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+        os.nice(19 if "works" in sys.argv else 0)
+        while True:
+            pass
 if "stops-child" in sys.argv and os.fork() == 0:
     while True:
         os.kill(os.getpid(), signal.SIGSTOP)
