@@ -26,10 +26,23 @@ uint64_t clock_when(const struct clock_state *state, uint64_t cluster_ns)
     return real > UINT64_MAX / 2 ? TIME_NEVER : state->real_ns + (uint64_t)real;
 }
 
+/* End slow motion if the supervisor has not renewed it in time (C4). */
+static void expire_slow_motion(struct clock_state *state)
+{
+    uint64_t end_ns = state->real_ns + CLOCK_SLOW_LEASE_NS;
+    if (!state->is_slow_motion || real_now_ns() < end_ns) return;
+
+    *state = (struct clock_state){ .base_ns = clock_time_at(state, end_ns),
+                                   .real_ns = end_ns,
+                                   .rate_ppm = PPM };
+}
+
 bool clock_read(const struct latch *latch, struct clock_state *state)
 {
     struct clock_state copy;
     if (!latch_read(latch, &copy, CLOCK_WORDS, NULL)) return false;
+
+    expire_slow_motion(&copy);
     *state = copy;
     return true;
 }

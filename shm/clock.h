@@ -5,7 +5,9 @@
  * Always (C1) cluster time never decreases, regardless of the rate
  *        (C2) only the supervisor changes the clock
  *        (C3) for one reader, time never decreases, even if the rate changes while the reader is
- *             interrupted. */
+ *             interrupted
+ *        (C4) automatic slow motion ends by itself unless the supervisor renews it, so that the
+ *             cluster does not stay slow after Ctrl-Z. */
 #ifndef SHM_CLOCK_H
 #define SHM_CLOCK_H
 
@@ -23,6 +25,7 @@ struct clock_state {
 };
 #define CLOCK_WORDS (sizeof(struct clock_state) / sizeof(uint64_t))
 #define CLOCK_RATE_MAX (100 * PPM)
+#define CLOCK_SLOW_LEASE_NS NS_PER_S /* real time for which clock_slow_down() holds (C4) */
 
 /* Change the rate without making the clock jump (C1). Only the supervisor may call this. */
 void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm);

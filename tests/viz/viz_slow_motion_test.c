@@ -262,6 +262,28 @@ static void killed_dashboard_leaves_the_clock_at_full_speed(void **state)
     down();
 }
 
+/* Ctrl-Z stops the supervisor, so only another dashboard can show that time passes. */
+static void suspended_supervisor_leaves_the_clock_at_full_speed(void **state)
+{
+    static struct terminal watcher;
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(is_calm(look()));
+    terminal_open(&watcher, 120, 40, (const char *const[]){ "watch", NULL });
+    terminal_type(&watcher, "", "quit");
+
+    command("kill leader");
+    WAIT_UNTIL(look().rate < 1);
+    kill(terminal.pid, SIGSTOP);
+    WAIT_UNTIL((terminal_read(&terminal), terminal_type(&watcher, "\f", "quit"),
+                strstr(watcher.output, "leads term") && !strstr(watcher.output, "slow motion")));
+
+    kill(terminal.pid, SIGCONT);
+    WAIT_UNTIL(is_calm(look()));
+    down();
+    assert_int_equal(terminal_close(&watcher), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -272,6 +294,7 @@ int main(void)
         IN_SANDBOX(node_with_its_own_clock_is_not_slowed),
         IN_SANDBOX(isolated_peer_is_slowed_only_once),
         IN_SANDBOX(freezing_the_clock_does_not_keep_the_slow_rate),
+        IN_SANDBOX(suspended_supervisor_leaves_the_clock_at_full_speed),
         IN_SANDBOX(killed_dashboard_leaves_the_clock_at_full_speed),
     };
     GROUP_TESTS(tests);
