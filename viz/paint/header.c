@@ -79,7 +79,7 @@ static enum ink summary_ink(const struct cluster_state *cluster)
 /* Draw the state of the cluster in all rows but the last, and add the remaining sentences to the
  * bar. If the first of them leaves no room for the `fields`, cut it off. */
 static void add_summary(struct header *header, const struct area *area, const struct spans *fields,
-                        const struct model *model)
+                        const struct model *model, const struct view *view)
 {
     struct summary summary;
     struct stall_report stall = model_stall(model);
@@ -92,7 +92,13 @@ static void add_summary(struct header *header, const struct area *area, const st
     int upper_rows = (area->rows - 1) * (area->columns - WRAP_SLACK);
     stall_report_fit(&stall, upper_rows + last_row - (int)strlen("."));
 
-    summary_write(&model->cluster, area->options.omits_remarks ? NULL : &stall, &summary);
+    /* A lesson explains a stall itself. On a page of the user's plan, a diagnosis could give an
+     * answer away, so the headline says only if no side has a majority. */
+    bool is_plan_page = strip_is_active(view) && view->strip.lesson.number == 0;
+    if (is_plan_page) stall = (struct stall_report){ .progress = PROGRESS_NORMAL };
+    bool omits_stall = area->options.omits_remarks && !is_plan_page;
+
+    summary_write(&model->cluster, omits_stall ? NULL : &stall, &summary);
     enum ink first_ink = summary.is_stalled ? INK_BAR_WARN : summary_ink(&model->cluster);
     const char *rest = summary.sentence[0];
     uint32_t next = 0;
@@ -269,7 +275,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
     add_fields(&fields, model, view, is_brief);
     for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_BAR, L' ');
 
-    add_summary(&header, area, &fields.bar.spans, model);
+    add_summary(&header, area, &fields.bar.spans, model, view);
     if (!is_brief) add_stall(&header, model);
     add_fields(&header, model, view, is_brief);
     put_bar(area, area->rows - 1, 1, area->columns + 2, &header.bar);

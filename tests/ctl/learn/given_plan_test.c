@@ -75,6 +75,14 @@ static void page_waits_for_the_user(void **state)
     assert_int_equal(down(), 0);
 }
 
+static void page_names_a_split_without_a_majority(void **state)
+{
+    UNUSED(state);
+    up("cluster 4\npartition 1 2 | 3 4\nsay \"Who can win?\"\n", "win?");
+    type("", "No side has a majority");
+    assert_int_equal(down(), 0);
+}
+
 static void failed_expectation_leaves_the_dashboard_open(void **state)
 {
     UNUSED(state);
@@ -118,6 +126,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(user_gets_the_given_logs_and_the_partition),
         IN_SANDBOX(page_waits_for_the_user),
+        IN_SANDBOX(page_names_a_split_without_a_majority),
         IN_SANDBOX(failed_expectation_leaves_the_dashboard_open),
         IN_SANDBOX(load_outlasts_the_plan),
     };
