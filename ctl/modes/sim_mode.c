@@ -303,6 +303,8 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
             report_original_failure(failure->point, failure->failed, tap);
             tap_cause(tap, "after shrinking", violation_describe(&plan_run->result.violation).text);
         } else {
+            if (differs_from_written(failure, run) && plan_run->result.line != 0)
+                tap_comment(tap, "the line below is in the smallest plan; the files show your own");
             result_print_failure("failed", &plan_run->result, tap);
         }
         result_print_size(suite->options->shared.program.kind, &plan_run->plan, tap);
