@@ -160,7 +160,7 @@ static void clock_conversions_are_inverse(void **state)
     rng_seed(&rng, 4, 0, 0);
     for (int i = 0; i < 100000; i++) {
         struct clock_state clock = { rng_range(&rng, 0, YEAR_NS), rng_range(&rng, 0, YEAR_NS),
-                                     rates[i % COUNT(rates)], 0 };
+                                     rates[i % COUNT(rates)], 0, false };
         uint64_t cluster = clock.base_ns + rng_range(&rng, 0, NS_PER_S << rng_range(&rng, 0, 10));
         uint64_t real = clock_when(&clock, cluster);
         /* `real` is the earliest real time at which the cluster clock reaches `cluster` */
@@ -172,7 +172,8 @@ static void clock_conversions_are_inverse(void **state)
 static void extremes_do_not_overflow(void **state)
 {
     UNUSED(state);
-    struct clock_state fast = { 0, 0, CLOCK_RATE_MAX, 0 }, slow = { 0, 5, 1, 0 };
+    struct clock_state fast = { .rate_ppm = CLOCK_RATE_MAX };
+    struct clock_state slow = { .real_ns = 5, .rate_ppm = 1 };
     assert_int_equal(clock_time_at(&fast, YEAR_NS), 100 * YEAR_NS);
     assert_true(clock_when(&slow, TIME_NEVER) == TIME_NEVER);
     assert_true(clock_when(&slow, TIME_NEVER - 1) == TIME_NEVER);
