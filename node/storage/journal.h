@@ -10,7 +10,8 @@
  * A crash can leave half a record, which its checksum reveals. It is tempting to discard everything
  * from the first bad checksum on. But a flipped bit looks the same, and the peer would then
  * silently forget entries that it has acknowledged. So the file also names its last complete
- * transaction, and any damage up to there is an error.
+ * transaction, and any damage up to there is an error. This number is written without a sync, so
+ * it can be too low after a power failure. Damage to the last transaction then goes unnoticed.
  *
  * Owns   creating, identifying and opening the file.
  * Leaves reading and writing it to struct disk (node/storage/disk.h), and its format to

@@ -11,8 +11,8 @@
  *
  * The header page contains the number of the last complete transaction. This number is written
  * after the transaction, without a sync. If that transaction is unreadable, the file is damaged. If
- * a later transaction is unreadable, its write was interrupted by a crash, and nothing depends on
- * it. */
+ * a later transaction is unreadable and no other follows it, we assume that a crash has interrupted
+ * its write, so that nothing depends on it. */
 #ifndef NODE_STORAGE_JOURNAL_INTERNAL_H
 #define NODE_STORAGE_JOURNAL_INTERNAL_H
 

@@ -39,7 +39,8 @@
  *        and everything that check/safety/safety.h checks.
  * Leaves running the peers to cluster/sim/world.h, and storing their data to
  *        cluster/sim/disk_contents.h.
- * Always (OR1) the cost per event does not grow with the log. */
+ * Always (OR1) the cost per event does not grow with the log, unless a snapshot replaces a peer's
+ *              log, or a violation is reported. */
 #ifndef CLUSTER_SIM_CHECKS_ORACLE_H
 #define CLUSTER_SIM_CHECKS_ORACLE_H
 

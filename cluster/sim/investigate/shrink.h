@@ -20,8 +20,8 @@
  *              candidate also runs on Ringside's own Raft. If the bug is in that Raft, there is
  *              nothing to compare with. The search then makes only changes that cannot make a plan
  *              stricter, such as removing a fault or a line without effect
- *        (SH3) the search stops after `runs_max` runs, or soon after config->stopped returns
- *              true. */
+ *        (SH3) the search stops after `runs_max` runs, or soon after config->stopped returns true.
+ *              All runs of one candidate on correct Raft count as one. */
 #ifndef CLUSTER_SIM_INVESTIGATE_SHRINK_H
 #define CLUSTER_SIM_INVESTIGATE_SHRINK_H
 

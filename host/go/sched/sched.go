@@ -7,11 +7,11 @@
 // would depend on Go's version.
 //
 // So each of the program's goroutines runs on a real one, which waits on a private channel until it is its turn.
-// Exactly one has the turn at any time. When it blocks, or is preempted at a lock or a channel, it chooses the
-// next one and wakes it. The seed makes these choices, so the same seed gives the same order. The price is that
-// a goroutine is never preempted between two plain statements.
+// Exactly one has the turn at any time. When it blocks, or is preempted at a lock, a channel or an atomic
+// operation, it chooses the next one and wakes it. The seed makes these choices, so the same seed gives the same
+// order. The price is that a goroutine is never preempted between two plain statements, unless a loop spins.
 //
-// After Run returns, all goroutines are blocked, so the caller may read their data without locks.
+// After Run returns, no goroutine is running, so the caller may read their data without locks.
 package sched
 
 import (

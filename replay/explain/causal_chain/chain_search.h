@@ -7,11 +7,12 @@
  * before it, in Lamport's sense, would show nearly the whole run, because heartbeats connect all
  * peers.
  *
- * So the search uses what the violation names: its peers, its terms and its log index. Each safety
- * rule has a filter for the events that concern these. For two leaders, it selects the candidacies,
- * counted votes and wins of that term. The search then follows each selected event back to its
- * direct causes, such as the vote behind a counted vote, and a restart between two votes of one
- * peer. The result has at most CHAIN_MAX events.
+ * So the search uses what the violation names: its peers, its terms and its log index. It selects
+ * the events that concern one election, one entry, one peer's vote, or the operations that a
+ * history check has named. For two leaders, these are their candidacies and wins, and the votes
+ * counted in that term. The search then follows each selected event back to its direct causes, such
+ * as the vote behind a counted vote, and a restart between two votes of one peer. The result has at
+ * most CHAIN_MAX events.
  *
  * Owns   the choice of these events.
  * Always (PF1) the causal chain depends only on the recording, not on the moment that is shown. */
