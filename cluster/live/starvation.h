@@ -9,7 +9,7 @@
  * also counts as starvation.
  *
  * Five peers that spin on one CPU also wait most of the time, but only for each other. So the
- * waiting is no excuse while the peers use more of their CPUs than all other programs together.
+ * peers do not count as starved while they use more of their CPUs than all other programs together.
  *
  * Owns   the measurement. The processes that a peer has started count as a part of it. */
 #ifndef CLUSTER_LIVE_STARVATION_H

@@ -185,7 +185,7 @@ static err_t make_folder(const struct live_backend *live, uint64_t seed, struct 
 static void save_events(const struct run_config *config, FILE *trace, uint32_t peers,
                         const struct recorder *recorder, struct job_outcome *run)
 {
-    /* a mistake is often something that is missing, so it needs all events (PF2) */
+    /* a mistake is often something that is missing, so it needs all events (CA2) */
     if (recorder_missed(recorder) == 0)
         run->result.mistake = chain_known_mistake(recorder->recording);
 

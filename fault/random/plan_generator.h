@@ -142,7 +142,7 @@ static inline uint32_t generator_new_key(struct plan_generator *plan)
     return FIRST_KEY + plan->keys_used++;
 }
 
-/* ---- fault/random/random_prelude.c: scenes for a cluster that has had no fault yet ---- */
+/* ---- fault/random/random_prelude.c: checks for a cluster that has had no fault yet ---- */
 void generator_print_prelude(struct plan_generator *plan, uint64_t seed,
                              const struct node_traits *node);
 

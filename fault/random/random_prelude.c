@@ -1,4 +1,4 @@
-/* fault/random/random_prelude.c - generates the prelude of a plan: scenes that any earlier fault or
+/* fault/random/random_prelude.c - generates the prelude of a plan: checks that any earlier fault or
  * a load would spoil. */
 #include "fault/random/plan_generator.h"
 
@@ -27,7 +27,7 @@ static void print_quiet_stretch(struct plan_generator *plan, const struct node_t
 }
 
 /* A leader also stays with a bare majority, which applies an entry that no other entry follows.
- * Later scenes cannot require that, because a new leader may need a new entry [R §5.4.2]. */
+ * Later checks cannot require that, because a new leader may need a new entry [R §5.4.2]. */
 static void print_lone_write(struct plan_generator *plan, const struct node_traits *node)
 {
     generator_expect_progress(plan);
@@ -96,7 +96,7 @@ static void print_late_cas(struct plan_generator *plan, bool has_two_sessions)
 void generator_print_prelude(struct plan_generator *plan, uint64_t seed,
                              const struct node_traits *node)
 {
-    /* Each of these scenes needs a new cluster, so they take turns. */
+    /* Each of these checks needs a new cluster, so they take turns. */
     uint64_t turn = seed / 10 % 5;
     bool suits_all = has(plan, THREE_VOTERS | LOGS) && !has(plan, REAL_TIME);
     if (suits_all && turn % 2 == 1) print_lone_write(plan, node);

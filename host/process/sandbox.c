@@ -1,4 +1,4 @@
-/* host/process/sandbox.c - builds bubblewrap's command line and seccomp filter (JA1..JA4). */
+/* host/process/sandbox.c - builds bubblewrap's command line and seccomp filter (SX1..SX4). */
 #include "host/process/sandbox.h"
 
 #include "base/text.h"
@@ -127,7 +127,7 @@ static const struct blocked_call {
     int error;                     /* 0 lets the call succeed without effect */
     struct scmp_arg_cmp condition; /* zeroed if the call is always blocked */
 } blocked_calls[] = {
-    /* The process group also contains a process of Ringside (JA2), (JA3). */
+    /* The process group also contains a process of Ringside (SX2), (SX3). */
     { SCMP_SYS(kill), EPERM, { 0, SCMP_CMP_MASKED_EQ, UINT32_MAX, 0 } },
     { SCMP_SYS(setpriority), .error = EPERM },
     { SCMP_SYS(ioprio_set), .error = EPERM },
@@ -139,7 +139,7 @@ static const struct blocked_call {
     { SCMP_SYS(request_key), .error = ENOSYS },
     { SCMP_SYS(socket), EAFNOSUPPORT, { 0, SCMP_CMP_MASKED_EQ, UINT32_MAX, AF_VSOCK } },
     { SCMP_SYS(io_uring_setup), .error = ENOSYS },
-    /* These calls would break (JA4). */
+    /* These calls would break (SX4). */
     { SCMP_SYS(symlink), .error = EPERM },
     { SCMP_SYS(symlinkat), .error = EPERM },
     { SCMP_SYS(mknod), .error = EPERM },
@@ -269,7 +269,7 @@ void sandbox_exec(const struct sandbox *sandbox, const char *directory, const ch
     int filter = export_filter();
     if (filter < 0) exit_with_error("build the seccomp filter");
 
-    /* --new-session would break (JA3). It is not needed, because there is no /dev/tty. */
+    /* --new-session would break (SX3). It is not needed, because there is no /dev/tty. */
     ADD(&words, "bwrap", "--unshare-all", "--unshare-user", "--disable-userns");
     ADD(&words, "--die-with-parent", "--cap-drop", "ALL", "--seccomp");
     add_number(&words, "", (uint64_t)filter);

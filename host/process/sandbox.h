@@ -2,11 +2,11 @@
  * (docs/grading.md).
  * Owns   the files that a node can see, its environment, and the system calls that it cannot use.
  * Leaves pipes to host/process/child.h, and the total use of memory to host/process/watchdog.h.
- * Always (JA1) a node reads only the system and `readable`, and writes only to its directory and to
+ * Always (SX1) a node reads only the system and `readable`, and writes only to its directory and to
  *              a private /tmp
- *        (JA2) it reaches no network, no terminal, and no process that it has not started
- *        (JA3) its processes stay in their process group, which Ringside pauses and measures
- *        (JA4) its directory has the same path inside and outside, and contains no symbolic links
+ *        (SX2) it reaches no network, no terminal, and no process that it has not started
+ *        (SX3) its processes stay in their process group, which Ringside pauses and measures
+ *        (SX4) its directory has the same path inside and outside, and contains no symbolic links
  *              or special files, so host/disk/node_disk.h can work on it from outside. */
 #ifndef HOST_PROCESS_SANDBOX_H
 #define HOST_PROCESS_SANDBOX_H

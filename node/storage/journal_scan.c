@@ -239,7 +239,7 @@ static int scan_segments(struct scan *scan, const struct segment_start *starts)
     return 0;
 }
 
-/* Return true if the segment segment_order[place] contains a record from a transaction newer than
+/* Return true if the segment segment_order[rank] contains a record from a transaction newer than
  * the last one found. Records begin at multiples of JOURNAL_ALIGNMENT. */
 static bool has_later_record(struct scan *scan, uint32_t rank)
 {

@@ -11,7 +11,7 @@
 // operation, it chooses the next one and wakes it. The seed makes these choices, so the same seed gives the same
 // order. The price is that a goroutine is never preempted between two plain statements, unless a loop spins.
 //
-// After Run returns, no goroutine is running, so the caller may read their data without locks.
+// After Run returns, no goroutine is running, so the caller may read the program's data without locks.
 package sched
 
 import (

@@ -12,7 +12,7 @@
  * Owns   the description of each mistake, and the choice of the rule that it ignores.
  * Leaves the events that merely follow from a mistake to
  *        replay/explain/causal_chain/chain_reasons.h.
- * Always (PF2) a mistake follows from the recorded events, never from the name of a bug. A correct
+ * Always (CA2) a mistake follows from the recorded events, never from the name of a bug. A correct
  *              peer is never blamed. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_CAUSE_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_CAUSE_H

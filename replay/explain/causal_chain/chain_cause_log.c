@@ -26,7 +26,7 @@ static uint32_t find_requests(const struct suspect *now, struct message_event fo
         if (event.time_ns < now->event->time_ns) break;
         if (!message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
             continue;
-        if (message.is_from_node) return 0; /* the turns of a node are unknown (PF2) */
+        if (message.is_from_node) return 0; /* the turns of a node are unknown (CA2) */
         /* a real peer reports a message that was sent during its turn at the time of sending */
         if (at > now->position && message.time_ns != message.detail) continue;
         if (count == REQUESTS_MAX) return 0;

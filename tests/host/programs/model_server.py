@@ -124,5 +124,5 @@ ringside.serve(start, lambda key: request(lambda: newest(key)[1]),
                lambda key, value: request(lambda: change(key, value, lambda _: True)),
                lambda key, old, new: request(lambda: change(key, new, old.__eq__)),
                None if "no-status" in OPTIONS else status,
-               # with a long timeout, a busy machine is no excuse for an election
+               # with a long timeout, a busy machine cannot cause an election
                election_timeout_ms=30000 if "resigns" in OPTIONS else 600, start_timeout_s=100)

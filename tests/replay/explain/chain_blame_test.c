@@ -1,6 +1,6 @@
 /* tests/replay/explain/chain_blame_test.c - the explanation of a failure never blames a correct
  * peer
- * (PF2). */
+ * (CA2). */
 #include "base/text.h"
 #include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/model/replay.h"
@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-/* Treat every event of a run with many faults as a causal chain (PF2). */
+/* Treat every event of a run with many faults as a causal chain (CA2). */
 static void assert_no_peer_is_blamed(const char *plan)
 {
     const char *path = sandbox_path("a.rec");

@@ -189,7 +189,7 @@ static void slow_clock_is_blamed_instead_of_a_peer(void **state)
     assert_ptr_equal(cause_in_file(sandbox_path("a.rec")), &raft_rules[MUST_BOUND_DRIFT]);
 }
 
-/* Make each scenario fail at its end, although all of its peers are correct (PF2). */
+/* Make each scenario fail at its end, although all of its peers are correct (CA2). */
 static void no_peer_is_blamed_in_a_scenario(void **state)
 {
     UNUSED(state);
