@@ -123,7 +123,7 @@ struct journal {
     size_t buffer_bytes;
 };
 
-/* Return the position of the segment segment_order[place]. */
+/* Return the position of the segment segment_order[rank]. */
 uint64_t journal_segment_position(const struct journal *journal, uint32_t rank);
 /* Return true if `bytes` begins with a record that is valid at `position`. */
 bool journal_record_valid(const struct journal *journal, uint64_t position, const uint8_t *bytes,

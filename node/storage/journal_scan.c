@@ -192,7 +192,7 @@ static void add_record(struct scan *scan, const struct journal_record_header *he
     if (head->is_last) journal_apply(scan->journal, transaction);
 }
 
-/* Scan the records in segment segment_order[place]. */
+/* Scan the records in segment segment_order[rank]. */
 static void scan_segment(struct scan *scan, uint32_t rank)
 {
     uint64_t begin = journal_segment_position(scan->journal, rank);
