@@ -62,7 +62,7 @@ awk 'BEGIN { for (i = 1; i < ARGC; i++) {
 # Each invariant has a unique tag, such as (K3) or (CL3), and is defined in the first comment of a header.
 awk 'FNR == 1 { in_head = defines }
      { gsub(/"[^"]*"/, "") # messages name keys, such as (F7)
-       for (rest = $0; match(rest, /\([A-Z][A-Z]?[0-9]\)/); rest = substr(rest, RSTART + RLENGTH)) {
+       for (rest = $0; match(rest, /\([A-Z][A-Z]?[A-Z]?[1-9][0-9]?\)/); rest = substr(rest, RSTART + RLENGTH)) {
            tag = substr(rest, RSTART, RLENGTH)
            if (in_head && defined[tag]++) print FILENAME ":" FNR ": " tag " is defined twice"
            if (!defines && !(tag in defined)) print FILENAME ":" FNR ": no header defines " tag } }

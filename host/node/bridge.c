@@ -442,9 +442,9 @@ static void check_init(struct bridge *bridge, bool is_held_up)
     if (bridge->turn_ns <= bridge->started_ns + limit_ns) return;
 
     bool is_bare_server = bridge->config->is_server && !starts_server;
-    const char *hint = is_bare_server
-                           ? "; --server needs a script that starts the server (docs/servers.md)"
-                           : bridge->last_problem;
+    const char *hint = is_bare_server ? "; either the machine is overloaded, or this is no script "
+                                        "for --server (docs/servers.md)"
+                                      : bridge->last_problem;
     char text[256];
     snprintf(text, sizeof(text), "did not answer `init` within %llu s%s", U(limit_ns / NS_PER_S),
              hint);

@@ -351,7 +351,7 @@ static void mistake_is_explained(void **state)
     const char *node = changed_template(mistake->sed);
     struct output output = mistake->plan != NULL
                                ? RUN("sim", "--no-shrink", "--node", node, mistake->plan)
-                               : RUN("sim", "--node", node, "--seeds", "1..1");
+                               : RUN("sim", "--node", node, "--seeds", "1..10", "--jobs=1");
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out, mistake->message);
 }
@@ -363,7 +363,8 @@ static void exception_is_reported(void **state)
     UNUSED(state);
     char command[600];
     const char *node = changed_template("'s/self.votes.add(src)/1 \\/ 0/'");
-    struct output output = RUN("sim", "--no-shrink", "--node", node, "--seeds", "2..2");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\n");
+    struct output output = RUN("sim", "--no-shrink", "--node", node, plan);
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out,
                     " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0)\"\n");
