@@ -283,10 +283,11 @@ static void decide_result(struct interpreter *run)
     attempt_list_add(&run->result.attempts, &plan);
     attempt_list_add(&run->result.attempts, &election);
 
-    transfer_watch_observe(&run->transfers, &view, run->backend->cluster_now(run->backend->state));
+    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
+    transfer_watch_observe(&run->transfers, &view, cluster_ns);
     struct attempts transfers = transfer_watch_attempts(&run->transfers);
     attempt_list_add(&run->result.attempts, &transfers);
-    request_watch_finish(&run->requests, &view, &run->result.attempts);
+    request_watch_finish(&run->requests, &view, cluster_ns, &run->result.attempts);
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)

@@ -18,6 +18,7 @@ static bool submit_change(struct interpreter *run, const struct step *step)
         struct expect_view view;
         run->backend->observe(run->backend->state, &view);
         run->witnesses = view.live | view.starting;
+        run->change_term = view.counts.term;
         interpreter_update_conditions(run, step->command);
     }
 
@@ -57,17 +58,34 @@ static void check_outcome(struct interpreter *run, const struct step *step,
     }
 }
 
+/* Return true if the targets of a transfer report that they neither lead nor have left the term in
+ * which it was requested. A target that has taken over must be in a later term [T §3.10]. */
+static bool is_transfer_denied(const struct interpreter *run, const struct expect_view *view)
+{
+    bool sees_roles = program_has(view->coverage.program, REPORTS_EACH_CHANGE) &&
+                      coverage_has(view->coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    bool sees_targets = run->changed_peers != 0 && (run->changed_peers & ~view->live) == 0;
+    if (!sees_roles || !sees_targets || view->counts.term != run->change_term) return false;
+
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        bool has_moved = peer->role == LEADER || peer->term > run->change_term;
+        if (peer_in(run->changed_peers, id) && has_moved) return false;
+    }
+    return true;
+}
+
 /* Return true if all peers report voters without the effect of this change. One of the witnesses
  * has made it, so they must all still be there. */
 static bool is_change_denied(const struct interpreter *run, const struct command *command)
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
+    if (command->verb == VERB_TRANSFER) return is_transfer_denied(run, &view);
 
     bool is_visible =
         coverage_has(view.coverage, STATE_BIT(VOTERS)) && (run->witnesses & ~view.live) == 0;
-    bool moves_voters = command->verb != VERB_TRANSFER && !command->as_learner;
-    if (!is_visible || !moves_voters || run->has_unawaited_changes) return false;
+    if (!is_visible || command->as_learner || run->has_unawaited_changes) return false;
 
     return !request_change_is_shown(&view, change_order_kind(command), run->changed_peers);
 }
@@ -82,7 +100,9 @@ static bool confirm_change(struct interpreter *run, const struct step *step)
         check_outcome(run, step, CHANGE_DONE);
     } else if (interpreter_has_reached(run, run->report_due_ns)) {
         interpreter_fail_step(run, step,
-                              "the answer was `change_ok`, but no node reports such voters");
+                              step->command->verb == VERB_TRANSFER
+                                  ? "the answer was `change_ok`, but the target has not taken over"
+                                  : "the answer was `change_ok`, but no node reports such voters");
     } else {
         interpreter_poll_again_soon(run);
         return false;

@@ -50,8 +50,10 @@ void interpreter_observe_conditions(struct interpreter *run)
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     conditions_observe(&run->conditions, &view, interpreter_history_now(run));
-    transfer_watch_observe(&run->transfers, &view, run->backend->cluster_now(run->backend->state));
-    request_watch_observe(&run->requests, &view);
+
+    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
+    transfer_watch_observe(&run->transfers, &view, cluster_ns);
+    request_watch_observe(&run->requests, &view, cluster_ns);
 }
 
 void interpreter_expect_stall(struct interpreter *run)

@@ -69,6 +69,7 @@ struct interpreter {
     uint64_t report_due_ns;  /* a change is done, and the voters must show it by then; or 0 */
     peer_set changed_peers;  /* that this change has named */
     peer_set witnesses;      /* the peers that were live when it was sent */
+    uint64_t change_term;    /* the term of the newest leader at that time */
     uint64_t burst_left;     /* its operations that had not succeeded at the last poll, or 0 */
     uint64_t burst_moved_ns; /* when that number last changed */
     struct pending_operation *pending;

@@ -5,6 +5,8 @@
 
 #include <stdlib.h>
 
+#define REACTION_NS (100 * NS_PER_MS) /* a correct peer may need this long to act on a request */
+
 static bool is_made_in(const struct configuration *configuration, enum change_kind kind,
                        peer_set peers)
 {
@@ -50,9 +52,11 @@ void request_watch_add(struct request_watch *watch, const struct step *step, pee
     }
 
     watch->requests = xreallocarray(watch->requests, watch->count + 1, sizeof(*watch->requests));
-    watch->requests[watch->count++] = (struct watched_request){
-        .step = step, .peers = peers, .count = 1, .snapshots = watch->snapshots
-    };
+    watch->requests[watch->count++] = (struct watched_request){ .step = step,
+                                                                .peers = peers,
+                                                                .count = 1,
+                                                                .snapshots = watch->snapshots,
+                                                                .first_ns = watch->now_ns };
 }
 
 static bool is_shown(const struct watched_request *request, const struct expect_view *view)
@@ -65,8 +69,10 @@ static bool is_shown(const struct watched_request *request, const struct expect_
                                    request->peers);
 }
 
-void request_watch_observe(struct request_watch *watch, const struct expect_view *view)
+void request_watch_observe(struct request_watch *watch, const struct expect_view *view,
+                           uint64_t now_ns)
 {
+    watch->now_ns = now_ns;
     watch->snapshots = view->counts.snapshots;
     watch->doomed = view->kill_pending;
     for (uint32_t id = 1; id <= view->slots; id++)
@@ -104,9 +110,9 @@ static bool is_visible(const struct watched_request *request, const struct expec
 }
 
 void request_watch_finish(struct request_watch *watch, const struct expect_view *view,
-                          struct attempt_list *attempts)
+                          uint64_t now_ns, struct attempt_list *attempts)
 {
-    request_watch_observe(watch, view);
+    request_watch_observe(watch, view, now_ns);
 
     /* a fault, or the end of the run, can overtake any single request */
     struct attempts snapshots = { "snapshot", .is_disturbed = true };
@@ -135,6 +141,8 @@ const char *request_watch_lack(const struct request_watch *watch, const struct s
 
         lack = is_snapshot(request) ? "no peer has reported a new snapshot"
                                     : "no peer has reported such members";
+        if (watch->now_ns < request->first_ns + REACTION_NS)
+            lack = "the plan ends before the peers can react; add a `wait`";
     }
     return lack;
 }

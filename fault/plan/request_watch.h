@@ -21,6 +21,7 @@ struct watched_request { /* all executions of one step with the same peers */
     peer_set peers;
     uint64_t count;     /* in the end, 0 if the effect cannot be seen */
     uint64_t snapshots; /* the cluster's total before the first execution */
+    uint64_t first_ns;  /* cluster time of the first execution */
     bool has_worked;
 };
 /* A zeroed watch has seen no requests. */
@@ -29,16 +30,18 @@ struct request_watch {
     size_t count;
     uint64_t snapshots; /* the total in the last view */
     peer_set doomed;    /* the peers in that view whose next write kills them, or fails */
+    uint64_t now_ns;    /* the cluster time of that view */
     bool is_finished;
 };
 
 /* Add a step that has been executed, if it is such a request. The step must outlive the watch. */
 void request_watch_add(struct request_watch *watch, const struct step *step, peer_set peers);
 /* Call this before each command. */
-void request_watch_observe(struct request_watch *watch, const struct expect_view *view);
+void request_watch_observe(struct request_watch *watch, const struct expect_view *view,
+                           uint64_t now_ns);
 /* Call this at the end of a run, to add the attempts "snapshot" and "changes". */
 void request_watch_finish(struct request_watch *watch, const struct expect_view *view,
-                          struct attempt_list *attempts);
+                          uint64_t now_ns, struct attempt_list *attempts);
 /* Return what is missing if the watch is finished and no request of the step has worked, or else
  * NULL. */
 const char *request_watch_lack(const struct request_watch *watch, const struct step *step);

@@ -14,6 +14,7 @@
 #define ONCE VARIANT "raft retries"
 
 #define SNAPSHOT "cluster 3\nput x 1\nwait 200ms\nsnapshot all\nwait 200ms\nget x\n"
+#define TRANSFER "cluster 3\nput x 1\ntransfer follower\nget x\n"
 #define ADD(receiver) "cluster 4 voters 3\nwait leader\nadd 4" receiver " nowait\nwait 1s\n"
 #define SPLIT "cluster 3\nwait leader\nput x 1\nisolate leader\nput x 2\nwait 2s\nget x on leader\n"
 #define STALE                                                                                      \
@@ -29,6 +30,11 @@ static const struct row {
 } rows[] = {
     { "an ignored snapshot is a warning", DEAF, SNAPSHOT, EXIT_UNMET,
       "no effect: line 4: snapshot all: no peer has reported a new snapshot", NULL },
+    { "a last snapshot needs time", DEAF, "cluster 3\nput x 1\nsnapshot all\n", EXIT_UNMET,
+      "add a `wait`", "no peer has reported" },
+    { "a transfer that is only claimed fails", VARIANT "flawed claims-transfers transfers=true",
+      TRANSFER, EXIT_UNMET, "the target has not taken over", NULL },
+    { "a transfer that is made passes", NULL, TRANSFER, EXIT_OK, NULL, "warning:" },
     { "a snapshot that is taken is none", NULL, SNAPSHOT, EXIT_OK, NULL, "no effect" },
     { "a snapshot may be meant to fail", NULL,
       "cluster 1\nput x 1\nget x\nkill 1 during-snapshot\nsnapshot 1\nwait 1s\n", EXIT_OK, NULL,

@@ -18,6 +18,8 @@ class Raft(raft.Raft):
             self.timeout = now + 1000
         elif type == "snapshot":
             pass
+        elif type == "change" and "claims-transfers" in sys.argv:
+            self.send(src, type="change_ok", in_reply_to=arguments["msg_id"])
         elif self.role == raft.LEADER and now - self.elected > REIGN_MS and self.must_interrupt():
             self.elected = float("inf")
             if "is-stopped" in sys.argv:
