@@ -33,7 +33,8 @@ _REQUESTS_MAX = 256
 _PROBE_KEY, _ABSENT_KEY = "ringside-probe", "ringside-absent"
 _UNSUPPORTED, _REFUSED, _UNKNOWN, _DIFFERS = 10, 11, 13, 22
 _PR_SET_CHILD_SUBREAPER = 36
-_TCP_ESTABLISHED = "01"  # as in /proc/net/tcp
+_TCP_ESTABLISHED, _TCP_LISTEN = "01", "0A"  # states in /proc/net/tcp
+_UNIX_LISTEN = "00010000"  # flags in /proc/net/unix
 _CRASH_SIGNALS = signal.SIGSEGV, signal.SIGABRT, signal.SIGBUS, signal.SIGILL, signal.SIGFPE
 _ROLES = "leader", "follower", "candidate", "pre-candidate"
 _SCRIPT_MARK = b"[script] "  # see host/process/panic_scanner.c
@@ -201,6 +202,16 @@ def _finds_no_listener(error):
                or "connection refused" in str(each).lower() for each in chain)
 
 
+def _is_anything_listening():
+    """Return True if a TCP or Unix socket listens within this peer's network."""
+    tables = ("tcp", _TCP_LISTEN), ("tcp6", _TCP_LISTEN), ("unix", _UNIX_LISTEN)
+    for name, listens in tables:
+        with contextlib.suppress(FileNotFoundError), open(f"/proc/net/{name}") as file:
+            if any(line.split()[3:4] == [listens] for line in file):
+                return True
+    return False
+
+
 def _has_local_connection():
     """Return True if a TCP connection is established within this peer's network."""
     rows = []
@@ -334,10 +345,13 @@ class _Node:
         """
         def knock():
             while not is_over.is_set():
+                could_answer = _is_anything_listening()
                 try:
                     self.read(_PROBE_KEY)
                 except BaseException as error:
-                    if _finds_no_listener(error):
+                    # A command-line client fails with its own error, whatever the reason.
+                    is_own_error = not could_answer and not isinstance(error, Refused)
+                    if is_own_error or _finds_no_listener(error):
                         is_refused.set()
                         time.sleep(_POLL_S / 4)
                         continue

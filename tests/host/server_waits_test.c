@@ -74,7 +74,7 @@ static void plan_has_its_result(void **state)
 static void restart_waits_for_the_boot(void **state)
 {
     UNUSED(state);
-    static const char *const behaviors[] = { "slow", "slow wrapped" };
+    static const char *const behaviors[] = { "slow", "slow wrapped", "slow hidden" };
     for (size_t i = 0; i < COUNT(behaviors); i++) {
         start(behaviors[i], RESTART "get k\n", NULL);
         assert_null(strstr(finish(EXIT_OK).out, "read raises"));

@@ -7,6 +7,7 @@ All peers share the values through the directory. A server listens once it has b
   quorum    a restarted server listens only when two servers have restarted
   silent    a restarted server accepts connections, but never answers
   wrapped   the client library wraps its errors
+  hidden    the client's errors do not show their cause, like those of a command-line client
   loses     writes of the value `lost` have no effect
 """
 import os
@@ -61,8 +62,11 @@ def call():
         with socket.create_connection(ADDRESS) as connection:
             connection.settimeout(None)
             connection.recv(1)
+            return
     except OSError as error:
-        raise RuntimeError("unavailable") if "wrapped" in OPTIONS else error
+        if "hidden" not in OPTIONS:
+            raise RuntimeError("unavailable") if "wrapped" in OPTIONS else error
+    raise RuntimeError("the client has exited with status 1")
 
 
 def read(key):
