@@ -20,7 +20,7 @@ enum rank {
     RANK_SPEED,
     RANK_SECOND_SENTENCE,
     RANK_TIME,
-    RANK_NUMBERING,
+    RANK_NUMBERING_IN_FULL,
     RANK_SENTENCES,
     RANK_STALL = RANK_SENTENCES + SUMMARY_SENTENCES,
     RANK_MILLISECONDS,
@@ -251,7 +251,10 @@ static void add_fields(struct header *header, const struct model *model, const s
     header->bar.right = header->bar.spans.count;
     if (strcmp(model->cluster.name, "main") != 0 && !is_brief)
         add(header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
-    if (model->cluster.is_course) add(header, RANK_NUMBERING, INK_BAR_QUIET, COURSE_NUMBERING);
+    if (model->cluster.is_course) {
+        out_add(begin(header, RANK_BUG, RANK_NUMBERING_IN_FULL, INK_BAR_QUIET), "in your code, ");
+        add(header, RANK_BUG, INK_BAR_QUIET, COURSE_NUMBERING);
+    }
     if (model->cluster.bug[0] != '\0')
         add(header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
 

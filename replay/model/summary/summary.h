@@ -10,7 +10,7 @@
 #include "replay/record/state_facts.h"
 
 /* The course numbers its peers from 0, and gives each one its own number in a variable `me`. */
-#define COURSE_NUMBERING "in your code, peer 1 has me = 0"
+#define COURSE_NUMBERING "peer 1 has me = 0"
 
 enum { SUMMARY_SENTENCES = 18, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {

@@ -362,7 +362,7 @@ static void put_summary(FILE *file, const struct recording *recording)
     fprintf(file, "%s · %u peer%s", header->is_simulated ? "simulated" : "real processes",
             header->slots, header->slots == 1 ? "" : "s");
     if (!header->is_shrunk) fprintf(file, " · seed %llu", U(header->seed));
-    if (header->traits & RECORDS_COURSE) fputs(" · " COURSE_NUMBERING, file);
+    if (header->traits & RECORDS_COURSE) fputs(" · in your code, " COURSE_NUMBERING, file);
 }
 
 /* Write the verdict on the whole recording. The verdict of a failed run leads to the failure. */
