@@ -368,7 +368,7 @@ static void exception_is_reported(void **state)
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out,
                     " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0)\"\n");
-    assert_contains(value_after(output.out, "# the node had read: "), "\"type\":\"vote\"");
+    assert_contains(value_after(output.out, "# the node had read: "), "\"type\": \"vote\"");
     snprintf(command, sizeof(command), "grep -q 'writes to stderr: ZeroDivisionError' %s",
              value_after(output.out, "# stderr of the nodes: "));
     assert_int_equal(system(command), 0);

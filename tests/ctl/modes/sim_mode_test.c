@@ -93,8 +93,12 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
             .out,
         "a read sees every write completed before it");
     assert_contains(output.out, "\n# shrunk from seed 66; the plan has its own seed, ");
+
+    /* A plan from a file is recorded as it was written, and a random plan in its smallest form. */
+    assert_contains(RUN("play", path, "--html", "-").out, "<title>Bug read-without-quorum: not ");
+    RUN("sim", "--seeds", "3..3", "--bug", "read-without-quorum", "--record", path);
     assert_contains(RUN("play", path, "--html", "-").out,
-                    "<title>Bug read-without-quorum, shrunk from seed 66 ");
+                    "<title>Bug read-without-quorum, shrunk from seed 3 ");
 }
 
 static void last_time_of_a_shrunk_plan_is_explained(void **state)
