@@ -341,7 +341,9 @@ static const struct finding_words words[FINDING_NONE] = {
         .predicate = "all messages are held until you deliver them",
         .details = " (use `hold off`)",
     },
-    [FINDING_UNREPEATED_WRITE] = { "the write went to peer {other} and was not repeated" },
+    [FINDING_UNREPEATED_WRITE] = {
+        .predicate = "the write went to peer {other} and was not repeated",
+    },
     [FINDING_UNKNOWN_VOTERS] = {
         .predicate = "Ringside does not know which peers vote",
         .details = ", and assumes that all do",
