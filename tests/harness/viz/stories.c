@@ -61,6 +61,7 @@ struct recording *record_settings(const char *settings, const char *faults)
     struct run_result outcome;
     simulate_plan(&config, text, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
+    free(recorder.writes);
     return recorder.recording;
 }
 
