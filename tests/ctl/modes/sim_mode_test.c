@@ -96,9 +96,12 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
 
     /* A plan from a file is recorded as it was written, and a random plan in its smallest form. */
     assert_contains(RUN("play", path, "--html", "-").out, "<title>Bug read-without-quorum: not ");
-    RUN("sim", "--seeds", "3..3", "--bug", "read-without-quorum", "--record", path);
-    assert_contains(RUN("play", path, "--html", "-").out,
-                    "<title>Bug read-without-quorum, shrunk from seed 3 ");
+
+    output = RUN("sim", "--seeds", "1..200", "--bug", "read-without-quorum", "--record", path);
+    char title[80];
+    snprintf(title, sizeof(title), "<title>Bug read-without-quorum, shrunk from seed %s ",
+             value_after(output.out, "first_seed: "));
+    assert_contains(RUN("play", path, "--html", "-").out, title);
 }
 
 static void last_time_of_a_shrunk_plan_is_explained(void **state)
