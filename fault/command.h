@@ -80,8 +80,9 @@
       "TIME [for writes|applies|snapshots] [on PEERS]", 0, NULL,                                   \
       "add TIME to every disk write, or to one kind of work that a node defers; 0 removes the "    \
       "delay")                                                                                     \
-    X(FAIL_DISK, "fail-disk", fail_disk, FAULT | ON_PEERS, "eio|enospc|off [on PEERS]", 0, NULL,   \
-      "make every disk write fail with EIO or ENOSPC")                                             \
+    X(FAIL_DISK, "fail-disk", fail_disk, FAULT | ON_PEERS, "eio|enospc|off [after N] [on PEERS]",  \
+      0, NULL,                                                                                     \
+      "make every disk write fail with EIO or ENOSPC: now, or after N more writes or syncs")       \
     X(CORRUPT_DISK, "corrupt-disk", corrupt_disk, FAULT | ON_PEERS, "PEERS [log|snapshot]", 0,     \
       NULL,                                                                                        \
       "change a byte of the log (default) or snapshot; a peer stops when it reads the damage")     \
@@ -149,6 +150,7 @@ struct verb_row {
 extern const struct verb_row verb_rows[VERB_COUNT];
 
 #define GROUPS_MAX 8
+#define SPARED_WRITES_MAX 1000000u
 /* The size limit of a key, a value or the text of `say`, including the terminating null byte. It is
  * twice the size limit of a log entry, so that an oversized entry passes the parser and is reported
  * by the code that enforces that limit. */
@@ -188,16 +190,17 @@ struct command {
     /* for slow-disk, the delay; for step, the time by which to advance the clock, or 0 to advance
      * to the next event */
     uint64_t time_ns;
-    uint64_t rate_ppm;   /* for rate and skew: the speed of a clock in ppm; PPM is real time */
-    uint32_t kill_point; /* for kill: an enum kill_point; KILL_NOWHERE kills immediately */
-    enum disk_work work; /* for slow-disk: the work that it delays */
-    uint32_t disk_errno; /* for fail-disk: the errno value, or 0 to turn the fault off */
-    bool in_snapshot;    /* for corrupt-disk: true for the snapshot, false for the log */
-    bool is_on;          /* for hold: true for `hold on`, false for `hold off` */
-    bool only_cuts;      /* for heal: true to remove only cuts and keep other link faults */
-    bool as_learner;     /* for add: true if the peers are not promoted */
-    bool is_forced;      /* for changes: true to skip the check that the new voters reply */
-    bool is_nowait;      /* for changes: true to send the request once and ignore its outcome */
+    uint64_t rate_ppm;      /* for rate and skew: the speed of a clock in ppm; PPM is real time */
+    uint32_t kill_point;    /* for kill: an enum kill_point; KILL_NOWHERE kills immediately */
+    enum disk_work work;    /* for slow-disk: the work that it delays */
+    uint32_t disk_errno;    /* for fail-disk: the errno value, or 0 to turn the fault off */
+    uint32_t spared_writes; /* for fail-disk: how many writes and syncs still succeed */
+    bool in_snapshot;       /* for corrupt-disk: true for the snapshot, false for the log */
+    bool is_on;             /* for hold: true for `hold on`, false for `hold off` */
+    bool only_cuts;         /* for heal: true to remove only cuts and keep other link faults */
+    bool as_learner;        /* for add: true if the peers are not promoted */
+    bool is_forced;         /* for changes: true to skip the check that the new voters reply */
+    bool is_nowait;         /* for changes: true to send the request once and ignore its outcome */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */

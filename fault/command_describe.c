@@ -61,6 +61,7 @@ static void describe_peers(struct out *out, const struct command *command,
         describe_device(out, "disk", effect->peers);
         out_add(out, "%s",
                 command->disk_errno == 0 ? "works again" : strerror((int)command->disk_errno));
+        if (command->spared_writes > 0) out_add(out, " from write %u", command->spared_writes + 1);
         break;
     case VERB_SKEW:
         describe_device(out, "clock", effect->peers);

@@ -388,6 +388,9 @@ static void parse_fail_disk(struct line_parser *line, uint32_t peers, struct com
     static const char *const words[] = { "eio", "enospc", "off" };
     static const uint32_t numbers[] = { EIO, ENOSPC, 0, 0 };
     command->disk_errno = numbers[line_one_of(line, "an error", words, COUNT(words))];
+    if (command->disk_errno != 0 && line_accept(line, "after"))
+        command->spared_writes =
+            (uint32_t)line_number(line, "a number of writes", 0, SPARED_WRITES_MAX);
     parse_on_peers(line, peers, command);
 }
 
@@ -395,6 +398,7 @@ static void print_fail_disk(struct out *out, const struct command *command)
 {
     uint32_t error = command->disk_errno;
     out_add(out, error == 0 ? " off" : error == EIO ? " eio" : " enospc");
+    if (command->spared_writes > 0) out_add(out, " after %u", command->spared_writes);
     print_on_peers(out, command);
 }
 

@@ -115,6 +115,7 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
         return ERR_OK;
     case VERB_FAIL_DISK:
         *changed = driver->set_fault(state, FAULT_FAIL_DISK, peer, command->disk_errno);
+        *changed |= driver->set_fault(state, FAULT_SPARED_WRITES, peer, command->spared_writes);
         return ERR_OK;
     default:
         CHECK(command->verb == VERB_SKEW);

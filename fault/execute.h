@@ -19,11 +19,12 @@ enum process_change {
 };
 /* A fault that affects one peer. Each comment describes the value that set_fault() takes. */
 enum peer_fault {
-    FAULT_KILL_POINT, /* where the peer is killed (enum kill_point) */
-    FAULT_SLOW_DISK,  /* time in ns added to every write */
-    FAULT_SLOW_WORK,  /* the enum disk_work to which FAULT_SLOW_DISK applies */
-    FAULT_FAIL_DISK,  /* errno value with which every write fails, or 0 */
-    FAULT_CLOCK_RATE  /* speed of the peer's clock in ppm */
+    FAULT_KILL_POINT,    /* where the peer is killed (enum kill_point) */
+    FAULT_SLOW_DISK,     /* time in ns added to every write */
+    FAULT_SLOW_WORK,     /* the enum disk_work to which FAULT_SLOW_DISK applies */
+    FAULT_FAIL_DISK,     /* errno value with which every write fails, or 0 */
+    FAULT_SPARED_WRITES, /* number of writes and syncs that succeed before FAULT_FAIL_DISK begins */
+    FAULT_CLOCK_RATE     /* speed of the peer's clock in ppm */
 };
 
 enum disk_damage { DAMAGE_LOG, DAMAGE_SNAPSHOT, DAMAGE_WIPE };

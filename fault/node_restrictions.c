@@ -125,6 +125,9 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
             ERR_INPUT,
             "the simulator cannot hold messages: it derives delivery times from the seed");
 
+    if (!is_virtual && command->spared_writes > 0)
+        return err_set(ERR_INPUT, "only `ringside sim` counts a disk's writes; omit `after`");
+
     if (is_virtual && command->load.burst > 0)
         return err_set(ERR_INPUT,
                        "a burst needs real time; in the simulator, use a rate and `wait`");

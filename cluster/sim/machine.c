@@ -190,10 +190,21 @@ void machine_publish_entries(struct machine *machine, const struct disk_save *sa
 
 /* ---- the disk ---- */
 
+int machine_disk_error(const struct machine *machine)
+{
+    return machine->spared_writes > 0 ? 0 : machine->disk_errno;
+}
+
+void machine_spare_writes(struct machine *machine, uint32_t count)
+{
+    machine->spared_writes = count;
+    snapshot_memory_set_error(machine->snapshots, machine_disk_error(machine));
+}
+
 void machine_fail_disk(struct machine *machine, int error)
 {
     machine->disk_errno = error;
-    snapshot_memory_set_error(machine->snapshots, error);
+    machine_spare_writes(machine, 0);
 }
 
 void machine_prepare_disk(struct machine *machine, const struct disk_save *save)
@@ -232,7 +243,7 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
 {
     struct machine *machine = state;
     struct world *world = machine->world;
-    *error = machine->has_crashed ? EIO : machine->disk_errno;
+    *error = machine->has_crashed ? EIO : machine_disk_error(machine);
     if (*error != 0) {
         if (!machine->has_crashed) {
             world->counts[COUNT_WRITES_FAILED]++;
@@ -240,6 +251,8 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
         }
         return err_set(ERR_STORAGE, "errno %d", *error);
     }
+    if (machine->spared_writes > 0) machine_spare_writes(machine, machine->spared_writes - 1);
+
     machine->has_saved = true;
     machine->has_truncated |= save->truncate_from != 0;
     machine_publish_entries(machine, save);
@@ -397,6 +410,7 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
     struct world *world = machine->world;
     bool was_leader = machine_status(machine).role == LEADER;
     struct session_faults faults = { .disk_error = machine->disk_errno,
+                                     .spared_writes = &machine->spared_writes,
                                      .is_kill_pending = machine->crash_at == KILL_BEFORE_WRITE,
                                      .slow_disk = { machine->write_delay_ns, machine->slow_work } };
     virtual_nodes_set_time(world->nodes, world->now_ns);

@@ -26,6 +26,10 @@ bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
 /* Make all disk writes fail with this errno value, including those of snapshots. Pass 0 to let
  * writes succeed again. */
 void machine_fail_disk(struct machine *machine, int error);
+/* Postpone that error until `count` more writes have succeeded, also across restarts. */
+void machine_spare_writes(struct machine *machine, uint32_t count);
+/* Return the errno value with which the next write fails, or 0. */
+int machine_disk_error(const struct machine *machine);
 /* Kill the peer immediately. */
 void machine_kill(struct machine *machine);
 /* Deliver a packet to the machine, which takes ownership of it. */

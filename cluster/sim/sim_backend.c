@@ -169,8 +169,13 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
         machine->slow_work = (enum disk_work)value;
         break;
     case FAULT_FAIL_DISK:
-        before = (uint64_t)machine->disk_errno;
+        /* this also replaces an error that has not begun, which is always a change */
+        before = machine->spared_writes > 0 ? UINT64_MAX : (uint64_t)machine->disk_errno;
         machine_fail_disk(machine, (int)value);
+        break;
+    case FAULT_SPARED_WRITES:
+        before = machine->spared_writes;
+        machine_spare_writes(machine, (uint32_t)value);
         break;
     case FAULT_CLOCK_RATE: return machine_set_clock_rate(machine, (uint32_t)value);
     }
@@ -391,8 +396,8 @@ static struct peer_facts machine_facts(const struct machine *machine)
     uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
 
     struct peer_facts facts = { .is_paused = world_is_paused(machine->world, machine->id),
-                                .has_failed_disk =
-                                    (uses_store ? peer->disk_errno : machine->disk_errno) != 0,
+                                .has_failed_disk = (uses_store ? peer->disk_errno
+                                                               : machine_disk_error(machine)) != 0,
                                 .has_failed_snapshot = peer->snapshot_errno != 0,
                                 .awaits_disk = peer->disk_errno != 0,
                                 .slow_disk_ns = write_ns,

@@ -336,17 +336,34 @@ static bool update_backup(struct node_disk *disk, const struct file_call *call)
     }
 }
 
+static bool accepts_faults(const struct node_disk *disk, enum file_call_kind kind)
+{
+    return disk->has_begun && kind != FILE_CALL_BYPASS && kind != FILE_CALL_SYNC_BYPASS;
+}
+
 static bool should_kill(struct node_disk *disk)
 {
     return disk->faults.is_killed ||
            (disk->faults.is_kill_pending && rng_chance(&disk->rng, KILL_PPM));
 }
 
-static bool should_fail(const struct node_disk *disk, enum file_call_kind kind)
+static bool is_error_postponed(const struct node_disk *disk)
 {
+    return disk->faults.spared_writes != NULL && *disk->faults.spared_writes > 0;
+}
+
+/* Return true if the disk's error applies to such a call, once the error has begun. */
+static bool can_fail(const struct node_disk *disk, enum file_call_kind kind)
+{
+    if (!accepts_faults(disk, kind)) return false;
     if (kind == FILE_CALL_SYNC_ALL) return false; /* sync() cannot report an error */
     bool needs_space = kind != FILE_CALL_RENAME && kind != FILE_CALL_TRUNCATE;
     return disk->faults.error == ENOSPC ? needs_space : disk->faults.error != 0;
+}
+
+static bool should_fail(const struct node_disk *disk, enum file_call_kind kind)
+{
+    return can_fail(disk, kind) && !is_error_postponed(disk);
 }
 
 static void fail_call(struct node_disk *disk, int listener, const struct file_call *call)
@@ -360,6 +377,7 @@ static void fail_call(struct node_disk *disk, int listener, const struct file_ca
 static void complete_call(struct node_disk *disk, int listener, const struct file_call *call)
 {
     if (disk->gap == GAP_NONE && !update_backup(disk, call)) add_gap(disk, GAP_NO_BACKUP);
+    if (can_fail(disk, call->kind) && is_error_postponed(disk)) --*disk->faults.spared_writes;
 
     bool only_syncs = call->kind == FILE_CALL_SYNC || call->kind == FILE_CALL_SYNC_ALL;
     if (only_syncs || call->kind == FILE_CALL_WRITE) disk->is_writing = !only_syncs;
@@ -428,18 +446,17 @@ bool node_disk_serve(struct node_disk *disk, int listener)
         return true;
     }
 
-    bool is_bypass = call.kind == FILE_CALL_BYPASS || call.kind == FILE_CALL_SYNC_BYPASS;
-    bool can_inject = disk->has_begun && !is_bypass;
-    if (can_inject && should_kill(disk)) {
+    if (accepts_faults(disk, call.kind) && should_kill(disk)) {
         log_fault(disk, "is killed before", &call);
         return false;
     }
-    if (can_inject && should_fail(disk, call.kind)) {
+    if (should_fail(disk, call.kind)) {
         fail_call(disk, listener, &call);
         return true;
     }
 
-    if (disk->faults.error == 0 && disk->error != 0) {
+    bool is_working = disk->faults.error == 0 || is_error_postponed(disk);
+    if (is_working && disk->error != 0) {
         disk->error = 0;
         disk->recovered_ns = disk->now_ns;
     }

@@ -34,7 +34,10 @@ struct node_disk_config {
     void *context;
 };
 struct node_disk_faults {
-    int error;              /* errno value with which operations fail, or 0 */
+    int error; /* errno value with which operations fail, or 0 */
+    /* How many operations still succeed although `error` applies to them, or NULL for none. The
+     * disk counts it down. It belongs to the caller, because it outlasts a restart. */
+    uint32_t *spared_writes;
     bool is_kill_pending;   /* kill the node before one of its next operations */
     bool is_killed;         /* allow no further operation */
     uint64_t sync_delay_ns; /* how long a sync takes, also if it has begun already */

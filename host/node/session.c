@@ -171,6 +171,7 @@ static uint64_t write_delay_ns(const struct session *session)
 static void set_disk_faults(struct session *session)
 {
     struct node_disk_faults faults = { .error = session->faults.disk_error,
+                                       .spared_writes = session->faults.spared_writes,
                                        .is_kill_pending = session->faults.is_kill_pending,
                                        .is_killed = session->is_past_kill_point,
                                        .sync_delay_ns = write_delay_ns(session) };

@@ -53,8 +53,9 @@ struct session_config {
     void *context;
 };
 struct session_faults {
-    int disk_error;       /* errno value with which file operations fail, or 0 */
-    bool is_kill_pending; /* kill the node before one of its next file operations */
+    int disk_error;          /* errno value with which file operations fail, or 0 */
+    uint32_t *spared_writes; /* see struct node_disk_faults */
+    bool is_kill_pending;    /* kill the node before one of its next file operations */
     struct slow_disk slow_disk;
 };
 enum session_end {

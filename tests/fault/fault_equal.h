@@ -16,12 +16,13 @@ static inline bool command_equal(const struct command *a, const struct command *
     bool same = a->verb == b->verb && a->groups == b->groups && a->rule_fields == b->rule_fields &&
                 memcmp(&a->rule, &b->rule, sizeof(a->rule)) == 0 && a->time_ns == b->time_ns &&
                 a->rate_ppm == b->rate_ppm && a->kill_point == b->kill_point &&
-                a->disk_errno == b->disk_errno && a->is_on == b->is_on &&
-                a->is_forced == b->is_forced && a->as_learner == b->as_learner &&
-                a->is_nowait == b->is_nowait && a->in_snapshot == b->in_snapshot &&
-                a->only_cuts == b->only_cuts && a->sequence == b->sequence &&
-                memcmp(&a->load, &b->load, sizeof(a->load)) == 0 && text_equal(a->key, b->key) &&
-                text_equal(a->value, b->value) && text_equal(a->expected, b->expected);
+                a->disk_errno == b->disk_errno && a->spared_writes == b->spared_writes &&
+                a->is_on == b->is_on && a->is_forced == b->is_forced &&
+                a->as_learner == b->as_learner && a->is_nowait == b->is_nowait &&
+                a->in_snapshot == b->in_snapshot && a->only_cuts == b->only_cuts &&
+                a->sequence == b->sequence && memcmp(&a->load, &b->load, sizeof(a->load)) == 0 &&
+                text_equal(a->key, b->key) && text_equal(a->value, b->value) &&
+                text_equal(a->expected, b->expected);
     for (size_t i = 0; i < GROUPS_MAX; i++)
         same = same && a->group[i].words == b->group[i].words &&
                a->group[i].peers == b->group[i].peers;

@@ -160,6 +160,8 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
     if (command.verb == VERB_SLOW_DISK) command.time_ns = number(rng, 0, TIME_MAX_NS);
     if (command.verb == VERB_FAIL_DISK)
         command.disk_errno = (uint32_t[]){ 0, EIO, ENOSPC }[below(rng, 3)];
+    if (command.disk_errno != 0)
+        command.spared_writes = (uint32_t)number(rng, 0, SPARED_WRITES_MAX);
     if (command.verb == VERB_SKEW) command.rate_ppm = number(rng, PPM / 100, 10 * PPM);
     return command;
 }

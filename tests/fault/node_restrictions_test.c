@@ -24,6 +24,7 @@ static const struct row {
     { "slow-disk 1ms for applies on 1", "can delay only syncs", "`defers_applies`" },
     { "wipe-disk 1", NULL, NULL },
     { "fail-disk eio on 1", NULL, NULL },
+    { "fail-disk eio after 1 on 1", "omit `after`", NULL },
     { "skew +5% on 1", "nodes use the machine's clock", NULL },
     { "step", "nodes use the machine's clock", NULL },
     { "rate 0.5", "they accept only 0 (stopped) and 1", NULL },

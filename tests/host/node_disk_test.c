@@ -1,6 +1,7 @@
 /* tests/host/node_disk_test.c - disk faults for users' nodes, in virtual and in real time. */
 #include "base/exit_code.h"
 #include "host/node/node_files.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
@@ -112,12 +113,45 @@ static void slow_sync_fails_after_its_write_has_worked(void **state)
     assert_int_equal(summary_number(output.out, "disk_failures"), 1);
 }
 
+/* Each put writes a file and syncs it. The node exits after an error. */
+static void error_begins_after_the_spared_operations(void **state)
+{
+    static const struct {
+        const char *faults, *victim;
+    } cases[] = {
+        { "fail-disk eio after 0", "write" },
+        { "fail-disk enospc after 1", "fsync" },
+        { "fail-disk eio after 3\nput k 2222\nkill 1\nrestart 1", "fsync" },
+        { "slow-disk 5ms\nfail-disk eio after 2\nput k 2222", "write" },
+        { "fail-disk eio after 9\nfail-disk eio", "write" },
+        { "fail-disk eio after 1\nfail-disk off\nput k 2222\nfail-disk eio after 1", "fsync" },
+    };
+    UNUSED(state);
+    skip_without_seccomp();
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        char plan[256], error[64];
+        snprintf(plan, sizeof(plan), "cluster 1\nput k 1111\n%s\nput k 3333\n", cases[i].faults);
+        snprintf(error, sizeof(error), "gets an error from %s of", cases[i].victim);
+
+        struct output output =
+            RUN("sim", "--node", "python3 -S tests/host/programs/storage.py fsync", "--no-shrink",
+                "--record", sandbox_path("run.rec"), sandbox_file("plan", plan));
+        assert_contains(output.out, "put k 3333");
+
+        char *log = file_read_text(sandbox_path("run-messages.log"));
+        assert_contains(log, error);
+        free(log);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(unsynced_data_survives_a_kill_until_the_power_fails),
         IN_SANDBOX_FAILED(template_recovers_from_disk_faults),
         IN_SANDBOX_FAILED(slow_sync_fails_after_its_write_has_worked),
+        IN_SANDBOX_FAILED(error_begins_after_the_spared_operations),
         IN_SANDBOX_FAILED(missing_seccomp_is_reported),
     };
     GROUP_ROWS_WITH(rows, way, power_cut_loses_only_unsynced_data, sandbox_setup,

@@ -202,6 +202,9 @@ static const struct verdict_row {
       "no answer in time" },
     { "a disk that fails", "cluster 3\nwait leader\nfail-disk eio on all\nput k v\n", PLAN_UNMET,
       "no answer in time" },
+    { "a disk that fails after two writes",
+      "cluster 1\nput k 0\nfail-disk eio after 2\nput k 1\nput k 2\nput k 3\n", PLAN_UNMET,
+      "line 6" },
     { "a slow disk",
       "cluster 3\nslow-disk 40ms on all\nput k v\n"
       "expect logs equal within 5s\n",
