@@ -22,6 +22,8 @@ from pathlib import Path
 PLAN = re.compile(r"1\.\.(\d+)")
 # cmocka 1.1.5 reports a skipped test as "not ok", and 1.1.7 as "ok".
 RESULT = re.compile(r"(ok|not ok) (\d+) (-|# SKIP) (.*)")
+# cmocka cuts a long message off without a newline, so a failure can begin in the middle of a line.
+LATE_FAILURE = re.compile(r"(.*\S)(not ok \d+ - .*)")
 NEEDS = re.compile(r"# needs (package|feature): (.*)")  # written by tests/harness/skip.h
 LEFT_OUT = re.compile(r"# medium tests left out: (\d+)")  # written by tests/harness/group.c
 TAIL_LINES = 60
@@ -143,6 +145,10 @@ class Run:
     cpu_seconds: float = 0
 
     def read_line(self, line):
+        if parts := LATE_FAILURE.fullmatch(line):
+            self.output.append(parts[1])
+            line = parts[2]
+
         if self.finished == self.planned and (plan := PLAN.fullmatch(line)):
             self.planned, self.finished = int(plan[1]), 0
         elif (result := RESULT.fullmatch(line)) and int(result[2]) == self.finished + 1:

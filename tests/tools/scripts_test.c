@@ -128,6 +128,8 @@ static const struct report {
     { "a failed test is named", "echo '1..1\nnot ok 1 - a'", 1, "program: a\n0 passed, 1 failed" },
     { "a program without tests fails", "true", 1, "\n0 passed, 1 failed" },
     { "a program that ends early fails", "echo '1..2\nok 1 - a'", 1, "after 1 of 2 tests" },
+    { "a failure may follow a message that was cut off", "echo '1..2\ncutnot ok 1 - a\nok 2 - b'",
+      1, "failed: program: a\n1 passed, 1 failed" },
     { "an error after the last test fails", "echo '1..1\nok 1 - a'; exit 9", 1, "exit code 9" },
     { "a script's test fails at its first failed command, and the others still run",
       ". tests/harness/script.sh; a() { echo ok 1 - x; false; true; }; "
