@@ -221,6 +221,10 @@ for line in sys.stdin:
         send(message["src"], type="error", in_reply_to=body["msg_id"], reason="is-member")
     elif body["type"] == "change":
         send(message["src"], type="change_ok", in_reply_to=body["msg_id"])
+    if body["type"] == "change" and body["op"] == "transfer":
+        send(body["nodes"][0], type="timeout_now")
+    if body["type"] == "timeout_now":
+        send("ringside", type="state", term=2, role="candidate", voted_for=message["dest"])
     for step, node, report in SCRIPTS[sys.argv[1]]:
         if (step, f"n{node}") == (now, message["dest"]) and body["type"] != "hello":
             send(**dict(dest="ringside", type="state") | report)
