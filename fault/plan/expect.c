@@ -168,6 +168,16 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
             U(leader->last_index), copies, peer_count(voters), id);
 }
 
+/* Return true if `leader` has committed the entry at `index`. A leader that resumes its term after
+ * a restart has forgotten its commit index. But if the entry is from that term, and no later leader
+ * was elected, nobody else can have committed it. */
+static bool has_committed_entry(const struct expect_view *view, const struct peer_facts *leader,
+                                uint64_t index)
+{
+    bool is_own = leader->term == view->counts.term && facts_term_at(leader, index) == leader->term;
+    return leader->commit_index >= index || (is_own && view->counts.commits >= index);
+}
+
 /* Return true if the leader should have stepped down, because it has committed a configuration in
  * which it has no vote [T §4.2.2]. */
 static bool has_overstayed(const struct expect_view *view, uint32_t id, char *observed, size_t size)
@@ -180,7 +190,7 @@ static bool has_overstayed(const struct expect_view *view, uint32_t id, char *ob
     /* without its index, the configuration can be any entry of the log */
     uint64_t index = leader->configuration.index;
     if (index == 0 && coverage_has(view->coverage, STATE_BIT(LOG))) index = leader->last_index;
-    if (index == 0 || leader->commit_index < index) return false;
+    if (index == 0 || !has_committed_entry(view, leader, index)) return false;
 
     describe(observed, size,
              "peer %u has committed its own removal from the voters, but has not stepped down", id);
@@ -577,6 +587,10 @@ static bool holds_on_peers(const struct expect_view *view, const struct step *st
         struct out out = { observed, size, 0 };
         out_add(&out, "peer %u ", id);
         if (!holds_on_peer(&view->peer[id], step, &out)) return false;
+
+        uint32_t leader = view->peer[id].leader;
+        bool follows_leader = step->expect == EXPECT_LEADER && is_leader(view, leader);
+        if (follows_leader && has_overstayed(view, leader, observed, size)) return false;
     }
     return true;
 }

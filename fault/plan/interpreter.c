@@ -48,9 +48,30 @@ struct expect_counts interpreter_counts_now(const struct interpreter *run)
     return view.counts;
 }
 
+/* Return the plan time at which `requests` needs a view, if the cluster clock has its normal
+ * rate. */
+static uint64_t requests_due_ns(const struct interpreter *run)
+{
+    uint64_t due_ns = request_watch_due_ns(&run->requests);
+    if (due_ns == TIME_NEVER || run->phase == PHASE_END) return TIME_NEVER;
+
+    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
+    return run->backend->now(run->backend->state) + (due_ns - MIN_OF(due_ns, cluster_ns));
+}
+
+static void observe_due_requests(struct interpreter *run)
+{
+    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
+    if (cluster_ns < request_watch_due_ns(&run->requests)) return;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    request_watch_observe(&run->requests, &view, cluster_ns);
+}
+
 uint64_t interpreter_wake_ns(const struct interpreter *run)
 {
-    return run->wake_ns;
+    return MIN_OF(run->wake_ns, requests_due_ns(run));
 }
 
 static void measure_leaderless_time(struct interpreter *run)
@@ -298,6 +319,8 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     bool may_crash = run->phase == PHASE_STEPS && backend->get_crash != NULL;
     const char *crash = may_crash ? backend->get_crash(backend->state) : NULL;
     run->now_ns = backend->now(backend->state);
+    observe_due_requests(run);
+
     bool due = run->may_finish_early || run->now_ns >= run->wake_ns;
     if (!due && violation == NULL && crash == NULL) return PLAN_RUNNING;
     run->wake_ns = TIME_NEVER;

@@ -1,6 +1,7 @@
 /* fault/plan/request_watch.c - looks for the effects of requests in the state of the peers. */
 #include "fault/plan/request_watch.h"
 
+#include "base/raft/time_scale.h"
 #include "fault/change_order.h"
 
 #include <stdlib.h>
@@ -38,31 +39,67 @@ static bool is_snapshot(const struct watched_request *request)
     return request->step->command->verb == VERB_SNAPSHOT;
 }
 
+static struct watched_request *find_or_add(struct request_watch *watch, const struct step *step,
+                                           peer_set peers)
+{
+    for (size_t i = 0; i < watch->count; i++)
+        if (watch->requests[i].step == step && watch->requests[i].peers == peers)
+            return &watch->requests[i];
+
+    watch->requests = xreallocarray(watch->requests, watch->count + 1, sizeof(*watch->requests));
+    watch->requests[watch->count] =
+        (struct watched_request){ .step = step, .peers = peers, .first_ns = watch->now_ns };
+    return &watch->requests[watch->count++];
+}
+
 void request_watch_add(struct request_watch *watch, const struct step *step, peer_set peers)
 {
     enum verb verb = step->command->verb;
     if (verb != VERB_SNAPSHOT && (!verb_is_change(verb) || verb == VERB_TRANSFER)) return;
     if (verb == VERB_SNAPSHOT && (peers & ~watch->doomed) == 0) return; /* (RW3) */
 
-    for (size_t i = 0; i < watch->count; i++) {
-        if (watch->requests[i].step != step || watch->requests[i].peers != peers) continue;
+    struct watched_request *request = find_or_add(watch, step, peers);
+    request->count++;
+    if (!is_snapshot(request) || request->has_worked) return;
 
-        watch->requests[i].count++;
-        return;
-    }
-
-    watch->requests = xreallocarray(watch->requests, watch->count + 1, sizeof(*watch->requests));
-    watch->requests[watch->count++] = (struct watched_request){ .step = step,
-                                                                .peers = peers,
-                                                                .count = 1,
-                                                                .snapshots = watch->snapshots,
-                                                                .first_ns = watch->now_ns };
+    request->snapshots = watch->snapshots;
+    request->due_ns = watch->now_ns + watch->period_ns;
 }
 
-static bool is_shown(const struct watched_request *request, const struct expect_view *view)
+uint64_t request_watch_due_ns(const struct request_watch *watch)
 {
-    if (is_snapshot(request)) return view->counts.snapshots > request->snapshots; /* (RW2) */
+    uint64_t due_ns = TIME_NEVER;
+    for (size_t i = 0; i < watch->count; i++)
+        if (watch->requests[i].due_ns != 0) due_ns = MIN_OF(due_ns, watch->requests[i].due_ns);
+    return due_ns;
+}
 
+/* Return the peers that run, but that a fault keeps from taking a snapshot promptly. */
+static peer_set delayed_peers(const struct expect_view *view)
+{
+    peer_set delayed = peers_up_to(view->slots) & ~view->dead & ~view->live;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        bool is_slow = peer->slow_disk_ns > 0 || peer->slow_work_ns > 0 || peer->has_hanging_disk;
+        if (peer_in(view->live, id) && is_slow) delayed |= peer_bit(id);
+    }
+    return delayed;
+}
+
+/* (RW2) */
+static void look_for_snapshot(const struct request_watch *watch, struct watched_request *request,
+                              const struct expect_view *view)
+{
+    if (request->due_ns == 0) return;
+
+    request->has_worked = view->counts.snapshots > request->snapshots;
+    if ((request->peers & delayed_peers(view)) != 0)
+        request->due_ns = watch->now_ns + watch->period_ns;
+    if (request->has_worked || watch->now_ns >= request->due_ns) request->due_ns = 0;
+}
+
+static bool shows_change(const struct watched_request *request, const struct expect_view *view)
+{
     /* a new voter may begin as a learner [T §4.2.1] */
     enum change_kind kind = change_order_kind(request->step->command);
     return request_change_is_shown(view, kind == CHANGE_ADD ? CHANGE_ADD_LEARNERS : kind,
@@ -73,6 +110,7 @@ void request_watch_observe(struct request_watch *watch, const struct expect_view
                            uint64_t now_ns)
 {
     watch->now_ns = now_ns;
+    watch->period_ns = time_scale_wait(SNAPSHOT_DUE_NS, view->coverage.election_ms);
     watch->snapshots = view->counts.snapshots;
     watch->doomed = view->kill_pending;
     for (uint32_t id = 1; id <= view->slots; id++)
@@ -81,7 +119,8 @@ void request_watch_observe(struct request_watch *watch, const struct expect_view
 
     for (size_t i = 0; i < watch->count; i++) {
         struct watched_request *request = &watch->requests[i];
-        request->has_worked = request->has_worked || is_shown(request, view);
+        if (is_snapshot(request)) look_for_snapshot(watch, request, view);
+        else request->has_worked = request->has_worked || shows_change(request, view);
     }
 }
 
@@ -139,7 +178,7 @@ const char *request_watch_lack(const struct request_watch *watch, const struct s
         if (request->step != step) continue;
         if (request->has_worked || request->count == 0) return NULL;
 
-        lack = is_snapshot(request) ? "no peer has reported a new snapshot"
+        lack = is_snapshot(request) ? "no peer has reported a new snapshot soon afterwards"
                                     : "no peer has reported such members";
         if (watch->now_ns < request->first_ns + REACTION_NS)
             lack = "the plan ends before the peers can react; add a `wait`";

@@ -11,9 +11,12 @@
 #define PRIMARY "--node=tests/host/programs/primary.py reports"
 #define PUPPET "--node=python3 -S tests/host/programs/puppet.py busy"
 #define DEAF VARIANT "flawed snapshots=true"
+#define COMPACTS(time) "--node=tests/host/programs/scripted.py compacts-at-" time " snapshots syncs"
 #define ONCE VARIANT "raft retries"
 
 #define SNAPSHOT "cluster 3\nput x 1\nwait 200ms\nsnapshot all\nwait 200ms\nget x\n"
+#define EARLY_SNAPSHOT(fault, repair)                                                              \
+    "cluster 3\nwait 100ms\n" fault "\nsnapshot 1\nwait 2500ms\n" repair "\nwait 1s\n"
 #define TRANSFER "cluster 3\nput x 1\ntransfer follower\nget x\n"
 #define ADD(receiver) "cluster 4 voters 3\nwait leader\nadd 4" receiver " nowait\nwait 1s\n"
 #define SPLIT "cluster 3\nwait leader\nput x 1\nisolate leader\nput x 2\nwait 2s\nget x on leader\n"
@@ -30,6 +33,14 @@ static const struct row {
 } rows[] = {
     { "an ignored snapshot is a warning", DEAF, SNAPSHOT, EXIT_UNMET,
       "no effect: line 4: snapshot all: no peer has reported a new snapshot", NULL },
+    { "a much later snapshot is the node's own", COMPACTS("3s"), EARLY_SNAPSHOT("", ""), EXIT_UNMET,
+      "snapshot 1: no peer has reported a new snapshot", NULL },
+    { "a snapshot may take a moment", COMPACTS("200ms"), EARLY_SNAPSHOT("", ""), EXIT_OK, NULL,
+      "no effect" },
+    { "a snapshot waits for a paused peer", COMPACTS("3s"), EARLY_SNAPSHOT("pause 1", "resume 1"),
+      EXIT_OK, NULL, "no effect" },
+    { "a snapshot waits for a slow disk", COMPACTS("3s"), EARLY_SNAPSHOT("slow-disk 3s on 1", ""),
+      EXIT_OK, NULL, "no effect" },
     { "a last snapshot needs time", DEAF, "cluster 3\nput x 1\nsnapshot all\n", EXIT_UNMET,
       "add a `wait`", "no peer has reported" },
     { "a transfer that is only claimed fails", VARIANT "flawed claims-transfers transfers=true",

@@ -147,13 +147,24 @@ static void removed_leader_must_step_down(void **state)
 {
     UNUSED(state);
     const char *plans[] = { "cluster 3\nwait 80ms\nexpect leader\n",
-                            "cluster 3\nwait 80ms\nexpect one leader\n" };
+                            "cluster 3\nwait 80ms\nexpect one leader\n",
+                            "cluster 3\nwait 80ms\nexpect leader on 2\n" };
     for (size_t i = 0; i < COUNT(plans); i++) {
         const char *plan = sandbox_file("plan", plans[i]);
         assert_verdict(RUN("sim", "--node", SCRIPTED "leads-until-removal-commits", plan), NULL);
         assert_verdict(RUN("sim", "--no-shrink", "--node", SCRIPTED "leads-after-removal", plan),
                        "peer 1 has committed its own removal");
     }
+}
+
+static void removed_leader_must_not_resume_its_term(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\nexpect leader\n");
+    assert_verdict(RUN("sim", "--node", SCRIPTED "wins-after-removal", plan), NULL);
+    assert_verdict(RUN("sim", "--no-shrink", "--node", SCRIPTED "resumes-after-removal", plan),
+                   "peer 1 has committed its own removal");
 }
 
 /* Version 1.0 ignored these members, so its nodes may have them in any form. */
@@ -381,6 +392,7 @@ int main(void)
         IN_SANDBOX_FAILED(random_plans_make_only_declared_requests),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
         IN_SANDBOX_FAILED(removed_leader_must_step_down),
+        IN_SANDBOX_FAILED(removed_leader_must_not_resume_its_term),
         IN_SANDBOX_FAILED(unusable_indexes_are_unchecked),
         IN_SANDBOX_FAILED(situations_need_their_reports),
     };

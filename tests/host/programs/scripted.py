@@ -135,7 +135,9 @@ SCRIPTS |= {
 }
 
 UNVOTED, LEAD_2, VOTE_2 = LEAD | dict(voted_for=None), LEAD | dict(term=2), VOTE | dict(term=2)
-REMOVED = SETTLED + [(5, 1, log(Y) | uses("23", at=Y)), (5, 2, log(Y)), (5, 3, log(X, Y))]
+UNDER_N1 = dict(leader="n1")
+REMOVED = SETTLED + [(5, 1, log(Y) | uses("23", at=Y)), (5, 2, log(Y) | UNDER_N1), (5, 3, log(X, Y) | UNDER_N1)]
+REMOVED_AFTER_RESTART = log(X, Y) | uses("23", at=Y) | dict(commit=0)
 # n2 leads term 2, and has X from term 1
 LEAD_N2 = FOLLOW | dict(role="leader")
 INHERITED = ELECTED + COPIED + [(5, 1, FOLLOW), (5, 3, FOLLOW), (6, 2, LEAD_N2)]
@@ -160,8 +162,15 @@ SCRIPTS |= {
     "all-have-old-index": FIGURE_8 + [(8, 1, COMMIT)],
     "stale-leader-commits": ELECTED + COPIED[:1] + [(4, 3, FOLLOW), (5, 2, LEAD_N2 | log(Z)), (6, 3, log(Z)), (7, 2, COMMIT),
                                                     (8, 1, COMMIT)],
+    "compacts-at-200ms": COMMITTED + [(20, 1, COMPACT)],
+    "compacts-at-3s": COMMITTED + [(300, 1, COMPACT)],
     "leads-until-removal-commits": REMOVED,
     "leads-after-removal": REMOVED + [(6, 1, BOTH)],
+    "resumes-after-removal": REMOVED + [(6, 1, BOTH), (9, 1, LEAD | REMOVED_AFTER_RESTART)],
+    # legal, because n1 has forgotten that its removal is committed [T §4.2.2]
+    "wins-after-removal": REMOVED + [(6, 1, BOTH | VOTE), (9, 1, VOTE | REMOVED_AFTER_RESTART), (10, 2, VOTE | dict(term=2)),
+                                     (10, 3, VOTE | dict(term=2)), (11, 1, LEAD | dict(term=2)),
+                                     (12, 2, UNDER_N1), (12, 3, UNDER_N1)],
 }
 
 
