@@ -13,7 +13,11 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <threads.h>
 #include <time.h>
 #include <unistd.h>
@@ -24,6 +28,7 @@
 #define SESSION_SHIFT 20        /* the higher bits of msg_id identify a session */
 #define COMMAND_BIT 1           /* in the hash of an entry */
 #define FRAMES_MAX 12           /* in the stack of a crash */
+#define INIT_MAX_BYTES 65536    /* of the first message */
 #define NEVER INT64_MAX
 
 struct task { /* a timer, or deferred work, which is due when Ringside says so */
@@ -43,17 +48,21 @@ static struct {
     uint64_t random;
     struct task *tasks;             /* the earliest first */
     struct rs_buffer input, output; /* of lines */
+    size_t line_size;               /* of the first line in `input`, once it has been read */
+    char *next_init;                /* memory that the parent shares, or NULL without a parent */
     struct rs_buffer outbox;        /* lines that wait for the next report */
     struct rs_state state;          /* as it was last reported */
-    struct rs_buffer hashes;        /* a uint64_t for each reported entry after the snapshot */
-    struct rs_buffer skipped;       /* an int64_t for each index that rs_apply has just missed */
-    json_t *values, *sessions;      /* the store */
+    struct rs_buffer role_text, members_text, indexes_text; /* parts of the last report */
+    struct rs_buffer hashes;   /* a uint64_t for each reported entry after the snapshot */
+    struct rs_buffer skipped;  /* an int64_t for each index that rs_apply has just missed */
+    json_t *values, *sessions; /* the store */
     json_int_t applied;
     json_int_t
         next_command;    /* the first entry after the last snapshot's contents that may be one */
     bool is_in_snapshot; /* the store has not changed since rs_snapshot or rs_restore */
-    json_t *records, *unsynced; /* the journal: bytes by key, and hexadecimal text or null by key */
-    int journal_fd, output_fd;
+    json_t *records;     /* the journal: bytes by key */
+    struct rs_buffer unsynced; /* the beginning of its next line */
+    int journal_fd, input_fd, output_fd;
 } kit;
 
 /* ---- Errors, bytes and JSON ---- */
@@ -81,17 +90,28 @@ static void *allocate(size_t size)
     return memory;
 }
 
-void rs_append(struct rs_buffer *buffer, const void *data, size_t size)
+/* Make a buffer longer, and return the new part. */
+static char *extend(struct rs_buffer *buffer, size_t size)
 {
-    if (size == 0) return;
-
     if (buffer->size + size > buffer->capacity) {
         buffer->capacity = 2 * (buffer->size + size);
         buffer->data = (char *)realloc(buffer->data, buffer->capacity);
         require(buffer->data != NULL, "out of memory");
     }
-    memcpy(buffer->data + buffer->size, data, size);
     buffer->size += size;
+    return buffer->data + buffer->size - size;
+}
+
+void rs_append(struct rs_buffer *buffer, const void *data, size_t size)
+{
+    if (size > 0) memcpy(extend(buffer, size), data, size);
+}
+
+static const char *as_text(struct rs_buffer *buffer)
+{
+    *extend(buffer, 1) = '\0';
+    buffer->size--;
+    return buffer->data;
 }
 
 static int append_text(const char *text, size_t size, void *buffer)
@@ -107,28 +127,16 @@ static uint64_t hash_of(uint64_t hash, const char *data, size_t size)
     return hash;
 }
 
-static json_t *to_hex(const void *data, size_t size)
-{
-    char *text = (char *)allocate(2 * size);
-    for (size_t i = 0; i < size; i++) {
-        text[2 * i] = "0123456789abcdef"[((const unsigned char *)data)[i] >> 4];
-        text[2 * i + 1] = "0123456789abcdef"[((const unsigned char *)data)[i] & 15];
-    }
-
-    json_t *hex = json_stringn_nocheck(text, 2 * size);
-    free(text);
-    return hex;
-}
-
 /* Return a string of raw bytes, which must not be written as JSON. */
-static json_t *from_hex(const json_t *hex)
+static json_t *from_hex(const char *hex, size_t length)
 {
-    const char *text = json_string_value(hex);
-    size_t size = json_string_length(hex) / 2;
+    size_t size = length / 2;
     char *data = (char *)allocate(size);
-    for (size_t i = 0; i < 2 * size; i++) {
-        int digit = text[i] <= '9' ? text[i] - '0' : text[i] - 'a' + 10;
-        data[i / 2] = (char)(i % 2 == 0 ? digit * 16 : data[i / 2] | digit);
+    for (size_t i = 0; i < size; i++) {
+        int high = hex[2 * i], low = hex[2 * i + 1];
+        high -= high <= '9' ? '0' : 'a' - 10;
+        low -= low <= '9' ? '0' : 'a' - 10;
+        data[i] = (char)(high * 16 + low);
     }
 
     json_t *bytes = json_stringn_nocheck(data, size);
@@ -151,24 +159,9 @@ static bool declares(const char *feature)
     return json_is_true(json_object_get(kit.features, feature));
 }
 
-static json_t *name_of(int64_t id)
-{
-    require(id >= 0 && id <= kit.config.node_count, "unknown node %" PRId64 " (expected 1-%d)", id,
-            kit.config.node_count);
-    return id == 0 ? json_null() : json_sprintf("n%d", (int)id);
-}
-
 static int id_of(const json_t *name)
 {
     return atoi(json_string_value(name) + 1);
-}
-
-static json_t *names_of(int64_t set)
-{
-    json_t *names = json_array();
-    for (int id = 1; id <= RS_NODES_MAX; id++)
-        if (set & RS_NODE(id)) json_array_append_new(names, name_of(id));
-    return names;
 }
 
 static int64_t set_of(const json_t *names)
@@ -179,18 +172,129 @@ static int64_t set_of(const json_t *names)
     return set;
 }
 
-/* ---- Messages ---- */
+/* ---- Output. Building each line with jansson would take far longer than a library's work. So the
+ * frequent lines are put together from text, and jansson only encodes the values that need it. ---- */
 
-/* Add a line to a buffer. This takes over the references to `dest` and `body`. */
-static void post(struct rs_buffer *lines, json_t *dest, json_t *body)
+static void add(struct rs_buffer *out, const char *text)
 {
-    json_t *line =
-        json_pack("{so so so}", "src", name_of(kit.config.id), "dest", dest, "body", body);
-    require(line != NULL, "a message has a text that is NULL or not UTF-8");
+    rs_append(out, text, strlen(text));
+}
 
-    json_dump_callback(line, append_text, lines, JSON_COMPACT);
-    rs_append(lines, "\n", 1);
-    json_decref(line);
+static void add_number(struct rs_buffer *out, int64_t number)
+{
+    char digits[20], *end = digits + sizeof(digits), *first = end;
+    uint64_t rest = number < 0 ? 0 - (uint64_t)number : (uint64_t)number;
+    do *--first = (char)('0' + rest % 10);
+    while ((rest /= 10) != 0);
+
+    if (number < 0) *--first = '-';
+    rs_append(out, first, (size_t)(end - first));
+}
+
+/* This takes over the reference to `value`. */
+static void add_json(struct rs_buffer *out, json_t *value)
+{
+    require(value != NULL, "a message has a text that is NULL or not UTF-8");
+    json_dump_callback(value, append_text, out, JSON_COMPACT | JSON_ENCODE_ANY);
+    json_decref(value);
+}
+
+/* Return the number of characters at the start of `text` that JSON does not escape. */
+static size_t plain_length(const char *text)
+{
+    size_t length = 0;
+    while (text[length] >= ' ' && text[length] <= '~' && text[length] != '"' &&
+           text[length] != '\\')
+        length++;
+    return length;
+}
+
+static void add_string(struct rs_buffer *out, const char *text)
+{
+    if (text == NULL || text[plain_length(text)] != '\0') {
+        add_json(out, json_string(text));
+        return;
+    }
+
+    add(out, "\"");
+    add(out, text);
+    add(out, "\"");
+}
+
+static void add_hex(struct rs_buffer *out, const void *data, size_t size)
+{
+    const unsigned char *bytes = (const unsigned char *)data;
+    add(out, "\"");
+
+    char *hex = extend(out, 2 * size);
+    for (size_t i = 0; i < size; i++) {
+        hex[2 * i] = "0123456789abcdef"[bytes[i] >> 4];
+        hex[2 * i + 1] = "0123456789abcdef"[bytes[i] & 15];
+    }
+    add(out, "\"");
+}
+
+static void add_name(struct rs_buffer *out, int64_t id)
+{
+    require(id >= 0 && id <= kit.config.node_count, "unknown node %" PRId64 " (expected 1-%d)", id,
+            kit.config.node_count);
+    if (id == 0) {
+        add(out, "null");
+        return;
+    }
+
+    add(out, "\"n");
+    add_number(out, id);
+    add(out, "\"");
+}
+
+/* Add a comma, unless an array or object has just begun. */
+static void add_comma(struct rs_buffer *out)
+{
+    char last = out->data[out->size - 1];
+    if (last != '[' && last != '{') add(out, ",");
+}
+
+static void add_key(struct rs_buffer *out, const char *key)
+{
+    add_comma(out);
+    add_string(out, key);
+    add(out, ":");
+}
+
+static void add_known(struct rs_buffer *out, const char *key, int64_t number)
+{
+    if (number == RS_UNKNOWN) return;
+
+    add_key(out, key);
+    add_number(out, number);
+}
+
+/* Begin a line, up to the value of `dest`. */
+static void begin_line(struct rs_buffer *out)
+{
+    add(out, "{\"src\":");
+    add_name(out, kit.config.id);
+    add(out, ",\"dest\":");
+}
+
+/* Begin a line to Ringside. The caller adds the other members of its body, and then END_OF_BODY. */
+#define END_OF_BODY "}}\n"
+static void begin_body(struct rs_buffer *out, const char *type)
+{
+    begin_line(out);
+    add(out, "\"ringside\",\"body\":{\"type\":");
+    add_string(out, type);
+}
+
+/* Add a whole line. This takes over the references to `dest` and `body`. */
+static void post(struct rs_buffer *out, json_t *dest, json_t *body)
+{
+    begin_line(out);
+    add_json(out, dest);
+    add(out, ",\"body\":");
+    add_json(out, body);
+    add(out, "}\n");
 }
 
 static void write_all(int fd, struct rs_buffer *buffer, const char *name)
@@ -203,28 +307,119 @@ static void write_all(int fd, struct rs_buffer *buffer, const char *name)
     buffer->size = 0;
 }
 
-/* Return the next message, or NULL if none arrives in time. A timeout of -1 never ends. */
-static json_t *read_message(int timeout_ms)
+/* A report must precede the library's next file operation or crash, so call this before each event. */
+static void flush_output(void)
+{
+    write_all(kit.output_fd, &kit.output, "stdout");
+}
+
+/* ---- Input. Most lines need no parser, because the kit wants only one or two of their members. ---- */
+
+/* Return the text after a label such as "\"id\":", or NULL. A label cannot occur inside a string,
+ * whose quotes are escaped. Neither Ringside nor the kit puts spaces between tokens. */
+static const char *after(const char *line, const char *label)
+{
+    const char *found = strstr(line, label);
+    return found != NULL ? found + strlen(label) : NULL;
+}
+
+static int64_t number_after(const char *line, const char *label)
+{
+    const char *digits = after(line, label);
+    return digits != NULL ? strtoll(digits, NULL, 10) : 0;
+}
+
+static json_t *parse_line(const char *line)
+{
+    json_t *message = json_loads(line, 0, NULL);
+    require(message != NULL, "the input is not JSON; run this program with ringside --node");
+    return message;
+}
+
+/* Return the next line, or NULL if none arrives in time. A timeout of -1 never ends. The line is
+ * valid until the next call. */
+static const char *read_line(int timeout_ms)
 {
     struct rs_buffer *input = &kit.input;
+    input->size -= kit.line_size;
+    if (input->size > 0) memmove(input->data, input->data + kit.line_size, input->size);
+    kit.line_size = 0;
+
     char *end;
     while (input->size == 0 || (end = (char *)memchr(input->data, '\n', input->size)) == NULL) {
-        struct pollfd readable = { STDIN_FILENO, POLLIN, 0 };
+        struct pollfd readable = { kit.input_fd, POLLIN, 0 };
         if (timeout_ms >= 0 && poll(&readable, 1, timeout_ms) <= 0) return NULL;
 
         char chunk[16384];
-        ssize_t size = read(STDIN_FILENO, chunk, sizeof(chunk));
+        ssize_t size = read(kit.input_fd, chunk, sizeof(chunk));
         if (size > 0) rs_append(input, chunk, (size_t)size);
         else if (size == 0 || errno != EINTR) _exit(0);
     }
 
-    size_t size = (size_t)(end + 1 - input->data);
-    json_t *message = json_loadb(input->data, size, 0, NULL);
-    require(message != NULL, "the input is not JSON; run this program with ringside --node");
-    input->size -= size;
-    memmove(input->data, end + 1, input->size);
+    *end = '\0';
+    kit.line_size = (size_t)(end + 1 - input->data);
+    return input->data;
+}
+
+/* ---- Restarts. Executing a program takes as long as hundreds of events. So in virtual time, the
+ * first process stays as it was before `start`, and forks a child for each `init`. ---- */
+
+/* Return false if a debugger expects the first process to run the library, or if fork would lose
+ * a thread. The folder has two links of its own, and one for each thread. */
+static bool can_fork(const char *init)
+{
+    struct stat threads;
+    bool has_one_thread = stat("/proc/self/task", &threads) == 0 && threads.st_nlink == 3;
+    bool is_virtual = after(init, "\"clock\":\"virtual\"") != NULL;
+    return has_one_thread && is_virtual && after(init, "\"debugged\":true") == NULL;
+}
+
+/* Wait until the child has passed on an `init`. If it ends otherwise, end in the same way. */
+static void await_restart(pid_t child)
+{
+    int status;
+    while (waitpid(child, &status, 0) < 0)
+        require(errno == EINTR, "cannot wait for the node: %s", strerror(errno));
+
+    if (WIFSIGNALED(status)) {
+        prctl(PR_SET_DUMPABLE, 0); /* keep the child's core dump */
+        signal(WTERMSIG(status), SIG_DFL);
+        raise(WTERMSIG(status));
+    }
+    if (kit.next_init[0] == '\0') _exit(WEXITSTATUS(status));
+}
+
+/* Return once in each child, with its `init`. */
+static json_t *fork_for_each_start(const char *init)
+{
+    void *shared =
+        mmap(NULL, INIT_MAX_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    require(shared != MAP_FAILED, "out of memory");
+    kit.next_init = (char *)shared;
+    snprintf(kit.next_init, INIT_MAX_BYTES, "%s", init);
+    json_object_set_new(kit.features, "reset", json_true());
+
+    signal(SIGCHLD, SIG_DFL); /* otherwise, the child's status could be lost */
+    fflush(NULL);
+    for (pid_t child; (child = fork()) != 0; await_restart(child))
+        require(child > 0, "cannot fork: %s", strerror(errno));
+
+    json_t *message = parse_line(kit.next_init);
+    kit.next_init[0] = '\0';
     return message;
 }
+
+/* Like read_line, but end this process if the line begins another start. */
+static const char *read_message(int timeout_ms)
+{
+    const char *line = read_line(timeout_ms);
+    if (line == NULL || kit.next_init == NULL || after(line, "\"node_ids\":") == NULL) return line;
+
+    snprintf(kit.next_init, INIT_MAX_BYTES, "%s", line);
+    _exit(0);
+}
+
+/* ---- Messages ---- */
 
 void rs_send(int to, const char *type, int64_t term, const void *data, size_t size)
 {
@@ -232,9 +427,15 @@ void rs_send(int to, const char *type, int64_t term, const void *data, size_t si
     require(to != 0, "rs_send got node 0, but IDs start at 1");
     require(size <= 500000, "rs_send got %zu bytes (expected at most 500000)", size);
 
-    json_t *body = json_pack("{ss so}", "type", type, "data", to_hex(data, size));
-    if (term != RS_UNKNOWN) json_object_set_new(body, "term", json_integer(term));
-    post(&kit.outbox, name_of(to), body);
+    struct rs_buffer *out = &kit.outbox;
+    begin_line(out);
+    add_name(out, to);
+    add(out, ",\"body\":{\"type\":");
+    add_string(out, type);
+    add_key(out, "data");
+    add_hex(out, data, size);
+    add_known(out, "term", term);
+    add(out, END_OF_BODY);
 }
 
 static json_t *parse_command(const char *command)
@@ -335,15 +536,20 @@ void rs_defer(enum rs_work kind, void (*function)(void *), void *argument)
     REQUIRE_KIT_THREAD();
     require(declares(features[kind]), "rs_defer needs the feature \"%s\"", features[kind]);
 
-    json_int_t id = add_task(NEVER, function, argument);
-    post(&kit.outbox, json_string("ringside"),
-         json_pack("{ss ss sI}", "type", "begin", "work", names[kind], "id", id));
+    begin_body(&kit.outbox, "begin");
+    add_key(&kit.outbox, "work");
+    add_string(&kit.outbox, names[kind]);
+    add_known(&kit.outbox, "id", add_task(NEVER, function, argument));
+    add(&kit.outbox, END_OF_BODY);
 }
 
+static void add_report(void);
+
+/* The output of a turn's last event waits for `idle`, so that one write carries both. */
 static void end_event(void)
 {
     if (kit.adapter.end_event != NULL) kit.adapter.end_event();
-    rs_report();
+    add_report();
 }
 
 /* Timers that these timers start have to wait, so that a loop of them cannot block the input. */
@@ -351,6 +557,7 @@ static void run_timers(void)
 {
     int64_t last = kit.last_task;
     while (kit.tasks != NULL && kit.tasks->due_ms <= kit.now_ms && kit.tasks->id <= last) {
+        flush_output();
         end_task(kit.tasks->id, true);
         end_event();
     }
@@ -478,7 +685,9 @@ static void replay(const char *line, size_t size)
     json_t *changes = json_loads(text, 0, NULL), *hex;
     json_object_foreach (changes, key, hex) {
         if (json_is_null(hex)) json_object_del(kit.records, key);
-        else json_object_set_new(kit.records, key, from_hex(hex));
+        else
+            json_object_set_new(kit.records, key,
+                                from_hex(json_string_value(hex), json_string_length(hex)));
     }
     json_decref(changes);
 }
@@ -486,7 +695,6 @@ static void replay(const char *line, size_t size)
 static void open_journal(void)
 {
     kit.records = json_object();
-    kit.unsynced = json_object();
     int dir = open(kit.config.dir, O_RDONLY);
     kit.journal_fd = openat(dir, "journal", O_RDWR | O_CREAT | O_APPEND, 0600);
     FILE *file = fdopen(dup(kit.journal_fd), "r");
@@ -512,19 +720,27 @@ static void open_journal(void)
 /* Return a record's key, which is valid until the next call. The first call opens the journal. */
 static const char *key_of(const char *name, int64_t number)
 {
-    static char key[64];
+    static struct rs_buffer key;
     require(strlen(name) <= 40, "the name of a record has more than 40 characters");
     if (kit.records == NULL) open_journal();
 
-    snprintf(key, sizeof(key), "%s/%" PRId64, name, number);
-    return key;
+    key.size = 0;
+    add(&key, name);
+    add(&key, "/");
+    add_number(&key, number);
+    return as_text(&key);
 }
 
 void rs_put(const char *name, int64_t number, const void *data, size_t size)
 {
     REQUIRE_KIT_THREAD();
     const char *key = key_of(name, number);
-    json_object_set_new(kit.unsynced, key, data ? to_hex(data, size) : json_null());
+
+    /* rs_sync fills in the hash. If a key repeats, its last value counts. */
+    if (kit.unsynced.size == 0) add(&kit.unsynced, "0000000000000000{");
+    add_key(&kit.unsynced, key);
+    if (data == NULL) add(&kit.unsynced, "null");
+    else add_hex(&kit.unsynced, data, size);
 
     if (data == NULL) json_object_del(kit.records, key);
     else json_object_set_new(kit.records, key, json_stringn_nocheck((const char *)data, size));
@@ -542,21 +758,17 @@ const void *rs_get(const char *name, int64_t number, size_t *size)
 void rs_sync(void)
 {
     REQUIRE_KIT_THREAD();
-    if (json_object_size(kit.unsynced) == 0) return;
+    struct rs_buffer *line = &kit.unsynced;
+    if (line->size == 0) return;
 
-    char hash[17] = "";
-    struct rs_buffer line = { NULL, 0, 0 };
-    rs_append(&line, hash, 16);
-    json_dump_callback(kit.unsynced, append_text, &line, JSON_COMPACT);
-    rs_append(&line, "\n", 1);
-    snprintf(hash, sizeof(hash), "%016" PRIx64, hash_of(1, line.data + 16, line.size - 16));
-    memcpy(line.data, hash, 16);
+    char hash[17];
+    add(line, "}\n");
+    snprintf(hash, sizeof(hash), "%016" PRIx64, hash_of(1, line->data + 16, line->size - 16));
+    memcpy(line->data, hash, 16);
 
-    write_all(kit.journal_fd, &line, "the journal");
+    write_all(kit.journal_fd, line, "the journal");
     int status = fsync(kit.journal_fd);
     require(status == 0, "cannot sync the journal: %s", strerror(errno));
-    json_object_clear(kit.unsynced);
-    free(line.data);
 }
 
 /* ---- Reports ---- */
@@ -577,29 +789,37 @@ static uint64_t hash_at(int64_t index)
     return hash << 1 | (entry.command ? COMMAND_BIT : 0);
 }
 
-/* Return [index, term, text], with a text such as "put x 3". */
-static json_t *describe_entry(int64_t index)
+/* Add a command in Ringside's words, such as "put x 3". */
+static void add_words(struct rs_buffer *out, const char *command)
 {
-    struct rs_entry entry = entry_at(index);
-    if (entry.command == NULL)
-        return json_pack("[IIs]", (json_int_t)index, (json_int_t)entry.term, entry.text);
-
-    json_t *parts = parse_command(entry.command), *type = json_array_get(parts, 2);
+    json_t *parts = parse_command(command), *type = json_array_get(parts, 2);
     struct rs_buffer text = { NULL, 0, 0 };
-    rs_append(&text, is_text(type, "read") ? "get" : is_text(type, "write") ? "put" : "cas", 3);
+    add(&text, is_text(type, "read") ? "get" : is_text(type, "write") ? "put" : "cas");
     for (size_t i = 3; i < json_array_size(parts); i++) {
         json_t *word = json_array_get(parts, i);
-        rs_append(&text, " ", 1);
-        if (json_is_string(word))
-            rs_append(&text, json_string_value(word), json_string_length(word));
-        else json_dump_callback(word, append_text, &text, JSON_ENCODE_ANY);
+        add(&text, " ");
+        if (json_is_string(word)) add(&text, json_string_value(word));
+        else add_json(&text, json_incref(word));
     }
 
-    json_t *row =
-        json_pack("[IIs%]", (json_int_t)index, (json_int_t)entry.term, text.data, text.size);
+    add_string(out, as_text(&text));
     json_decref(parts);
     free(text.data);
-    return row;
+}
+
+/* Add [index, term, text]. */
+static void add_entry(struct rs_buffer *out, int64_t index)
+{
+    struct rs_entry entry = entry_at(index);
+    add_comma(out);
+    add(out, "[");
+    add_number(out, index);
+    add(out, ",");
+    add_number(out, entry.term);
+    add(out, ",");
+    if (entry.command == NULL) add_string(out, entry.text);
+    else add_words(out, entry.command);
+    add(out, "]");
 }
 
 /* Forget the reported entries that have changed, and return the first index to report. */
@@ -618,95 +838,138 @@ static int64_t find_new_entries(const struct rs_state *state, bool has_new_snaps
     return end;
 }
 
-static void set_known(json_t *object, const char *key, int64_t number)
+static void add_node(struct rs_buffer *out, const char *key, int64_t id)
 {
-    if (number != RS_UNKNOWN) json_object_set_new(object, key, json_integer(number));
+    if (id == RS_UNKNOWN) return;
+
+    add_key(out, key);
+    add_name(out, id);
 }
 
-static void set_name(json_t *object, const char *key, int64_t id)
+static void add_nodes(struct rs_buffer *out, const char *key, int64_t set)
 {
-    if (id != RS_UNKNOWN) json_object_set_new(object, key, name_of(id));
+    if (set == RS_UNKNOWN) return;
+
+    add_key(out, key);
+    add(out, "[");
+    for (int id = 1; id <= RS_NODES_MAX; id++) {
+        if (!(set & RS_NODE(id))) continue;
+        add_comma(out);
+        add_name(out, id);
+    }
+    add(out, "]");
 }
 
-static void set_names(json_t *object, const char *key, int64_t set)
+static void add_indexes(struct rs_buffer *out, const char *key, const int64_t *indexes)
 {
-    if (set != RS_UNKNOWN) json_object_set_new(object, key, names_of(set));
-}
+    size_t size_before = out->size;
+    add_key(out, key);
+    add(out, "{");
 
-static void set_indexes(json_t *object, const char *key, const int64_t *indexes)
-{
-    json_t *by_name = json_object();
+    size_t size_if_empty = out->size;
     for (int id = 1; id <= kit.config.node_count; id++) {
-        char name[16];
-        snprintf(name, sizeof(name), "n%d", id);
-        set_known(by_name, name, indexes[id]);
+        if (indexes[id] == RS_UNKNOWN) continue;
+        add_comma(out);
+        add_name(out, id);
+        add(out, ":");
+        add_number(out, indexes[id]);
     }
 
-    if (json_object_size(by_name) > 0) json_object_set(object, key, by_name);
-    json_decref(by_name);
+    if (out->size == size_if_empty) out->size = size_before;
+    else add(out, "}");
 }
 
-/* Set [index, term] of an entry, or of the snapshot that has replaced it. */
-static void set_position(json_t *object, const char *key, const struct rs_state *state,
+/* Add [index, term] of an entry, or of the snapshot that has replaced it. */
+static void add_position(struct rs_buffer *out, const char *key, const struct rs_state *state,
                          int64_t index)
 {
     if (index <= 0 || index > state->last) return;
 
     bool is_replaced = index <= state->snapshot_index;
-    json_int_t term = is_replaced ? state->snapshot_term : entry_at(index).term;
-    json_int_t position = is_replaced ? state->snapshot_index : index;
-    json_object_set_new(object, key, json_pack("[II]", position, term));
+    add_key(out, key);
+    add(out, "[");
+    add_number(out, is_replaced ? state->snapshot_index : index);
+    add(out, ",");
+    add_number(out, is_replaced ? state->snapshot_term : entry_at(index).term);
+    add(out, "]");
 }
 
-static json_t *describe_state(const struct rs_state *state)
+/* Take back the text from `start` on if it equals `last`. Otherwise, copy it there. */
+static void omit_if_unchanged(struct rs_buffer *out, size_t start, struct rs_buffer *last)
+{
+    size_t size = out->size - start;
+    if (size > 0 && size == last->size && memcmp(out->data + start, last->data, size) == 0) {
+        out->size = start;
+        return;
+    }
+
+    last->size = 0;
+    rs_append(last, out->data + start, size);
+}
+
+static void add_state(struct rs_buffer *out, const struct rs_state *state)
 {
     static const char *const roles[] = { "follower", "pre-candidate", "candidate", "leader" };
     require(state->role >= RS_UNKNOWN && state->role <= RS_LEADER, "role is not an enum rs_role");
-    const char *role = state->role == RS_UNKNOWN ? NULL : roles[state->role];
 
-    json_t *report = json_pack("{ss ss*}", "type", "state", "role", role);
-    set_known(report, "term", state->term);
-    set_name(report, "voted_for", state->voted_for);
-    set_name(report, "leader", state->leader);
-    set_known(report, "commit", state->commit);
-    set_known(report, "applied", state->applied);
-    set_known(report, "last", state->last);
-    set_known(report, "durable", state->durable);
-    if (state->storing_snapshot != RS_UNKNOWN)
-        json_object_set_new(report, "storing_snapshot", json_boolean(state->storing_snapshot));
+    size_t start = out->size;
+    if (state->role != RS_UNKNOWN) {
+        add_key(out, "role");
+        add_string(out, roles[state->role]);
+    }
+    add_known(out, "term", state->term);
+    add_node(out, "voted_for", state->voted_for);
+    add_node(out, "leader", state->leader);
+    omit_if_unchanged(out, start, &kit.role_text);
 
-    set_names(report, "voters", state->voters);
-    set_names(report, "old_voters", state->old_voters);
-    set_names(report, "learners", state->learners);
-    set_position(report, "configuration", state, state->configuration_index);
-    set_names(report, "pre_votes", state->pre_votes);
-    set_name(report, "timeout_now", state->timeout_now);
-    set_indexes(report, "match_index", state->match_index);
-    set_indexes(report, "next_index", state->next_index);
-    return report;
+    add_known(out, "commit", state->commit);
+    add_known(out, "applied", state->applied);
+    add_known(out, "last", state->last);
+    add_known(out, "durable", state->durable);
+    if (state->storing_snapshot != RS_UNKNOWN) {
+        add_key(out, "storing_snapshot");
+        add(out, state->storing_snapshot ? "true" : "false");
+    }
+
+    start = out->size;
+    add_nodes(out, "voters", state->voters);
+    add_nodes(out, "old_voters", state->old_voters);
+    add_nodes(out, "learners", state->learners);
+    add_position(out, "configuration", state, state->configuration_index);
+    omit_if_unchanged(out, start, &kit.members_text);
+
+    add_nodes(out, "pre_votes", state->pre_votes);
+    add_node(out, "timeout_now", state->timeout_now);
+
+    start = out->size;
+    if (state->term != kit.state.term) kit.indexes_text.size = 0; /* a new term clears them */
+    add_indexes(out, "match_index", state->match_index);
+    add_indexes(out, "next_index", state->next_index);
+    omit_if_unchanged(out, start, &kit.indexes_text);
 }
 
 static void report_changes(const struct rs_state *state)
 {
+    struct rs_buffer *out = &kit.output;
     bool has_new_snapshot = state->snapshot_index != kit.state.snapshot_index ||
                             state->snapshot_term != kit.state.snapshot_term;
     int64_t next = state->last == RS_UNKNOWN ? 0 : find_new_entries(state, has_new_snapshot);
     bool is_changed = memcmp(state, &kit.state, sizeof(*state)) != 0;
 
     for (bool is_first = true; (is_first && is_changed) || next <= state->last; is_first = false) {
-        json_t *report = describe_state(state), *rows = json_array();
+        begin_body(out, "state");
+        add_state(out, state);
         if (is_first && has_new_snapshot)
-            set_position(report, "snapshot", state, state->snapshot_index);
+            add_position(out, "snapshot", state, state->snapshot_index);
 
-        for (size_t size = 0; next <= state->last && size < REPORT_MAX_BYTES; next++) {
+        add(out, ",\"entries\":[");
+        size_t size_max = out->size + REPORT_MAX_BYTES;
+        for (; next <= state->last && out->size < size_max; next++) {
             uint64_t hash = hash_at(next);
-            json_t *row = describe_entry(next);
-            size += json_string_length(json_array_get(row, 2)) + 32;
             rs_append(&kit.hashes, &hash, sizeof(hash));
-            json_array_append_new(rows, row);
+            add_entry(out, next);
         }
-        json_object_set_new(report, "entries", rows);
-        post(&kit.output, json_string("ringside"), report);
+        add(out, "]" END_OF_BODY);
     }
     kit.state = *state;
 }
@@ -735,9 +998,9 @@ static void check_skipped_entries(void)
     kit.skipped.size = 0;
 }
 
-void rs_report(void)
+/* Add the report to the output, and then the messages that have waited for it. */
+static void add_report(void)
 {
-    REQUIRE_KIT_THREAD();
     if (kit.adapter.state != NULL) {
         struct rs_state state;
         memset(&state, RS_UNKNOWN, sizeof(state));
@@ -755,7 +1018,13 @@ void rs_report(void)
 
     rs_append(&kit.output, kit.outbox.data, kit.outbox.size);
     kit.outbox.size = 0;
-    write_all(kit.output_fd, &kit.output, "stdout");
+}
+
+void rs_report(void)
+{
+    REQUIRE_KIT_THREAD();
+    add_report();
+    flush_output();
 }
 
 /* ---- Crashes. The heap may be damaged, so none of this allocates memory. ---- */
@@ -923,21 +1192,39 @@ static void handle_request(json_t *src, const json_t *body)
     json_decref(parts);
 }
 
-static void handle(const json_t *message)
+static void handle_client(const char *line)
 {
+    json_t *message = parse_line(line);
     json_t *src = json_object_get(message, "src"), *body = json_object_get(message, "body");
-    json_t *type = json_object_get(body, "type"), *data = json_object_get(body, "data");
 
-    if (data != NULL) {
-        json_t *bytes = from_hex(data);
-        kit.adapter.receive(id_of(src), json_string_value(bytes), json_string_length(bytes));
-        json_decref(bytes);
-    } else if (json_object_get(body, "key") != NULL) handle_request(src, body);
-    else if (is_text(type, "change")) handle_change(src, body);
-    else if (is_text(type, "finish")) end_task(number_in(body, "id"), true);
-    else if (is_text(type, "snapshot") && kit.adapter.snapshot != NULL) kit.adapter.snapshot();
-    else return;
+    if (json_object_get(body, "key") != NULL) handle_request(src, body);
+    else if (is_text(json_object_get(body, "type"), "change")) handle_change(src, body);
+    json_decref(message);
+}
 
+static void handle_peer(const char *line, const char *hex)
+{
+    json_t *bytes = from_hex(hex, strcspn(hex, "\""));
+    kit.adapter.receive((int)number_after(line, "\"src\":\"n"), json_string_value(bytes),
+                        json_string_length(bytes));
+    json_decref(bytes);
+}
+
+/* Ticks, and messages that the kit does not know, are not events. */
+static void handle(const char *line)
+{
+    const char *hex = after(line, "\"data\":\"");
+    bool is_from_client = hex == NULL && after(line, "\"src\":\"c") != NULL;
+    bool is_finish = hex == NULL && after(line, "\"type\":\"finish\"") != NULL;
+    bool is_snapshot = hex == NULL && after(line, "\"type\":\"snapshot\"") != NULL;
+    bool can_snapshot = is_snapshot && kit.adapter.snapshot != NULL;
+    if (hex == NULL && !is_from_client && !is_finish && !can_snapshot) return;
+
+    flush_output();
+    if (hex != NULL) handle_peer(line, hex);
+    else if (is_from_client) handle_client(line);
+    else if (is_finish) end_task(number_after(line, "\"id\":"), true);
+    else kit.adapter.snapshot();
     end_event();
 }
 
@@ -950,21 +1237,22 @@ void rs_fail(const char *format, ...)
     va_end(arguments);
     require(is_kit_thread && kit.is_virtual, "%s", text);
 
+    /* `entry` may fail in the middle of a report */
+    while (kit.output.size > 0 && kit.output.data[kit.output.size - 1] != '\n') kit.output.size--;
+
     for (;;) {
         post(&kit.output, json_string("ringside"),
              json_pack("{ss ss}", "type", "idle", "failure", text));
-        write_all(kit.output_fd, &kit.output, "stdout");
-        json_decref(read_message(-1));
+        flush_output();
+        read_message(-1);
     }
 }
 
-static void read_clock(const json_t *message)
+static int64_t real_time_ms(void)
 {
     struct timespec now;
     syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now); /* an adapter may replace the function */
-    const json_t *ringside = json_object_get(json_object_get(message, "body"), "ringside");
-    kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms")
-                                : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
 /* `init` is never freed, because it owns config.dir. */
@@ -980,7 +1268,7 @@ static void start(json_t *init)
     kit.config.voters = set_of(voters != NULL ? voters : nodes);
 
     kit.is_virtual = is_text(json_object_get(ringside, "clock"), "virtual");
-    read_clock(init);
+    kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms") : real_time_ms();
     kit.random = (uint64_t)(kit.is_virtual ? number_in(ringside, "seed") : kit.now_ms * getpid());
     kit.values = json_object();
     kit.sessions = json_object();
@@ -996,16 +1284,28 @@ static void start(json_t *init)
 }
 
 /* Write the output, and return the next message, or NULL if a timer is due in real time. */
-static json_t *end_turn(void)
+static const char *end_turn(void)
 {
     json_int_t wake_ms = kit.now_ms + SLEEP_MAX_MS;
     if (kit.tasks != NULL && kit.tasks->due_ms < wake_ms) wake_ms = kit.tasks->due_ms;
-    if (kit.is_virtual)
-        post(&kit.output, json_string("ringside"),
-             json_pack("{ss sI}", "type", "idle", "wake_ms", wake_ms));
-    write_all(kit.output_fd, &kit.output, "stdout");
+    if (kit.is_virtual) {
+        begin_body(&kit.output, "idle");
+        add_known(&kit.output, "wake_ms", wake_ms);
+        add(&kit.output, END_OF_BODY);
+    }
+    flush_output();
 
     return read_message(kit.is_virtual ? -1 : (int)(wake_ms - kit.now_ms));
+}
+
+/* Send the library's stdout to stderr. The kit's output moves to descriptor 0, because Ringside
+ * stops each write to a descriptor above 2, to see whether it goes to a file. */
+static void take_standard_files(void)
+{
+    kit.input_fd = dup(STDIN_FILENO);
+    kit.output_fd = dup2(STDOUT_FILENO, STDIN_FILENO);
+    dup2(STDERR_FILENO, STDOUT_FILENO);
+    setvbuf(stdout, NULL, _IONBF, 0);
 }
 
 void rs_main(char **argv, const struct rs_adapter *adapter)
@@ -1021,19 +1321,18 @@ void rs_main(char **argv, const struct rs_adapter *adapter)
                        declares("joint_changes") || declares("transfers");
     require(adapter->change || !has_changes, "the features declare changes, but `change` is NULL");
 
-    kit.output_fd = dup(STDOUT_FILENO);
-    dup2(STDERR_FILENO, STDOUT_FILENO);
-    setvbuf(stdout, NULL, _IONBF, 0);
+    take_standard_files();
+    const char *line = read_line(-1);
+    json_t *init = can_fork(line) ? fork_for_each_start(line) : parse_line(line);
 
     catch_crashes();
-    start(read_message(-1));
+    start(init);
     for (;;) {
-        json_t *message = end_turn();
-        read_clock(message);
+        line = end_turn();
+        kit.now_ms = kit.is_virtual ? number_after(line, "\"now_ms\":") : real_time_ms();
 
         run_timers();
-        handle(message);
+        if (line != NULL) handle(line);
         run_timers();
-        json_decref(message);
     }
 }

@@ -9,9 +9,11 @@
  * Ownership  Functions copy what they keep. Arguments of callbacks are valid until they return.
  * Errors     No function returns an error. Misuse, a failed disk or a lack of memory ends the
  *            process with one line on stderr. Ringside counts an exit after a disk fault as a kill.
- * Restarts   Each start of a node is a new process, so an adapter needs no cleanup.
+ * Restarts   Each start of a node is a new process, so an adapter needs no cleanup. In `sim`, it
+ *            may be a fork from inside rs_main, so open files and start threads in `start`.
  * Crashes    A segmentation fault prints a stack. It has lines if you compile with -g.
- * Output     stdout belongs to the kit. After rs_main, printf writes to stderr, the node's log. */
+ * Output     stdin and stdout belong to the kit. After rs_main, printf writes to stderr, the
+ *            node's log. */
 #ifndef RINGSIDE_H
 #define RINGSIDE_H
 

@@ -112,6 +112,7 @@ char *protocol_init(const struct protocol_init *init)
     snprintf(name, sizeof(name), "n%u", init->self);
     if (init->directory != NULL) json_object_set_new(ringside, "dir", json_string(init->directory));
     if (init->is_restart) json_object_set_new(ringside, "restarted", json_true());
+    if (init->is_debugged) json_object_set_new(ringside, "debugged", json_true());
     if (init->now_ms != PROTOCOL_REAL_TIME) {
         json_object_set_new(ringside, "clock", json_string("virtual"));
         json_object_set_new(ringside, "now_ms", json_integer((json_int_t)init->now_ms));
@@ -203,19 +204,24 @@ char *protocol_forward(const char *text, size_t length, uint64_t now_ms)
     return line;
 }
 
+/* Return a line from Ringside whose body has these members. For such a frequent and short line,
+ * jansson would take longer than the node's whole turn. */
+static char *own_line(uint32_t self, const char *members, uint64_t now_ms)
+{
+    char line[256];
+    struct out out = { line, sizeof(line), 0 };
+    out_add(&out, "{\"src\":\"ringside\",\"dest\":\"n%u\",\"body\":{%s}}", self, members);
+    return protocol_forward(line, out.length, now_ms);
+}
+
 char *protocol_tick(uint32_t self, uint64_t now_ms)
 {
-    char line[128]; /* jansson would take longer than the node's whole turn */
-    snprintf(line, sizeof(line),
-             "{\"src\":\"ringside\",\"dest\":\"n%u\","
-             "\"body\":{\"type\":\"tick\",\"ringside\":{\"now_ms\":%llu}}}",
-             self, U(now_ms));
-    return xstrdup(line);
+    return own_line(self, "\"type\":\"tick\"", now_ms);
 }
 
 char *protocol_snapshot(uint32_t self, uint64_t now_ms)
 {
-    return message_to("ringside", self, json_pack("{s:s}", "type", "snapshot"), now_ms);
+    return own_line(self, "\"type\":\"snapshot\"", now_ms);
 }
 
 char *protocol_slow(uint32_t self, uint32_t kinds, uint64_t now_ms)
@@ -230,9 +236,10 @@ char *protocol_slow(uint32_t self, uint32_t kinds, uint64_t now_ms)
 
 char *protocol_finish(uint32_t self, struct node_work work, uint64_t now_ms)
 {
-    json_t *body = json_pack("{s:s, s:s, s:I}", "type", "finish", "work", disk_work_word(work.kind),
-                             "id", (json_int_t)work.id);
-    return message_to("ringside", self, body, now_ms);
+    char members[96];
+    snprintf(members, sizeof(members), "\"type\":\"finish\",\"work\":\"%s\",\"id\":%lld",
+             disk_work_word(work.kind), (long long)work.id);
+    return own_line(self, members, now_ms);
 }
 
 /* ---- what a node writes ---- */

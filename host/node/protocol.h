@@ -33,7 +33,8 @@ struct protocol_init {
     /* a directory that persists across restarts, or NULL if there is none */
     const char *directory;
     bool is_restart;
-    uint64_t now_ms; /* virtual time since the run began, or PROTOCOL_REAL_TIME */
+    bool is_debugged; /* a debugger will attach to the first process of some node */
+    uint64_t now_ms;  /* virtual time since the run began, or PROTOCOL_REAL_TIME */
     /* random seed for virtual time: below 2^53, and different for each node and each start */
     uint64_t seed;
     struct trial_share trial;

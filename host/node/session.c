@@ -454,6 +454,7 @@ static char *encode_init(const struct session *session)
                                                   .voters = config->peer.reported.voters,
                                                   .directory = config->disk.directory,
                                                   .is_restart = config->peer.is_restart,
+                                                  .is_debugged = config->child.allows_debugger,
                                                   .now_ms = protocol_time(session),
                                                   .trial = session->trial,
                                                   .seed = config->disk.seed & SEED_MASK });

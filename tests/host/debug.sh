@@ -99,6 +99,16 @@ END
     says 'the run has failed: .*Abort'
 }
 
+# The kit usually runs the library in a fork, which the debugger would not see.
+kit() {
+    needs_package gdb
+    cc -g -I"$root/examples/c" -o kit "$root/examples/c/ringside.c" "$root/tests/host/kit/single.c" -ljansson
+    printf 'cluster 1\nput x 1\n' >one.plan
+    debug 'continue\nprint applied + 4100\nbacktrace\ncontinue\ncontinue\nquit\n' --node './kit null-write' one.plan
+    says '= 410[01]'
+    says '#0 .*request '
+}
+
 errors() {
     refuses() {
         text=$1
@@ -113,5 +123,5 @@ errors() {
     refuses 'combined with --record' --debug 1@1s --node cat --record a.rec plan
 }
 
-[ $# -gt 0 ] || set -- course tests adapter node errors
+[ $# -gt 0 ] || set -- course tests adapter node kit errors
 run_tests true "$@"

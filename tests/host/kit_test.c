@@ -117,6 +117,8 @@ static void mistakes_are_named(void **state)
         { "no-sync", "store-first" },
         { "no-change", "the features declare changes, but `change` is NULL" },
         { "no-cancel", "the timer has fired" },
+        { "exits", "exited with code 7" },
+        { "null-write", "was killed by signal 11" },
         { "no-last", "the state needs `last`" },
         { "no-request", "the adapter needs start, receive and request" },
         { "thread", "rs_now_ms is called before rs_main, or from another thread" },
@@ -132,6 +134,15 @@ static void mistakes_are_named(void **state)
         assert_contains(output.code == 1 ? output.err : output.out, rows[i].text);
     }
     shell("rm -f $TMPDIR/ringside-*");
+}
+
+static void start_is_forked_unless_a_thread_would_be_lost(void **state)
+{
+    UNUSED(state);
+    build_as_c();
+
+    assert_contains(run_node("sim", "names-process", plan).out, "start runs in a fork");
+    assert_contains(run_node("sim", "early-thread", plan).out, "start runs in main's process");
 }
 
 static void reply_before_its_sync_is_caught(void **state)
@@ -210,6 +221,7 @@ int main(void)
         IN_SANDBOX(c_node_passes_in_virtual_and_real_time),
         IN_SANDBOX(cpp_node_passes_with_the_kit_in_either_language),
         IN_SANDBOX(mistakes_are_named),
+        IN_SANDBOX_FAILED(start_is_forked_unless_a_thread_would_be_lost),
         IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),
         IN_SANDBOX(snapshot_may_lack_only_entries_without_a_command),
         IN_SANDBOX_FAILED(each_place_of_a_crash_has_its_own_id),

@@ -15,6 +15,8 @@ static int64_t durable, applied;
 static char *volatile null_text;
 static void (*volatile null_function)(void);
 
+static pid_t first_pid;
+
 static bool is(const char *name)
 {
     return strcmp(mode, name) == 0;
@@ -99,6 +101,7 @@ static void request(const char *command, bool is_read)
 {
     if (is("null-write")) *null_text = 0;
     if (is("null-string")) applied = (int64_t)strlen(null_text);
+    if (is("exits")) _exit(7);
     if (is("null-call")) null_function();
 
     bool is_current = durable > 0 && applied == disk.last;
@@ -127,6 +130,12 @@ static void change(const struct rs_change *request)
 static void *use_clock(void *unused)
 {
     rs_now_ms();
+    return unused;
+}
+
+static void *sleep_forever(void *unused)
+{
+    pause();
     return unused;
 }
 
@@ -159,6 +168,8 @@ static void start(const struct rs_config *config)
     if (is("bad-snapshot")) rs_restore("[1]", 3);
     if (is("leaves-folder") && (access("README.md", F_OK) != 0 || chdir("/") != 0))
         rs_fail("a restart has kept the working directory");
+    if (is("names-process") || is("early-thread"))
+        rs_fail("start runs in %s", getpid() == first_pid ? "main's process" : "a fork");
     if (is("prints")) puts("this is not JSON");
 
     int64_t timer = rs_after(100, fail, text);
@@ -182,6 +193,10 @@ int main(int argc, char **argv)
 {
     static struct rs_adapter adapter;
     if (argc > 1) mode = argv[1];
+
+    pthread_t thread;
+    if (is("early-thread")) pthread_create(&thread, NULL, sleep_forever, NULL);
+    first_pid = getpid();
 
     adapter.features =
         "{\"syncs\": true, \"retries\": true, \"checks_applies\": true,"
