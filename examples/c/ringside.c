@@ -48,20 +48,17 @@ static struct {
     uint64_t random;
     struct task *tasks;             /* the earliest first */
     struct rs_buffer input, output; /* of lines */
-    size_t line_size;               /* of the first line in `input`, once it has been read */
     char *next_init;                /* memory that the parent shares, or NULL without a parent */
     struct rs_buffer outbox;        /* lines that wait for the next report */
     struct rs_state state;          /* as it was last reported */
-    struct rs_buffer role_text, members_text, indexes_text; /* parts of the last report */
-    struct rs_buffer hashes;   /* a uint64_t for each reported entry after the snapshot */
-    struct rs_buffer skipped;  /* an int64_t for each index that rs_apply has just missed */
-    json_t *values, *sessions; /* the store */
+    struct rs_buffer hashes;        /* a uint64_t for each reported entry after the snapshot */
+    struct rs_buffer skipped;       /* an int64_t for each index that rs_apply has just missed */
+    json_t *values, *sessions;      /* the store */
     json_int_t applied;
     json_int_t
         next_command;    /* the first entry after the last snapshot's contents that may be one */
     bool is_in_snapshot; /* the store has not changed since rs_snapshot or rs_restore */
-    json_t *records;     /* the journal: bytes by key */
-    struct rs_buffer unsynced; /* the beginning of its next line */
+    json_t *records, *unsynced; /* the journal: bytes by key, and hexadecimal text or null by key */
     int journal_fd, input_fd, output_fd;
 } kit;
 
@@ -90,28 +87,17 @@ static void *allocate(size_t size)
     return memory;
 }
 
-/* Make a buffer longer, and return the new part. */
-static char *extend(struct rs_buffer *buffer, size_t size)
+void rs_append(struct rs_buffer *buffer, const void *data, size_t size)
 {
+    if (size == 0) return;
+
     if (buffer->size + size > buffer->capacity) {
         buffer->capacity = 2 * (buffer->size + size);
         buffer->data = (char *)realloc(buffer->data, buffer->capacity);
         require(buffer->data != NULL, "out of memory");
     }
+    memcpy(buffer->data + buffer->size, data, size);
     buffer->size += size;
-    return buffer->data + buffer->size - size;
-}
-
-void rs_append(struct rs_buffer *buffer, const void *data, size_t size)
-{
-    if (size > 0) memcpy(extend(buffer, size), data, size);
-}
-
-static const char *as_text(struct rs_buffer *buffer)
-{
-    *extend(buffer, 1) = '\0';
-    buffer->size--;
-    return buffer->data;
 }
 
 static int append_text(const char *text, size_t size, void *buffer)
@@ -127,16 +113,28 @@ static uint64_t hash_of(uint64_t hash, const char *data, size_t size)
     return hash;
 }
 
-/* Return a string of raw bytes, which must not be written as JSON. */
-static json_t *from_hex(const char *hex, size_t length)
+static json_t *to_hex(const void *data, size_t size)
 {
-    size_t size = length / 2;
-    char *data = (char *)allocate(size);
+    char *text = (char *)allocate(2 * size);
     for (size_t i = 0; i < size; i++) {
-        int high = hex[2 * i], low = hex[2 * i + 1];
-        high -= high <= '9' ? '0' : 'a' - 10;
-        low -= low <= '9' ? '0' : 'a' - 10;
-        data[i] = (char)(high * 16 + low);
+        text[2 * i] = "0123456789abcdef"[((const unsigned char *)data)[i] >> 4];
+        text[2 * i + 1] = "0123456789abcdef"[((const unsigned char *)data)[i] & 15];
+    }
+
+    json_t *hex = json_stringn_nocheck(text, 2 * size);
+    free(text);
+    return hex;
+}
+
+/* Return a string of raw bytes, which must not be written as JSON. */
+static json_t *from_hex(const json_t *hex)
+{
+    const char *text = json_string_value(hex);
+    size_t size = json_string_length(hex) / 2;
+    char *data = (char *)allocate(size);
+    for (size_t i = 0; i < 2 * size; i++) {
+        int digit = text[i] <= '9' ? text[i] - '0' : text[i] - 'a' + 10;
+        data[i / 2] = (char)(i % 2 == 0 ? digit * 16 : data[i / 2] | digit);
     }
 
     json_t *bytes = json_stringn_nocheck(data, size);
@@ -159,9 +157,26 @@ static bool declares(const char *feature)
     return json_is_true(json_object_get(kit.features, feature));
 }
 
+static json_t *name_of(int64_t id)
+{
+    require(id >= 0 && id <= kit.config.node_count, "unknown node %" PRId64 " (expected 1-%d)", id,
+            kit.config.node_count);
+    static json_t *names[RS_NODES_MAX + 1];
+    if (names[id] == NULL) names[id] = id == 0 ? json_null() : json_sprintf("n%d", (int)id);
+    return json_incref(names[id]);
+}
+
 static int id_of(const json_t *name)
 {
     return atoi(json_string_value(name) + 1);
+}
+
+static json_t *names_of(int64_t set)
+{
+    json_t *names = json_array();
+    for (int id = 1; id <= RS_NODES_MAX; id++)
+        if (set & RS_NODE(id)) json_array_append_new(names, name_of(id));
+    return names;
 }
 
 static int64_t set_of(const json_t *names)
@@ -172,129 +187,18 @@ static int64_t set_of(const json_t *names)
     return set;
 }
 
-/* ---- Output. Building each line with jansson would take far longer than a library's work. So the
- * frequent lines are put together from text, and jansson only encodes the values that need it. ---- */
+/* ---- Input and output ---- */
 
-static void add(struct rs_buffer *out, const char *text)
+/* Add a line to a buffer. This takes over the references to `dest` and `body`. */
+static void post(struct rs_buffer *lines, json_t *dest, json_t *body)
 {
-    rs_append(out, text, strlen(text));
-}
+    json_t *line =
+        json_pack("{so so so}", "src", name_of(kit.config.id), "dest", dest, "body", body);
+    require(line != NULL, "a message has a text that is NULL or not UTF-8");
 
-static void add_number(struct rs_buffer *out, int64_t number)
-{
-    char digits[20], *end = digits + sizeof(digits), *first = end;
-    uint64_t rest = number < 0 ? 0 - (uint64_t)number : (uint64_t)number;
-    do *--first = (char)('0' + rest % 10);
-    while ((rest /= 10) != 0);
-
-    if (number < 0) *--first = '-';
-    rs_append(out, first, (size_t)(end - first));
-}
-
-/* This takes over the reference to `value`. */
-static void add_json(struct rs_buffer *out, json_t *value)
-{
-    require(value != NULL, "a message has a text that is NULL or not UTF-8");
-    json_dump_callback(value, append_text, out, JSON_COMPACT | JSON_ENCODE_ANY);
-    json_decref(value);
-}
-
-/* Return the number of characters at the start of `text` that JSON does not escape. */
-static size_t plain_length(const char *text)
-{
-    size_t length = 0;
-    while (text[length] >= ' ' && text[length] <= '~' && text[length] != '"' &&
-           text[length] != '\\')
-        length++;
-    return length;
-}
-
-static void add_string(struct rs_buffer *out, const char *text)
-{
-    if (text == NULL || text[plain_length(text)] != '\0') {
-        add_json(out, json_string(text));
-        return;
-    }
-
-    add(out, "\"");
-    add(out, text);
-    add(out, "\"");
-}
-
-static void add_hex(struct rs_buffer *out, const void *data, size_t size)
-{
-    const unsigned char *bytes = (const unsigned char *)data;
-    add(out, "\"");
-
-    char *hex = extend(out, 2 * size);
-    for (size_t i = 0; i < size; i++) {
-        hex[2 * i] = "0123456789abcdef"[bytes[i] >> 4];
-        hex[2 * i + 1] = "0123456789abcdef"[bytes[i] & 15];
-    }
-    add(out, "\"");
-}
-
-static void add_name(struct rs_buffer *out, int64_t id)
-{
-    require(id >= 0 && id <= kit.config.node_count, "unknown node %" PRId64 " (expected 1-%d)", id,
-            kit.config.node_count);
-    if (id == 0) {
-        add(out, "null");
-        return;
-    }
-
-    add(out, "\"n");
-    add_number(out, id);
-    add(out, "\"");
-}
-
-/* Add a comma, unless an array or object has just begun. */
-static void add_comma(struct rs_buffer *out)
-{
-    char last = out->data[out->size - 1];
-    if (last != '[' && last != '{') add(out, ",");
-}
-
-static void add_key(struct rs_buffer *out, const char *key)
-{
-    add_comma(out);
-    add_string(out, key);
-    add(out, ":");
-}
-
-static void add_known(struct rs_buffer *out, const char *key, int64_t number)
-{
-    if (number == RS_UNKNOWN) return;
-
-    add_key(out, key);
-    add_number(out, number);
-}
-
-/* Begin a line, up to the value of `dest`. */
-static void begin_line(struct rs_buffer *out)
-{
-    add(out, "{\"src\":");
-    add_name(out, kit.config.id);
-    add(out, ",\"dest\":");
-}
-
-/* Begin a line to Ringside. The caller adds the other members of its body, and then END_OF_BODY. */
-#define END_OF_BODY "}}\n"
-static void begin_body(struct rs_buffer *out, const char *type)
-{
-    begin_line(out);
-    add(out, "\"ringside\",\"body\":{\"type\":");
-    add_string(out, type);
-}
-
-/* Add a whole line. This takes over the references to `dest` and `body`. */
-static void post(struct rs_buffer *out, json_t *dest, json_t *body)
-{
-    begin_line(out);
-    add_json(out, dest);
-    add(out, ",\"body\":");
-    add_json(out, body);
-    add(out, "}\n");
+    json_dump_callback(line, append_text, lines, JSON_COMPACT);
+    rs_append(lines, "\n", 1);
+    json_decref(line);
 }
 
 static void write_all(int fd, struct rs_buffer *buffer, const char *name)
@@ -307,44 +211,17 @@ static void write_all(int fd, struct rs_buffer *buffer, const char *name)
     buffer->size = 0;
 }
 
-/* A report must precede the library's next file operation or crash, so call this before each event. */
+/* A report must precede the library's next file operation or crash, so call this before each
+ * event. */
 static void flush_output(void)
 {
     write_all(kit.output_fd, &kit.output, "stdout");
 }
 
-/* ---- Input. Most lines need no parser, because the kit wants only one or two of their members. ---- */
-
-/* Return the text after a label such as "\"id\":", or NULL. A label cannot occur inside a string,
- * whose quotes are escaped. Neither Ringside nor the kit puts spaces between tokens. */
-static const char *after(const char *line, const char *label)
-{
-    const char *found = strstr(line, label);
-    return found != NULL ? found + strlen(label) : NULL;
-}
-
-static int64_t number_after(const char *line, const char *label)
-{
-    const char *digits = after(line, label);
-    return digits != NULL ? strtoll(digits, NULL, 10) : 0;
-}
-
-static json_t *parse_line(const char *line)
-{
-    json_t *message = json_loads(line, 0, NULL);
-    require(message != NULL, "the input is not JSON; run this program with ringside --node");
-    return message;
-}
-
-/* Return the next line, or NULL if none arrives in time. A timeout of -1 never ends. The line is
- * valid until the next call. */
-static const char *read_line(int timeout_ms)
+/* Return the next message, or NULL if none arrives in time. A timeout of -1 never ends. */
+static json_t *read_line(int timeout_ms)
 {
     struct rs_buffer *input = &kit.input;
-    input->size -= kit.line_size;
-    if (input->size > 0) memmove(input->data, input->data + kit.line_size, input->size);
-    kit.line_size = 0;
-
     char *end;
     while (input->size == 0 || (end = (char *)memchr(input->data, '\n', input->size)) == NULL) {
         struct pollfd readable = { kit.input_fd, POLLIN, 0 };
@@ -356,9 +233,12 @@ static const char *read_line(int timeout_ms)
         else if (size == 0 || errno != EINTR) _exit(0);
     }
 
-    *end = '\0';
-    kit.line_size = (size_t)(end + 1 - input->data);
-    return input->data;
+    size_t size = (size_t)(end + 1 - input->data);
+    json_t *message = json_loadb(input->data, size, 0, NULL);
+    require(message != NULL, "the input is not JSON; run this program with ringside --node");
+    input->size -= size;
+    memmove(input->data, end + 1, input->size);
+    return message;
 }
 
 /* ---- Restarts. Executing a program takes as long as hundreds of events. So in virtual time, the
@@ -366,12 +246,24 @@ static const char *read_line(int timeout_ms)
 
 /* Return false if a debugger expects the first process to run the library, or if fork would lose
  * a thread. The folder has two links of its own, and one for each thread. */
-static bool can_fork(const char *init)
+static bool can_fork(const json_t *init)
 {
+    const json_t *ringside = json_object_get(json_object_get(init, "body"), "ringside");
+    bool is_virtual = is_text(json_object_get(ringside, "clock"), "virtual");
+    bool is_debugged = json_is_true(json_object_get(ringside, "debugged"));
+
     struct stat threads;
     bool has_one_thread = stat("/proc/self/task", &threads) == 0 && threads.st_nlink == 3;
-    bool is_virtual = after(init, "\"clock\":\"virtual\"") != NULL;
-    return has_one_thread && is_virtual && after(init, "\"debugged\":true") == NULL;
+    return is_virtual && !is_debugged && has_one_thread;
+}
+
+/* Leave an `init` in the shared memory, for the next child. */
+static void pass_on(json_t *init)
+{
+    size_t size = json_dumpb(init, kit.next_init, INIT_MAX_BYTES, JSON_COMPACT);
+    require(size < INIT_MAX_BYTES, "init has more than %d bytes", INIT_MAX_BYTES);
+    kit.next_init[size] = '\0';
+    json_decref(init);
 }
 
 /* Wait until the child has passed on an `init`. If it ends otherwise, end in the same way. */
@@ -390,13 +282,13 @@ static void await_restart(pid_t child)
 }
 
 /* Return once in each child, with its `init`. */
-static json_t *fork_for_each_start(const char *init)
+static json_t *fork_for_each_start(json_t *init)
 {
     void *shared =
         mmap(NULL, INIT_MAX_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     require(shared != MAP_FAILED, "out of memory");
     kit.next_init = (char *)shared;
-    snprintf(kit.next_init, INIT_MAX_BYTES, "%s", init);
+    pass_on(init);
     json_object_set_new(kit.features, "reset", json_true());
 
     signal(SIGCHLD, SIG_DFL); /* otherwise, the child's status could be lost */
@@ -404,22 +296,22 @@ static json_t *fork_for_each_start(const char *init)
     for (pid_t child; (child = fork()) != 0; await_restart(child))
         require(child > 0, "cannot fork: %s", strerror(errno));
 
-    json_t *message = parse_line(kit.next_init);
+    json_t *message = json_loads(kit.next_init, 0, NULL);
     kit.next_init[0] = '\0';
     return message;
 }
 
-/* Like read_line, but end this process if the line begins another start. */
-static const char *read_message(int timeout_ms)
+/* Like read_line, but end this process if the message begins another start. */
+static json_t *read_message(int timeout_ms)
 {
-    const char *line = read_line(timeout_ms);
-    if (line == NULL || kit.next_init == NULL || after(line, "\"node_ids\":") == NULL) return line;
+    json_t *message = read_line(timeout_ms), *body = json_object_get(message, "body");
+    if (kit.next_init == NULL || json_object_get(body, "node_ids") == NULL) return message;
 
-    snprintf(kit.next_init, INIT_MAX_BYTES, "%s", line);
+    pass_on(message);
     _exit(0);
 }
 
-/* ---- Messages ---- */
+/* ---- Messages to peers and clients ---- */
 
 void rs_send(int to, const char *type, int64_t term, const void *data, size_t size)
 {
@@ -427,15 +319,9 @@ void rs_send(int to, const char *type, int64_t term, const void *data, size_t si
     require(to != 0, "rs_send got node 0, but IDs start at 1");
     require(size <= 500000, "rs_send got %zu bytes (expected at most 500000)", size);
 
-    struct rs_buffer *out = &kit.outbox;
-    begin_line(out);
-    add_name(out, to);
-    add(out, ",\"body\":{\"type\":");
-    add_string(out, type);
-    add_key(out, "data");
-    add_hex(out, data, size);
-    add_known(out, "term", term);
-    add(out, END_OF_BODY);
+    json_t *body = json_pack("{ss so}", "type", type, "data", to_hex(data, size));
+    if (term != RS_UNKNOWN) json_object_set_new(body, "term", json_integer(term));
+    post(&kit.outbox, name_of(to), body);
 }
 
 static json_t *parse_command(const char *command)
@@ -536,11 +422,9 @@ void rs_defer(enum rs_work kind, void (*function)(void *), void *argument)
     REQUIRE_KIT_THREAD();
     require(declares(features[kind]), "rs_defer needs the feature \"%s\"", features[kind]);
 
-    begin_body(&kit.outbox, "begin");
-    add_key(&kit.outbox, "work");
-    add_string(&kit.outbox, names[kind]);
-    add_known(&kit.outbox, "id", add_task(NEVER, function, argument));
-    add(&kit.outbox, END_OF_BODY);
+    json_int_t id = add_task(NEVER, function, argument);
+    post(&kit.outbox, json_string("ringside"),
+         json_pack("{ss ss sI}", "type", "begin", "work", names[kind], "id", id));
 }
 
 static void add_report(void);
@@ -685,9 +569,7 @@ static void replay(const char *line, size_t size)
     json_t *changes = json_loads(text, 0, NULL), *hex;
     json_object_foreach (changes, key, hex) {
         if (json_is_null(hex)) json_object_del(kit.records, key);
-        else
-            json_object_set_new(kit.records, key,
-                                from_hex(json_string_value(hex), json_string_length(hex)));
+        else json_object_set_new(kit.records, key, from_hex(hex));
     }
     json_decref(changes);
 }
@@ -695,6 +577,7 @@ static void replay(const char *line, size_t size)
 static void open_journal(void)
 {
     kit.records = json_object();
+    kit.unsynced = json_object();
     int dir = open(kit.config.dir, O_RDONLY);
     kit.journal_fd = openat(dir, "journal", O_RDWR | O_CREAT | O_APPEND, 0600);
     FILE *file = fdopen(dup(kit.journal_fd), "r");
@@ -720,27 +603,19 @@ static void open_journal(void)
 /* Return a record's key, which is valid until the next call. The first call opens the journal. */
 static const char *key_of(const char *name, int64_t number)
 {
-    static struct rs_buffer key;
+    static char key[64];
     require(strlen(name) <= 40, "the name of a record has more than 40 characters");
     if (kit.records == NULL) open_journal();
 
-    key.size = 0;
-    add(&key, name);
-    add(&key, "/");
-    add_number(&key, number);
-    return as_text(&key);
+    snprintf(key, sizeof(key), "%s/%" PRId64, name, number);
+    return key;
 }
 
 void rs_put(const char *name, int64_t number, const void *data, size_t size)
 {
     REQUIRE_KIT_THREAD();
     const char *key = key_of(name, number);
-
-    /* rs_sync fills in the hash. If a key repeats, its last value counts. */
-    if (kit.unsynced.size == 0) add(&kit.unsynced, "0000000000000000{");
-    add_key(&kit.unsynced, key);
-    if (data == NULL) add(&kit.unsynced, "null");
-    else add_hex(&kit.unsynced, data, size);
+    json_object_set_new(kit.unsynced, key, data ? to_hex(data, size) : json_null());
 
     if (data == NULL) json_object_del(kit.records, key);
     else json_object_set_new(kit.records, key, json_stringn_nocheck((const char *)data, size));
@@ -758,17 +633,21 @@ const void *rs_get(const char *name, int64_t number, size_t *size)
 void rs_sync(void)
 {
     REQUIRE_KIT_THREAD();
-    struct rs_buffer *line = &kit.unsynced;
-    if (line->size == 0) return;
+    if (json_object_size(kit.unsynced) == 0) return;
 
-    char hash[17];
-    add(line, "}\n");
-    snprintf(hash, sizeof(hash), "%016" PRIx64, hash_of(1, line->data + 16, line->size - 16));
-    memcpy(line->data, hash, 16);
+    char hash[17] = "";
+    struct rs_buffer line = { NULL, 0, 0 };
+    rs_append(&line, hash, 16);
+    json_dump_callback(kit.unsynced, append_text, &line, JSON_COMPACT);
+    rs_append(&line, "\n", 1);
+    snprintf(hash, sizeof(hash), "%016" PRIx64, hash_of(1, line.data + 16, line.size - 16));
+    memcpy(line.data, hash, 16);
 
-    write_all(kit.journal_fd, line, "the journal");
+    write_all(kit.journal_fd, &line, "the journal");
     int status = fsync(kit.journal_fd);
     require(status == 0, "cannot sync the journal: %s", strerror(errno));
+    json_object_clear(kit.unsynced);
+    free(line.data);
 }
 
 /* ---- Reports ---- */
@@ -789,37 +668,29 @@ static uint64_t hash_at(int64_t index)
     return hash << 1 | (entry.command ? COMMAND_BIT : 0);
 }
 
-/* Add a command in Ringside's words, such as "put x 3". */
-static void add_words(struct rs_buffer *out, const char *command)
-{
-    json_t *parts = parse_command(command), *type = json_array_get(parts, 2);
-    struct rs_buffer text = { NULL, 0, 0 };
-    add(&text, is_text(type, "read") ? "get" : is_text(type, "write") ? "put" : "cas");
-    for (size_t i = 3; i < json_array_size(parts); i++) {
-        json_t *word = json_array_get(parts, i);
-        add(&text, " ");
-        if (json_is_string(word)) add(&text, json_string_value(word));
-        else add_json(&text, json_incref(word));
-    }
-
-    add_string(out, as_text(&text));
-    json_decref(parts);
-    free(text.data);
-}
-
-/* Add [index, term, text]. */
-static void add_entry(struct rs_buffer *out, int64_t index)
+/* Return [index, term, text], with a text such as "put x 3". */
+static json_t *describe_entry(int64_t index)
 {
     struct rs_entry entry = entry_at(index);
-    add_comma(out);
-    add(out, "[");
-    add_number(out, index);
-    add(out, ",");
-    add_number(out, entry.term);
-    add(out, ",");
-    if (entry.command == NULL) add_string(out, entry.text);
-    else add_words(out, entry.command);
-    add(out, "]");
+    if (entry.command == NULL)
+        return json_pack("[IIs]", (json_int_t)index, (json_int_t)entry.term, entry.text);
+
+    json_t *parts = parse_command(entry.command), *type = json_array_get(parts, 2);
+    struct rs_buffer text = { NULL, 0, 0 };
+    rs_append(&text, is_text(type, "read") ? "get" : is_text(type, "write") ? "put" : "cas", 3);
+    for (size_t i = 3; i < json_array_size(parts); i++) {
+        json_t *word = json_array_get(parts, i);
+        rs_append(&text, " ", 1);
+        if (json_is_string(word))
+            rs_append(&text, json_string_value(word), json_string_length(word));
+        else json_dump_callback(word, append_text, &text, JSON_ENCODE_ANY);
+    }
+
+    json_t *row =
+        json_pack("[IIs%]", (json_int_t)index, (json_int_t)entry.term, text.data, text.size);
+    json_decref(parts);
+    free(text.data);
+    return row;
 }
 
 /* Forget the reported entries that have changed, and return the first index to report. */
@@ -838,138 +709,119 @@ static int64_t find_new_entries(const struct rs_state *state, bool has_new_snaps
     return end;
 }
 
-static void add_node(struct rs_buffer *out, const char *key, int64_t id)
+static void set_known(json_t *object, const char *key, int64_t number)
 {
-    if (id == RS_UNKNOWN) return;
-
-    add_key(out, key);
-    add_name(out, id);
+    if (number != RS_UNKNOWN) json_object_set_new(object, key, json_integer(number));
 }
 
-static void add_nodes(struct rs_buffer *out, const char *key, int64_t set)
+static void set_name(json_t *object, const char *key, int64_t id)
 {
-    if (set == RS_UNKNOWN) return;
-
-    add_key(out, key);
-    add(out, "[");
-    for (int id = 1; id <= RS_NODES_MAX; id++) {
-        if (!(set & RS_NODE(id))) continue;
-        add_comma(out);
-        add_name(out, id);
-    }
-    add(out, "]");
+    if (id != RS_UNKNOWN) json_object_set_new(object, key, name_of(id));
 }
 
-static void add_indexes(struct rs_buffer *out, const char *key, const int64_t *indexes)
+static void set_names(json_t *object, const char *key, int64_t set)
 {
-    size_t size_before = out->size;
-    add_key(out, key);
-    add(out, "{");
+    if (set != RS_UNKNOWN) json_object_set_new(object, key, names_of(set));
+}
 
-    size_t size_if_empty = out->size;
+static void set_indexes(json_t *object, const char *key, const int64_t *indexes)
+{
+    json_t *by_name = json_object();
     for (int id = 1; id <= kit.config.node_count; id++) {
-        if (indexes[id] == RS_UNKNOWN) continue;
-        add_comma(out);
-        add_name(out, id);
-        add(out, ":");
-        add_number(out, indexes[id]);
+        json_t *name = name_of(id);
+        set_known(by_name, json_string_value(name), indexes[id]);
+        json_decref(name);
     }
 
-    if (out->size == size_if_empty) out->size = size_before;
-    else add(out, "}");
+    if (json_object_size(by_name) > 0) json_object_set(object, key, by_name);
+    json_decref(by_name);
 }
 
-/* Add [index, term] of an entry, or of the snapshot that has replaced it. */
-static void add_position(struct rs_buffer *out, const char *key, const struct rs_state *state,
+/* Set [index, term] of an entry, or of the snapshot that has replaced it. */
+static void set_position(json_t *object, const char *key, const struct rs_state *state,
                          int64_t index)
 {
     if (index <= 0 || index > state->last) return;
 
     bool is_replaced = index <= state->snapshot_index;
-    add_key(out, key);
-    add(out, "[");
-    add_number(out, is_replaced ? state->snapshot_index : index);
-    add(out, ",");
-    add_number(out, is_replaced ? state->snapshot_term : entry_at(index).term);
-    add(out, "]");
+    json_int_t term = is_replaced ? state->snapshot_term : entry_at(index).term;
+    json_int_t position = is_replaced ? state->snapshot_index : index;
+    json_object_set_new(object, key, json_pack("[II]", position, term));
 }
 
-/* Take back the text from `start` on if it equals `last`. Otherwise, copy it there. */
-static void omit_if_unchanged(struct rs_buffer *out, size_t start, struct rs_buffer *last)
-{
-    size_t size = out->size - start;
-    if (size > 0 && size == last->size && memcmp(out->data + start, last->data, size) == 0) {
-        out->size = start;
-        return;
-    }
+#define HAS_CHANGED(member) (memcmp(&state->member, &kit.state.member, sizeof(state->member)) != 0)
 
-    last->size = 0;
-    rs_append(last, out->data + start, size);
-}
-
-static void add_state(struct rs_buffer *out, const struct rs_state *state)
+static void set_role(json_t *report, const struct rs_state *state)
 {
     static const char *const roles[] = { "follower", "pre-candidate", "candidate", "leader" };
     require(state->role >= RS_UNKNOWN && state->role <= RS_LEADER, "role is not an enum rs_role");
+    if (state->role != RS_UNKNOWN)
+        json_object_set_new(report, "role", json_string(roles[state->role]));
 
-    size_t start = out->size;
-    if (state->role != RS_UNKNOWN) {
-        add_key(out, "role");
-        add_string(out, roles[state->role]);
+    set_known(report, "term", state->term);
+    set_name(report, "voted_for", state->voted_for);
+    set_name(report, "leader", state->leader);
+}
+
+static void set_members(json_t *report, const struct rs_state *state)
+{
+    set_names(report, "voters", state->voters);
+    set_names(report, "old_voters", state->old_voters);
+    set_names(report, "learners", state->learners);
+    set_position(report, "configuration", state, state->configuration_index);
+}
+
+/* Ringside remembers what a report leaves out, and encoding it would take longer than the library's
+ * work. `next` is the first entry that has changed. */
+static json_t *describe_changes(const struct rs_state *state, int64_t next)
+{
+    json_t *report = json_pack("{ss}", "type", "state");
+    bool has_new_role =
+        HAS_CHANGED(role) || HAS_CHANGED(term) || HAS_CHANGED(voted_for) || HAS_CHANGED(leader);
+    if (has_new_role) set_role(report, state);
+
+    if (HAS_CHANGED(commit)) set_known(report, "commit", state->commit);
+    if (HAS_CHANGED(applied)) set_known(report, "applied", state->applied);
+    set_known(report, "last", state->last);
+    set_known(report, "durable", state->durable);
+    if (state->storing_snapshot != RS_UNKNOWN)
+        json_object_set_new(report, "storing_snapshot", json_boolean(state->storing_snapshot));
+
+    bool has_new_members = HAS_CHANGED(voters) || HAS_CHANGED(old_voters) || HAS_CHANGED(learners);
+    bool has_new_position = HAS_CHANGED(configuration_index) || HAS_CHANGED(snapshot_index) ||
+                            next <= state->configuration_index;
+    if (has_new_members || has_new_position) set_members(report, state);
+
+    set_names(report, "pre_votes", state->pre_votes);
+    set_name(report, "timeout_now", state->timeout_now);
+    if (has_new_role || has_new_members || HAS_CHANGED(match_index) || HAS_CHANGED(next_index)) {
+        set_indexes(report, "match_index", state->match_index);
+        set_indexes(report, "next_index", state->next_index);
     }
-    add_known(out, "term", state->term);
-    add_node(out, "voted_for", state->voted_for);
-    add_node(out, "leader", state->leader);
-    omit_if_unchanged(out, start, &kit.role_text);
-
-    add_known(out, "commit", state->commit);
-    add_known(out, "applied", state->applied);
-    add_known(out, "last", state->last);
-    add_known(out, "durable", state->durable);
-    if (state->storing_snapshot != RS_UNKNOWN) {
-        add_key(out, "storing_snapshot");
-        add(out, state->storing_snapshot ? "true" : "false");
-    }
-
-    start = out->size;
-    add_nodes(out, "voters", state->voters);
-    add_nodes(out, "old_voters", state->old_voters);
-    add_nodes(out, "learners", state->learners);
-    add_position(out, "configuration", state, state->configuration_index);
-    omit_if_unchanged(out, start, &kit.members_text);
-
-    add_nodes(out, "pre_votes", state->pre_votes);
-    add_node(out, "timeout_now", state->timeout_now);
-
-    start = out->size;
-    if (state->term != kit.state.term) kit.indexes_text.size = 0; /* a new term clears them */
-    add_indexes(out, "match_index", state->match_index);
-    add_indexes(out, "next_index", state->next_index);
-    omit_if_unchanged(out, start, &kit.indexes_text);
+    return report;
 }
 
 static void report_changes(const struct rs_state *state)
 {
-    struct rs_buffer *out = &kit.output;
     bool has_new_snapshot = state->snapshot_index != kit.state.snapshot_index ||
                             state->snapshot_term != kit.state.snapshot_term;
     int64_t next = state->last == RS_UNKNOWN ? 0 : find_new_entries(state, has_new_snapshot);
     bool is_changed = memcmp(state, &kit.state, sizeof(*state)) != 0;
 
     for (bool is_first = true; (is_first && is_changed) || next <= state->last; is_first = false) {
-        begin_body(out, "state");
-        add_state(out, state);
+        json_t *report = describe_changes(state, next), *rows = json_array();
         if (is_first && has_new_snapshot)
-            add_position(out, "snapshot", state, state->snapshot_index);
+            set_position(report, "snapshot", state, state->snapshot_index);
 
-        add(out, ",\"entries\":[");
-        size_t size_max = out->size + REPORT_MAX_BYTES;
-        for (; next <= state->last && out->size < size_max; next++) {
+        for (size_t size = 0; next <= state->last && size < REPORT_MAX_BYTES; next++) {
             uint64_t hash = hash_at(next);
+            json_t *row = describe_entry(next);
+            size += json_string_length(json_array_get(row, 2)) + 32;
             rs_append(&kit.hashes, &hash, sizeof(hash));
-            add_entry(out, next);
+            json_array_append_new(rows, row);
         }
-        add(out, "]" END_OF_BODY);
+        json_object_set_new(report, "entries", rows);
+        post(&kit.output, json_string("ringside"), report);
     }
     kit.state = *state;
 }
@@ -1192,39 +1044,24 @@ static void handle_request(json_t *src, const json_t *body)
     json_decref(parts);
 }
 
-static void handle_client(const char *line)
+static void handle(const json_t *message)
 {
-    json_t *message = parse_line(line);
     json_t *src = json_object_get(message, "src"), *body = json_object_get(message, "body");
+    json_t *type = json_object_get(body, "type"), *data = json_object_get(body, "data");
 
-    if (json_object_get(body, "key") != NULL) handle_request(src, body);
-    else if (is_text(json_object_get(body, "type"), "change")) handle_change(src, body);
-    json_decref(message);
-}
-
-static void handle_peer(const char *line, const char *hex)
-{
-    json_t *bytes = from_hex(hex, strcspn(hex, "\""));
-    kit.adapter.receive((int)number_after(line, "\"src\":\"n"), json_string_value(bytes),
-                        json_string_length(bytes));
-    json_decref(bytes);
-}
-
-/* Ticks, and messages that the kit does not know, are not events. */
-static void handle(const char *line)
-{
-    const char *hex = after(line, "\"data\":\"");
-    bool is_from_client = hex == NULL && after(line, "\"src\":\"c") != NULL;
-    bool is_finish = hex == NULL && after(line, "\"type\":\"finish\"") != NULL;
-    bool is_snapshot = hex == NULL && after(line, "\"type\":\"snapshot\"") != NULL;
-    bool can_snapshot = is_snapshot && kit.adapter.snapshot != NULL;
-    if (hex == NULL && !is_from_client && !is_finish && !can_snapshot) return;
+    if (data == NULL && is_text(type, "tick")) return;
 
     flush_output();
-    if (hex != NULL) handle_peer(line, hex);
-    else if (is_from_client) handle_client(line);
-    else if (is_finish) end_task(number_after(line, "\"id\":"), true);
-    else kit.adapter.snapshot();
+    if (data != NULL) {
+        json_t *bytes = from_hex(data);
+        kit.adapter.receive(id_of(src), json_string_value(bytes), json_string_length(bytes));
+        json_decref(bytes);
+    } else if (json_object_get(body, "key") != NULL) handle_request(src, body);
+    else if (is_text(type, "change")) handle_change(src, body);
+    else if (is_text(type, "finish")) end_task(number_in(body, "id"), true);
+    else if (is_text(type, "snapshot") && kit.adapter.snapshot != NULL) kit.adapter.snapshot();
+    else return;
+
     end_event();
 }
 
@@ -1237,22 +1074,21 @@ void rs_fail(const char *format, ...)
     va_end(arguments);
     require(is_kit_thread && kit.is_virtual, "%s", text);
 
-    /* `entry` may fail in the middle of a report */
-    while (kit.output.size > 0 && kit.output.data[kit.output.size - 1] != '\n') kit.output.size--;
-
     for (;;) {
         post(&kit.output, json_string("ringside"),
              json_pack("{ss ss}", "type", "idle", "failure", text));
         flush_output();
-        read_message(-1);
+        json_decref(read_message(-1));
     }
 }
 
-static int64_t real_time_ms(void)
+static void read_clock(const json_t *message)
 {
     struct timespec now;
     syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now); /* an adapter may replace the function */
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    const json_t *ringside = json_object_get(json_object_get(message, "body"), "ringside");
+    kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms")
+                                : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
 /* `init` is never freed, because it owns config.dir. */
@@ -1268,7 +1104,7 @@ static void start(json_t *init)
     kit.config.voters = set_of(voters != NULL ? voters : nodes);
 
     kit.is_virtual = is_text(json_object_get(ringside, "clock"), "virtual");
-    kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms") : real_time_ms();
+    read_clock(init);
     kit.random = (uint64_t)(kit.is_virtual ? number_in(ringside, "seed") : kit.now_ms * getpid());
     kit.values = json_object();
     kit.sessions = json_object();
@@ -1283,16 +1119,23 @@ static void start(json_t *init)
     end_event();
 }
 
+/* Every turn ends with this line, and only two numbers in it vary. */
+static void post_idle(json_int_t wake_ms)
+{
+    char line[128];
+    int length = snprintf(
+        line, sizeof(line),
+        "{\"src\":\"n%d\",\"dest\":\"ringside\",\"body\":{\"type\":\"idle\",\"wake_ms\":%lld}}\n",
+        kit.config.id, wake_ms);
+    rs_append(&kit.output, line, (size_t)length);
+}
+
 /* Write the output, and return the next message, or NULL if a timer is due in real time. */
-static const char *end_turn(void)
+static json_t *end_turn(void)
 {
     json_int_t wake_ms = kit.now_ms + SLEEP_MAX_MS;
     if (kit.tasks != NULL && kit.tasks->due_ms < wake_ms) wake_ms = kit.tasks->due_ms;
-    if (kit.is_virtual) {
-        begin_body(&kit.output, "idle");
-        add_known(&kit.output, "wake_ms", wake_ms);
-        add(&kit.output, END_OF_BODY);
-    }
+    if (kit.is_virtual) post_idle(wake_ms);
     flush_output();
 
     return read_message(kit.is_virtual ? -1 : (int)(wake_ms - kit.now_ms));
@@ -1322,17 +1165,18 @@ void rs_main(char **argv, const struct rs_adapter *adapter)
     require(adapter->change || !has_changes, "the features declare changes, but `change` is NULL");
 
     take_standard_files();
-    const char *line = read_line(-1);
-    json_t *init = can_fork(line) ? fork_for_each_start(line) : parse_line(line);
+    json_t *init = read_line(-1);
+    if (can_fork(init)) init = fork_for_each_start(init);
 
     catch_crashes();
     start(init);
     for (;;) {
-        line = end_turn();
-        kit.now_ms = kit.is_virtual ? number_after(line, "\"now_ms\":") : real_time_ms();
+        json_t *message = end_turn();
+        read_clock(message);
 
         run_timers();
-        if (line != NULL) handle(line);
+        handle(message);
         run_timers();
+        json_decref(message);
     }
 }
