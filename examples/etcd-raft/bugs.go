@@ -11,9 +11,13 @@ import (
 
 // exposes tells which bugs of version 3.4.23 the adapter does not avoid. The findings in
 // docs/bugs.md explain them.
-var exposes struct{ autoLeave, jointSnapshot, unappliedChange, repeatedRead, pendingSnapshot, lateRejection bool }
+var exposes struct {
+	autoLeave, jointSnapshot, unappliedChange, repeatedRead, pendingSnapshot, lateRejection bool
+	removedLeader, leavingLeader                                                            bool
+}
 
-const bugNames = "auto-leave, joint-snapshot, unapplied-change, repeated-read, pending-snapshot, late-rejection or all"
+const bugNames = "auto-leave, joint-snapshot, unapplied-change, repeated-read, pending-snapshot, late-rejection, " +
+	"removed-leader, leaving-leader or all"
 
 // expose handles the option -expose.
 func expose(names string) error {
@@ -24,6 +28,8 @@ func expose(names string) error {
 		"repeated-read":    &exposes.repeatedRead,
 		"pending-snapshot": &exposes.pendingSnapshot,
 		"late-rejection":   &exposes.lateRejection,
+		"removed-leader":   &exposes.removedLeader,
+		"leaving-leader":   &exposes.leavingLeader,
 	}
 
 	for _, name := range strings.Split(names, ",") {
@@ -35,6 +41,33 @@ func expose(names string) error {
 		}
 	}
 	return nil
+}
+
+// mayRead keeps followers from forwarding reads, because the network could duplicate them. Without a
+// leader, the library would drop a read silently.
+func (n *node) mayRead() bool {
+	return n.isLeader() || exposes.repeatedRead && n.BasicStatus().Lead != raft.None
+}
+
+// readContext gives each read a serial number, because the library confuses reads with the same context.
+func (n *node) readContext(r request) []byte {
+	if !exposes.repeatedRead {
+		n.readCount++
+		r.serial = number(n.readCount)
+	}
+	return r.encode()
+}
+
+// avoidsRequests tells whether this node is a leader that is losing its vote. After further entries, it
+// could block all candidates with the longest log, and yet be unable to campaign.
+func (n *node) avoidsRequests() bool { return !exposes.leavingLeader && n.isLeader() && n.isLeaving() }
+
+// handOverIfRemoved does what the library omits when a leader has lost its vote.
+func (n *node) handOverIfRemoved() {
+	hasVote := n.isJoint() || has(n.members.Voters, n.id)
+	if !hasVote && !exposes.removedLeader && n.obstacle() == "" {
+		n.TransferLeader(draw(n.members.Voters...))
+	}
 }
 
 // isLateRejection makes the check that the library omits while it probes a follower.

@@ -71,9 +71,10 @@ type node struct {
 	snapshotIndex    uint64 // of the last snapshot that was taken or applied
 	receivedSnapshot uint64 // index of the last snapshot that the library has accepted
 
-	members   pb.ConfState
-	membersAt position // of the entry or snapshot that contains them
-	change    *change
+	members        pb.ConfState
+	membersAt      position  // of the entry or snapshot that contains them
+	changes        []*change // the requests that are not answered yet
+	refusedUntilMs uint64    // see mayPropose
 
 	reported   view
 	preVotes   []uint64   // granted since the node became a pre-candidate
@@ -127,13 +128,14 @@ func (n *node) start(m message) {
 		disk:            openDisk(decode[string](m, "dir")),
 		nextTickMs:      m.number("now_ms") + 1 + libraryRandom.Uint64()%tickMs,
 		store:           newStore(),
-		snapshotEntries: draw(5, 20, 50, 1000),
+		snapshotEntries: draw(1, 5, 20, 50, 1000),
 	}
 
 	config := raft.Config{
 		ID: n.id, Storage: n.disk, HeartbeatTick: heartbeatTicks, ElectionTick: electionTicks,
-		PreVote: true, CheckQuorum: true, MaxInflightMsgs: 16,
+		PreVote: true, CheckQuorum: true,
 		MaxSizePerMsg: draw(1, 200, 64<<10), MaxCommittedSizePerReady: draw(1, 200, 64<<10),
+		MaxInflightMsgs: int(draw(1, 2, 16, 256)), MaxUncommittedEntriesSize: draw(1, 200, 2000, math.MaxUint64),
 		Logger: quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
 	}
 	if *useLease {
@@ -170,23 +172,15 @@ func (n *node) bootstrap(voters []string) {
 	n.work()
 }
 
-// serve passes a client's request to the library.
+// serve passes a client's request to the library. A follower forwards a write, and the leader answers it.
 func (n *node) serve(r request) {
-	// The library confuses reads with the same context. So each read gets a serial number, and
-	// followers don't forward reads, because the network could duplicate them.
-	isRead, hasLeader := r.kind == "read", n.BasicStatus().Lead != raft.None
-	mayForward := isRead && hasLeader && exposes.repeatedRead
-	if isRead && !exposes.repeatedRead {
-		n.readCount++
-		r.serial = number(n.readCount)
-	}
-
-	if !(n.isLeader() || mayForward) || n.isLeaving() {
+	isRead := r.kind == "read"
+	if n.avoidsRequests() || isRead && !n.mayRead() {
 		n.reply(r, `"type":"error","code":11,"text":"not the leader"`)
 	} else if isRead {
-		n.ReadIndex(r.encode())
+		n.ReadIndex(n.readContext(r))
 	} else if n.Propose(r.encode()) != nil {
-		n.reply(r, `"type":"error","code":11,"text":"handing over"`)
+		n.reply(r, `"type":"error","code":11,"text":"the library drops the proposal"`)
 	}
 }
 
@@ -197,8 +191,8 @@ func (n *node) accepts(m pb.Message) bool {
 		return n.mayCampaign()
 	case pb.MsgAppResp:
 		return !n.isLateRejection(m)
-	case pb.MsgReadIndex:
-		return !n.isLeaving()
+	case pb.MsgProp, pb.MsgReadIndex:
+		return !n.avoidsRequests()
 	case pb.MsgSnap: // the library uses its configuration at once, so no older change may follow
 		return len(changesIn(n.ready.CommittedEntries)) == 0
 	}
@@ -220,7 +214,8 @@ func (n *node) step(data []byte) {
 		n.preVotes = append(n.preVotes, m.From)
 	}
 
-	if err := n.Step(m); err != raft.ErrStepPeerNotFound { // a removed node may reply
+	// A removed node may reply, and a forwarded write may be dropped.
+	if err := n.Step(m); err != raft.ErrStepPeerNotFound && err != raft.ErrProposalDropped {
 		check(err)
 	}
 
@@ -248,9 +243,7 @@ func (n *node) handle(m message) {
 		n.serve(m.request())
 	case "change":
 		ids := mapped(decode[[]string](m, "nodes"), idOf)
-		if reason := n.beginChange(m.request(), m.word("op"), ids); reason != "" {
-			n.answerChange(m.request(), reason)
-		}
+		n.beginChange(m.request(), m.word("op"), ids)
 	case "tick":
 		n.tick(n.nowMs)
 	case "snapshot":

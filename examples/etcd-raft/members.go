@@ -11,10 +11,12 @@ const patienceMs = 1000 // for a learner to catch up, or for a new leader to tak
 // uses a configuration once its entry is applied.
 type change struct {
 	request
-	steps        []pb.ConfChangeSingle // those that are not proposed yet
-	successor    uint64
+	op           string
+	ids          []uint64
 	term, commit uint64 // at the time of the request
 	deadlineMs   uint64
+	hasBegun     bool // the library has accepted a step
+	isAnswered   bool
 }
 
 func isMember(c pb.ConfState, id uint64) bool { return has(c.Voters, id) || has(c.Learners, id) }
@@ -45,8 +47,7 @@ func (n *node) unappliedChanges() []pb.ConfChangeV2 {
 	return append(changesIn(n.disk.entriesAfter(n.applied.index)), changesIn(n.ready.Entries)...)
 }
 
-// isLeaving tells whether this node is losing its vote. Such a leader must accept no writes: with
-// the longest log, it could block all candidates and yet be unable to campaign.
+// isLeaving tells whether this node is losing its vote, or has lost it.
 func (n *node) isLeaving() bool {
 	for _, c := range n.unappliedChanges() {
 		for _, step := range c.Changes {
@@ -58,7 +59,7 @@ func (n *node) isLeaving() bool {
 	return !has(n.members.Voters, n.id)
 }
 
-// obstacle returns why the library would drop a change, or "".
+// obstacle returns why the applied configuration may not be the final one, or "".
 func (n *node) obstacle() string {
 	switch status := n.BasicStatus(); {
 	case !n.isLeader():
@@ -88,7 +89,7 @@ func (n *node) refusal(op string, id uint64) string {
 	return ""
 }
 
-// plan returns the steps of an operation, and the number of voters after them.
+// plan returns the remaining steps of an operation, and the number of voters after them.
 func (n *node) plan(op string, ids []uint64) (steps []pb.ConfChangeSingle, voters int) {
 	kind := pb.ConfChangeAddNode
 	if op == "remove" {
@@ -101,7 +102,10 @@ func (n *node) plan(op string, ids []uint64) (steps []pb.ConfChangeSingle, voter
 		if kind == pb.ConfChangeAddNode {
 			voters++
 		}
-		if kind != pb.ConfChangeAddNode || !has(n.members.Voters, id) {
+		isDone := kind == pb.ConfChangeAddNode && has(n.members.Voters, id) ||
+			kind == pb.ConfChangeAddLearnerNode && has(n.members.Learners, id) ||
+			kind == pb.ConfChangeRemoveNode && !isMember(n.members, id)
+		if !isDone {
 			steps = append(steps, pb.ConfChangeSingle{Type: kind, NodeID: id})
 		}
 	}
@@ -116,114 +120,148 @@ func (n *node) plan(op string, ids []uint64) (steps []pb.ConfChangeSingle, voter
 	return steps, voters
 }
 
-// beginChange returns why a request is refused, or "".
-func (n *node) beginChange(r request, op string, ids []uint64) string {
-	if reason := n.obstacle(); reason != "" {
-		return reason
-	}
-	if n.change != nil || n.isJoint() || n.isLeaving() {
-		return "busy"
-	}
+// mistakeIn returns why a request makes no sense in the applied configuration, or "". The library
+// leaves these checks to its caller.
+func (n *node) mistakeIn(op string, ids []uint64) string {
 	for _, id := range ids {
 		if reason := n.refusal(op, id); reason != "" {
 			return reason
 		}
 	}
-
-	steps, voters := n.plan(op, ids)
-	if voters == 0 {
+	if _, voters := n.plan(op, ids); voters == 0 {
 		return "last-voter"
-	}
-
-	status := n.BasicStatus()
-	n.change = &change{r, steps, raft.None, status.Term, status.Commit, n.nowMs + patienceMs}
-	if op == "transfer" {
-		n.change.successor = ids[0]
-		n.TransferLeader(ids[0])
 	}
 	return ""
 }
 
-func (n *node) answerChange(r request, reason string) {
-	if reason == "" {
-		n.reply(r, `"type":"change_ok"`)
-	} else {
-		n.reply(r, `"type":"error","reason":"`+reason+`"`)
+// beginChange does not look for other changes, because the library must refuse those that overlap.
+func (n *node) beginChange(r request, op string, ids []uint64) {
+	status := n.BasicStatus()
+	c := &change{request: r, op: op, ids: ids, term: status.Term, commit: status.Commit, deadlineMs: n.nowMs + patienceMs}
+
+	switch reason := n.mistakeIn(op, ids); {
+	case !n.isLeader() || reason != "" && n.obstacle() != "":
+		n.endChange(c, n.obstacle())
+	case reason != "" && n.isJoint() || n.avoidsRequests():
+		n.endChange(c, "busy")
+	case reason != "":
+		n.endChange(c, reason)
+	case op == "transfer":
+		n.TransferLeader(ids[0])
+	}
+
+	if !c.isAnswered {
+		n.changes = append(n.changes, c)
 	}
 }
 
-func (n *node) endChange(reason string) {
-	n.answerChange(n.change.request, reason)
-	n.change = nil
+func (n *node) endChange(c *change, reason string) {
+	c.isAnswered = true
+	if reason == "" {
+		n.reply(c.request, `"type":"change_ok"`)
+	} else {
+		n.reply(c.request, `"type":"error","reason":"`+reason+`"`)
+	}
 }
 
-// proposeSteps adds new nodes as learners, and lets future voters catch up. Then it proposes all
-// steps at once.
-func (n *node) proposeSteps() {
-	status := n.Status()
-	var next pb.ConfChangeV2
-	for _, step := range n.change.steps {
+// propose is like ProposeConfChange, but returns false if the library refuses the change. It does that
+// without an error, by replacing the entry with an empty one.
+func (n *node) propose(next pb.ConfChangeV2) bool {
+	entries := []pb.Entry{{Type: pb.EntryConfChangeV2, Data: must(next.Marshal())}}
+	isAccepted := n.Step(pb.Message{Type: pb.MsgProp, Entries: entries}) == nil && entries[0].Type != pb.EntryNormal
+	if !isAccepted {
+		n.refusedUntilMs = n.nowMs + tickMs
+	}
+	return isAccepted
+}
+
+// mayPropose limits the attempts after a refusal, because each can add an empty entry to the log.
+func (n *node) mayPropose() bool {
+	return n.nowMs >= n.refusedUntilMs || n.Status().Progress[n.id].Match == n.applied.index
+}
+
+// nextEntry adds new nodes as learners, and lets future voters catch up. Then it makes all steps at once.
+func (n *node) nextEntry(c *change, steps []pb.ConfChangeSingle) (next pb.ConfChangeV2, mustWait bool) {
+	for _, step := range steps {
 		id := step.NodeID
 		if !isMember(n.members, id) {
 			next.Changes = []pb.ConfChangeSingle{{Type: pb.ConfChangeAddLearnerNode, NodeID: id}}
-			check(n.ProposeConfChange(next))
-			return
+			return next, false
 		}
-		if step.Type == pb.ConfChangeAddNode && status.Progress[id].Match < n.change.commit {
-			if n.nowMs > n.change.deadlineMs {
-				n.endChange("learner-slow")
-			}
-			return
-		}
-		if step.Type != pb.ConfChangeAddLearnerNode || !has(n.members.Learners, id) {
-			next.Changes = append(next.Changes, step)
+		if step.Type == pb.ConfChangeAddNode && n.Status().Progress[id].Match < c.commit {
+			return next, true
 		}
 	}
 
-	n.change.steps = nil
+	next.Changes = steps
 	if len(next.Changes) > 1 && !exposes.autoLeave {
 		next.Transition = pb.ConfChangeTransitionJointExplicit
 	}
-	if len(next.Changes) > 0 {
-		check(n.ProposeConfChange(next))
+	return next, false
+}
+
+// advanceMembers plans anew each time, because another request may have changed the members.
+func (n *node) advanceMembers(c *change) {
+	isSettled := n.obstacle() == "" && !n.isJoint()
+	if c.hasBegun && !isSettled {
+		return
+	}
+
+	steps, voters := n.plan(c.op, c.ids)
+	next, mustWait := n.nextEntry(c, steps)
+	isLate := n.nowMs > c.deadlineMs
+	switch mistake := n.mistakeIn(c.op, c.ids); {
+	case mistake != "" && !c.hasBegun:
+		n.endChange(c, mistake)
+	case voters == 0:
+		n.endChange(c, "last-voter")
+	case mustWait && isLate:
+		n.endChange(c, "learner-slow")
+	case mustWait:
+	case len(next.Changes) == 0 && isSettled:
+		n.endChange(c, "")
+	case len(next.Changes) == 0:
+		n.endChange(c, "busy")
+	case n.avoidsRequests() || !n.mayPropose():
+	case n.propose(next):
+		c.hasBegun = true
+	case isSettled: // only the limit on uncommitted entries is in the way, so try again later
+	case n.applied.term != c.term:
+		n.endChange(c, "no-own-commit")
+	default:
+		n.endChange(c, "busy")
 	}
 }
 
-func (n *node) advanceRequest() {
-	switch status, c := n.BasicStatus(), n.change; {
-	case c.successor != raft.None:
-		if status.Lead == c.successor {
-			n.endChange("")
-		} else if n.nowMs > c.deadlineMs {
-			n.endChange("transfer-failed")
-		}
+func (n *node) advanceRequest(c *change) {
+	switch status := n.BasicStatus(); {
+	case c.op == "transfer" && status.Lead == c.ids[0]:
+		n.endChange(c, "")
+	case c.op == "transfer" && n.nowMs > c.deadlineMs:
+		n.endChange(c, "transfer-failed")
+	case c.op == "transfer":
 	case !n.isLeader() || status.Term != c.term:
-		n.endChange("leadership-lost")
-	case n.obstacle() != "" || n.isJoint(): // wait for the previous entry
-	case len(c.steps) > 0:
-		n.proposeSteps()
+		n.endChange(c, "leadership-lost")
 	default:
-		n.endChange("")
+		n.advanceMembers(c)
 	}
 }
 
 // advanceChanges also finishes the changes of earlier leaders. It runs just before Ready, so that
 // unappliedChanges sees what it proposes.
 func (n *node) advanceChanges() {
-	if n.change != nil {
-		n.advanceRequest()
+	var open []*change
+	for _, c := range n.changes {
+		if n.advanceRequest(c); !c.isAnswered {
+			open = append(open, c)
+		}
 	}
+	n.changes = open
 
-	isSettled := !n.isJoint() && has(n.members.Voters, n.id)
-	if isSettled || n.members.AutoLeave || n.obstacle() != "" {
-		return
+	if n.isJoint() && !n.members.AutoLeave && n.obstacle() == "" && n.mayPropose() {
+		n.propose(pb.ConfChangeV2{})
 	}
-
-	if n.isJoint() {
-		check(n.ProposeConfChange(pb.ConfChangeV2{}))
-	} else { // the library does not step down on its own
-		n.TransferLeader(draw(n.members.Voters...))
-	}
+	n.handOverIfRemoved()
 }
 
 func (n *node) applyChange(entry pb.Entry) {

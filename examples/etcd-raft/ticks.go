@@ -28,7 +28,7 @@ func (n *node) wakeMs() uint64 {
 		}
 	}
 
-	hasWork := n.change != nil || !n.isBusy && n.HasReady() // a deadline, or the log after a restart
+	hasWork := len(n.changes) > 0 || !n.isBusy && n.HasReady() // a deadline, or the log after a restart
 	if ticks < 1 || hasWork {
 		return n.nextTickMs
 	}

@@ -28,6 +28,7 @@ func main() {
 		"election_timeout_ms": 2 * timeout.Milliseconds(), "retries": true,
 		"syncs": true, "snapshots": true, "defers_applies": true, "defers_snapshots": true,
 		"single_changes": true, "learner_changes": true, "transfers": true, "checks_applies": true,
+		"check_quorum": true, "thesis_membership": true,
 	}, start)
 }
 
@@ -39,13 +40,13 @@ func start(node *ringside.Node) ringside.Adapter {
 
 	// A run is too short for the default sizes, and different bugs need different ones.
 	config.SnapshotInterval = timeout
-	config.SnapshotThreshold = 8 << rand.Intn(6)
-	config.TrailingLogs = 2 << rand.Intn(8)
-	config.MaxAppendEntries = 4 << rand.Intn(5)
+	config.SnapshotThreshold = 1 << rand.Intn(9)
+	config.TrailingLogs = 1<<rand.Intn(9) - 1
+	config.MaxAppendEntries = 1 << rand.Intn(7)
 
 	storage := openStorage(node)
-	transport := must(raft.NewTCPTransport(string(address(node.Name)), nil, 3, 2*timeout, os.Stderr))
-	snapshots := must(raft.NewFileSnapshotStore(node.Dir, 2, os.Stderr))
+	transport := must(raft.NewTCPTransport(string(address(node.Name)), nil, rand.Intn(4), 2*timeout, os.Stderr))
+	snapshots := must(raft.NewFileSnapshotStore(node.Dir, 1+rand.Intn(2), os.Stderr))
 	first := configurationOf(node.Voters)
 	if _, isMember := find(first, node.Name); isMember && !must(raft.HasExistingState(storage, storage, snapshots)) {
 		check(raft.BootstrapCluster(config, storage, storage, snapshots, transport, first))

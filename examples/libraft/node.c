@@ -352,6 +352,12 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *command, vo
 
 static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer **buffers, unsigned *count)
 {
+    /* The store must know that the snapshot ends with an entry that has no command. */
+    static raft_index last_own_index;
+    const struct stored_entry *last = rs_get("entry", raft.last_applied, NULL);
+    if (last != NULL && last->type != RAFT_COMMAND && raft.last_applied > last_own_index)
+        rs_apply(last_own_index = raft.last_applied, NULL);
+
     char *text = rs_snapshot();
     *buffers = copy_of(&(struct raft_buffer){ text, strlen(text) }, sizeof(**buffers));
     *count = 1;
@@ -530,8 +536,9 @@ static void start(const struct rs_config *config)
     raft_set_heartbeat_timeout(&raft, 50);
     raft_set_install_snapshot_timeout(&raft, 500);
     raft_set_max_catch_up_round_duration(&raft, 1000);
+    raft_set_max_catch_up_rounds(&raft, (unsigned)rs_random(1, 10));
     raft_set_pre_vote(&raft, true);
-    raft_set_snapshot_threshold(&raft, snapshot_threshold = 4u << rs_random(0, 8));
+    raft_set_snapshot_threshold(&raft, snapshot_threshold = 1u << rs_random(0, 10));
     raft_set_snapshot_trailing(&raft, 1u << rs_random(0, 8));
 #if IS_0_22
     raft_set_capacity_threshold(&raft, 0);
@@ -546,10 +553,12 @@ static void start(const struct rs_config *config)
 
 int main(int argc, char **argv)
 {
+    /* "pre_vote" is missing, because a candidate repeats its election without another pre-vote. */
     static const struct rs_adapter adapter = {
         .features = "{\"syncs\": true, \"retries\": true, \"checks_applies\": true,"
                     " \"defers_writes\": true, \"defers_snapshots\": true, \"ordered_links\": true,"
-                    " \"single_changes\": true, \"learner_changes\": true, \"transfers\": true}",
+                    " \"single_changes\": true, \"learner_changes\": true, \"transfers\": true,"
+                    " \"check_quorum\": true}",
         .start = start,
         .receive = receive,
         .request = request,

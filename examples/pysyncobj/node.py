@@ -65,6 +65,7 @@ class Adapter(Transport):
     def __init__(self, init, options):
         ringside = init["ringside"]
         self.name, self.has_reports = init["node_id"], not options.no_reports
+        self.is_leader_only = options.leader_only
         self.now_ms = ringside["now_ms"]
         self.messages, self.reported_state, self.reported_log = [], None, []
 
@@ -76,8 +77,10 @@ class Adapter(Transport):
         super().__init__(None, node_of(self.name), others)
         self.store = Store(node_of(self.name), others, transport=self, conf=SyncObjConf(
             autoTick=False, useFork=False,
-            logCompactionMinEntries=random.choice((10, 20, 50, 5000)),
-            appendEntriesBatchSizeBytes=random.choice((200, 1 << 16)),
+            logCompactionMinEntries=random.choice((2, 10, 20, 50, 5000)),
+            appendEntriesBatchSizeBytes=1 if options.split_entries else random.choice((200, 1 << 16)),
+            logCompactionBatchSize=random.choice((1, 50, 1 << 16)),
+            commandsQueueSize=random.choice((0, 2, 100000)),
             journalFile=ringside["dir"] + "/journal", fullDumpFile=ringside["dir"] + "/snapshot"))
         for node in others:
             self._onNodeConnected(node)
@@ -101,7 +104,7 @@ class Adapter(Transport):
                 body = {"type": "error", "code": 13, "text": f"FAIL_REASON {failure}"}
             self.messages.append((client, {**body, "in_reply_to": request["msg_id"]}))
 
-        if not self.store._isLeader():
+        if self.is_leader_only and not self.store._isLeader():
             return reply({"type": "error", "code": 11, "text": "not the leader"})
 
         words = [request[name] for name in ("key", "value", "from", "to") if name in request]
@@ -155,6 +158,10 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--no-reports", action="store_true",
                         help="report no state, so that a run continues until clients see harm")
+    parser.add_argument("--leader-only", action="store_true",
+                        help="refuse requests on followers, instead of forwarding them")
+    parser.add_argument("--split-entries", action="store_true",
+                        help="use the smallest batch size, with which followers crash")
     options = parser.parse_args()
     sys.stdout.reconfigure(write_through=False)
 

@@ -47,6 +47,8 @@ etcd_raft() {
     exposes repeated-read 3 '<<WRONG_ANSWER>>'
     exposes pending-snapshot 3 'error getting unapplied entries'
     exposes late-rejection 3 match-index/next-not-above-match
+    exposes removed-leader 2 unmet-expectation/leader
+    exposes leaving-leader 2 unmet-expectation/leader
 }
 
 hashicorp_raft() {
@@ -84,6 +86,7 @@ libraft() {
         shows 3 commit-quorum/too-few-holders stale-suffix
         shows 3 one-vote/voted-twice second-vote --barrier
         shows 3 'signal 11' rollback --barrier
+        shows 2 unmet-expectation/logs-equal restored-change --barrier
         shows 3 'signal 11' log-from-start --barrier
         shows 3 'rs_send got node 0' late-write --barrier
         shows 3 match-index/next-not-above-match late-rejection --barrier
@@ -118,11 +121,12 @@ pysyncobj() {
     passes sim --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
     finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
-    finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
-    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports" $dir/snapshot.plan
+    finds 'read old' "$dir/node.py --no-reports --leader-only" $dir/lost-write.plan
+    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports --leader-only" $dir/snapshot.plan
+    finds 'exited with code 1' "$dir/node.py --split-entries" $dir/split-entry.plan
 
     others='--ignore commit-quorum --ignore commit-durability --ignore state-machine-safety'
-    finds_only() { expect 3 "$1" sim --seeds 1..100 --no-shrink $others --ignore "$2" --node $dir/node.py $dir/indexes.plan; }
+    finds_only() { expect 3 "$1" sim --seeds 1..100 --no-shrink $others --ignore "$2" --node "$dir/node.py --leader-only" $dir/indexes.plan; }
     finds_only match-index/match-decreased: match-index/next-not-above-match
     finds_only match-index/next-not-above-match: match-index/match-decreased
 }
