@@ -164,6 +164,10 @@ void generator_print_needless_snapshot(struct plan_generator *plan);
 enum { ROUNDS_NEED = THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING };
 void generator_print_rounds(struct plan_generator *plan);
 
+/* ---- fault/random/random_swarm.c: faults that all recur ---- */
+enum { SWARM_NEEDS = THREE_VOTERS | VIRTUAL_CLOCK };
+void generator_print_swarm(struct plan_generator *plan);
+
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
 /* Require a leader, and a write that succeeds. */
 void generator_expect_progress(struct plan_generator *plan);

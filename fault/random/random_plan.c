@@ -306,6 +306,11 @@ static void print_prelude_and_safety_phase(struct plan_generator *plan, uint64_t
 
 /* ---- the plan ---- */
 
+static bool is_swarm_seed(const struct plan_generator *plan, uint64_t seed)
+{
+    return seed % 10 >= 8 && has(plan, SWARM_NEEDS) && !has(plan, REAL_TIME);
+}
+
 static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
                       const struct node_traits *node)
 {
@@ -337,6 +342,7 @@ static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
     if (phase.print != NULL) phase.print(&plan, node);
     else if (plan.has_prelude) print_prelude_and_safety_phase(&plan, seed, node);
     else if (plan.has_rounds) generator_print_rounds(&plan);
+    else if (is_swarm_seed(&plan, seed)) generator_print_swarm(&plan);
     else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
 
     if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);

@@ -16,7 +16,8 @@
  * peers must then elect a leader, commit and agree within a time limit. Every tenth plan begins
  * with a prelude, whose checks need a cluster that has had no fault yet. For example, a prelude
  * checks that the first leader stays for a while. In about every seventh plan, the safety phase
- * consists of rounds, in each of which the plan chooses the leader.
+ * consists of rounds, in each of which the plan chooses the leader. In about every sixth plan in
+ * virtual time, it is a swarm: a subset of the faults, all of which recur under load.
  *
  * All plans come from the same tables (fault/random/plan_generator.h). Ringside's Raft differs from
  * a user's node only in its traits. */

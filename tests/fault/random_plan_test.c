@@ -183,6 +183,9 @@ static void few_plans_have_one_or_two_nodes(void **state)
 /* ---- draws ---- */
 
 #define LINE "[^\n]*\n"
+#define SWARM "# a swarm of recurring faults\n"
+#define IN_SWARM SWARM "(([^e]|ev)" LINE ")*" /* any lines before its `end` */
+#define HEAVY_LOAD SWARM LINE "load [a-z+]* ([4-9].|1..)/s"
 #define LASTING_CUT "\ncut [1-5] > [1-5]\nexpect leader"
 
 /* Some plans for such a node have lines that match the pattern, unless it `is_forbidden`. */
@@ -203,6 +206,13 @@ static const struct draw {
     { "former voter may disturb", "elections < 3", SINGLE, .is_forbidden = true },
     { "partial cuts with check_quorum", LASTING_CUT, THESIS, .checks_quorum = true },
     { "no partial cuts without it", LASTING_CUT, THESIS, .is_forbidden = true },
+    { "change in a swarm", IN_SWARM "remove", .members = SINGLE },
+    { "transfer in a swarm", IN_SWARM "transfer", .members = THESIS },
+    { "late messages in a swarm", IN_SWARM "every [0-9]+ms delay 1...ms", .members = PAPER },
+    { "second write fails in a swarm", IN_SWARM "every [0-9]+ms fail-disk eio after 2",
+      .members = PAPER },
+    { "heavy swarm with snapshots", HEAVY_LOAD, .members = THESIS },
+    { "no heavy swarm without them", HEAVY_LOAD, PAPER, .is_forbidden = true },
 };
 
 static void plans_make_the_draw(void **state)

@@ -450,7 +450,15 @@ races() {
         [ -n "${ALL_BUGS:-}" ] || [ "${race##*/}" = snapshot-overtaken-with-lock.sed ] || continue
         variant -f "$race"
         fails sim --seeds 1..300 --no-shrink
-        says "$(sed -n 's/^# Expect: //p' "$race")"
+
+        # some runs of a race fail even without a preemption, and then there is none to name
+        expected=$(sed -n 's/^# Expect: //p' "$race")
+        while [ "${expected#*preempted}" != "$expected" ] && ! grep -q 'was preempted' out; do
+            seed=$(sed -n 's/^ *first_seed: //p' out)
+            fails sim --seeds "$((seed + 1))..300" --no-shrink
+            says first_seed
+        done
+        says "$expected"
     done
 }
 

@@ -318,16 +318,19 @@ static void votes_arrive_several_terms_late(void **state)
 {
     UNUSED(state);
     const struct runner_config config = { .observer.each_event = look_for_late_vote };
+    regex_t delayed_candidate;
+    assert_int_equal(regcomp(&delayed_candidate, "until [0-9]+ms timeout", REG_EXTENDED), 0);
+
     uint32_t plans = 0, late = 0;
     for (uint64_t seed = 1; plans < 140; seed++) {
         struct parse_error error;
         struct run_result outcome;
         struct plan plan;
         char *text = random_plan(seed);
-        assert_in_range(seed, 1, 1000);
+        assert_in_range(seed, 1, 2000);
         assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
         vote_was_late = false;
-        if (plan.peers >= 3 && strstr(text, "ms timeout ") != NULL) {
+        if (plan.peers >= 3 && regexec(&delayed_candidate, text, 0, NULL, 0) == 0) {
             runner_run(&config, &plan, NULL, &outcome);
             plans++;
         }
@@ -335,6 +338,8 @@ static void votes_arrive_several_terms_late(void **state)
         plan_free(&plan);
         free(text);
     }
+
+    regfree(&delayed_candidate);
     if (late < plans / 4) fail_msg("a vote arrives late in only %u of %u plans", late, plans);
 }
 
