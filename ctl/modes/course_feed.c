@@ -413,6 +413,27 @@ const struct course_findings *course_feed_finish(struct course_feed *feed)
     return &feed->findings;
 }
 
+static bool continues_character(char byte)
+{
+    return (byte & 0xc0) == 0x80;
+}
+
+void course_feed_add_excerpt(struct out *out, const char *message, size_t bytes_max)
+{
+    static const char gap[] = " [... the saved output has all of it ...] ";
+    CHECK(bytes_max > sizeof(gap));
+    size_t length = strlen(message), half = (bytes_max - strlen(gap)) / 2;
+    if (length <= bytes_max) {
+        out_add(out, "%s", message);
+        return;
+    }
+
+    size_t head_end = half, tail_start = length - half;
+    while (head_end > 0 && continues_character(message[head_end])) head_end--;
+    while (continues_character(message[tail_start])) tail_start++;
+    out_add(out, "%.*s%s%s", (int)head_end, message, gap, message + tail_start);
+}
+
 void course_feed_diagnose(struct course_feed *feed, struct violation *failure)
 {
     struct diagnosis diagnosis = {
@@ -430,9 +451,13 @@ void course_feed_diagnose(struct course_feed *feed, struct violation *failure)
     diagnose(&diagnosis);
     if (diagnosis.stuck == PEER_NONE) return;
 
+    char complaint[DIAGNOSIS_LINE_SIZE];
+    course_feed_add_excerpt(&(struct out){ complaint, sizeof(complaint), 0 }, failure->detail,
+                            sizeof(complaint) - 1);
+
     struct diagnosis_text text;
     diagnosis_put_in_words(&diagnosis, &text);
-    diagnosis_prepend_detail(&text, failure->detail);
+    diagnosis_prepend_detail(&text, complaint);
     add_to_timeline(feed, "-- tester: ", failure->detail, strlen(failure->detail));
     diagnosis_keep(&text, failure);
 }

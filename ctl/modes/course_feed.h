@@ -48,6 +48,8 @@ struct course_feed *course_feed_open(const struct course_feed_config *config);
 void course_feed_add(struct course_feed *feed, const char *bytes, size_t length);
 /* Process the rest. The result is valid until course_feed_close(). */
 const struct course_findings *course_feed_finish(struct course_feed *feed);
+/* Add the tester's message. If it exceeds `bytes_max`, add only its two ends, and say so. */
+void course_feed_add_excerpt(struct out *out, const char *message, size_t bytes_max);
 /* If a peer is stuck, make that the cause of the test's failure, and the complaint its first
  * detail. A lost majority is no cause, because testers take it away on purpose. */
 void course_feed_diagnose(struct course_feed *feed, struct violation *failure);

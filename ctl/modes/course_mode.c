@@ -25,7 +25,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { STOP_POLL_MS = 100 };
+enum { STOP_POLL_MS = 100, MESSAGE_BYTES_MAX = 400, WAITS_MAX = 8 };
 
 struct course {
     json_t *list; /* from go_list_tests(); it owns the names */
@@ -60,8 +60,9 @@ struct test_run {
     struct course_findings findings;
     uint64_t hash, virtual_ms;
     bool is_skipped;
-    bool only_elects;      /* see struct coverage */
-    bool may_have_stalled; /* the tester has complained, and no deadlock explains that */
+    bool only_elects;           /* see struct coverage */
+    bool may_have_stalled;      /* the tester has complained, and no deadlock explains that */
+    char waits[WAITS_MAX][256]; /* each says where some goroutines wait; the rest are "" */
 };
 
 static struct test_run test_run_of(const struct suite *suite, const struct test *test,
@@ -162,7 +163,7 @@ static void set_failure(struct test_run *run, const char *place, const char *mes
 
     struct out out = { violation->detail, sizeof(violation->detail), 0 };
     if (place[0] != '\0') out_add(&out, "%s: ", place);
-    out_add(&out, "%.400s", message);
+    course_feed_add_excerpt(&out, message, MESSAGE_BYTES_MAX);
     if (deadlock[0] != '\0') out_add(&out, "; the cause may be a %s", deadlock);
     violation_sanitize(violation);
 }
@@ -193,6 +194,15 @@ static void unpack_warnings(const struct test_run *run, json_t *list, bool are_n
             warning_list_quote(run->warnings, are_notes, json_string_value(text));
 }
 
+static void unpack_waits(struct test_run *run, const json_t *list)
+{
+    for (size_t i = 0; i < WAITS_MAX; i++) {
+        const char *text = json_string_value(json_array_get(list, i));
+        snprintf(run->waits[i], sizeof(run->waits[i]), "%s", text != NULL ? text : "");
+        text_replace_controls(run->waits[i]);
+    }
+}
+
 /* Return false if `result` is NULL or invalid. host/go/testing/main.go defines it. */
 static bool unpack_result(struct test_run *run, json_t *result)
 {
@@ -213,6 +223,7 @@ static bool unpack_result(struct test_run *run, json_t *result)
     if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
     run->may_have_stalled = failure[0] != '\0' && place[0] != '\0' && deadlock[0] == '\0';
 
+    unpack_waits(run, json_object_get(result, "waits"));
     unpack_warnings(run, json_object_get(result, "warnings"), false);
     unpack_warnings(run, json_object_get(result, "notes"), true);
     return true;
@@ -386,6 +397,8 @@ static void print_cause(struct failed_seed failed, const struct test_run *run, s
 
     printer_of(tap)->failed_seed(&failed, tap);
     if (is_stuck) result_print_evidence(&result, tap);
+    for (size_t i = 0; i < WAITS_MAX && run->waits[i][0] != '\0'; i++)
+        tap_comment(tap, "%s", run->waits[i]);
 }
 
 /* Run a failed test again, to keep its timeline and its recording. run->recorder is zeroed. */

@@ -91,6 +91,122 @@ END
     [ "$(grep -c "P$cause" out)" = 2 ] || fail 'expected the cause in the headline and in the explanation'
 }
 
+# A terminal gets the tester's unfinished calls and stuck senders. The saved output also has idle goroutines.
+hang() {
+    cat >lab/kvraft/queue.go <<'END'
+package kvraft
+import "6.824/labrpc"
+type Queue struct{ requests, replies chan int }
+
+func NewQueue() *Queue {
+	q := &Queue{make(chan int), make(chan int)}
+	go q.idle()
+	go q.answer()
+	return q
+}
+
+func (q *Queue) idle()            { <-make(chan int) }
+func (q *Queue) answer()          { q.replies <- 1 }
+func (q *Queue) await()           { <-q.requests }
+func (q *Queue) Submit(_, _ *int) { q.await() }
+func (q *Queue) Refuse(_, _ *int) {}
+func Retry(end *labrpc.ClientEnd) { for { end.Call("Queue.Refuse", new(int), new(int)) } }
+END
+    cat >lab/kvraft/queue_test.go <<'END'
+package kvraft
+
+import ("testing"; "time"; "6.824/labrpc")
+
+func TestHang(t *testing.T) {
+	q := NewQueue()
+	for i := 0; i < 99; i++ {
+		go func() { q.Submit(nil, nil) }()
+	}
+	q.Submit(nil, nil)
+}
+
+func TestImpatient(t *testing.T) {
+	network := labrpc.MakeNetwork()
+	network.Plug(0, NewQueue())
+	go func() { Retry(network.Ends(1)[0]) }()
+	time.Sleep(time.Second)
+	t.Fatal("too slow")
+}
+END
+    exits 2 tests Hang --seeds 1 --no-blame
+    says '^# 100 calls wait in await (queue.go:14), called by Submit (queue.go:15), for a channel (up to 180 s so far)$'
+    says '^# 1 goroutine waits in answer (queue.go:13), to send on a channel'
+    never_says idle
+    cp "$(sed -n 's/^# output: //p' out)" out
+    says 'at the end, 1 goroutine waits in idle (queue.go:12)'
+
+    exits 2 tests Impatient --seeds 1 --no-blame
+    says '^# 1 call waits in Retry (queue.go:17), for the reply to an RPC$'
+    never_says answer
+}
+
+# A killed server has more and older waiters than the living one, and a forgotten Unlock.
+killed_server() {
+    cat >lab/kvraft/pump.go <<'END'
+package kvraft
+
+import "sync"
+
+type Pump struct{ mu sync.Mutex }
+
+func (p *Pump) Kill()   {}
+func (p *Pump) Forget() { p.mu.Lock() }
+func (p *Pump) Send()   { p.mu.Lock(); make(chan int) <- 1 }
+func (p *Pump) Get()    { p.mu.Lock() }
+END
+    cat >lab/kvraft/pump_test.go <<'END'
+package kvraft
+
+import ("testing"; "time")
+
+func block(p *Pump, holder func(), calls int) {
+	go holder()
+	time.Sleep(time.Second)
+	for ; calls > 0; calls-- {
+		go func() { p.Get() }()
+	}
+}
+
+func TestRestart(t *testing.T) {
+	old, living := new(Pump), new(Pump)
+	defer living.Kill()
+	block(old, old.Forget, 3)
+	old.Kill()
+	block(living, living.Send, 2)
+	time.Sleep(10 * time.Second)
+	t.Fatal("no progress")
+}
+
+func TestShutdown(t *testing.T) {
+	p := new(Pump)
+	block(p, p.Forget, 3)
+	p.Kill()
+	select {}
+}
+END
+    exits 2 tests '^TestRestart' --seeds 1 --no-blame
+    says 'deadlock: the goroutine that locked at pump.go:9 waits for a channel'
+    says '^# 2 calls wait in Get (pump.go:10), for a lock'
+    never_says 'killed server'
+
+    exits 2 tests Shutdown --seeds 1 --no-blame
+    says 'deadlock in a killed server: the goroutine that locked at pump.go:8 has returned'
+    says '^# 3 calls in a killed server wait in Get'
+}
+
+long_message() {
+    fail_late 't.Fatalf("wanted\\n%0900d middle %0900d\\nbut got the end", 1, 2)'
+    exits 2 tests AfterCuts --seeds 2 --no-blame
+    says '^# seed 2: .*: wanted 00* \[... the saved output has all of it ...\] 00*2 but got the end$'
+    cp "$(sed -n 's/^# output: //p' out)" out
+    says ' 0\{899\}1 middle 0\{899\}2$'
+}
+
 replay() {
     exits 2 tests 'Commit$|Flaky' --seeds 1..12 --all
     [ "$(ls picture-* | wc -l)" = 1 ] || fail 'expected the files of one run'
@@ -258,7 +374,7 @@ rules() {
     exits 0 tests AfterCuts --seeds 1 --strict --ignore one-vote --ignore store-first
     exits 2 tests AfterCuts --seeds 1 --strict
     says 'first broken rule: at [0-9.]* s, one-vote'
-    says "last changed its vote at raft.go:"
+    says 'did not restore its vote; after voting, it saved at raft.go:83'
 
     new_lab
     sed -i 's/^\tvotes := 1$/&; rf.lead()/' lab/raft/raft.go
@@ -324,5 +440,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures stall replay layout selection processes used_folder busy_loop hints part_a rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures stall hang killed_server long_message replay layout selection processes used_folder busy_loop hints part_a rules recording late_links numbers errors
 run_tests new_lab "$@"

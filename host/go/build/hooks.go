@@ -1,6 +1,6 @@
 package main
 
-// This file adds calls of package testing to the course's tester, and to the student's Make and Snapshot (--tests).
+// This file adds calls of package testing to the course's tester, and to the student's Make, Snapshot and Kill (--tests).
 
 import (
 	"fmt"
@@ -53,6 +53,7 @@ var hooks = []hook{
 	{`type Persister struct`, saveFunction, "_testing.CountSave($1)", "tests with long logs can be slow"},
 	{`\*config\) crash1\(`, `config\.start1\(`, "_testing.BeforeStart()", blamesNewPeer},
 	{`type ServerGrp struct`, `ServerGrp\.StartServer\(`, "_testing.BeforeStart()", blamesNewPeer},
+	{``, `\w+\.Kill\(\)`, "defer _testing.AfterKill($0)", ""},
 	// This method would only print its message.
 	{`\*Config\) Fatalf\(`, `Config\.Fatalf\(string,\.\.\.`, "new(_testing.T).Errorf($1, $2...)",
 		"the tester's message is only in the output"},

@@ -160,7 +160,9 @@ func Send[T any](channel chan<- T) func(T) {
 		preemptSender(channel, value)
 		var s Select
 		SendCase(&s, channel)(value)
+		current.isSending = true
 		s.performOne(false)
+		current.isSending = false
 	}
 }
 

@@ -1,6 +1,6 @@
 package sched
 
-// This file finds deadlocks and goroutines that spin, and names their lines in the student's code.
+// This file ends a run at a fatal error or at a goroutine that spins, and names its line in the student's code.
 
 import (
 	"fmt"
@@ -12,10 +12,6 @@ import (
 )
 
 const (
-	// DeadlockTime is how long the holder of a wanted lock may be blocked. It may be waiting for the
-	// results of RPCs, so they must fail sooner.
-	DeadlockTime = 4 * time.Second
-
 	iterationsMax     = 50_000_000 // without blocking, while a goroutine holds a lock
 	pauseIterations   = 20_000     // after so many, other goroutines and the clock get their turn
 	spinnerIterations = 50         // the same, for a goroutine that is known to spin
@@ -34,9 +30,8 @@ var (
 	// Warn receives problems that the course's tests accept.
 	Warn = func(text string) {}
 
-	switches    int // in this call of Run
-	lockWaiters int
-	hasPoller   bool // since Reset, a goroutine has reached pollingRounds
+	switches  int  // in this call of Run
+	hasPoller bool // since Reset, a goroutine has reached pollingRounds
 )
 
 // Stdout is the real standard output. This package is initialized before the student's packages, and
@@ -102,43 +97,6 @@ const (
 	forTime      reason = "sleeps"
 	hasExited    reason = "has returned without Unlock"
 )
-
-// isStuck follows the chain of lock holders that a goroutine waits for.
-func (g *goroutine) isStuck() bool {
-	for seen := map[*goroutine]bool{}; g.waitsFor == forLock && !seen[g]; g = g.wanted.holder {
-		if seen[g] = true; g.wanted.holder == nil { // g was killed, and the lock is free
-			break
-		}
-	}
-	return g.waitsFor != forTime && now-g.since >= DeadlockTime
-}
-
-// CheckDeadlock fails if a goroutine waits for a lock that will never be released. Call it after Run.
-func CheckDeadlock() {
-	if text := FindDeadlock(); text != "" {
-		Fail("%s", text)
-	}
-}
-
-// FindDeadlock describes such a goroutine, or returns "".
-func FindDeadlock() string {
-	if lockWaiters == 0 || Failure != nil {
-		return ""
-	}
-	for _, g := range allGoroutines() {
-		g.group.loadGlobals() // the lock may be a global variable
-		if g.waitsFor != forLock || !g.isStuck() {
-			continue
-		}
-		holder := g.wanted.holder
-		activity := string(holder.waitsFor)
-		if holder.waitsFor != hasExited {
-			activity += " at " + holder.site.String()
-		}
-		return fmt.Sprintf("deadlock: the goroutine that locked at %v %s; %v waits for it", g.wanted.site, activity, g.site)
-	}
-	return ""
-}
 
 func warnAboutSpinning() {
 	Warn(fmt.Sprintf("a goroutine spins at %v: its loop polls without sleeping", currentLines()))

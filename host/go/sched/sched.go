@@ -36,10 +36,12 @@ type goroutine struct {
 	isBlocked bool // otherwise, the next fields describe a wait that has ended
 	waitsFor  reason
 	wanted    *RWMutex      // if it waits for a lock
+	isSending bool          // it is in a send statement
 	site      site          // where it last blocked
 	since     time.Duration // when it last blocked
 
 	locks      []*RWMutex // those that it holds
+	outerLock  *RWMutex   // the latest one that it has taken without holding another
 	iterations int        // of all loops, since it last blocked
 	pauses     int        // how often in a row it was paused because it did not block
 	isSpinner  bool
@@ -166,6 +168,7 @@ func (g *goroutine) run() {
 func suspend() {
 	if !current.group.isKilled {
 		choose().run()
+		answerStackRequests()
 	}
 	if current.group.isKilled {
 		runtime.Goexit()

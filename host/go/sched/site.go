@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"regexp"
 	"runtime"
 	"strings"
 )
@@ -62,6 +63,20 @@ func here() site {
 type frame struct {
 	function, line string
 	isUnderTest    bool
+}
+
+var closureSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+)+$`)
+
+// name omits the package and the receiver. For a closure, it names the function around it.
+func (f frame) name() (name string, isClosure bool) {
+	function := strings.ReplaceAll(f.function, "[...]", "")
+	owner := closureSuffix.ReplaceAllString(function, "")
+	return owner[strings.LastIndex(owner, ".")+1:], owner != function
+}
+
+func (f frame) String() string {
+	name, _ := f.name()
+	return fmt.Sprintf("%s (%s)", name, f.line)
 }
 
 var frames = map[uintptr]frame{}

@@ -129,6 +129,9 @@ func (m *RWMutex) addReader(g *goroutine, at site) {
 }
 
 func (m *RWMutex) addHolder(g *goroutine, at site) {
+	if len(g.locks) == 0 {
+		g.outerLock = m
+	}
 	m.holder, m.site, g.locks = g, at, append(g.locks, m)
 	if g.isServing {
 		servingLocks[m] = true

@@ -2,11 +2,6 @@ package sched
 
 // This file lets an adapter see what the code under test does while it runs.
 
-import (
-	"regexp"
-	"strings"
-)
-
 // Watchers are called in the goroutine that acts. Any of them may be nil.
 type Watchers struct {
 	Write func()                           // after an assignment to a field or an element
@@ -42,8 +37,6 @@ func observe(watcher func()) {
 	}
 }
 
-var closureSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+)+$`)
-
 // IsInUserCode returns true if the code under test has led to the call of a watcher.
 func IsInUserCode() bool { stack := currentFrames(); return len(stack) > 0 && stack[0].isUnderTest }
 
@@ -55,10 +48,8 @@ func Place() string {
 	}
 
 	outermost := stack[len(stack)-1]
-	function := strings.ReplaceAll(outermost.function, "[...]", "")
-	owner := closureSuffix.ReplaceAllString(function, "")
-	name := owner[strings.LastIndex(owner, ".")+1:]
-	if owner != function {
+	name, isClosure := outermost.name()
+	if isClosure {
 		name = "a goroutine of " + name
 	}
 

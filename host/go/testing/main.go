@@ -38,6 +38,7 @@ var result struct {
 	Failure   string   `json:"failure"` // "" if the test has passed
 	Place     string   `json:"place"`   // the lines that have reported it, or ""
 	Deadlock  string   `json:"deadlock"`
+	Waits     []string `json:"waits"` // where the student's code waits when the test fails
 	IsSkipped bool     `json:"skipped"`
 	VirtualMs int64    `json:"virtual_ms"`
 	Hash      int64    `json:"hash"`
@@ -54,7 +55,12 @@ var Observer = new(course.Observer)
 // lastLook keeps a failed test from cleaning up until the Observer has seen the peers.
 var lastLook sched.WaitGroup
 
+var wholeMessage string // of the failure, with its line breaks
+
 func fail(place, message string) {
+	if result.Failure == "" {
+		wholeMessage = strings.TrimSpace(message)
+	}
 	if message = strings.Join(strings.Fields(message), " "); message == "" {
 		message = "the test failed without a message"
 	}
@@ -188,6 +194,9 @@ func chooseHoldupMax() time.Duration {
 // that, the tester would blame the new peer.
 func BeforeStart() { sched.Settle() }
 
+// AfterKill is called when a server's method Kill returns.
+func AfterKill(server any) { sched.Retire(server) }
+
 func hash(values ...any) int64 {
 	sum := fnv.New64a()
 	fmt.Fprintln(sum, values...)
@@ -227,26 +236,56 @@ func (m *M) finish() {
 		fail("", sched.Failure.Error())
 	}
 	Observer.End(m.isDone)
+
+	// A deadlock alone is no failure, because its peer may have been killed.
+	failure := sched.Failure
+	sched.Failure = nil
+	result.Deadlock, sched.Failure = sched.FindDeadlock(), failure
+	if request.KeepsFiles && !m.isDone && failure == nil {
+		describeWaits()
+	}
+
 	lastLook.Done()
 	sched.Run()
 	result.Notes = Observer.Notes
 }
 
+// printWholeMessage prints what go test would. The verdict may have room only for an excerpt.
+func printWholeMessage() {
+	if wholeMessage != "" && request.KeepsFiles {
+		fmt.Fprintf(os.Stderr, "%s\n", strings.TrimPrefix(result.Place+": "+wholeMessage, ": "))
+	}
+}
+
+// describeWaits prints all groups of blocked goroutines, and selects a few for the verdict.
+func describeWaits() {
+	const callsMax, sendsMax = 4, 2
+	var calls, sends []string
+	hasLivingCall := false
+	for _, w := range sched.Waits() {
+		fmt.Fprintf(os.Stderr, "at the end, %v\n    %s\n", w, strings.Join(w.Stack(), "\n    "))
+
+		// Killed servers matter in a test of Kill itself, in which no call waits for a living one.
+		hasLivingCall = hasLivingCall || w.IsCall && !w.IsRetired
+		switch {
+		case w.IsRetired && (hasLivingCall || !w.IsCall && calls == nil):
+		case w.IsCall && len(calls) < callsMax:
+			calls = append(calls, w.String())
+		case w.IsStuckSend && len(sends) < sendsMax:
+			sends = append(sends, w.String())
+		}
+	}
+	result.Waits = append(calls, sends...)
+}
+
 func (m *M) conclude() {
 	if !m.isDone && result.Failure == "" {
 		fail("", fmt.Sprintf("the test did not finish within %v minutes", timeLimit.Minutes()))
-		stacks := make([]byte, 1<<20)
-		os.Stderr.Write(stacks[:runtime.Stack(stacks, true)])
 	}
 
 	if result.Failure != "" {
+		printWholeMessage()
 		result.Warnings = append(result.Warnings, hints...)
-	}
-
-	// A deadlock alone is no failure, because its peer may have been killed.
-	sched.Failure = nil
-	if sched.CheckDeadlock(); sched.Failure != nil {
-		result.Deadlock = sched.Failure.Error()
 	}
 	result.VirtualMs, result.Hash = now.Milliseconds(), hash(now, sched.Rand.Int63(), result.Place)
 }
