@@ -231,6 +231,21 @@ stale_tail() {
         -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log = append(rf.Log[:rf.Used], \1); rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \
         -e "s/rf.Log = append(rf.Log\[:index.*/$overwrite; rf.Used = index + len(args.Entries[i:])/"
     passes sim --part B --seeds 1..5
+    seeds_are_fully_checked
+}
+
+# Each of these logs is read, so that a leader that commits by counting is caught.
+rare_logs() {
+    for log in "$root"/tests/course/logs/*.sed; do
+        echo "$log"
+        variant -f "$log"
+        passes sim --seeds 1..2
+        seeds_are_fully_checked
+
+        variant -f "$root/tests/course/bugs/commit-by-counting.sed" -f "$log"
+        fails sim --seeds 1..100 --no-shrink --no-blame
+        says 'commit-quorum'
+    done
 }
 
 allocated_log() {
@@ -463,7 +478,7 @@ races() {
 }
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
-    results_of_start dialects flaws unfinished retried_votes stale_tail allocated_log \
+    results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     errors bugs stale_term second_vote styles saves late_saves races
 run_tests needs_go "$@"

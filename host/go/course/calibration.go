@@ -4,10 +4,12 @@ package course
 // elections, snapshots, a conflict and restarts. The first run shows what the RPCs mean (dialect.go). The second
 // keeps the guesses that agree with GetState, Start, ApplyMsg and the RPCs (evidence.go). A short third one tells
 // the commit index from its lookalikes. A bug may end each run at any point, and the names of Figure 2 then decide
-// what is still open. The seed is fixed, so all nodes reach the same result.
+// what is still open. If no usual log fits, two more runs try rare ones. The seed is fixed, so all nodes reach the
+// same result.
 
 import (
 	"encoding/json"
+	"reflect"
 	"time"
 
 	"ringside"
@@ -61,10 +63,31 @@ func calibrate(lab Lab) (f findings) {
 	c.stop()
 	numberTypes(c.peers[0].raft)
 
+	c, all := f.tryGuesses(lab, nil)
+	if c.isComplete && lab.part.hasLog() && len(c.guesses.log) == 0 {
+		if logs := findRareLog(lab); logs != nil {
+			c, all = f.tryGuesses(lab, logs)
+		}
+	}
+
+	if f.guesses = c.guesses; len(f.commit) > 0 {
+		f.narrowCommits(lab)
+	}
+	f.isComplete, f.needsMethod = c.isComplete, c.wouldMethodHelp(all, f.guesses)
+	return f
+}
+
+// tryGuesses is the second run. It also returns the guesses with which it has begun. Unless logs is nil, it replaces
+// the guesses for the log.
+func (f *findings) tryGuesses(lab Lab, logs readers[raftLog]) (c *calibration, all guesses) {
 	if c = newCalibration(lab); c.peers[0].raft != nil {
 		c.guesses = allGuesses(c.peers[0].raft)
 	}
-	all := c.guesses
+	if logs != nil {
+		c.guesses.log = logs
+	}
+
+	all = c.guesses
 	c.isComplete = c.play()
 	if c.isComplete {
 		c.findFollowerIndexes()
@@ -74,12 +97,26 @@ func calibrate(lab Lab) (f findings) {
 	}
 	c.stop()
 	c.conclude()
+	return c, all
+}
 
-	if f.guesses = c.guesses; len(f.commit) > 0 {
-		f.narrowCommits(lab)
+// findRareLog has a run of its own, because a wrong log would discredit the right guess for the commit index. The run
+// must be complete: until a conflict, the commit index looks much like the end of the log.
+func findRareLog(lab Lab) readers[raftLog] {
+	const entries = 5 // more than a term or a peer's number
+
+	c := newCalibration(lab)
+	c.hasSuspects = true
+	defer c.stop()
+	if _, isDescribed := c.peers[0].raft.(describer); isDescribed || !c.agree(entries) {
+		return nil
 	}
-	f.isComplete, f.needsMethod = c.isComplete, c.wouldMethodHelp(all, f.guesses)
-	return f
+
+	c.guesses.log = guessRareLog(reflect.ValueOf(c.peers[c.leader].raft), c.lastStarted)
+	if len(c.guesses.log) == 0 || !c.play() {
+		return nil
+	}
+	return c.guesses.log.undoubted()
 }
 
 func (f *findings) noteFailure() {

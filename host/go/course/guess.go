@@ -264,7 +264,8 @@ func only[T any](read func(raft) T) readers[T] { return readers[T]{{read: read, 
 
 func describe(r raft) (vote, commit int, log raftLog) {
 	vote, commit, first, terms, commands := r.(describer).RingsideState()
-	return vote, commit, raftLog{first: first, entries: readEntries(reflect.ValueOf(terms), field{}, reflect.ValueOf(commands), field{})}
+	_, entries := readEntries(reflect.ValueOf(terms), field{}, reflect.ValueOf(commands), field{}, math.MaxInt)
+	return vote, commit, raftLog{first: first, entries: entries}
 }
 
 // guessNumber lists all integers.
@@ -336,57 +337,124 @@ func length(slice reflect.Value) int {
 	return slice.Len()
 }
 
-func readEntries(terms reflect.Value, term field, commands reflect.Value, text field) []entry {
-	entries := make([]entry, smaller(length(terms), length(commands)))
-	for i := range entries {
-		entries[i].term = integer(term.in(terms.Index(i)), 0)
-		entries[i].command = readCommand(text.in(commands.Index(i)))
+// elementAt takes a slice, or a map with integers as keys. It returns the zero Value if a map lacks the key.
+func elementAt(container reflect.Value, position int) reflect.Value {
+	if container.Kind() == reflect.Map {
+		return container.MapIndex(reflect.ValueOf(position).Convert(container.Type().Key()))
 	}
-	return entries
+	return container.Index(position)
 }
 
-func guessLog(sample reflect.Value) (list readers[raftLog]) {
-	for _, commands := range columnsOf(sample, isSlice, func(k reflect.Kind) bool { return k == reflect.Interface }) {
-		for _, terms := range columnsOf(sample, isSlice, isInteger) {
-			areParallel := commands.member.name == "" && terms.member.name == ""
-			if terms.slice.name != commands.slice.name && !areParallel {
-				continue
-			}
+// usedPositions returns the range of the elements that precede a limit. In a map, the range begins after the last
+// gap, because entries from before a snapshot may be left over.
+func usedPositions(container reflect.Value, limit int) (start, end int) {
+	if container.Kind() != reflect.Map {
+		return 0, larger(0, smaller(limit, length(container)))
+	}
 
-			counts := guessCount(sample, commands.slice)
-			isNamed := logHint.matches(commands.slice.name) && entryTermHint.matches(terms.member.name)
-			for _, first := range guessFirstIndex(sample, commands.slice) {
-				for _, count := range counts {
-					read := logReader(first.read, count.read, terms, commands)
-					list = append(list, reader[raftLog]{read: read, isNamed: isNamed && first.isNamed && count.isNamed})
-				}
+	for _, key := range container.MapKeys() {
+		end = larger(end, integer(key, 0)+1)
+	}
+	end = larger(0, smaller(limit, end))
+	for start = end; start > 0 && elementAt(container, start-1).IsValid(); {
+		start--
+	}
+	return start, end
+}
+
+func readEntries(terms reflect.Value, term field, commands reflect.Value, text field, limit int) (start int, _ []entry) {
+	_, limit = usedPositions(terms, limit)
+	start, end := usedPositions(commands, limit)
+
+	entries := make([]entry, end-start)
+	for i := range entries {
+		entries[i].term = integer(term.in(elementAt(terms, start+i)), 0)
+		entries[i].command = readCommand(text.in(elementAt(commands, start+i)))
+	}
+	return start, entries
+}
+
+// A logLayout has the terms and the commands of a log, either in one container or in two.
+type logLayout struct{ terms, commands column }
+
+func logLayouts(sample reflect.Value, isContainer func(reflect.Kind) bool) (layouts []logLayout) {
+	for _, commands := range columnsOf(sample, isContainer, func(k reflect.Kind) bool { return k == reflect.Interface }) {
+		for _, terms := range columnsOf(sample, isContainer, isInteger) {
+			areParallel := commands.member.name == "" && terms.member.name == ""
+			isPair := terms.slice.name == commands.slice.name || areParallel
+			if isPair && hasPositions(terms.slice) && hasPositions(commands.slice) {
+				layouts = append(layouts, logLayout{terms, commands})
 			}
 		}
+	}
+	return layouts
+}
+
+func hasPositions(container field) bool {
+	return isSlice(container.sample.Kind()) || isInteger(container.sample.Type().Key().Kind())
+}
+
+// guessLog lists the usual logs: slices that end with the last entry, or that are allocated in advance.
+func guessLog(sample reflect.Value) (list readers[raftLog]) {
+	const placeholdersMax = 2
+	for _, layout := range logLayouts(sample, isSlice) {
+		limits := []limit{noLimit}
+		if length(layout.commands.slice.sample) > placeholdersMax {
+			limits = guessLimits(fieldsOf(sample, isInteger))
+		}
+		list = append(list, layout.readers(sample, limits)...)
 	}
 	return list.ranked()
 }
 
-func logReader(first, count func(raft) int, terms, commands column) func(raft) raftLog {
-	return func(r raft) raftLog {
-		slice := commands.slice.of(r)
-		if used := larger(0, count(r)); used < length(slice) {
-			slice = slice.Slice(0, used)
+// guessRareLog lists maps, and slices whose end is in another field. It takes a Raft with a short log, and the last
+// index of that log. There are many of these guesses, so the calibration tries them only if no usual log fits.
+func guessRareLog(sample reflect.Value, last int) (list readers[raftLog]) {
+	nearEnd := filter(fieldsOf(sample, isInteger), func(f field) bool {
+		value := integer(f.sample, 0)
+		return value >= last-1 && value <= last+1
+	})
+
+	limits := append([]limit{noLimit}, guessLimits(nearEnd)...)
+	for _, layout := range logLayouts(sample, func(k reflect.Kind) bool { return isSlice(k) || k == reflect.Map }) {
+		list = append(list, layout.readers(sample, limits)...)
+	}
+	return list.ranked()
+}
+
+func (l logLayout) readers(sample reflect.Value, limits []limit) (list readers[raftLog]) {
+	isNamed := logHint.matches(l.commands.slice.name) && entryTermHint.matches(l.terms.member.name)
+	for _, first := range guessFirstIndex(sample, l.commands.slice) {
+		for _, end := range limits {
+			list = append(list, reader[raftLog]{read: l.reader(first.read, end), isNamed: isNamed && first.isNamed && end.isNamed})
 		}
-		return raftLog{first(r), readEntries(terms.slice.of(r), terms.member, slice, commands.member), !slice.IsValid()}
+	}
+	return list
+}
+
+func (l logLayout) reader(first func(raft) int, end limit) func(raft) raftLog {
+	return func(r raft) raftLog {
+		origin, commands := first(r), l.commands.slice.of(r)
+		start, entries := readEntries(l.terms.slice.of(r), l.terms.member, commands, l.commands.member, end.read(r, origin))
+		return raftLog{origin + start, entries, !commands.IsValid()}
 	}
 }
 
-// guessCount lists the ways to find how many elements of a slice are in use. Some logs are allocated in advance.
-func guessCount(sample reflect.Value, slice field) (list readers[int]) {
-	const placeholdersMax = 2
-	if length(slice.sample) <= placeholdersMax {
-		return only(func(raft) int { return math.MaxInt })
-	}
+// A limit is a guess for the position after the last entry. It gets the index that belongs to position 0.
+type limit struct {
+	read    func(r raft, origin int) int
+	isNamed bool
+}
 
-	for _, f := range fieldsOf(sample, isInteger) {
+var noLimit = limit{func(raft, int) int { return math.MaxInt }, true}
+
+// guessLimits takes each integer for the position or for the index of the last entry, or of the one after it.
+func guessLimits(integers []field) (list []limit) {
+	for _, f := range integers {
 		for extra := 0; extra <= 1; extra++ {
 			f, extra := f, extra
-			list = append(list, reader[int]{read: func(r raft) int { return integer(f.of(r), 0) + extra }})
+			list = append(list, limit{read: func(r raft, _ int) int { return integer(f.of(r), 0) + extra }},
+				limit{read: func(r raft, origin int) int { return integer(f.of(r), 0) + extra - origin }})
 		}
 	}
 	return list
