@@ -14,6 +14,8 @@
     X(PREEMPTION, "preemption", "was preempted")                                                   \
     X(TERM, "term", "last changed its term")                                                       \
     X(VOTE, "vote", "last changed its vote")                                                       \
+    X(ERASURE, "erasure", "erased its vote")                                                       \
+    X(SAVE, "save", "did not encode or did not restore its vote; after voting, it saved")          \
     X(ROLE, "role", "last changed its role")                                                       \
     X(COMMIT, "commit", "last changed its commit index")                                           \
     X(ENTRY, "entry", "added entry")                                                               \

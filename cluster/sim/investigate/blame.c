@@ -47,6 +47,27 @@ static const struct node_note *find_latest(const struct node_trial *trial, enum 
     return NULL;
 }
 
+/* Return the peer's latest note of a kind, unless one of the kind `ending` follows it. */
+static const struct node_note *find_lasting(const struct node_trial *trial, uint32_t peer,
+                                            enum note_kind kind, enum note_kind ending)
+{
+    const struct node_note *note = find_latest(trial, kind, peer, 0);
+    const struct node_note *end = find_latest(trial, ending, peer, 0);
+    return note != NULL && (end == NULL || end < note) ? note : NULL;
+}
+
+/* If a peer has lost its vote, the code that casts votes is correct. Return a better note, or NULL.
+ * A peer may erase its vote just before it raises its term. */
+static const struct node_note *find_lost_vote(const struct node_trial *trial,
+                                              const struct violation *violation)
+{
+    if (violation_kind(violation) != FAILURE_ONE_VOTE) return NULL;
+
+    const struct node_note *erasure = find_lasting(trial, violation->peer, NOTE_ERASURE, NOTE_TERM);
+    if (erasure != NULL || violation->reason != VIOLATION_VOTE_FORGOTTEN) return erasure;
+    return find_lasting(trial, violation->peer, NOTE_SAVE, NOTE_VOTE);
+}
+
 /* Return the index at which two logs with different hashes differ, or 0 if it is unknown. */
 static uint64_t find_difference(const struct node_trial *trial, const struct violation *violation)
 {
@@ -137,7 +158,8 @@ struct blame blame_find(const struct failed_run *run)
     struct blame blame = { 0 };
     struct node_trial original = { 0 };
     if (!is_stopped(run) && run->fails(run->context, &original) && !original.is_incomplete) {
-        add_note(&blame, find_mistake(&original, &run->mistake));
+        add_note(&blame, find_lost_vote(&original, run->violation));
+        if (blame.count == 0) add_note(&blame, find_mistake(&original, &run->mistake));
 
         /* the peer at which the rule broke may be innocent */
         bool is_other_peer =

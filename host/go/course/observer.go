@@ -212,6 +212,7 @@ func (o *Observer) Saved(saved any) {
 		if o.isActive && m != nil && any(m.peer.persister) == saved {
 			m.savedTerm, _ = m.peer.guesses.term.read(m.peer.raft)
 			m.peer.part, m.reporter.hasNewSave, m.isBusy = "C", true, true
+			m.peer.witness.noteSave()
 		}
 	}
 }

@@ -126,6 +126,7 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	}
 
 	p.witness.noteLog(r.log, log, changed)
+	p.witness.awaitsSave = false // a later Save comes too late, because a crash may undo it
 	b := next.body(p)
 	isCompacted := next.first != r.first
 	r.status, r.log = next, log

@@ -21,6 +21,7 @@ type witness struct {
 	added, deleted map[instance]string // the places
 	sent           map[int]string      // the place of each ApplyMsg, by its CommandIndex
 	shortened      string              // the place that has last deleted an entry, since the last report
+	awaitsSave     bool                // the vote has changed since the last Save and the last report
 }
 
 // An instance tells equal entries apart, which the retries of a client cause.
@@ -64,6 +65,9 @@ func (w *witness) look() {
 	}
 
 	w.compare("term", term)
+	if cast := w.peer.vote; vote < 0 && term == cast.Term && w.values["vote"] == cast.Peer {
+		w.Note("erasure", sched.Place(), nil)
+	}
 	w.compare("vote", vote)
 	w.compare("commit", commit)
 	w.compare("role", role)
@@ -71,9 +75,19 @@ func (w *witness) look() {
 	w.compareEntries(log.entries)
 }
 
+// noteSave is called after each Save, also outside of trials.
+func (w *witness) noteSave() {
+	if w.awaitsSave {
+		w.awaitsSave = false
+		w.Note("save", sched.Place(), nil)
+	}
+}
+
+// compare makes no note of the first value, because no known line has set it.
 func (w *witness) compare(kind string, value any) {
-	if w.values[kind] != value {
-		w.values[kind] = value
+	old, isKnown := w.values[kind]
+	if w.values[kind] = value; isKnown && old != value {
+		w.awaitsSave = w.awaitsSave || kind == "vote"
 		w.Note(kind, sched.Place(), nil)
 	}
 }
