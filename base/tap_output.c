@@ -43,6 +43,7 @@ struct tap tap_open(FILE *file, bool is_verbose)
     enum tap_style terminal_style = is_verbose ? TAP_VERBOSE_TERMINAL : TAP_BRIEF_TERMINAL;
     return (struct tap){ .file = file,
                          .style = is_terminal ? terminal_style : TAP_PIPE,
+                         .is_verbose = is_verbose,
                          .has_color = is_terminal && !refuses_color,
                          .columns = terminal_columns(fileno(file)),
                          .began_ns = real_now_ns() };

@@ -15,7 +15,7 @@ struct tap {
     FILE *file;
     int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
     enum tap_style style;
-    bool has_color;
+    bool is_verbose, has_color;
     int columns;           /* of the terminal */
     char unexplained[512]; /* the name of a failed test whose point waits for tap_cause(), or "" */
     uint64_t began_ns;

@@ -132,21 +132,44 @@ void coverage_name_members(struct out *out, state_set members)
     }
 }
 
-/* Return false if there are no such rules. */
+static void begin_clause(struct out *out)
+{
+    if (out->length > 0) out_add(out, "; ");
+}
+
+/* Begin a clause with the rules. Return false if there are none. */
 static bool name_rules(struct out *out, struct coverage coverage, enum listing listing)
 {
-    const char *separator = "";
+    bool is_first = true;
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
         if (listing_of(coverage, rule) != listing) continue;
 
-        out_add(out, "%s%s", separator, failure_name(rule->kind));
+        if (is_first) begin_clause(out);
+        out_add(out, "%s%s", is_first ? "" : ", ", failure_name(rule->kind));
         if (rule->part != NULL) out_add(out, " (%s)", rule->part);
-        separator = ", ";
+        is_first = false;
     }
-    return separator[0] != '\0';
+    return !is_first;
 }
 
-const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT])
+static void name_missing_state(struct out *out, struct coverage coverage)
+{
+    bool is_course = program_has(coverage.program, HAS_PARTS);
+    if (name_rules(out, coverage, LACKS_MEMBERS)) {
+        out_add(out, is_course ? ": Ringside has not found " : ": the nodes must report ");
+        coverage_name_members(out, coverage_missing_for_all_rules(coverage));
+    }
+    if (name_rules(out, coverage, NOT_DECLARED))
+        out_add(out, is_course ? ": not visible in this run" : ": not declared by the nodes");
+    if (name_rules(out, coverage, LACKS_INDEXES)) {
+        out_add(out, ": no ");
+        coverage_name_members(out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
+        out_add(out, is_course ? " recognized in your Raft" : " in the reports");
+    }
+}
+
+static const char *describe(struct coverage coverage, bool names_impossible,
+                            char text[COVERAGE_TEXT])
 {
     struct out out = { text, COVERAGE_TEXT, 0 };
     text[0] = '\0';
@@ -156,33 +179,34 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
         return text;
     }
 
-    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++)
-        if ((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)
-            out_add(&out, "dropped lines: a node %s; ", node_problem_text(problem));
+    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
+        if (!((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)) continue;
+        begin_clause(&out);
+        out_add(&out, "dropped lines: a node %s", node_problem_text(problem));
+    }
 
     if (coverage.only_elects) {
+        begin_clause(&out);
         if (!coverage_has(coverage, STATE_BIT(VOTED_FOR)))
             out_add(&out, "the rules for votes: Ringside has not found `voted_for`; ");
         out_add(&out, "the rules for logs and restarts: part A has neither");
         return text;
     }
 
-    bool is_course = program_has(coverage.program, HAS_PARTS);
-    if (name_rules(&out, coverage, LACKS_MEMBERS)) {
-        out_add(&out, is_course ? ": Ringside has not found " : ": the nodes must report ");
-        coverage_name_members(&out, coverage_missing_for_all_rules(coverage));
-        out_add(&out, "; ");
-    }
-    if (name_rules(&out, coverage, NOT_DECLARED))
-        out_add(&out, is_course ? ": not visible in this run; " : ": not declared by the nodes; ");
-    if (name_rules(&out, coverage, LACKS_INDEXES)) {
-        out_add(&out, ": no ");
-        coverage_name_members(&out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
-        out_add(&out, is_course ? " recognized in your Raft; " : " in the reports; ");
-    }
-    name_rules(&out, coverage, IMPOSSIBLE);
-    out_add(&out, ": not possible for nodes (docs/verdicts.md)");
+    name_missing_state(&out, coverage);
+    if (names_impossible && name_rules(&out, coverage, IMPOSSIBLE))
+        out_add(&out, ": not possible for nodes (docs/verdicts.md)");
     return text;
+}
+
+const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT])
+{
+    return describe(coverage, !program_has(coverage.program, HAS_PARTS), text);
+}
+
+const char *coverage_describe_in_full(struct coverage coverage, char text[COVERAGE_TEXT])
+{
+    return describe(coverage, true, text);
 }
 
 /* ---- JSON ---- */

@@ -59,8 +59,11 @@ void coverage_merge(struct coverage *sum, struct coverage other);
 /* Append the names of members: "`role`, `commit` and `log`". */
 void coverage_name_members(struct out *out, state_set members);
 /* Say in one line which rules were not checked, and what enables them. Return `text`, which is
- * empty for Ringside's own Raft. */
+ * empty if there are none. For a lab, omit the rules that no node can have checked, because the
+ * student can do nothing about them. */
 const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]);
+/* Do the same, but omit nothing. */
+const char *coverage_describe_in_full(struct coverage coverage, char text[COVERAGE_TEXT]);
 
 struct json_t;
 /* Add `reported`, `unchecked`, `unchecked_faults` and `dropped_lines` to a JSON object, if the

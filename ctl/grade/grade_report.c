@@ -12,13 +12,17 @@
 
 enum { REMARKS_SIZE = WARNINGS_MAX * (WARNING_TEXT_SIZE + 16) };
 
+static const char PROVISIONAL[] = "the score is provisional, because Ringside could not read "
+                                  "Raft's log or its commit index";
+
 /* The parts in which the table for a pipe differs from the brief rows for a terminal. */
 struct grade_printer {
     void (*begin)(const struct grade_report *report); /* may be NULL */
     void (*row)(struct grade_report *report, const struct grade_test *test,
                 const struct grade_result *result);
     void (*remarks)(struct grade_report *report, const struct summary *summary, const int *total);
-    void (*reason)(struct grade_report *report); /* below the row of a whole submission */
+    /* Print a line below the row of a whole submission, unless it is empty. */
+    void (*reason)(struct grade_report *report, const char *text);
 };
 static const struct grade_printer *grade_printer_of(const struct grade_report *report);
 
@@ -197,12 +201,21 @@ static void keep_row(struct grade_report *report, const struct grade_test *test,
     }
 }
 
+/* Such a test passes (GR2), although the rules that find most bugs were not checked. */
+static bool lacks_log(struct coverage coverage)
+{
+    bool should_have_log = program_has(coverage.program, HAS_PARTS) && !coverage.only_elects;
+    return should_have_log && !coverage_has(coverage, STATE_BIT(ENTRIES) | STATE_BIT(COMMIT));
+}
+
 void grade_report_add(struct grade_report *report, const struct grade_test *test,
                       const struct grade_result *result)
 {
     struct grade_submission *submission = &report->submission;
     submission->counts[test->part - 'A'][result->verdict]++;
     coverage_merge(&submission->coverage, result->totals->coverage);
+    if (result->verdict == GRADE_PASSED && lacks_log(result->totals->coverage))
+        submission->is_provisional = true;
     report->code = MAX_OF(report->code, result->code);
 
     struct grade_result shown = *result;
@@ -244,8 +257,7 @@ static void print_distinct_failures(const struct summary *summary)
 static void print_unchecked(struct coverage coverage)
 {
     char text[COVERAGE_TEXT];
-    if (!program_has(coverage.program, SHOWS_ALL_STATE))
-        printf("\nunchecked: %s\n", coverage_describe(coverage, text));
+    if (coverage_describe(coverage, text)[0] != '\0') printf("\nunchecked: %s\n", text);
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
         if (coverage.disk_gaps >> gap & 1) printf("unchecked: %s\n", disk_gap_rows[gap].text);
 }
@@ -272,14 +284,15 @@ static void print_brief_remarks(struct grade_report *report, const struct summar
     if (report->submission.name != NULL) print_folder("\nfolder: ", &report->submission);
 }
 
-static void print_reason(struct grade_report *report)
+static void print_reason(struct grade_report *report, const char *text)
 {
-    if (report->submission.reason[0] != '\0') printf("    %s\n", report->submission.reason);
+    UNUSED(report);
+    if (text[0] != '\0') printf("    %s\n", text);
 }
 
-static void print_brief_reason(struct grade_report *report)
+static void print_brief_reason(struct grade_report *report, const char *text)
 {
-    tap_comment(&report->tap, "%s", report->submission.reason);
+    tap_comment(&report->tap, "%s", text);
 }
 
 static const struct grade_printer *grade_printer_of(const struct grade_report *report)
@@ -304,6 +317,7 @@ static void print_totals(struct grade_report *report, const struct summary *summ
     for (int part = 0; part < GRADE_PARTS; part++)
         print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
     print_counts("total", total);
+    if (report->submission.is_provisional) printf("\n%s\n", PROVISIONAL);
 }
 
 static const char *overall_verdict(const struct grade_submission *submission, const int *total)
@@ -325,7 +339,8 @@ static void print_summary(struct grade_report *report, const int *total)
         print_share((char[]){ (char)('A' + part), '\0' }, submission->counts[part]);
     print_share("total", total);
     print_folder("  ", submission);
-    grade_printer_of(report)->reason(report);
+    grade_printer_of(report)->reason(report, submission->reason);
+    if (submission->is_provisional) grade_printer_of(report)->reason(report, PROVISIONAL);
 }
 
 static json_t *counts_json(const int *counts)
@@ -356,6 +371,7 @@ static json_t *totals_json(const struct grade_report *report, const struct summa
     json_object_set_new(totals, "total", counts_json(total));
     json_object_set_new(totals, "sandbox", json_boolean(report->has_sandbox));
     json_object_set_new(totals, "complete", json_boolean(summary->stop == STOP_NONE));
+    json_object_set_new(totals, "provisional", json_boolean(submission->is_provisional));
     if (submission->rows != NULL) json_object_set(totals, "tests", submission->rows);
     return totals;
 }

@@ -11,6 +11,7 @@ struct grade_submission {
     const char *name;      /* the folder as it was given, or NULL for --node */
     char folder[PATH_MAX]; /* its real path, or "" if it does not exist */
     bool is_unbuilt;
+    bool is_provisional; /* a lab has passed a test in which Ringside could not read its log */
     int counts[GRADE_PARTS][GRADE_VERDICT_COUNT];
     struct coverage coverage;
     struct warning_list warnings; /* that the table has shown */

@@ -98,5 +98,7 @@ const char *run_summary_safe(struct coverage coverage)
 void run_summary_unchecked(struct coverage coverage, struct tap *tap)
 {
     char text[COVERAGE_TEXT];
-    tap_yaml_optional(tap, "unchecked", coverage_describe(coverage, text));
+    if (tap->is_verbose) coverage_describe_in_full(coverage, text);
+    else coverage_describe(coverage, text);
+    tap_yaml_optional(tap, "unchecked", text);
 }

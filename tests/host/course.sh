@@ -26,9 +26,11 @@ correct() {
     variant ''
     passes sim --seeds 1..4 --twice
     seeds_are_fully_checked
+    never_says 'not possible for nodes'
     printf 'cluster 3\nslow-disk 20ms\nput 0 0\n' >plan
-    passes sim plan
+    passes sim -v plan
     is_fully_checked
+    says 'not possible for nodes'
     passes run --lanes - "$root/examples/2-replication.plan"
     for message in 'vote? term' ' heartbeat, term' ' ack, term'; do says "$message"; done
     says '◇' # a peer becomes candidate
@@ -501,5 +503,5 @@ races() {
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
-    errors bugs stale_term second_vote styles saves late_saves races
+    errors bugs stale_term second_vote lost_vote styles saves late_saves races
 run_tests needs_go "$@"

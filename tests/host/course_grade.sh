@@ -20,6 +20,7 @@ variant() { # arguments: those of sed, for raft.go
 }
 grade() { "$root/build/release/ringside" grade $sandbox --course lab "$@" >table || true; }
 expect() { grep -Eq "$1" table || { cat table; echo "expected: $1"; exit 1; }; }
+lacks() { ! grep -Eq "$1" table || { cat table; echo "did not expect: $1"; exit 1; }; }
 passes() { grade "$@"; expect '^total .* passed$'; }
 
 # The course accepts all of this: a median that is wrong for four peers, slow timers, entries that wait for the next
@@ -30,6 +31,7 @@ correct() {
         -e '$a func init() { if _, err := os.Create("debug.log"); err != nil { panic(err) } }'
     grade
     expect '^total +24 +0 +0 +passed$'
+    lacks 'provisional|not possible for nodes'
 
     # Its backup test also accepts one step back for each heartbeat.
     variant -e '/^func (rf \*Raft) Start/,/^}/{/sendEntries/d}' \
@@ -106,6 +108,15 @@ hidden() {
     passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan" "$plans/d4-short-logs.plan"
     expect '^unchecked: .*log-matching'
     [ "$(grep -c RingsideState table)" = 1 ]
+    expect '^the score is provisional'
+
+    # Part A needs no log.
+    grade --part A --json "$plans/a1-first-election.plan"
+    expect '"provisional":false'
+    grade --json "$plans/b1-agreement.plan"
+    expect '"provisional":true'
+    grade lab "$plans/b1-agreement.plan"
+    expect '^    the score is provisional'
 
     variant -e 's/for rf.lastApplied == rf.commitIndex/& || rf.role != leader/' -e "$hide"
     grade "$plans/b1-agreement.plan"

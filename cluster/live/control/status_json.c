@@ -523,6 +523,6 @@ void status_print(json_t *status, FILE *file)
     print_settings(json_object_get(status, "settings"), file);
     print_problems(json_object_get(status, "peers"), file);
     print_diagnosis(json_object_get(status, "diagnosis"), file);
-    if (!program_has(coverage.program, SHOWS_ALL_STATE))
-        fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
+    if (coverage_describe(coverage, unchecked)[0] != '\0')
+        fprintf(file, "unchecked: %s\n", unchecked);
 }
