@@ -12,8 +12,18 @@ run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
 is_fully_checked() { never_says 'has not found\|in your Raft\|warning\|not checked'; }
-# A random plan may slow a disk at a time when no peer writes. That depends on the seed, and not on the lab.
-seeds_are_fully_checked() { sed -i '/not checked: slow disks in at least one run/d' out; is_fully_checked; }
+slow_disks_are_checked() {
+    printf 'cluster 3\nslow-disk 20ms\nput 0 0\n' >slow.plan
+    passes sim slow.plan
+    is_fully_checked
+}
+# A random plan may slow a disk at a time when no peer writes. Then a fixed plan shows that the lab is not the cause.
+seeds_are_fully_checked() {
+    unchecked_disks=$(sed -n '/not checked: slow disks in at least one run/p' out)
+    sed -i '/not checked: slow disks in at least one run/d' out
+    is_fully_checked
+    [ -z "$unchecked_disks" ] || slow_disks_are_checked
+}
 
 # Make a new lab, and change its raft.go with the arguments of sed.
 variant() {
@@ -27,9 +37,8 @@ correct() {
     passes sim --seeds 1..4 --twice
     seeds_are_fully_checked
     never_says 'not possible for nodes'
-    printf 'cluster 3\nslow-disk 20ms\nput 0 0\n' >plan
-    passes sim -v plan
-    is_fully_checked
+    slow_disks_are_checked
+    passes sim -v slow.plan
     says 'not possible for nodes'
     passes run --lanes - "$root/examples/2-replication.plan"
     for message in 'vote? term' ' heartbeat, term' ' ack, term'; do says "$message"; done
