@@ -85,6 +85,11 @@ static void add_warnings(struct totals *totals, const struct job *job,
         warn(totals, job->seed, WARNING, "outage",
              "no operation has succeeded in the load's last %llu s, although a majority could work",
              U(result->comeback.outage_ns / NS_PER_S));
+    if (result->missed_transfer_line != 0)
+        warn(totals, job->seed, WARNING, "missed-transfer",
+             "the transfer in line %u has not worked, although the cluster was healthy and its "
+             "target had caught up",
+             result->missed_transfer_line);
     if (result->end == PLAN_DONE && result->unchecked_history[0] != '\0')
         warn(totals, job->seed, WARNING, "unchecked-history", "%s", result->unchecked_history);
     if (result->end == PLAN_DONE && outcome->folder[0] != '\0')

@@ -308,6 +308,7 @@ static void decide_result(struct interpreter *run)
     transfer_watch_observe(&run->transfers, &view, cluster_ns);
     struct attempts transfers = transfer_watch_attempts(&run->transfers);
     attempt_list_add(&run->result.attempts, &transfers);
+    run->result.missed_transfer_line = run->transfers.missed_line;
     request_watch_finish(&run->requests, &view, cluster_ns, &run->result.attempts);
 }
 

@@ -128,6 +128,7 @@ bool interpreter_run_change(struct interpreter *run, const struct step *step)
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
     run->result.tolerance.is_disturbed |= answer.outcome != CHANGE_DONE;
     run->transfers.worked += step->command->verb == VERB_TRANSFER && answer.outcome == CHANGE_DONE;
+    run->transfers.command_ns = run->backend->cluster_now(run->backend->state);
     run->changed_peers = answer.peers;
     if (answer.outcome == CHANGE_DONE) return confirm_change(run, step);
 

@@ -72,7 +72,8 @@ void interpreter_update_conditions(struct interpreter *run, const struct command
     conditions_add_command(&run->conditions, command, &view, now_ns);
 }
 
-static void watch_transfer(struct interpreter *run, const struct command_effect *effect)
+static void watch_transfer(struct interpreter *run, const struct step *step,
+                           const struct command_effect *effect)
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
@@ -80,12 +81,16 @@ static void watch_transfer(struct interpreter *run, const struct command_effect 
     uint64_t now_ns = run->backend->cluster_now(run->backend->state);
     transfer_watch_add(&run->transfers, &view, effect->to, effect->peers,
                        now_ns + interpreter_patience_ns(run, TRANSFER_DUE_NS));
+    if (run->backend->is_virtual && !run->has_load)
+        transfer_watch_add_if_healthy(&run->transfers, &view, effect->to, effect->peers, step->line,
+                                      now_ns);
 }
 
 /* Count a command that has been executed. */
-static void count_attempt(struct interpreter *run, const struct command *command,
+static void count_attempt(struct interpreter *run, const struct step *step,
                           const struct command_effect *effect)
 {
+    const struct command *command = step->command;
     enum verb verb = command->verb;
     bool is_fault = command_is_fault(command);
     bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
@@ -93,9 +98,10 @@ static void count_attempt(struct interpreter *run, const struct command *command
     run->has_asked_question |= verb == VERB_ELECTABLE;
     run->has_unawaited_changes |= verb_is_change(verb);
 
-    if (verb == VERB_TRANSFER) watch_transfer(run, effect);
+    if (verb == VERB_TRANSFER) watch_transfer(run, step, effect);
     else if (is_fault || shifts_time || verb_is_change(verb))
         run->transfers.is_disturbed |= command_had_effect(command, effect);
+    run->transfers.command_ns = run->backend->cluster_now(run->backend->state);
 
     if (!is_fault || run->plan->peers == 1) return; /* a single peer has no links or followers */
 
@@ -123,7 +129,7 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     }
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
-    if (err == ERR_OK) count_attempt(run, command, &effect);
+    if (err == ERR_OK) count_attempt(run, step, &effect);
     if (command->verb == VERB_FAIL_DISK && command->disk_errno == ENOSPC)
         run->result.has_planned_enospc = true;
     if (err == ERR_OK) note_comeback(run, step, &effect);

@@ -1,6 +1,8 @@
 /* fault/plan/transfer_watch.c - compares the roles before and after a transfer. */
 #include "fault/plan/transfer_watch.h"
 
+#include "base/raft/time_scale.h"
+
 static bool can_work(const struct expect_view *view, uint32_t leader, peer_set target)
 {
     if (!peer_in(view->live, leader) || view->peer[leader].role != LEADER) return false;
@@ -26,13 +28,83 @@ void transfer_watch_add(struct transfer_watch *watch, const struct expect_view *
         *watch = (struct transfer_watch){ .term = view->peer[leader].term,
                                           .due_ns = due_ns,
                                           .worked = watch->worked,
-                                          .failed = watch->failed + watch->is_overdue };
+                                          .failed = watch->failed + watch->is_overdue,
+                                          .command_ns = watch->command_ns,
+                                          .missed_line = watch->missed_line };
     watch->targets |= target;
+}
+
+static bool has_faults(const struct expect_view *view, peer_set members)
+{
+    struct cluster_facts facts = { 0 };
+    expect_view_get_facts(view, &facts);
+
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        if (!peer_in(members, id)) continue;
+        if (!peer_in(view->live & ~view->kill_pending, id)) return true;
+
+        uint64_t rate_ppm = view->peer[id].clock_rate_ppm;
+        if (rate_ppm != 0 && rate_ppm != PPM) return true;
+        for (uint32_t other = 1; other <= view->slots; other++)
+            if (peer_in(members, other) && facts_fault(&facts, id, other).kind != FINDING_NONE)
+                return true;
+    }
+    return false;
+}
+
+/* (TW3) */
+static bool is_healthy(const struct expect_view *view, uint32_t leader_id)
+{
+    const struct peer_facts *leader = &view->peer[leader_id];
+    peer_set members = configuration_members(&leader->configuration);
+    bool has_own_commit =
+        leader->commit_index == leader->last_index && leader->last_term == leader->term;
+    if (!has_own_commit || has_faults(view, members)) return false;
+
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        if (!peer_in(view->live, id)) continue;
+
+        /* a removed peer that campaigns can depose any leader [T §4.2.3] */
+        if (peer->term > leader->term) return false;
+        bool has_caught_up = peer->leader == leader_id && peer->last_applied == leader->last_index;
+        if (peer_in(members, id) && !has_caught_up) return false;
+    }
+    return true;
+}
+
+void transfer_watch_add_if_healthy(struct transfer_watch *watch, const struct expect_view *view,
+                                   uint32_t leader, peer_set target, uint32_t line, uint64_t now_ns)
+{
+    state_set needed = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(LOG) | STATE_BIT(COMMIT);
+    uint32_t election_ms = view->coverage.election_ms;
+    bool is_quiet = now_ns >= watch->command_ns + time_scale_wait(HEALTHY_AFTER_NS, election_ms);
+    if (!is_quiet || !coverage_has(view->coverage, needed)) return;
+    if (!can_work(view, leader, target) || !is_healthy(view, leader)) return;
+
+    uint64_t due_ns = now_ns + time_scale_wait(HEALTHY_TRANSFER_DUE_NS, election_ms);
+    watch->healthy = (struct healthy_transfer){ line, target, due_ns };
+}
+
+/* This runs before each command. So if the transfer is not yet due, that command may disturb it,
+ * and it is not judged. */
+static void judge_healthy_transfer(struct transfer_watch *watch, const struct expect_view *view,
+                                   uint64_t now_ns)
+{
+    struct healthy_transfer transfer = watch->healthy;
+    watch->healthy.line = 0;
+    if (transfer.line == 0 || now_ns < transfer.due_ns) return;
+
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(transfer.target & view->live, id) && view->peer[id].role == LEADER) return;
+    watch->missed_line = transfer.line;
 }
 
 void transfer_watch_observe(struct transfer_watch *watch, const struct expect_view *view,
                             uint64_t now_ns)
 {
+    judge_healthy_transfer(watch, view, now_ns);
+
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct peer_facts *peer = &view->peer[id];
         if (!peer_in(watch->targets & view->live, id)) continue;

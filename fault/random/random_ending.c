@@ -299,10 +299,16 @@ static void print_unstored_snapshot(struct plan_generator *plan)
     expect_logs(plan, "caught up");
 }
 
+/* A transfer must work in the end. On a healthy cluster, the first request should suffice, but that
+ * is only a warning (TW3). */
 static void print_transfer(struct plan_generator *plan)
 {
     uint32_t id = generator_choose_peer(plan, plan->voters);
+    bool is_healthy = has(plan, LOGS) && !has(plan, REAL_TIME) && chance(plan, 60);
+    if (is_healthy) emit(plan, "load off");
+
     generator_expect_progress(plan);
+    if (is_healthy) emit(plan, "wait 3s\ntransfer %u nowait\nwait 1s", id);
     emit(plan, "repeat 1\nevery 500ms transfer %u\nexpect leader %u within 15s\nend", id, id);
 }
 

@@ -12,12 +12,16 @@
 #define PUPPET "--node=python3 -S tests/host/programs/puppet.py busy"
 #define DEAF VARIANT "flawed snapshots=true"
 #define COMPACTS(time) "--node=tests/host/programs/scripted.py compacts-at-" time " snapshots syncs"
+#define HESITANT VARIANT "flawed drops-first-transfer transfers=true"
 #define ONCE VARIANT "raft retries"
 
 #define SNAPSHOT "cluster 3\nput x 1\nwait 200ms\nsnapshot all\nwait 200ms\nget x\n"
 #define EARLY_SNAPSHOT(fault, repair)                                                              \
     "cluster 3\nwait 100ms\n" fault "\nsnapshot 1\nwait 2500ms\n" repair "\nwait 1s\n"
 #define TRANSFER "cluster 3\nput x 1\ntransfer follower\nget x\n"
+#define REPEATED_TRANSFER(before)                                                                  \
+    "cluster 3\nput x 1\n" before "\ntransfer follower nowait\nwait 1s\n"                          \
+    "transfer follower nowait\nwait 1s\nget x\n"
 #define ADD(receiver) "cluster 4 voters 3\nwait leader\nadd 4" receiver " nowait\nwait 1s\n"
 #define SPLIT "cluster 3\nwait leader\nput x 1\nisolate leader\nput x 2\nwait 2s\nget x on leader\n"
 #define STALE                                                                                      \
@@ -46,11 +50,28 @@ static const struct row {
     { "a transfer that is only claimed fails", VARIANT "flawed claims-transfers transfers=true",
       TRANSFER, EXIT_UNMET, "the target has not taken over", NULL },
     { "a transfer that is made passes", NULL, TRANSFER, EXIT_OK, NULL, "warning:" },
+    { "a healthy cluster needs only one request", HESITANT, REPEATED_TRANSFER("wait 3s"),
+      EXIT_UNMET, "the transfer in line 4 has not worked", NULL },
+    { "a prompt transfer is no warning", VARIANT "flawed transfers=true",
+      REPEATED_TRANSFER("wait 3s"), EXIT_OK, NULL, "warning:" },
+    { "a transfer may fail under a fault", HESITANT, REPEATED_TRANSFER("drop 1%\nwait 3s"), EXIT_OK,
+      NULL, "warning:" },
+    { "a transfer may fail just after a repair", HESITANT,
+      REPEATED_TRANSFER("drop 1%\nwait 3s\nheal"), EXIT_OK, NULL, "warning:" },
+    { "a transfer may fail under a load", HESITANT, REPEATED_TRANSFER("load put 2/s\nwait 3s"),
+      EXIT_OK, NULL, "warning:" },
     { "a snapshot that is taken is none", NULL, SNAPSHOT, EXIT_OK, NULL, "no effect" },
     { "a snapshot may be meant to fail", NULL,
       "cluster 1\nput x 1\nget x\nkill 1 during-snapshot\nsnapshot 1\nwait 1s\n", EXIT_OK, NULL,
       "no effect" },
     { "an unreported log may have a snapshot", DEAF " entries last", SNAPSHOT, EXIT_OK, NULL,
+      "no effect" },
+    { "a heartbeat needs a leader", NULL, "cluster 3\nput x 1\nheartbeat follower\nget x\n",
+      EXIT_UNMET, "no effect: line 3: heartbeat", NULL },
+    { "a proposal needs a leader", NULL, "cluster 3\nput x 1\npropose a on follower\nget x\n",
+      EXIT_UNMET, "no effect: line 3: propose", NULL },
+    { "a leader can do both", NULL,
+      "cluster 3\nput x 1\nheartbeat leader\npropose a on leader\nget x\n", EXIT_OK, NULL,
       "no effect" },
     { "an ignored change is a warning", PUPPET, ADD(""), EXIT_UNMET,
       "no peer has reported such members", NULL },

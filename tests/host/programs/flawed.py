@@ -13,6 +13,8 @@ REIGN_MS = 4000 if "rarely" in sys.argv else 1000
 
 
 class Raft(raft.Raft):
+    requests = 0  # for transfers
+
     def turn(self, now, src, type, **arguments):
         if "deadlocks" in sys.argv and self.last_applied > 20:
             self.timeout = now + 1000
@@ -20,6 +22,10 @@ class Raft(raft.Raft):
             pass
         elif type == "change" and "claims-transfers" in sys.argv:
             self.send(src, type="change_ok", in_reply_to=arguments["msg_id"])
+        elif type == "change":
+            self.requests += 1
+            if self.requests > 1 or "drops-first-transfer" not in sys.argv:
+                self.send(arguments["nodes"][0], type="timeout_now", term=self.current_term)
         elif self.role == raft.LEADER and now - self.elected > REIGN_MS and self.must_interrupt():
             self.elected = float("inf")
             if "is-stopped" in sys.argv:
@@ -28,6 +34,10 @@ class Raft(raft.Raft):
                 self.start_election()
         else:
             super().turn(now, src, type, **arguments)
+
+    def on_timeout_now(self, src, term):
+        if term == self.current_term:
+            self.start_election()
 
     def become_leader(self):
         super().become_leader()
