@@ -146,6 +146,8 @@ static void print_deposition(struct plan_generator *plan)
     static const struct move depositions[] = {
         { 2, 0, .lines = "{isolate,pause} leader" },
         { 1, 0, .lines = "partition leader random | rest" },
+        /* a leader that is only cut off would step down before it has a successor */
+        { 2, CHECK_QUORUM, .lines = "pause leader" },
         { 1, RESTARTS, .lines = "kill leader\nrestart all" },
     };
     emit_move(plan, depositions, COUNT(depositions), ALL_MOVES);

@@ -11,8 +11,7 @@
 #include <limits.h>
 #include <string.h>
 
-/* The weakest is two-leaders with etcd, at about 10%: check-quorum soon ends the older leader. */
-enum { LINES_MAX = 20000, SAMPLES_MIN = 5, PERCENT_MIN = 9 };
+enum { LINES_MAX = 20000, SAMPLES_MIN = 5, PERCENT_MIN = 10 };
 /* A scenario may end with its last fault, and leave the effect to the cluster. */
 static const uint64_t AFTERMATH_NS = 500 * NS_PER_MS;
 
