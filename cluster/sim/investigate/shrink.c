@@ -3,21 +3,24 @@
 #include "cluster/sim/investigate/shrink.h"
 
 #include "base/raft/preset.h"
-#include "base/raft/time_scale.h"
+#include "cluster/sim/investigate/plan_edit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <xxhash.h>
 
 /* If at most PAIR_LINES lines remain, also try removing pairs of lines. */
 enum { FEW_LINES = 10, PAIR_LINES = 16 };
 /* How many seeds to try. A user's nodes are slow, so a plan that already has FEW_LINES lines gets
  * only FEW_SEEDS with them. */
-enum { SEEDS_TRIED = 20, FEW_SEEDS = 3 };
+enum { SEEDS_TRIED = 20, FEW_SEEDS = 6 };
 /* After so many turns of a user's nodes, try neither other seeds nor pairs of lines. */
 enum { THOROUGH_TURNS = 150000 };
 /* A storm or a hang takes seconds to recognize, so stop after so many of them. */
 enum { SLOW_FAILURES_MAX = 4 };
+/* An `every` stays if the failure needs more of its executions. */
+enum { FEW_EXECUTIONS = 4 };
 enum { CORRECT_RUNS = 20 }; /* of Ringside's Raft, to show that a plan allows progress */
 
 struct shrink {
@@ -40,6 +43,10 @@ struct shrink {
     bool is_thorough; /* true while other seeds or pairs of lines are tried */
     char *text;       /* the smallest plan so far */
     uint64_t hash;    /* hash of the run that `text` produces */
+
+    /* Most passes are repeated, and would run many of their candidates again. */
+    uint64_t *tried; /* a hash of each candidate so far, with its seed */
+    size_t tried_count;
 };
 
 static bool parse_plan(const char *text, struct plan *plan)
@@ -69,29 +76,16 @@ static struct command *command_of(struct step *step)
     return (struct command *)(uintptr_t)step->command;
 }
 
-/* Change a plan for a user's nodes, so that it demands the same of Ringside's Raft. */
-static void adapt_plan(struct plan *plan, const struct node_traits *traits)
-{
-    if (traits->election_ms != 0) plan_scale(plan, traits->election_ms, USUAL_ELECTION_MS);
-    plan->settings.features.pre_vote = (traits->members & STATE_BIT(PRE_VOTE)) != 0;
-    plan->settings.features.check_quorum = traits->checks_quorum;
-
-    for (size_t i = 0; i < plan->count; i++)
-        if (plan->steps[i].command != NULL) command_of(&plan->steps[i])->work = WORK_ANY;
-}
-
 /* Return true if correct Raft passes the plan with each of so many seeds. */
 static bool correct_raft_passes(const struct shrink *shrink, const struct plan *plan, int seeds)
 {
-    struct plan copy;
-    char *text = print_plan(plan);
-    bool is_valid = parse_plan(text, &copy);
-    free(text);
-    if (!is_valid) return false;
-
+    struct plan translated = { 0 };
     const struct virtual_nodes *nodes = shrink->config.nodes;
-    if (nodes != NULL) adapt_plan(&copy, virtual_nodes_traits(nodes));
+    if (nodes != NULL &&
+        plan_edit_for_own_raft(plan, virtual_nodes_traits(nodes), &translated) != ERR_OK)
+        return false;
 
+    struct plan copy = nodes != NULL ? translated : *plan; /* it shares the steps */
     bool has_passed = true;
     for (int i = 0; i < seeds && has_passed; i++, copy.seed++) {
         /* without it, a correct Raft may leave its last entries uncommitted [R §5.4.2] */
@@ -102,7 +96,7 @@ static bool correct_raft_passes(const struct shrink *shrink, const struct plan *
         has_passed = outcome.end == PLAN_DONE && attempt_list_find_lack(&outcome.attempts) == NULL;
     }
 
-    plan_free(&copy);
+    plan_free(&translated);
     return has_passed;
 }
 
@@ -297,6 +291,18 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
 
+/* Remember a candidate. Return true if it is new. */
+static bool add_tried(struct shrink *shrink, const char *text, uint64_t seed)
+{
+    uint64_t hash = XXH3_64bits_withSeed(text, strlen(text), seed);
+    for (size_t i = 0; i < shrink->tried_count; i++)
+        if (shrink->tried[i] == hash) return false;
+
+    shrink->tried = xreallocarray(shrink->tried, shrink->tried_count + 1, sizeof(*shrink->tried));
+    shrink->tried[shrink->tried_count++] = hash;
+    return true;
+}
+
 static bool has_reached_limit(const struct shrink *shrink)
 {
     if (shrink->slow_failures >= SLOW_FAILURES_MAX) return true;
@@ -316,7 +322,7 @@ static bool try_plan(struct shrink *shrink, char *text)
         uint64_t seed = plan.seed;
         for (uint32_t i = 0; !same && i < shrink->seeds && !has_reached_limit(shrink); i++) {
             plan.seed = seed + i;
-            same = fails_like_original(shrink, &plan, &hash);
+            same = add_tried(shrink, text, plan.seed) && fails_like_original(shrink, &plan, &hash);
         }
         if (same && plan.seed != seed) {
             free(text);
@@ -361,8 +367,7 @@ static bool try_without_both(struct shrink *shrink, size_t first, size_t second)
     return try_plan(shrink, both);
 }
 
-/* Try to remove `chunk` lines at a time. Start at the end, because all lines after the failure can
- * be removed at once. The first line is always kept. */
+/* Try to remove `chunk` lines at a time, starting at the end. The first line is always kept. */
 static bool remove_chunks(struct shrink *shrink, size_t chunk)
 {
     bool removed = false;
@@ -411,6 +416,90 @@ static void remove_commands(struct shrink *shrink)
         if (command != NULL) memmove(command, line + length, strlen(line + length) + 1);
         try_plan(shrink, text);
     }
+}
+
+/* Try to remove each `repeat 1` together with its `end`. Neither can go alone. */
+static void remove_single_rounds(struct shrink *shrink)
+{
+    struct plan plan;
+    for (size_t index = 0; !has_reached_limit(shrink) && parse_plan(shrink->text, &plan); index++) {
+        const struct step *step = index < plan.count ? &plan.steps[index] : NULL;
+        if (step != NULL && step->kind == STEP_REPEAT && step->number == 1)
+            index -= try_without_both(shrink, step->line - 1, plan.steps[step->match].line - 1);
+
+        plan_free(&plan);
+        if (step == NULL) return;
+    }
+}
+
+/* ---- recurring faults ---- */
+
+/* Try to do without `count` executions, starting at number `from`. */
+static void try_fewer_executions(struct shrink *shrink, const struct plan *plan, size_t index,
+                                 struct executions *kept, size_t from, size_t count)
+{
+    struct executions fewer = { 0 };
+    for (size_t i = 0; i < kept->count; i++)
+        if (i < from || i >= from + count) fewer.time_ns[fewer.count++] = kept->time_ns[i];
+
+    if (try_plan(shrink, plan_edit_unroll(plan, index, &fewer))) *kept = fewer;
+}
+
+/* Replace the `every` at `index` with the executions that the failure needs, if those are few. */
+static void unroll_step(struct shrink *shrink, const struct plan *plan, size_t index)
+{
+    char *before = xstrdup(shrink->text);
+    uint64_t hash_before = shrink->hash;
+    struct executions kept;
+    plan_edit_list_executions(plan, index, &kept);
+    if (kept.count <= FEW_EXECUTIONS && kept.count > 0)
+        try_plan(shrink, plan_edit_unroll(plan, index, &kept));
+
+    for (size_t chunk = kept.count; chunk > 1 && kept.count <= FEW_EXECUTIONS * chunk;) {
+        chunk = (chunk + 1) / 2;
+        for (size_t from = kept.count; from > 0;) {
+            size_t count = MIN_OF(chunk, from);
+            from -= count;
+            try_fewer_executions(shrink, plan, index, &kept, from, count);
+        }
+    }
+
+    if (kept.count > FEW_EXECUTIONS) {
+        free(shrink->text);
+        shrink->text = xstrdup(before);
+        shrink->hash = hash_before;
+    }
+    free(before);
+}
+
+/* Return true if the command means the same without `every`. An operation or a change would then
+ * have to succeed, and a correct program may need it to be repeated. */
+static bool can_unroll(const struct step *step)
+{
+    if (step->kind != STEP_EVERY) return false;
+    return !verb_is_operation(step->command->verb) && !verb_is_change(step->command->verb);
+}
+
+/* Go backward, because unrolling a step changes only the indexes of the later ones. */
+static void unroll_steps(struct shrink *shrink)
+{
+    struct plan plan;
+    for (size_t index = SIZE_MAX; index > 0 && parse_plan(shrink->text, &plan);) {
+        index = MIN_OF(index, plan.count);
+        if (index > 0 && can_unroll(&plan.steps[--index])) unroll_step(shrink, &plan, index);
+        plan_free(&plan);
+    }
+}
+
+static bool has_recurring_faults(const char *text)
+{
+    struct plan plan;
+    if (!parse_plan(text, &plan)) return false;
+
+    bool is_found = false;
+    for (size_t i = 0; i < plan.count; i++) is_found |= can_unroll(&plan.steps[i]);
+    plan_free(&plan);
+    return is_found;
 }
 
 /* ---- changes within a line ---- */
@@ -686,16 +775,58 @@ static void shrink_all(struct shrink *shrink)
     weaken_lines(shrink, false);
     remove_lines(shrink);
 
+    remove_single_rounds(shrink);
+    if (has_recurring_faults(shrink->text)) {
+        trim_end(shrink);
+        unroll_steps(shrink);
+        remove_lines(shrink);
+    }
+
     shrink->is_thorough = true;
     shrink_with_other_seeds(shrink);
     while (remove_pairs(shrink)) remove_lines(shrink);
     shrink->is_thorough = false;
 
+    remove_single_rounds(shrink);
     remove_commands(shrink);
     simplify_cluster(shrink);
     remove_lines(shrink); /* with fewer peers, the failure may come earlier */
     trim_end(shrink);
     add_first_election(shrink);
+}
+
+/* Return true if correct Raft passes the smallest plan so far with each of so many seeds. */
+static bool correct_raft_passes_smallest(const struct shrink *shrink, int seeds)
+{
+    struct plan plan;
+    if (shrink->correct == NULL || !parse_plan(shrink->text, &plan)) return false;
+
+    bool has_passed = correct_raft_passes(shrink, &plan, seeds);
+    plan_free(&plan);
+    return has_passed;
+}
+
+/* Remove the lines after the failure. They have never run, so the program need not run again. */
+static void cut_after_failure(struct shrink *shrink)
+{
+    struct plan cut;
+    const struct plan *whole = &shrink->original;
+    if (shrink->failed->violation.line == 0) return;
+
+    char *text = plan_edit_cut_after(whole, shrink->failed->violation.line);
+    bool is_valid = parse_plan(text, &cut);
+
+    /* later lines can decide how many processes the cluster has from its start */
+    bool is_same_run =
+        is_valid && cut.spares == whole->spares && plan_clients(&cut) == plan_clients(whole);
+    /* a plan that ends before the first election fails with any Raft (SH2) */
+    bool is_kept = is_same_run && !plan_is_empty(&cut) &&
+                   (shrink->correct == NULL || correct_raft_passes(shrink, &cut, 1) ||
+                    !correct_raft_passes(shrink, whole, 1));
+    plan_free(&cut);
+
+    free(is_kept ? shrink->text : text);
+    if (is_kept) shrink->text = text;
 }
 
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
@@ -714,19 +845,19 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                              .hash = failed->hash };
     CHECK_ALLOCATED(shrink.text);
     if (!parse_plan(text, &shrink.original)) return shrink.text;
-    if (correct != NULL && !correct_raft_passes(&shrink, &shrink.original, 1))
-        shrink.correct = NULL;
+    cut_after_failure(&shrink);
+    if (!correct_raft_passes_smallest(&shrink, 1)) shrink.correct = NULL;
 
     shrink.needs_no_noop =
         shrink.correct != NULL && config->nodes != NULL && failed->end == PLAN_UNMET;
-    if (shrink.needs_no_noop)
-        shrink.needs_no_noop = correct_raft_passes(&shrink, &shrink.original, 2);
+    if (shrink.needs_no_noop) shrink.needs_no_noop = correct_raft_passes_smallest(&shrink, 2);
 
     for (size_t i = 0; i < shrink.original.count; i++)
         if (shrink.original.steps[i].line == failed->line)
             shrink.failed_step = &shrink.original.steps[i];
     shrink.non_faults = print_non_faults(&shrink.original, failed->line);
     shrink_all(&shrink);
+    free(shrink.tried);
     free(shrink.non_faults);
     plan_free(&shrink.original);
     return shrink.text;

@@ -12,7 +12,7 @@
  * if Ringside's own Raft passes it.
  *
  * Owns   the search: remove lines, then weaken the rest (fewer peers, clients and kinds of faults,
- *        shorter waits).
+ *        shorter waits, single faults instead of recurring ones).
  * Leaves running the plans to cluster/sim/runner.h, and the decision to stop early to the caller.
  * Always (SH1) the result fails in the same way as the original: the failure has the same ID,
  *              and an unmet expectation is the same statement

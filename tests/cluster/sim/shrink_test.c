@@ -2,6 +2,7 @@
  * failing plans are generated from random seeds and run with one of the museum's bugs. */
 #include "base/err.h"
 #include "base/text.h"
+#include "cluster/sim/investigate/plan_edit.h"
 #include "cluster/sim/investigate/shrink.h"
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
@@ -202,6 +203,101 @@ static void named_peers_are_removed(void **state)
     free(smallest);
 }
 
+/* A limit of 0 runs leaves only the edits that need none. */
+static void lines_after_the_failure_need_no_run(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 3\nrepeat 1\nrepeat 2\nwait leader\nexpect no leader\n"
+                               "wait 1s\nend\nwait 2s\nend\nwait 3s\n";
+    struct run_result failed;
+    run_text(plan, NULL, &failed);
+
+    char *cut = shrink_plan(&correct, NULL, plan, &failed, 0);
+    assert_contains(cut, "expect no leader\n        wait 1s\n    end\nend\n");
+    assert_null(strstr(cut, "wait 3s"));
+    free(cut);
+}
+
+/* ---- recurring faults ---- */
+
+static void recurring_fault_becomes_single_ones(void **state)
+{
+    UNUSED(state);
+    const struct bug *bug = bug_find("read-without-quorum");
+    struct run_result failed;
+    uint64_t seed = 1;
+    char *text = failing_plan(bug,
+                              "repeat 1\nload put+get 50/s keys 1\nevery 900ms heal\nwait 350ms\n"
+                              "every 700ms isolate leader\nat 6s\nend\n",
+                              "", &seed, &failed);
+
+    char *smallest =
+        shrink_plan(&(struct runner_config){ .bug = bug }, &correct, text, &failed, 10 * RUNS_MAX);
+    check_shrunk(bug, smallest, &failed, true);
+    assert_in_range(count_matches(smallest, "isolate"), 1, 2);
+    if (strstr(smallest, "every") != NULL) fail_msg("%s", smallest);
+    free(smallest);
+    free(text);
+}
+
+static void unrolled_commands_keep_their_times(void **state)
+{
+    UNUSED(state);
+    static const char text[] = "wait 9s\nrepeat 1\nwait 1s\nevery 2s kill 1\nwait 3s\n"
+                               "heal\nat 8s\nend\n";
+    enum { EVERY_INDEX = 3 };
+    struct plan plan;
+    struct parse_error error;
+    struct executions executions;
+    assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
+
+    plan_edit_list_executions(&plan, EVERY_INDEX, &executions);
+    char *unrolled = plan_edit_unroll(&plan, EVERY_INDEX, &executions);
+    assert_contains(unrolled, "    wait 1s\n    kill 1\n    at 3s kill 1\n    at 4s heal\n"
+                              "    at 5s kill 1\n    at 7s kill 1\n    at 8s\nend\n");
+    free(unrolled);
+    plan_free(&plan);
+}
+
+/* ---- Ringside's Raft as a reference ---- */
+
+#define FULL_REPORTS                                                                               \
+    (STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) | STATE_BIT(VOTERS))
+
+static const struct declaration_row {
+    const char *name;
+    uint32_t members;
+} declaration_rows[] = {
+    { "reference for single changes", STATE_BIT(SINGLE_CHANGES) },
+    { "reference for learners", STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) |
+                                    STATE_BIT(TRANSFERS) | STATE_BIT(SNAPSHOTS) },
+    { "reference for joint changes",
+      STATE_BIT(JOINT_CHANGES) | STATE_BIT(THESIS_MEMBERSHIP) | STATE_BIT(PRE_VOTE) },
+};
+
+/* A stall can be shrunk only if the reference passes the plan. */
+static void reference_passes_the_plans_of_a_node(void **state)
+{
+    const struct declaration_row *row = *state;
+    const struct node_traits traits = { .is_virtual = true,
+                                        .can_retry = true,
+                                        .members = FULL_REPORTS | row->members };
+    for (uint64_t seed = 1; seed <= 60; seed++) {
+        struct plan plan, own;
+        struct parse_error error;
+        struct run_result result;
+        char *text = random_plan_for_nodes(seed, &traits);
+        assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
+        assert_int_equal(plan_edit_for_own_raft(&plan, &traits, &own), ERR_OK);
+
+        runner_run(&correct, &own, NULL, &result);
+        plan_free(&own);
+        if (result.end != PLAN_DONE) fail_msg("seed %llu: %s", U(seed), result.failure);
+        plan_free(&plan);
+        free(text);
+    }
+}
+
 /* ---- a limited search ---- */
 
 static uint32_t calls;
@@ -295,7 +391,11 @@ int main(void)
     GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
+    GROUP_ROWS(declaration_rows, name, reference_passes_the_plans_of_a_node);
     const struct CMUnitTest ends[] = {
+        cmocka_unit_test(lines_after_the_failure_need_no_run),
+        cmocka_unit_test(recurring_fault_becomes_single_ones),
+        cmocka_unit_test(unrolled_commands_keep_their_times),
         cmocka_unit_test(line_after_the_failure_is_removed),
         cmocka_unit_test(last_wait_ends_at_the_failure),
         cmocka_unit_test(named_peers_are_removed),
