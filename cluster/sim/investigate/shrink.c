@@ -547,11 +547,28 @@ static bool move_earlier(struct plan *plan, size_t index)
     return true;
 }
 
+/* Join the `wait` at `index` to a `wait` or an `at` directly before it. */
+static bool join_wait(struct plan *plan, size_t index)
+{
+    struct step *step = &plan->steps[index];
+    if (index == 0 || step->kind != STEP_WAIT || step->time_ns == 0) return false;
+
+    struct step *previous = step - 1;
+    bool is_timed =
+        previous->kind == STEP_AT || (previous->kind == STEP_WAIT && previous->time_ns > 0);
+    if (!is_timed) return false;
+
+    previous->time_ns += step->time_ns;
+    memmove(step, step + 1, (--plan->count - index) * sizeof(*step));
+    return true;
+}
+
 static bool weaken_step(struct plan *plan, size_t index, uint32_t change)
 {
     struct step *step = &plan->steps[index];
     if (step->command != NULL) return weaken_command(command_of(step), change);
     if (change > 0) return false;
+    if (join_wait(plan, index)) return true;
     if (step->kind == STEP_AT) return move_earlier(plan, index);
     if (step->kind == STEP_WAIT && step->time_ns >= 2 * NS_PER_MS) {
         step->time_ns = step->time_ns / NS_PER_MS / 2 * NS_PER_MS;
