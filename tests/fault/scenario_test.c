@@ -177,7 +177,7 @@ static void scenarios_work_with_etcd(void **state)
     snprintf(command, sizeof(command), "'%s'", path);
     assert_int_equal(virtual_nodes_open(program, &repaired), ERR_OK);
 
-    check_scenarios(nodes, repaired, 300, 13);
+    check_scenarios(nodes, repaired, 450, 13);
     virtual_nodes_close(repaired);
     virtual_nodes_close(nodes);
 }
