@@ -26,10 +26,13 @@ RESULT = re.compile(r"(ok|not ok) (\d+) (-|# SKIP) (.*)")
 LATE_FAILURE = re.compile(r"(.*\S)(not ok \d+ - .*)")
 NEEDS = re.compile(r"# needs (package|feature): (.*)")  # written by tests/harness/skip.h
 LEFT_OUT = re.compile(r"# medium tests left out: (\d+)")  # written by tests/harness/group.c
+SIZES = re.compile(r"# sizes:((?: [A-Z_]+)*)")  # also written by tests/harness/group.c
 TAIL_LINES = 60
 
 SOURCES = "tests/host/*.sh", "tests/shm/*.sh", "tests/**/*_test.c"
-DECLARATION = re.compile(r"(?:TESTS|ROWS)_IN\(([A-Z_ |]+),\s*([^;]*)\);")
+STRING = r'"(?:[^"\\\n]|\\.)*"'
+STRING_OR_COMMENT = re.compile(rf"({STRING}|'\"')|/\*.*?\*/|//[^\n]*", re.DOTALL)
+DECLARATION = re.compile(rf'(?:TESTS|ROWS)_IN\(([^,]+),((?:{STRING}|[^;"])*)\);')
 SHORT, MEDIUM, LONG = "SHORT_RUN", "MEDIUM_RUN", "LONG_RUN"
 SIZES_OF_SUITE = {"test": {SHORT}, "test-all": {SHORT, MEDIUM}, "test-long": {LONG}, "test-threads": {SHORT, MEDIUM}}
 # These start first, so that no CPU is idle while the last programs sleep. The list has no effect on which tests run.
@@ -45,6 +48,7 @@ class Program:
     """A test program, and the sizes of the tests that it is to run."""
     path: str
     sizes: set
+    source: Path = None  # unknown if the command line has named the built program
 
 
 def name_of(source):
@@ -57,20 +61,39 @@ def matches(source, word):
 
 
 @functools.cache
-def declared_sizes(source):
-    """Return the sizes in which a program has tests. This reads the source, because the program is not built yet."""
+def declarations(source):
+    """Return the sizes and the patterns of each TESTS_IN. This reads the source, because the program is not built yet."""
     if source.suffix == ".sh":
-        return {LONG}
-    text = source.read_text(errors="replace")
-    if "tests/harness/sizes.h" not in text:
+        return [({LONG}, ['"*"'])]
+
+    code = STRING_OR_COMMENT.sub(lambda match: match[1] or "", source.read_text(errors="replace"))
+    return [(set(re.findall(r"[A-Z]+_RUN", names)), re.findall(STRING, patterns))
+            for names, patterns in DECLARATION.findall(code)]
+
+
+@functools.cache
+def declared_sizes(source):
+    """Return the sizes in which a program may have tests."""
+    if source.suffix == ".c" and "tests/harness/sizes.h" not in source.read_text(errors="replace"):
         return {SHORT}
 
     sizes = set()
-    for names, patterns in DECLARATION.findall(text):
-        sizes.update(name.strip() for name in names.split("|"))
-        if patterns == '"*"':
+    for names, patterns in declarations(source):
+        sizes |= names
+        if '"*"' in patterns:
             return sizes
     return sizes | {SHORT, LONG}  # the default for tests that match no pattern
+
+
+def check_sizes(source, real_sizes):
+    """Return what is wrong if a program has other sizes than its source seems to declare. Some suite would miss it."""
+    if source is None or source.suffix == ".sh" or not declarations(source):
+        return None
+    if real_sizes is None:
+        return "TESTS_IN has no effect, because main() does not end with group_run"
+    if missed := real_sizes - declared_sizes(source):
+        return f"it has tests in {min(missed)}, but its source does not show that; use TESTS_IN without any condition"
+    return None
 
 
 def sizes_to_run(source, options):
@@ -108,7 +131,7 @@ def select_programs(options):
         sizes = sizes_to_run(source, options)
         if sizes & declared_sizes(source):
             path = str(source) if source.suffix == ".sh" else f"{options.build}/tests/{source.stem}"
-            programs.append(Program(path, sizes))
+            programs.append(Program(path, sizes, source))
         elif MEDIUM in declared_sizes(source):
             left_out += 1
     return programs, left_out
@@ -118,12 +141,12 @@ def settings_for(program, options):
     """Return the variables for tests/harness/, and the seconds after which a test counts as hung."""
     variables = {"CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs)}
     if program.sizes == {LONG}:
-        return {**variables, "LONG": "1", "PATIENCE": "600"}, 900
+        return {**variables, "LONG": "1", "PATIENCE": os.environ.get("PATIENCE", "600")}, 900
 
     if program.sizes == {SHORT}:
         variables["SHORT"] = "1"
     if options.suite == "test-threads" or options.build.endswith(("asan", "tsan", "coverage")):
-        return {**variables, "PATIENCE": "400"}, 600
+        return {**variables, "PATIENCE": os.environ.get("PATIENCE", "400")}, 600
     return variables, 115
 
 
@@ -134,6 +157,7 @@ class Run:
     passed: int = 0
     skipped: int = 0
     left_out: int = 0  # the number of medium tests that it did not run
+    real_sizes: set = None  # those of all its tests, if it has declared any
     failures: list = dataclasses.field(default_factory=list)
     needs: set = dataclasses.field(default_factory=set)  # pairs of "package" or "feature", and a name
     output: list = dataclasses.field(default_factory=list)
@@ -155,6 +179,8 @@ class Run:
             self.add_result(result)
         elif needs := NEEDS.fullmatch(line):
             self.needs.add(needs.groups())
+        elif sizes := SIZES.fullmatch(line):
+            self.real_sizes = set(sizes[1].split())
         elif left_out := LEFT_OUT.fullmatch(line):
             self.left_out += int(left_out[1])
         else:
@@ -212,6 +238,8 @@ def run_program(program, prefix, options):
     is_complete = process.returncode == 0 and run.finished == run.planned > 0
     if not is_complete and not run.failures:
         run.failures.append(f"exit code {process.returncode} after {run.finished} of {run.planned} tests")
+    if is_complete and (mistake := check_sizes(program.source, run.real_sizes)):
+        run.failures.append(mistake)
     return run
 
 
@@ -248,6 +276,19 @@ def print_left_out(runs, programs_left_out):
     if tests_left_out or programs_left_out:
         print(f"left to `make test-all`: {tests_left_out} more tests of these programs, "
               f"and {programs_left_out} other programs")
+
+
+def print_left_out_by_name(options):
+    """Say which of the programs that the user has chosen have tests that only another suite runs."""
+    left = {"test-all": set(), "test-long": set()}
+    for source in find_sources(options):
+        for names, _ in declarations(source):
+            if not names & sizes_to_run(source, options):
+                left["test-long" if LONG in names else "test-all"].add(name_of(source))
+
+    for suite, names in left.items():
+        if names:
+            print(f"left to `make {suite}`: tests of", ", ".join(sorted(names)))
 
 
 def print_summary(runs):
@@ -305,8 +346,10 @@ def main():
         for future in concurrent.futures.as_completed(futures):
             runs.append(future.result())
             print_run(runs[-1], f"[{len(runs):3}/{len(futures)}]", options.slow)
-    if options.suite == "test":
+    if options.suite == "test" and not options.programs:
         print_left_out(runs, programs_left_out)
+    elif options.suite and options.programs:
+        print_left_out_by_name(options)
     return print_summary(runs)
 
 

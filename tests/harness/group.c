@@ -71,6 +71,16 @@ static bool matches_a_test(const char *pattern)
     return false;
 }
 
+/* scripts/run_tests.py compares this line with what it has read in the source. */
+static void print_sizes(void)
+{
+    unsigned runs = 0;
+    for (size_t i = 0; i < test_count; i++) runs |= runs_of(tests[i].name);
+
+    print_message("# sizes:%s%s%s\n", runs & SHORT_RUN ? " SHORT_RUN" : "",
+                  runs & MEDIUM_RUN ? " MEDIUM_RUN" : "", runs & LONG_RUN ? " LONG_RUN" : "");
+}
+
 int group_run(const char *title)
 {
     return group_run_with(title, NULL, NULL);
@@ -83,6 +93,8 @@ int group_run_with(const char *title, int (*setup)(void **), int (*teardown)(voi
         print_error("no test matches the pattern '%s'\n", assignments[i].pattern);
         return 1;
     }
+
+    if (assignment_count > 0) print_sizes();
 
     size_t chosen = 0, left = 0;
     for (size_t i = 0; i < test_count; i++) {

@@ -181,6 +181,47 @@ static void runner_selects_programs(void **state)
     free(output);
 }
 
+/* Each row is the source of a program, and the sizes that the built program prints, if any. */
+static const struct declaration {
+    const char *name, *source, *real_sizes, *suite, *output;
+} declarations[] = {
+    { "a name may have a semicolon", "TESTS_IN(LONG_RUN, \"a; b\"); TESTS_IN(MEDIUM_RUN, \"*\");",
+      "# sizes: MEDIUM_RUN LONG_RUN", "test-long", "1 passed, 0 failed" },
+    { "a declaration may be wrapped",
+      "TESTS_IN(\n(SHORT_RUN | LONG_RUN), \"a\"); TESTS_IN(MEDIUM_RUN, \"b\", \"*\");",
+      "# sizes: SHORT_RUN MEDIUM_RUN LONG_RUN", "test-long", "1 passed, 0 failed" },
+    { "a comment declares nothing",
+      "/* TESTS_IN(LONG_RUN, \"*\"); */ // TESTS_IN(LONG_RUN, \"*\");", "", "test",
+      "1 passed, 0 failed" },
+    { "a size that the source hides fails", "if (0) TESTS_IN(LONG_RUN, \"*\");",
+      "# sizes: SHORT_RUN LONG_RUN", "test-long", "it has tests in SHORT_RUN" },
+    { "a declaration without group_run fails", "TESTS_IN(MEDIUM_RUN, \"*\");", "", "test-all",
+      "does not end with group_run" },
+    { "long tests that are left out are named", "TESTS_IN(LONG_RUN, \"a\");",
+      "# sizes: SHORT_RUN LONG_RUN", "test", "left to `make test-long`: tests of new\n" },
+};
+
+/* The runner looks for sources below its working directory, and needs the names in its list of slow
+ * programs, so this uses a copy of tests/. */
+static void runner_understands_the_declaration(void **state)
+{
+    const struct declaration *declaration = *state;
+    setenv("D", sandbox_path(""), 1);
+    setenv("SOURCE", declaration->source, 1);
+    setenv("SIZES", declaration->real_sizes, 1);
+    setenv("SUITE", declaration->suite, 1);
+    int status = system(
+        "cp -rs $PWD/tests $D && runner=$PWD/scripts/run_tests.py && cd $D && mkdir -p b/tests && "
+        "printf '#include \"tests/harness/sizes.h\"\n%s' \"$SOURCE\" >tests/new_test.c && "
+        "printf '#!/bin/sh\necho \"%s\n1..1\nok 1 - a\"' \"$SIZES\" >b/tests/new_test && "
+        "chmod +x b/tests/new_test && $runner --build b --suite $SUITE new >output");
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_contains(output, declaration->output);
+    assert_int_equal(status == 0, count_matches(output, " 0 failed") > 0);
+    free(output);
+}
+
 static void short_suite_builds_no_program_without_short_tests(void **state)
 {
     UNUSED(state);
@@ -200,6 +241,8 @@ int main(void)
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX(short_suite_builds_no_program_without_short_tests));
     GROUP_ROWS_WITH(selections, words, runner_selects_programs, sandbox_setup, sandbox_teardown);
+    GROUP_ROWS_WITH(declarations, name, runner_understands_the_declaration, sandbox_setup,
+                    sandbox_teardown);
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
