@@ -172,7 +172,7 @@ static void random_plans_have_each_phase(void **state)
     assert_null(strstr(plans, "cas")); /* the script has none */
     assert_contains(plans, "partition leader follower | rest\nrestart all\nremove ");
 
-    plans = RUN("run", "--server", server("limits"), "--seeds", "9", "--show").out;
+    plans = RUN("run", "--server", server("limits"), "--seeds", "1..15", "--show").out;
     assert_contains(plans, " bytes 4096\n");
 }
 
