@@ -84,7 +84,7 @@ run: all
 	@scripts/run.sh $(PROGRAM)
 
 # Run the tests of VARIANT, JOBS programs at a time. TESTS="kv check/" runs only kv_test.c and the folder
-# tests/check, whatever their size is, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the
+# tests/check, with their medium tests, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the
 # machine had booted SECONDS ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the
 # time, so several run on each CPU. They use the system's Python, because wrappers such as pyenv start slowly.
 JOBS ?= $(shell expr 3 '*' $(CPUS))
@@ -217,7 +217,7 @@ $(OUT)/tests/fuzz_test: $(OUT)/tests/fuzz/fuzz_test.o $(ENVIRONMENT) $(FUZZ_TARG
                         $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(TEST_LIBS)
 
-# This is the only test that starts threads. It needs few objects, so `make test-threads VARIANT=tsan` builds quickly.
+# This test of threads needs few objects, so it builds quickly for `make test-threads VARIANT=tsan`.
 $(OUT)/tests/shm_stress_test: $(OUT)/tests/shm/shm_stress_test.o $(ENVIRONMENT) \
                               $(filter $(OUT)/base/% $(OUT)/shm/%,$(OBJECTS)) $(COVERAGE_EXIT)
 	@$(LINK) $^ -o $@ $(TEST_LIBS)
