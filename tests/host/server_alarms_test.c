@@ -85,7 +85,13 @@ static void write_plan(struct out *plan, size_t variant, size_t fault_count)
     out_add(plan, "power-cut all\n" REPAIR "expect value k 0 within 60s\nexpect linearizable\n");
 }
 
-/* The runs mostly wait, so a batch of them runs at once. */
+static void wait_for_first_step(const struct program *program)
+{
+    WAIT_UNTIL(program_has_printed(program->out, " line 2: ") || program_ended(program));
+}
+
+/* The runs mostly wait, so a batch of them runs at once. But they start in pairs: on a busy
+ * machine, 36 scripts that start together cannot all answer `init` in time. */
 static void correct_server_passes_and_broken_one_fails(void **state)
 {
     size_t first = *(const size_t *)*state, count = SHORT_OR_LONG(1, BATCH);
@@ -101,6 +107,9 @@ static void correct_server_passes_and_broken_one_fails(void **state)
         add_fault(&plan, first + i, first + i + 1);
         out_add(&plan, "wait 700ms\nput k 2\nwait value k\n");
         start_variant(&broken[i], first + i, "broken", text);
+
+        wait_for_first_step(&correct[i]);
+        wait_for_first_step(&broken[i]);
     }
 
     for (size_t i = 0; i < count; i++) {
