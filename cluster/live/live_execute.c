@@ -128,8 +128,8 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_
         no_fault = KILL_OFF;
         break;
     case FAULT_SLOW_DISK: member = &page->slow_disk_ns; break;
-    case FAULT_SLOW_WORK: return false;     /* it is always WORK_ANY in real time */
-    case FAULT_SPARED_WRITES: return false; /* it is always 0 in real time */
+    case FAULT_SLOW_WORK:
+    case FAULT_SPARED_WRITES: return false; /* in real time, these are always WORK_ANY and 0 */
     case FAULT_FAIL_DISK: member = &page->fail_disk; break;
     case FAULT_CLOCK_RATE:
         advance_peer_clock(page, cluster_now_ns(cluster));
