@@ -207,13 +207,23 @@ static void deadlines_follow_the_election_timeout(void **state)
     assert_contains(output.code == EXIT_INPUT ? output.err : output.out, "must be 10..30000");
 }
 
+/* On a busy machine, all 200 seeds together take longer than one test may. */
+static const struct seed_range {
+    const char *name, *seeds;
+} seed_ranges[] = {
+    { "example node passes its first seeds", "1..50" },
+    { "example node passes seeds up to 100", "51..100" },
+    { "example node passes seeds up to 150", "101..150" },
+    { "example node passes seeds up to 200", "151..200" },
+};
+
 static void example_node_passes(void **state)
 {
-    UNUSED(state);
+    const struct seed_range *range = *state;
     struct output output =
-        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..2", "1..200"));
+        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..2", range->seeds));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 2\n", "\n  seeds: 200\n"));
+    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 2\n", "\n  seeds: 50\n"));
 }
 
 /* The plans from docs/your-own-raft.md pass with the examples. */
@@ -525,7 +535,6 @@ int main(void)
     static const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(stale_vote_explains_two_winners),
         IN_SANDBOX_FAILED(reply_from_an_earlier_term_must_not_count),
-        IN_SANDBOX_FAILED(example_node_passes),
         IN_SANDBOX_FAILED(example_plans_pass),
         IN_SANDBOX_FAILED(full_folder_is_no_failure_of_the_node),
         IN_SANDBOX_FAILED(course_plans_pass),
@@ -547,6 +556,7 @@ int main(void)
     };
     glob_t bugs;
     GROUP_TESTS(fixed);
+    GROUP_ROWS_WITH(seed_ranges, name, example_node_passes, sandbox_setup, sandbox_teardown_failed);
     CHECK(glob("tests/host/bugs/*.sed", 0, NULL, &bugs) == 0);
     for (size_t i = 0; i < bugs.gl_pathc; i++) {
         add_replay(bugs.gl_pathv[i]);
@@ -562,7 +572,8 @@ int main(void)
              "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
              "*without roles", "*resign*", "exception_is_reported", "a node omits the newline",
              "a node never stops writing");
-    TESTS_IN(MEDIUM_RUN | LONG_RUN, "example_node_passes");
+    TESTS_IN(MEDIUM_RUN | LONG_RUN, "example node passes its first seeds");
+    TESTS_IN(LONG_RUN, "example node passes *");
     TESTS_IN(SHORT_RUN, "stale_vote_*", "nodes_die_at_kill_points", "a node writes idle twice");
     TESTS_IN(MEDIUM_RUN, "*");
     int failed = group_run("virtual_nodes");
