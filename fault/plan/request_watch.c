@@ -79,9 +79,11 @@ static peer_set delayed_peers(const struct expect_view *view)
 {
     peer_set delayed = peers_up_to(view->slots) & ~view->dead & ~view->live;
     for (uint32_t id = 1; id <= view->slots; id++) {
+        if (!peer_in(view->live, id)) continue;
+
         const struct peer_facts *peer = &view->peer[id];
         bool is_slow = peer->slow_disk_ns > 0 || peer->slow_work_ns > 0 || peer->has_hanging_disk;
-        if (peer_in(view->live, id) && is_slow) delayed |= peer_bit(id);
+        if (is_slow) delayed |= peer_bit(id);
     }
     return delayed;
 }
