@@ -212,7 +212,8 @@ static void runner_understands_the_declaration(void **state)
     setenv("SUITE", declaration->suite, 1);
     int status = system(
         "cp -rs $PWD/tests $D && runner=$PWD/scripts/run_tests.py && cd $D && mkdir -p b/tests && "
-        "printf '#include \"tests/harness/sizes.h\"\n%s' \"$SOURCE\" >tests/new_test.c && "
+        "printf '#include \"tests/harness/sizes.h\"\n%s' \"$SOURCE\" >new_test.c && "
+        "mv new_test.c tests && "
         "printf '#!/bin/sh\necho \"%s\n1..1\nok 1 - a\"' \"$SIZES\" >b/tests/new_test && "
         "chmod +x b/tests/new_test && $runner --build b --suite $SUITE new >output");
 
