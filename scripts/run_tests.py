@@ -139,7 +139,7 @@ def select_programs(options):
 
 def settings_for(program, options):
     """Return the variables for tests/harness/, and the seconds after which a test counts as hung."""
-    variables = {"CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs)}
+    variables = {"CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs), "TEST_BUILD": options.build}
     if program.sizes == {LONG}:
         return {**variables, "LONG": "1", "PATIENCE": os.environ.get("PATIENCE", "600")}, 900
 

@@ -1,7 +1,9 @@
 # tests/harness/script.sh - lets a shell script report its tests to scripts/run_tests.py. Each test is a function.
 # Source this file in the top folder, which becomes $root. $work is a temporary directory, and $work/out a test's output.
+# $bin is the folder of the `ringside` to test.
 set -eu
 root=$PWD
+bin=$(realpath "${TEST_BUILD:-build/release}")
 work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM

@@ -5,7 +5,7 @@
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 . tests/harness/wording.sh
 export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/the cache"
-cp build/release/ringside "$work" # the program needs no other files
+cp "$bin/ringside" "$work" # the program needs no other files
 cd "$work"
 
 run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
@@ -498,7 +498,7 @@ races() {
         variant -f "$race"
         fails sim --seeds 1..300 --no-shrink
 
-        # some runs of a race fail even without a preemption, and then there is none to name
+        # A race can also be lost because a new goroutine starts late. Such a run has no preemption to name.
         expected=$(sed -n 's/^# Expect: //p' "$race")
         while [ "${expected#*preempted}" != "$expected" ] && ! grep -q 'was preempted' out; do
             seed=$(sed -n 's/^ *first_seed: //p' out)

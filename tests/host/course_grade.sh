@@ -18,7 +18,7 @@ variant() { # arguments: those of sed, for raft.go
     cp -r "$root/tests/course" lab
     sed -i "$@" lab/raft/raft.go
 }
-grade() { "$root/build/release/ringside" grade $sandbox --course lab "$@" >table || true; }
+grade() { "$bin/ringside" grade $sandbox --course lab "$@" >table || true; }
 expect() { grep -Eq "$1" table || { cat table; echo "expected: $1"; exit 1; }; }
 lacks() { ! grep -Eq "$1" table || { cat table; echo "did not expect: $1"; exit 1; }; }
 passes() { grade "$@"; expect '^total .* passed$'; }
@@ -97,7 +97,7 @@ $a func (p *persistent) get() *persistent { return p }'
     variant 's/rf.First, rf.snapshot = index,/rf.Low, rf.High, rf.snapshot = index%64, index\/64,/
 s/rf\.First/(rf.Low + 64*rf.High)/g; s/First int/Low, High int/'
     passes plan
-    "$root/build/release/ringside" sim --course lab --seeds 1..3 >table
+    "$bin/ringside" sim --course lab --seeds 1..3 >table
     expect 'stopped fitting'
 }
 

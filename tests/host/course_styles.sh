@@ -11,7 +11,7 @@ cd "$work"
 bugs='unsaved-entries forget-vote vote-without-log-check no-backup empty-snapshot'
 styles='decoys late-follower pre-vote late-leader channels result-codes'
 
-sim() { "$root/build/release/ringside" sim --course lab --no-shrink --no-blame "$@" >out 2>&1; }
+sim() { "$bin/ringside" sim --course lab --no-shrink --no-blame "$@" >out 2>&1; }
 
 # variant SEED [SCRIPT]: make a new lab. The bits of a multiple of the seed select the styles.
 variant() {

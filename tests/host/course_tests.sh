@@ -3,7 +3,7 @@
 # Needs Go. Run by `make test-long`. Arguments select tests.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/cache"
-PATH=$root/build/release:$PATH
+PATH=$bin:$PATH
 cd "$work"
 
 exits() {

@@ -2,7 +2,7 @@
 # tests/host/debug.sh - run the command that a failure prints for a debugger. Needs Go, delve and gdb. Run by
 # `make test-long`. Arguments select tests.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
-PATH=$root/build/release:$PATH
+PATH=$bin:$PATH
 cd "$work"
 printf 'cluster 3\nwait 3s\n' >plan
 

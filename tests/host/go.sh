@@ -7,7 +7,7 @@ plan() { printf '%s\n' 'cluster 1' "$@" >"$TMPDIR/plan"; }
 run() {
     mode=$1
     shift
-    build/release/ringside "$@" --go "tests/host/go-${adapter:-adapter}" --go-args "$mode" "$TMPDIR/plan" >"$out" 2>&1
+    "$bin/ringside" "$@" --go "tests/host/go-${adapter:-adapter}" --go-args "$mode" "$TMPDIR/plan" >"$out" 2>&1
 }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
@@ -90,7 +90,7 @@ func main() { ringside.Main(nil, func(*ringside.Node) ringside.Adapter { go work
 END
     plan 'wait 1s'
     for ending in ': first' ', and then in a deferred call at main.go:8 (from main.go:4): second'; do
-        ! build/release/ringside sim --go "$work/my node" ${again:-} --no-shrink --no-blame "$TMPDIR/plan" >"$out" 2>&1 || fail 'it passes'
+        ! "$bin/ringside" sim --go "$work/my node" ${again:-} --no-shrink --no-blame "$TMPDIR/plan" >"$out" 2>&1 || fail 'it passes'
         says "panic at main.go:4 (from main.go:4)$ending"
         cp "$(sed -n 's/^# stderr of the nodes: //p' "$out")" "$out"
         [ "$(grep -c "$work/my node/main.go:5$" "$out")" = 200 ] || fail 'frames are missing'

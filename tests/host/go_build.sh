@@ -7,7 +7,7 @@ cd "$work"
 printf 'cluster 3\nexpect leader within 5s\n' >plan
 
 says() { grep -qF -e "$1" out || fail "expected '$1'"; }
-sim() { "$root/build/release/ringside" sim --no-shrink "$@" >out 2>&1; }
+sim() { "$bin/ringside" sim --no-shrink "$@" >out 2>&1; }
 fails() { ! sim "$@" plan || fail "$* passes"; }
 file() { name=$1; shift; mkdir -p "${name%/*}"; printf '%s\n' "$@" >"$name"; }
 library() { file "$1/name.go" "package $2" "const Name = \"$3\""; }

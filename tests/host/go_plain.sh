@@ -18,7 +18,7 @@ build() {
     cd ..
 }
 
-sim() { "$root/build/release/ringside" sim --go program --jobs 1 --no-shrink "$@" plan >out 2>&1; }
+sim() { "$bin/ringside" sim --go program --jobs 1 --no-shrink "$@" plan >out 2>&1; }
 
 same_output() {
     ./plain >once

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 expect() {
     wanted=$1 pattern=$2 code=0
     shift 2
-    build/release/ringside "$@" >"$work/out" 2>&1 || code=$?
+    "$bin/ringside" "$@" >"$work/out" 2>&1 || code=$?
     [ "$code" = "$wanted" ] || fail "ringside $*: exit code $code (expected $wanted)"
     says "$(worded "$pattern")"
 }
@@ -20,7 +20,7 @@ finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --node "$2" "$3"; }
 # reports_timeout_now OPTION PROGRAM: the verdict does not matter, because a transfer can show known bugs.
 reports_timeout_now() {
     printf 'cluster 3\nput x 1\ntransfer follower\n' >"$work/transfer.plan"
-    build/release/ringside sim --seeds 1..5 --all --no-shrink "$@" "$work/transfer.plan" >"$work/out" 2>&1 || true
+    "$bin/ringside" sim --seeds 1..5 --all --no-shrink "$@" "$work/transfer.plan" >"$work/out" 2>&1 || true
     says '^ *timeout-now: '
 }
 

@@ -7,18 +7,18 @@ cd "$work"
 harmful='raft.py on_vote: self.votes.add(src) => deleted'
 harmless='raft.py Journal: os.close(directory) => deleted'
 
-mutants() { "$root/tests/mutants/mutants.py" --output results --seeds 1 "$@" >out 2>&1; }
+mutants() { "$root/tests/mutants/mutants.py" --ringside "$bin/ringside" --output results --seeds 1 "$@" >out 2>&1; }
 passes() { mutants "$@" || fail "$* fails"; }
 fails() { ! mutants "$@" || fail "$* passes"; }
 
 hardest_are_found() {
-    "$root/tests/mutants/hardest.py" "$root/build/release/ringside" "$work"
+    "$root/tests/mutants/hardest.py" "$bin/ringside" "$work"
 }
 
 # is_found PATTERN SED: seeds find this change of the template, which plans with a fixed order of steps would miss.
 is_found() {
     sed "$2" "$root/examples/raft.py" >node.py
-    ! "$root/build/release/ringside" sim --node 'python3 node.py' --seeds 1..300 --no-shrink >out 2>&1 || fail 'the bug passes'
+    ! "$bin/ringside" sim --node 'python3 node.py' --seeds 1..300 --no-shrink >out 2>&1 || fail 'the bug passes'
     says "failure: .*$1"
 }
 
@@ -52,18 +52,18 @@ cas_that_creates_its_key_is_found() {
 
 snapshots_are_read_or_named() {
     node=$root/tests/host/programs/background.py
-    ! "$root/build/release/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
+    ! "$bin/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
     says 'not linearizable'
 
-    "$root/build/release/ringside" sim --node "$node no-snapshots" --seeds 1..2 >out 2>&1
+    "$bin/ringside" sim --node "$node no-snapshots" --seeds 1..2 >out 2>&1
     says 'not tested: .*snapshots (the node reported none)'
 }
 
 stalls_name_the_broken_step() {
-    "$root/tests/mutants/stalls.py" "$root/build/release/ringside" raft.py
+    "$root/tests/mutants/stalls.py" "$bin/ringside" raft.py
 
     # in these labs, a calibration sees no successful reply or no applied entry
-    "$root/tests/mutants/stalls.py" "$root/build/release/ringside" 'args.PrevLogIndex > rf.last() => true' \
+    "$root/tests/mutants/stalls.py" "$bin/ringside" 'args.PrevLogIndex > rf.last() => true' \
         'go rf.apply(applyCh) => deleted'
 }
 
@@ -73,7 +73,7 @@ found_and_listed_mutants_pass() {
 
     passes --show "$harmful"
     says 'seed 1 finds unmet-expectation'
-    ! PATH=$root/build/release:$PATH sh -c "$(tail -n 1 out) --no-shrink" >replay || fail 'its command passes'
+    ! PATH=$bin:$PATH sh -c "$(tail -n 1 out) --no-shrink" >replay || fail 'its command passes'
     grep -q '^not ok' replay
 }
 

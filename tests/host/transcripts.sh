@@ -4,7 +4,7 @@
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 export XDG_CACHE_HOME="$work/cache"
 
-is_current() { tests/harness/transcript.py build/release/ringside "$@"; }
+is_current() { tests/harness/transcript.py "$bin/ringside" "$@"; }
 
 # guide FILE PATTERN: the prose explains one failure, which REWRITE=1 must not replace with another.
 guide() {
