@@ -299,6 +299,7 @@ static const struct option_row option_rows[] = {
     /* here, these two can be repeated */
     { "course", PARSES(grade, labs, add_path) },
     { "go", PARSES(grade, adapters, add_path) },
+    { INCLUDES(grade, options.shared, shared_options, race_option_rows) },
     { .heading = "Output" },
     { "json", 'j', NULL, "print one JSON object per line", SETS_FLAG(grade, report.is_json) },
     { .heading = "Which runs" },

@@ -85,6 +85,7 @@ static const char *shard_option(const struct test_options *options)
     if (options->has_seed) return "--seed";
     if (options->shard_text != NULL) return "--shard";
     if (options->shared.bug != NULL) return "--bug";
+    if (options->shared.detects_races) return "--race";
     return output_option(&options->shared);
 }
 
@@ -197,6 +198,7 @@ static const struct option_row option_rows[] = {
       "course's tests, at TIME",
       PARSES(command_line, options.debugger, debug_parse) },
     { INCLUDES(command_line, options.shared, shared_options, shared_option_rows) },
+    { INCLUDES(command_line, options.shared, shared_options, race_option_rows) },
     { "tests", 0, "PATTERN",
       "with --course and --seeds, run the course's own tests that match PATTERN, such as 3B or "
       "kvraft/",

@@ -29,9 +29,10 @@ static const char *next_string(const char *string)
     return string + strlen(string) + 1;
 }
 
-/* Override the user's settings. Cgo and downloads could run foreign code (CB1). */
+/* Override the user's settings. Cgo and downloads could run foreign code (CB1). For the race
+ * detector, the builder turns cgo on, but only after it has refused all code that uses it. */
 #define GO_SETTINGS                                                                                \
-    "CGO_ENABLED=0 GOTOOLCHAIN=local GOPROXY=off GOWORK=off GO111MODULE=on GOENV=off "             \
+    "CGO_ENABLED=0 CC=cc GOTOOLCHAIN=local GOPROXY=off GOWORK=off GO111MODULE=on GOENV=off "       \
     "GOFLAGS=-buildvcs=false GOOS= GOARCH="
 /* Go's temporary files are in the module, so that the next build removes those of a killed one. */
 #define IN_MODULE "cd ringside && mkdir -p tmp && GOTMPDIR=$PWD/tmp "
@@ -42,7 +43,7 @@ enum { GO_MINOR_MIN = 19, OUTPUT_SIZE = 1024, POLL_MS = 50, CACHE_PATH_MAX = PAT
 struct script {
     const char *directory; /* in a sandbox, the script can write only here */
     const char *text;
-    const char *arguments[4];      /* ends with NULL */
+    const char *arguments[5];      /* ends with NULL */
     const struct sandbox *sandbox; /* NULL for no sandbox */
 };
 
@@ -179,8 +180,9 @@ static err_t find_paths(struct build *build, const char *cache)
     if (realpath(source->directory, build->directory) == NULL)
         return err_set(ERR_INPUT, "%s (expected a folder with Go code)", strerror(errno));
 
-    uint64_t hash = XXH64(build->directory, strlen(build->directory),
-                          source->is_untrusted + 2u * source->is_for_debugger);
+    uint64_t hash =
+        XXH64(build->directory, strlen(build->directory),
+              source->is_untrusted + 2u * source->is_for_debugger + 4u * source->detects_races);
     snprintf(name, sizeof(name), "/%s-%016llx", source->kind, U(hash));
     join(build->program, real, name);
     join(build->stamp, build->program, ".stamp");
@@ -221,12 +223,23 @@ static err_t install_builder(const struct build *build)
                                                    : err_prefix(ERR_SYSTEM, "go build failed");
 }
 
+/* Go links its race detector through cgo, which needs the C library's headers. */
+static err_t check_c_compiler(void)
+{
+    const struct script script = { "/",
+                                   .text = "echo '#include <pthread.h>' | cc -E - >/dev/null" };
+    if (run_step(&script, ERR_SYSTEM) == ERR_OK) return ERR_OK;
+    return err_set(ERR_SYSTEM,
+                   "--race needs a C compiler; type: sudo apt-get install gcc libc6-dev");
+}
+
 static err_t copy_sources(const struct build *build)
 {
     if (access(build->program, X_OK) != 0) unlink(build->stamp);
     const struct script script = { build->module, "exec ../../builder copy \"$@\"",
                                    .arguments = { build->source->kind, build->directory,
-                                                  build->stamp } };
+                                                  build->stamp,
+                                                  build->source->detects_races ? "race" : NULL } };
     return run_step(&script, ERR_INPUT);
 }
 
@@ -269,6 +282,7 @@ static err_t compile_if_changed(const struct build *build)
     join(job, build->module, "/job.json");
     join(output, build->module, "/node.out");
     if (access(job, F_OK) != 0) return ERR_OK;
+    if (build->source->detects_races && check_c_compiler() != ERR_OK) return ERR_SYSTEM;
 
     const struct script script = { build->workspace, IN_MODULE "exec ../../builder compile \"$@\"",
                                    .arguments = { build->source->is_for_debugger ? "debug"

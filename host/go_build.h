@@ -18,11 +18,12 @@ struct go_source {
     const char *directory;
     bool is_untrusted;    /* the compiler runs in the sandbox */
     bool is_for_debugger; /* the program has debug information, and is not optimized */
+    bool detects_races;   /* the program has Go's race detector */
 };
 
 /* Build the code, unless it is unchanged, and write the real path of the program. It needs no other
  * files. Blocks while another build runs. Return ERR_INPUT if the code cannot be found or does not
- * compile, and ERR_SYSTEM if Go is missing or the cache cannot be written. */
+ * compile, and ERR_SYSTEM if a compiler is missing or the cache cannot be written. */
 err_t go_build(const struct go_source *source, char program[PATH_MAX]);
 /* Find the course's tests that match `pattern`. Set *tests to a new array, whose objects have a
  * "name" and the "folder" to build. Fails like go_build(), and also if no test matches. */

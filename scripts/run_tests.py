@@ -36,7 +36,7 @@ DECLARATION = re.compile(rf'(?:TESTS|ROWS)_IN\(([^,]+),((?:{STRING}|[^;"])*)\);'
 SHORT, MEDIUM, LONG = "SHORT_RUN", "MEDIUM_RUN", "LONG_RUN"
 SIZES_OF_SUITE = {"test": {SHORT}, "test-all": {SHORT, MEDIUM}, "test-long": {LONG}, "test-threads": {SHORT, MEDIUM}}
 # These start first, so that no CPU is idle while the last programs sleep. The list has no effect on which tests run.
-LONGEST = """transcripts endings course server_plans course_grade libraries mutants virtual_nodes lab2c lab2d lab2b server
+LONGEST = """transcripts endings course server_plans course_grade race libraries mutants virtual_nodes lab2c lab2d lab2b server
     server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live
     run_seeds stall_sentence""".split()
 

@@ -8,8 +8,8 @@
 static const struct row {
     const char *name, *rule_name, *title, *text;
     bool is_rule;
-} rows[] = { FAILURE_ROW(NONE, "?", "rule broken", "unknown") FAILURE_LIST(FAILURE_ROW)
-                 SAFETY_RULE_LIST(RULE_ROW) };
+} rows[] = { FAILURE_ROW(NONE, "?", "rule broken", "unknown")
+                 FAILURE_KINDS(FAILURE_ROW, RULE_ROW) };
 
 static const struct row *row_of(enum failure_kind kind)
 {
@@ -68,7 +68,8 @@ void failure_add_label(struct out *out, enum failure_kind kind, bool has_name)
 {
     bool is_in_name = has_name && !failure_is_rule(kind);
     bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR ||
-                      kind == FAILURE_NODE_FAILED || kind == FAILURE_CRASH;
+                      kind == FAILURE_NODE_FAILED || kind == FAILURE_CRASH ||
+                      kind == FAILURE_DATA_RACE;
 
     if (has_name) out_add(out, "%s: ", failure_name(kind));
     if (!is_in_name && !is_in_text) out_add(out, "%s: ", failure_title(kind));

@@ -86,12 +86,15 @@
     X(SIMULATOR_CRASHED, "simulator-crashed", "simulator crashed", "the simulator crashed")        \
     X(SIMULATOR_HUNG, "simulator-hung", "simulator hung", "the simulator made no progress")        \
     X(TEST_FAILED, "test-failed", "test failed", "one of the course's own tests failed")
+/* The same, for failures that were added after version 1.0. */
+#define LATER_FAILURE_LIST(X)                                                                      \
+    X(DATA_RACE, "data-race", "data race",                                                         \
+      "two goroutines use the same memory without synchronization, and one of them writes")
+/* All kinds, in the order of their numbers. Recordings store these, so a new kind must be last. */
+#define FAILURE_KINDS(FAILURE, RULE)                                                               \
+    FAILURE_LIST(FAILURE) SAFETY_RULE_LIST(RULE) LATER_FAILURE_LIST(FAILURE)
 #define FAILURE_ENUM(kind, ...) FAILURE_##kind,
-enum failure_kind {
-    FAILURE_NONE,
-    /* Rules come last, so that a new rule does not change the numbers in recordings. */
-    FAILURE_LIST(FAILURE_ENUM) SAFETY_RULE_LIST(FAILURE_ENUM) FAILURE_KIND_COUNT
-};
+enum failure_kind { FAILURE_NONE, FAILURE_KINDS(FAILURE_ENUM, FAILURE_ENUM) FAILURE_KIND_COUNT };
 #undef FAILURE_ENUM
 
 /* The columns of the lists, as static strings. Any number is accepted: files are untrusted. */

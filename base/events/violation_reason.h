@@ -149,7 +149,8 @@
     X(WORKER_HUNG, SIMULATOR_HUNG)                                                                 \
     X(NEXT_NOT_ABOVE_MATCH, MATCH_INDEX)                                                           \
     X(TOO_FEW_HEARD, COMMIT_QUORUM)                                                                \
-    X(WINS_WITHOUT_OWN_VOTE, ELECTION_SAFETY)
+    X(WINS_WITHOUT_OWN_VOTE, ELECTION_SAFETY)                                                      \
+    X(DATA_RACE, DATA_RACE)
 #define VIOLATION_ENUM(reason, kind) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

@@ -168,6 +168,15 @@ static void set_failure(struct test_run *run, const char *place, const char *mes
     violation_sanitize(violation);
 }
 
+/* The ID does not depend on the test, because most tests show the same race. */
+static void set_race(struct test_run *run, const char *message, const char *identity)
+{
+    struct violation *violation = &run->violation;
+    *violation = VIOLATION(DATA_RACE, .signature = panic_signature(identity, ""));
+    snprintf(violation->headline, sizeof(violation->headline), "%s", run->name);
+    violation_sanitize(violation_set_detail(violation, message));
+}
+
 static void unpack_preemptions(struct node_trial *trial, json_t *list)
 {
     struct node_note note = { NOTE_PREEMPTION, .start = node_trial_start(trial).start };
@@ -220,7 +229,10 @@ static bool unpack_result(struct test_run *run, json_t *result)
     run->only_elects = json_is_true(json_object_get(result, "only_elects"));
     if (run->trial != NULL && run->suspect == NULL)
         unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
-    if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
+
+    const char *race = json_string_value(json_object_get(result, "race"));
+    if (race != NULL) set_race(run, failure, race);
+    else if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
     run->may_have_stalled = failure[0] != '\0' && place[0] != '\0' && deadlock[0] == '\0';
 
     unpack_waits(run, json_object_get(result, "waits"));
@@ -547,7 +559,8 @@ static err_t build_tests(struct course *course, const struct shared_options *opt
 
     const char *built = "";
     for (size_t i = 0; i < course->count && err == ERR_OK; i++) {
-        struct go_source source = { .kind = "tests", .is_for_debugger = options->is_for_debugger };
+        struct go_source source = shared_options_go_source(options);
+        source.kind = "tests";
         CHECK(json_unpack(json_array_get(course->list, i), "{ss,ss}", "name",
                           &course->tests[i].name, "folder", &source.directory) == 0);
 

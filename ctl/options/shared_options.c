@@ -108,6 +108,12 @@ const struct option_row node_option_rows[] = {
     { 0 },
 };
 
+const struct option_row race_option_rows[] = {
+    { "race", 0, NULL, "with --course or --go, also find data races, as go test -race does",
+      SETS_FLAG(shared_options, detects_races) },
+    { 0 },
+};
+
 err_t shared_options_check_node(const struct shared_options *options)
 {
     bool has_other_raft = is_chosen(options, PROGRAM_NODE) || options->bug != NULL;
@@ -122,6 +128,8 @@ err_t shared_options_check_node(const struct shared_options *options)
                        "--server cannot be combined with --node, --course, --go or --bug");
     if (options->program.arguments != NULL && !has_go)
         return err_set(ERR_INPUT, "--go-args requires --go");
+    if (options->detects_races && !program_has(options->program.kind, IS_BUILT))
+        return err_set(ERR_INPUT, "--race requires --course or --go");
     return ERR_OK;
 }
 
@@ -130,7 +138,8 @@ struct go_source shared_options_go_source(const struct shared_options *options)
     const struct program_under_test *program = &options->program;
     if (!program_has(program->kind, IS_BUILT)) return (struct go_source){ 0 };
     return (struct go_source){ program_rows[program->kind].go_kind, .directory = program->source,
-                               .is_for_debugger = options->is_for_debugger };
+                               .is_for_debugger = options->is_for_debugger,
+                               .detects_races = options->detects_races };
 }
 
 char *shared_options_go_command(const struct shared_options *options, const char *executable)
@@ -184,6 +193,7 @@ const char *rerun_options_text(const struct shared_options *options)
     add_option(&out, "go-args", program->arguments);
     if (program_has(program->kind, HAS_PARTS) && program->part != 0)
         out_add(&out, " --part %c", program->part);
+    if (options->detects_races) out_add(&out, " --race");
 
     for (size_t i = 0; i < options->ignored.count; i++)
         out_add(&out, " --ignore %s", options->ignored.items[i].name.text);

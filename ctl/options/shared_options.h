@@ -24,11 +24,12 @@ struct shared_options {
     const struct bug *bug; /* NULL for correct Raft */
     struct program_under_test program;
     bool is_for_debugger;       /* Go code is built for --debug */
+    bool detects_races;         /* --race; only for sim and grade */
     unsigned chosen_kinds;      /* a bit for each enum program_kind that an option has selected */
     struct ignore_list ignored; /* only for run and sim */
 };
 extern const struct option_row shared_option_rows[];
-extern const struct option_row server_option_rows[];
+extern const struct option_row server_option_rows[], race_option_rows[];
 /* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
 const char *single_plan_option(const struct shared_options *options);
 /* The same for every option that writes a run to a file, which also includes --log. */
@@ -39,7 +40,7 @@ extern const struct option_row node_option_rows[];
 /* Select the program under test, as its option does. `source` must outlive the options. */
 void shared_options_choose(struct shared_options *options, enum program_kind kind,
                            const char *source);
-/* Return ERR_INPUT if several options select a node, or if --go-args lacks --go. */
+/* Return ERR_INPUT if several options select a node, or if --go-args or --race does not suit it. */
 err_t shared_options_check_node(const struct shared_options *options);
 /* Return the code that --course or --go names. Without them, its directory is NULL. */
 struct go_source shared_options_go_source(const struct shared_options *options);

@@ -28,6 +28,7 @@ type Driver interface {
 
 // Drive is for adapters that are not rewritten, such as the course's. All others call Main. It never returns.
 func Drive(start func(*Conn) Driver) {
+	sched.DetectRaces()
 	if init := read(); init.isVirtual() {
 		driveInVirtualTime(start, init)
 	} else {
@@ -71,7 +72,9 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			driver.take(message, now)
 		}
 
-		if err := failure(); err != nil {
+		if race := sched.FindRace(); race != nil { // it may be the cause of another failure
+			conn.Write("ringside", Body{"type": "idle", "failure": race.String(), "race": race.Identity()})
+		} else if err := failure(); err != nil {
 			conn.Write("ringside", Body{"type": "idle", "failure": err.Error()})
 		} else {
 			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)

@@ -66,15 +66,28 @@ func Main(features Body, start func(*Node) Adapter) {
 
 		n.syncTime, sched.Disk = syncTimes[sched.Rand.Intn(len(syncTimes))], n.performOnDisk
 		n.provideNetwork()
-		n.group.Go(func() { sched.Atomically(func() { n.adapter = start(n) }) })
+		n.group.Go(func() { sched.Atomically(func() { n.start(start) }) })
 		n.settle()
 		return nodeDriver{n}
 	})
 }
 
+func (n *Node) start(start func(*Node) Adapter) {
+	n.adapter = func() Adapter { sched.Reveal(); return start(n) }()
+	sched.Release(&n.adapter)
+}
+
+func (n *Node) handle(message Message) {
+	sched.Acquire(&n.adapter)
+	sched.Acquire(&sched.Traffic)
+	sched.Reveal()
+	n.adapter.Handle(message)
+}
+
 // Send sends a message after the next report. The body needs a "type". A "term" appears in diagrams, and the
 // receiver gets the bytes of "data" in Message.Data.
 func (n *Node) Send(to string, body Body) {
+	sched.Release(&sched.Traffic)
 	n.outbox = append(n.outbox, outgoing{to: to, body: body.with(nil)})
 }
 
@@ -95,6 +108,7 @@ func (n *Node) Call(to string, body Body, timeout time.Duration) (Message, error
 	n.Send(to, body.with(Body{"msg_id": id}))
 
 	reply := n.awaitReply(id, replies)
+	sched.Acquire(&sched.Traffic)
 	switch reply.Type {
 	case "":
 		return reply, ErrTimeout
@@ -149,7 +163,8 @@ func (n *Node) handleInOrder(message Message) {
 	}
 	n.group.Go(func() {
 		for ; len(n.unhandled[peer]) > 0; n.unhandled[peer] = n.unhandled[peer][1:] {
-			n.adapter.Handle(n.unhandled[peer][0])
+			n.handle(n.unhandled[peer][0])
+			sched.Release(&sched.Traffic) // the goroutine for the peer's next message continues this one
 		}
 	})
 }
@@ -196,7 +211,7 @@ func (n nodeDriver) deliver(message Message) {
 	case contains(n.Nodes, message.Src):
 		n.handleInOrder(message)
 	default:
-		n.group.Go(func() { n.adapter.Handle(message) })
+		n.group.Go(func() { n.handle(message) })
 	}
 }
 

@@ -50,6 +50,7 @@ func (n *Node) readState() (state Body, isCurrent bool) {
 
 	n.isReading = true
 	n.group.Go(func() {
+		sched.Acquire(&n.adapter)
 		sched.Atomically(func() { state = n.adapter.State() })
 		n.isReading = false
 	})

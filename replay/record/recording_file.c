@@ -33,7 +33,7 @@ static const char *const event_rows[] = { TRACE_LIST(ROW_NAME) };
 static const char *const message_rows[] = { MESSAGE_LIST(ROW_NAME) };
 static const char *const command_rows[] = { VERB_LIST(ROW_NAME) };
 static const char *const violation_rows[] = { VIOLATION_LIST(ROW_NAME) };
-static const char *const failure_rows[] = { FAILURE_LIST(ROW_NAME) SAFETY_RULE_LIST(ROW_NAME) };
+static const char *const failure_rows[] = { FAILURE_KINDS(ROW_NAME, ROW_NAME) };
 static const struct table {
     const char *const *names;
     uint64_t rows;

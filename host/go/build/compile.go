@@ -27,6 +27,7 @@ type program struct {
 	checked   map[string]*types.Package // the copies, before they were rewritten
 	compiled  types.Importer            // all other packages
 	linked    map[types.Object]string   // see findLinked
+	flags     []string                  // for each go command
 }
 
 func compile(isForDebugger bool) error {
@@ -42,7 +43,7 @@ func compile(isForDebugger bool) error {
 	if err := json.Unmarshal(text, &p.job); err != nil {
 		return err
 	}
-	if err := writeOverlay(append(gobPatches, netPatches...)); err != nil {
+	if err := p.prepareGo(); err != nil {
 		return err
 	}
 	if err := p.compileImports(); err != nil {
@@ -53,8 +54,11 @@ func compile(isForDebugger bool) error {
 	if isForDebugger {
 		linkerFlags, compilerFlags = "", "-N -l "
 	}
+	if p.DetectsRaces { // a package's own flags replace those for all
+		compilerFlags += noPointerChecks + " "
+	}
 
-	arguments := []string{"build", overlayFlag, "-ldflags=" + linkerFlags, "-o", "node.out"}
+	arguments := []string{"-ldflags=" + linkerFlags, "-o", "node.out"}
 	for _, copied := range p.Packages {
 		if err := p.rewritePackage(copied); err != nil {
 			return copied.explain(p.explainTesterName(err))
@@ -65,8 +69,24 @@ func compile(isForDebugger bool) error {
 	if err := writeFiles(map[string]string{"lab/main.go": kinds[p.Kind].mainSource(p)}); err != nil {
 		return err
 	}
-	_, err = p.runGo(append(arguments, "./lab")...)
+	_, err = p.runGo("build", append(arguments, "./lab")...)
 	return err
+}
+
+// prepareGo sets the flags, and patches the standard library.
+func (p *program) prepareGo() error {
+	patches := append(gobPatches, netPatches...)
+	p.flags = []string{overlayFlag}
+	if !p.DetectsRaces {
+		return writeOverlay(patches)
+	}
+
+	os.Setenv("CGO_ENABLED", "1")
+	p.flags = append(p.flags, raceFlags...)
+	if err := hideRingside(); err != nil {
+		return err
+	}
+	return writeOverlay(append(patches, racePatches...))
 }
 
 // language decides whether loop variables are shared. They are until 1.21, which Go assumes without go.mod.
@@ -90,11 +110,11 @@ func (c *copiedPackage) explain(err error) error {
 }
 
 func (p *program) compileImports() error {
-	arguments := []string{"list", overlayFlag, "-export", "-f={{.ImportPath}} {{.Export}}", "runtime"}
+	arguments := []string{"-export", "-f={{.ImportPath}} {{.Export}}", "runtime"}
 	for path := range p.Imports {
 		arguments = append(arguments, path)
 	}
-	list, err := p.runGo(arguments...)
+	list, err := p.runGo("list", arguments...)
 
 	exports := map[string]string{}
 	for _, line := range strings.Split(list, "\n") {
@@ -147,7 +167,7 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 		if strings.HasPrefix(copied.Path, labPrefix) { // stacks and debuggers then show the user's own files
 			r.insert(tree.Name.End(), fmt.Sprintf("/*line %s:%d*/", copied.original(file.Name()), file.Line(tree.Name.End())))
 		}
-		r.isAdapter = p.Kind == "adapter"
+		r.isAdapter, r.detectsRaces = p.Kind == "adapter", p.DetectsRaces
 		r.isTester = p.Kind == "tests" && isTester(copied.Path)
 		if r.visit(tree); p.separatesGlobals(file.Name()) {
 			r.separateGlobals(tree, len(p.checked))
@@ -170,9 +190,9 @@ func compilerError(text string) error {
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // runGo returns the output of a go command, or its first error.
-func (p *program) runGo(arguments ...string) (string, error) {
+func (p *program) runGo(verb string, arguments ...string) (string, error) {
 	var stderr bytes.Buffer
-	command := exec.Command("go", arguments...)
+	command := exec.Command("go", append(append([]string{verb}, p.flags...), arguments...)...)
 	command.Stderr = &stderr
 	output, err := command.Output()
 

@@ -188,7 +188,7 @@ func (c *copier) readSource(from origin, name string, copied *copiedPackage) err
 		e.insert(file.Package, fmt.Sprintf("/*line %s:%d*/", name, e.file.Line(file.Package)))
 		name = strings.TrimSuffix(name, ".go") + "_.go"
 	}
-	c.files[from.copyOf(name)] = renameGoMod(e.result())
+	c.files[from.copyOf(name)] = withoutCgoTag(renameGoMod(e.result()))
 	copied.Sources, copied.Folder = append(copied.Sources, from.copyOf(name)), from.folder
 	return nil
 }

@@ -1,7 +1,7 @@
 // This program builds a node from a user's Go code, without running any of it. It works in a fresh copy of
 // this module (host/go_build.c), in two steps, so that the second one can run in a sandbox:
 //
-//	build copy KIND DIR STAMP
+//	build copy KIND DIR STAMP [race]
 //	build compile [debug]
 //
 // The first step copies all packages outside the standard library into the module, and describes them in
@@ -54,6 +54,7 @@ type job struct {
 	Imports  map[string]bool  // the packages that are not copies
 	Hash     string           // of all copied files
 
+	DetectsRaces    bool
 	HasStrictTester bool     // see package adapter
 	TesterNames     []string // what config.go declares, if it is left out
 	MissingHooks    []string // a warning for each
@@ -81,7 +82,7 @@ func (j *job) top() *copiedPackage {
 func main() {
 	time.AfterFunc(timeLimit, func() { exit(fmt.Errorf("the build did not finish within %v", timeLimit)) })
 	if os.Args[1] == "copy" {
-		exit(copyPackages(os.Args[2], os.Args[3], os.Args[4]))
+		exit(copyPackages(os.Args[2], os.Args[3], os.Args[4], len(os.Args) > 5))
 	}
 	if os.Args[1] == "list" {
 		exit(listTests(os.Args[2], os.Args[3]))
@@ -97,7 +98,10 @@ func exit(err error) {
 	os.Exit(0)
 }
 
-func copyPackages(kind, directory, stamp string) error {
+func copyPackages(kind, directory, stamp string, detectsRaces bool) error {
+	if detectsRaces {
+		build.Default.BuildTags = []string{"race"}
+	}
 	c, err := kinds[kind].read(directory)
 	if err != nil {
 		return err
@@ -105,7 +109,7 @@ func copyPackages(kind, directory, stamp string) error {
 
 	hash := sha256.New()
 	fmt.Fprint(hash, c.files)
-	c.Kind, c.Hash = kind, fmt.Sprintf("%x", hash.Sum(nil))
+	c.Kind, c.DetectsRaces, c.Hash = kind, detectsRaces, fmt.Sprintf("%x", hash.Sum(nil))
 	text, err := json.Marshal(c.job)
 	if old, _ := os.ReadFile(stamp); err != nil || string(old) == string(text) {
 		return err

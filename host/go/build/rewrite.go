@@ -13,14 +13,15 @@ import (
 // A rewriter makes its edits in the order of the source text, so that nested edits stay nested.
 type rewriter struct {
 	editor
-	pkg       *types.Package
-	info      *types.Info
-	isCase    map[ast.Node]bool       // the channel operations that are cases of a select
-	passedTo  map[ast.Node]string     // the start of a call that takes an expression last, and replaces it
-	linked    map[types.Object]string // see findLinked
-	trailer   string                  // declarations for the end of the file
-	isTester  bool                    // the user cannot change its calls, so they get no warnings
-	isAdapter bool                    // each node has its own process, also in real life
+	pkg          *types.Package
+	info         *types.Info
+	isCase       map[ast.Node]bool       // the channel operations that are cases of a select
+	passedTo     map[ast.Node]string     // the start of a call that takes an expression last, and replaces it
+	linked       map[types.Object]string // see findLinked
+	trailer      string                  // declarations for the end of the file
+	isTester     bool                    // the user cannot change its calls, so they get no warnings
+	isAdapter    bool                    // each node has its own process, also in real life
+	detectsRaces bool
 }
 
 func (r *rewriter) visitChildren(parent ast.Node) {
@@ -186,7 +187,7 @@ func (r *rewriter) rewriteAtomic(call *ast.CallExpr) {
 		defer r.insert(call.End(), ")")
 	}
 
-	r.wrap("_sched.Preempted(", call.Fun, ")")
+	r.wrap("_sched.Preempted("+r.atomicFrame(call)+"(", call.Fun, "))")
 	for _, argument := range call.Args {
 		r.visit(argument)
 	}

@@ -13,26 +13,47 @@ import (
 
 type decoder struct {
 	*gob.Decoder
-	input *bytes.Buffer
+	input       *bytes.Buffer
+	definitions string
 }
 
 var idleDecoders = map[string]decoder{} // by the definitions that they have read
 
-func decode(data []byte, value any) {
-	definitions := string(data[:definitionBytes(data)])
-	d, isReused := idleDecoders[definitions]
-	if isReused {
-		delete(idleDecoders, definitions) // the student's GobDecode may be preempted
-		d.input.Write(data[len(definitions):])
-	} else {
-		d.input = bytes.NewBuffer(append([]byte{}, data...))
-		d.Decoder = gob.NewDecoder(d.input)
+func encode(method string, value any) []byte {
+	var data bytes.Buffer
+	if err := gob.NewEncoder(&data).Encode(sched.Encoded(value)); err != nil {
+		sched.Fatalf("cannot encode the RPC %s: %v", method, err)
 	}
+	return data.Bytes()
+}
 
+func decode(data []byte, value any) {
+	d := takeDecoder(data)
 	if err := d.Decode(value); err != nil {
 		sched.Fatalf("cannot decode an RPC: %v", err)
-	} else if definitions != "" {
-		idleDecoders[definitions] = d
+	}
+	d.keep()
+}
+
+// takeDecoder returns a decoder whose next value is that of the stream.
+func takeDecoder(stream []byte) decoder {
+	definitions := string(stream[:definitionBytes(stream)])
+	d, isReused := idleDecoders[definitions]
+	if !isReused {
+		input := bytes.NewBuffer(append([]byte{}, stream...))
+		return decoder{gob.NewDecoder(input), input, definitions}
+	}
+
+	delete(idleDecoders, definitions) // the student's GobDecode may be preempted
+	sched.Acquire(d.input)
+	d.input.Write(stream[len(definitions):])
+	return d
+}
+
+func (d decoder) keep() {
+	if d.definitions != "" {
+		sched.Release(d.input)
+		idleDecoders[d.definitions] = d
 	}
 }
 

@@ -124,6 +124,7 @@ func (o *Observer) Make(ends any, me int, saved any, applyCh any) func(result an
 		defer o.contain()
 		if made := reflect.ValueOf(result).Elem(); !made.IsZero() {
 			m.peer.raft = made.Interface().(raft)
+			sched.Release(&m.peer.raft)
 			sched.Atomically(func() { o.welcome(m) })
 		}
 	}
@@ -135,7 +136,7 @@ func (o *Observer) join(ends reflect.Value, me int) *incarnation {
 		return nil
 	}
 
-	p := &peer{me: me, guesses: o.guesses, service: newService()}
+	p := &peer{me: me, guesses: o.guesses, service: newService(), isObserved: true}
 	m := &incarnation{node: node{peer: p}, isAlive: true, isBusy: true}
 	m.Conn = ringside.NewReporter(nodeName(me), lineWriter{o, me + 1}, hasNumber(o.Witnesses, me+1))
 	p.witness = witness{Conn: m.Conn, peer: p}

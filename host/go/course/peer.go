@@ -46,6 +46,7 @@ func NewLab[R raft, P persister, M any](makeRaft func([]*labrpc.ClientEnd, int, 
 					p.rest()
 				}
 			})
+			sched.Reveal()
 			return makeRaft(ends, p.me, p.persister.(P), applied)
 		},
 	}
@@ -68,6 +69,7 @@ type peer struct {
 	witness   witness
 
 	isApplyMsg func(value any) bool
+	isObserved bool // the course's own tester drives it, so the race detector must not see Ringside's calls
 
 	// What the peer's RPCs have shown. Each is the latest of its kind.
 	vote, leader fact
@@ -112,23 +114,43 @@ func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *pee
 		ends[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
 			sched.Preempt()
 			sched.BeginCall()
-			request := newRPC(methodOf(method), args)
+			request := encodedRPC(methodOf(method), args, encodeArguments(methodOf(method), args))
 			p.checkSender(request)
 			p.learnFrom(me, request)
+
+			sched.Release(&sched.Traffic)
 			data := send(to, request)
+			sched.Acquire(&sched.Traffic)
 			if sched.EndCall(); data != nil {
+				sched.Reveal()
 				decode(data, reply)
 			}
 			return data != nil
 		})
 	}
-	p.Go(func() { p.raft = lab.makeRaft(p, ends) })
+	p.Go(func() {
+		p.raft = lab.makeRaft(p, ends)
+		sched.Release(&p.raft)
+	})
 	return p
+}
+
+// encodeArguments lets the race detector see the encoding, because the arguments may share memory with the log.
+func encodeArguments(method string, args any) []byte {
+	sched.Reveal()
+	return encode(method, args)
+}
+
+// call calls a method of Raft. As in the course's tester, that is ordered after Make.
+func (p *peer) call(method reflect.Value, arguments ...reflect.Value) []reflect.Value {
+	sched.Acquire(&p.raft)
+	sched.Reveal()
+	return method.Call(arguments)
 }
 
 // propose calls Start, whose parameter may have a named type. It must run in one of the peer's goroutines.
 func (p *peer) propose(c command) (at position, isLeader bool) {
-	results := reflect.ValueOf(p.raft).MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(string(c))})
+	results := p.call(reflect.ValueOf(p.raft).MethodByName("Start"), reflect.ValueOf(string(c)))
 	at, isLeader = position{integer(results[0], 0), integer(results[1], 0)}, results[2].Bool()
 
 	if isLeader && at.index == -1 { // the course's tester takes this for a refusal
@@ -164,7 +186,9 @@ func (p *peer) handle(from int, name string, data []byte) rpc {
 	request := describeRPC(name, args.Elem().Interface())
 
 	sched.Serve()
-	method.Call([]reflect.Value{args.Elem(), reply})
+	sched.Acquire(&sched.Traffic)
+	p.call(method, args.Elem(), reply)
+	sched.Release(&sched.Traffic)
 	return p.learnFromReply(from, request, newRPC(name, reply.Interface()))
 }
 
@@ -243,13 +267,25 @@ func (p *peer) getState() (term int, isLeader, isKnown bool) {
 	return p.leader.Term, p.leader.Term > 0 && p.leader.Peer == p.me, false
 }
 
+// callGetState orders its calls, because the course's tester makes them in one goroutine.
+func (p *peer) callGetState() (term int, isLeader bool) {
+	sched.Acquire(&p.raft)
+	sched.Acquire(&p.answer)
+	defer sched.Release(&p.answer)
+
+	if !p.isObserved {
+		sched.Reveal()
+	}
+	return p.raft.GetState()
+}
+
 func (p *peer) query() {
 	isLate := false
 	p.isQuerying = true
 	p.Go(func() {
 		old := p.answer
 		sched.Serve()
-		sched.Atomically(func() { p.answer.term, p.answer.isLeader = p.raft.GetState() })
+		sched.Atomically(func() { p.answer.term, p.answer.isLeader = p.callGetState() })
 		p.isQuerying = false
 
 		if old.isLeader && !p.answer.isLeader {

@@ -3,12 +3,8 @@ package course
 // This file encodes RPCs, and reads the values of Figure 2 from the fields that dialect.go has found.
 
 import (
-	"bytes"
-	"encoding/gob"
 	"math"
 	"reflect"
-
-	"ringside/sched"
 )
 
 type rpcKind int
@@ -115,13 +111,11 @@ func describeRPC(method string, value any) rpc {
 }
 
 // newRPC uses gob, as the course does. Gob ignores fields whose names start with a lower-case letter.
-func newRPC(method string, value any) rpc {
-	var data bytes.Buffer
-	if err := gob.NewEncoder(&data).Encode(sched.Encoded(value)); err != nil {
-		sched.Fatalf("cannot encode the RPC %s: %v", method, err)
-	}
+func newRPC(method string, value any) rpc { return encodedRPC(method, value, encode(method, value)) }
+
+func encodedRPC(method string, value any, data []byte) rpc {
 	r := describeRPC(method, value)
-	r.data = data.Bytes()
+	r.data = data
 	return r
 }
 

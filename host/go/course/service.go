@@ -155,6 +155,8 @@ type installer interface {
 
 func (p *peer) isWanted(message applyMsg) bool {
 	raft, decides := p.raft.(installer)
+	sched.Acquire(&p.raft)
+	sched.Reveal()
 	return !decides || raft.CondInstallSnapshot(message.SnapshotTerm, message.SnapshotIndex, message.Snapshot)
 }
 
@@ -225,7 +227,7 @@ func (p *peer) takeSnapshot() {
 
 	log, _ := p.readLog()
 	snapshot := newSnapshot(snapshotContents{p.store, p.hashes[p.applied]}, position{p.applied, log.at(p.applied).term})
-	method.Call([]reflect.Value{reflect.ValueOf(p.applied), reflect.ValueOf(snapshot)})
+	p.call(method, reflect.ValueOf(p.applied), reflect.ValueOf(snapshot))
 	p.checkDiscarded()
 }
 

@@ -15,7 +15,24 @@ type operation struct {
 	waiter    *goroutine
 	siblings  []*operation // all cases of the same select
 	isRefused bool         // the channel was closed while this send waited
+	isDone    bool         // it has waited, and then happened
 }
+
+// For the race detector, a channel has one address for what its senders have done, and one for its receivers.
+func sendersOf(channel uintptr) uintptr   { return channel }
+func receiversOf(channel uintptr) uintptr { return channel + 1 }
+
+// ends returns the address of the operation's own end of the channel, and that of the other end.
+func (op *operation) ends() (own, other uintptr) {
+	if op.isSend {
+		return sendersOf(op.channel), receiversOf(op.channel)
+	}
+	return receiversOf(op.channel), sendersOf(op.channel)
+}
+
+// Each end is ordered after the other one, because a send may also have to wait for a receive.
+func (op *operation) releaseEnd() { own, _ := op.ends(); releaseAt(own) }
+func (op *operation) acquireEnd() { _, other := op.ends(); acquireAt(other) }
 
 // A Select collects the cases of one select statement while Go evaluates them.
 type Select struct{ cases []*operation }
@@ -47,6 +64,7 @@ func ReceiveCase[T any](s *Select, channel <-chan T) <-chan T {
 // SendCase turns `case channel <- v` into `case <-SendCase(s, channel)(v)`.
 func SendCase[T any](s *Select, channel chan<- T) func(T) <-chan struct{} {
 	return func(value T) <-chan struct{} {
+		noteSend(channel)
 		if Watch.Send != nil {
 			observe(func() { Watch.Send(address(channel), value) })
 		}
@@ -83,6 +101,8 @@ func (s *Select) performOne(hasDefault bool) {
 			cases[i], cases[other] = cases[other], cases[i]
 		}
 		if cases[i].perform() {
+			cases[i].releaseEnd()
+			cases[i].acquireEnd()
 			return
 		}
 	}
@@ -93,6 +113,7 @@ func (s *Select) performOne(hasDefault bool) {
 	for _, op := range cases {
 		if op.channel != 0 {
 			op.waiter, op.siblings = current, cases
+			op.releaseEnd()
 			blocked[op.channel] = append(blocked[op.channel], op)
 		}
 	}
@@ -100,6 +121,9 @@ func (s *Select) performOne(hasDefault bool) {
 	block(forChannel)
 
 	for _, op := range cases {
+		if op.isDone {
+			op.acquireEnd()
+		}
 		if op.isRefused {
 			op.try() // panics
 		}
@@ -130,6 +154,7 @@ func serve(channel uintptr) {
 }
 
 func (op *operation) release() {
+	op.isDone = true
 	withdraw(op.siblings)
 	op.waiter.wake()
 }
@@ -176,7 +201,13 @@ func Offer[T any](channel chan<- T, value T) {
 // Close replaces close.
 func Close(channel any) {
 	Preempt()
+	noteClose(channel)
+	closeChannel(channel)
+}
+
+func closeChannel(channel any) {
 	reflect.ValueOf(channel).Close()
+	releaseAt(sendersOf(address(channel)))
 
 	for key := address(channel); len(blocked[key]) > 0; {
 		op := blocked[key][0]

@@ -11,6 +11,10 @@ import (
 	"time"
 )
 
+// Traffic stands for all messages, for the race detector. Whatever a goroutine receives may be the consequence of
+// anything that was sent before. Go assumes the same for its sockets, and the locks of the course's network do, too.
+var Traffic bool
+
 // A Wire carries one direction of a connection. Its methods must not block.
 type Wire interface {
 	Carry(data []byte) // it must copy the data
@@ -89,6 +93,9 @@ func (q *queue) waitUntil(deadline time.Time) {
 }
 
 func (c *TCPConn) Read(buffer []byte) (int, error) {
+	Release(&Traffic)
+	defer Acquire(&Traffic)
+
 	for ; ; c.waiting.waitUntil(c.readDeadline) {
 		switch {
 		case c.isClosed:
@@ -104,6 +111,9 @@ func (c *TCPConn) Read(buffer []byte) (int, error) {
 }
 
 func (c *TCPConn) Write(data []byte) (int, error) {
+	Release(&Traffic)
+	Acquire(&Traffic)
+
 	switch {
 	case c.isClosed:
 		return 0, c.failure("write", net.ErrClosed)
@@ -117,7 +127,7 @@ func (c *TCPConn) Write(data []byte) (int, error) {
 }
 
 func (c *TCPConn) Close() error {
-	if c.isClosed {
+	if Release(&Traffic); c.isClosed {
 		return c.failure("close", net.ErrClosed)
 	}
 	c.isClosed, c.unread = true, bytes.Buffer{}
@@ -126,10 +136,10 @@ func (c *TCPConn) Close() error {
 	return nil
 }
 
-func (c *TCPConn) CloseRead() error { c.stopReads(io.EOF); return nil }
+func (c *TCPConn) CloseRead() error { Release(&Traffic); c.stopReads(io.EOF); return nil }
 
 func (c *TCPConn) CloseWrite() error {
-	if c.writeError == nil {
+	if Release(&Traffic); c.writeError == nil {
 		c.writeError = syscall.EPIPE
 		c.out.End(false)
 	}
@@ -137,6 +147,7 @@ func (c *TCPConn) CloseWrite() error {
 }
 
 func (c *TCPConn) SetReadDeadline(t time.Time) error {
+	Release(&Traffic)
 	c.readDeadline = t
 	c.waiting.wakeAll()
 	return nil

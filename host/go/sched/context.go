@@ -20,7 +20,11 @@ type cancelable struct {
 type cancelableKey struct{}
 
 func (c *cancelable) Done() <-chan struct{} { return c.done }
-func (c *cancelable) Err() error            { return c.err }
+
+func (c *cancelable) Err() error {
+	acquireAt(sendersOf(address(c.done)))
+	return c.err
+}
 
 func (c *cancelable) Value(key any) any {
 	if key == (cancelableKey{}) {
@@ -38,7 +42,7 @@ func (c *cancelable) Deadline() (time.Time, bool) {
 }
 
 func (c *cancelable) cancel(err, cause error) {
-	if c.err != nil {
+	if c.Err() != nil {
 		return
 	}
 	if c.err, c.cause = err, cause; cause == nil {
@@ -80,12 +84,13 @@ func whenDone(ctx context.Context, f func()) (forget func()) {
 
 func newCancelable(parent context.Context) *cancelable {
 	c := &cancelable{Context: parent, done: make(chan struct{})}
+	releaseAt(sendersOf(address(c.done))) // for a deadline, at which no goroutine closes it
 	whenDone(c, whenDone(parent, func() { c.cancel(parent.Err(), Cause(parent)) }))
 	return c
 }
 
 func Cause(ctx context.Context) error {
-	if c := owner(ctx); c != nil {
+	if c := owner(ctx); c != nil && c.Err() != nil {
 		return c.cause
 	}
 	return ctx.Err()
@@ -130,10 +135,11 @@ func WithTimeout(parent context.Context, timeout time.Duration) (context.Context
 // AfterDone replaces context.AfterFunc.
 func AfterDone(ctx context.Context, f func()) (stop func() bool) {
 	group, isPending := current.group, true
+	Release(&isPending)
 	forget := whenDone(ctx, func() {
 		if isPending {
 			isPending = false
-			group.Go(f)
+			group.Go(following(&isPending, f))
 		}
 	})
 

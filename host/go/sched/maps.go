@@ -106,7 +106,7 @@ func (m *MapIter) Value() reflect.Value      { return m.current.value }
 
 // Next moves to the next entry that still exists.
 func (m *MapIter) Next() bool {
-	if m.rest == nil {
+	if m.rest == nil && m.table.Len() > 0 { // the race detector sees Len read the map
 		m.rest = shuffledEntries(m.table)
 	}
 	for len(m.rest) > 0 {
@@ -193,6 +193,7 @@ type Map struct{ entries map[any]any }
 
 func (m *Map) Load(key any) (value any, found bool) {
 	Preempt()
+	Acquire(m)
 	value, found = m.entries[key]
 	return value, found
 }
@@ -202,11 +203,17 @@ func (m *Map) set(key, value any) {
 		m.entries = map[any]any{}
 	}
 	m.entries[Key(key)] = value
+	Release(m)
+}
+
+func (m *Map) remove(key any) {
+	delete(m.entries, key)
+	Release(m)
 }
 
 func (m *Map) Store(key, value any) { m.Swap(key, value) }
 func (m *Map) Delete(key any)       { m.LoadAndDelete(key) }
-func (m *Map) Clear()               { m.entries = nil }
+func (m *Map) Clear()               { m.entries = nil; Release(m) }
 
 func (m *Map) Swap(key, value any) (any, bool) {
 	defer m.set(key, value)
@@ -215,7 +222,7 @@ func (m *Map) Swap(key, value any) (any, bool) {
 
 func (m *Map) LoadAndDelete(key any) (any, bool) {
 	value, found := m.Load(key)
-	delete(m.entries, key)
+	m.remove(key)
 	return value, found
 }
 
@@ -239,11 +246,15 @@ func (m *Map) CompareAndDelete(key, expected any) bool {
 	if old, found := m.Load(key); !found || old != expected {
 		return false
 	}
-	delete(m.entries, key)
+	m.remove(key)
 	return true
 }
 
 func (m *Map) Range(yield func(key, value any) bool) {
-	for cursor, key, value := RangeAs[any, any](m.entries); cursor.Next(&key, &value) && yield(key, value); {
+	defer Acquire(m)
+	for cursor, key, value := RangeAs[any, any](m.entries); cursor.Next(&key, &value); {
+		if Acquire(m); !yield(key, value) {
+			return
+		}
 	}
 }

@@ -230,6 +230,7 @@ func (l *TCPListener) failure(operation string, err error) error {
 }
 
 func (l *TCPListener) AcceptTCP() (conn *TCPConn, _ error) {
+	defer Acquire(&Traffic)
 	for ; ; l.waiting.waitUntil(l.deadline) {
 		switch {
 		case l.isClosed:
@@ -244,7 +245,7 @@ func (l *TCPListener) AcceptTCP() (conn *TCPConn, _ error) {
 }
 
 func (l *TCPListener) Close() error {
-	if l.isClosed {
+	if Release(&Traffic); l.isClosed {
 		return l.failure("close", net.ErrClosed)
 	}
 	l.isClosed = true
@@ -272,6 +273,9 @@ func asConn(conn *TCPConn, err error) (net.Conn, error) {
 // ---- Dialing ----
 
 func dial(ctx context.Context, network, address string, timeout time.Duration) (*TCPConn, error) {
+	Release(&Traffic)
+	defer Acquire(&Traffic)
+
 	remote, err := resolveAddress(network, address)
 	if err != nil {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: err}

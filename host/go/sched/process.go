@@ -32,7 +32,10 @@ var (
 func Global[T any](variable *T) {
 	globals = append(globals, func() func() {
 		var hidden T
-		return func() { *variable, hidden = hidden, *variable }
+		return func() {
+			*variable, hidden = hidden, *variable
+			forgetAccesses(variable)
+		}
 	})
 }
 

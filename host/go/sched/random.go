@@ -8,11 +8,23 @@ import (
 )
 
 // Rand replaces the global generator of math/rand.
-var Rand = rand.New(rand.NewSource(0))
+var Rand = rand.New(hiddenSource{rand.NewSource(0).(rand.Source64)})
+
+// Go's global generators are safe for concurrent use. These wrappers hide them from the race detector (race.go).
+type (
+	hiddenSource struct{ source rand.Source64 }
+	hiddenReader struct{}
+)
+
+func (h hiddenSource) Int63() int64    { return h.source.Int63() }
+func (h hiddenSource) Uint64() uint64  { return h.source.Uint64() }
+func (h hiddenSource) Seed(seed int64) { h.source.Seed(seed) }
+
+func (hiddenReader) Read(buffer []byte) (int, error) { return Rand.Read(buffer) }
 
 func seedRandom(seed int64) {
 	Rand.Seed(seed)
-	secure.Reader = Rand
+	secure.Reader = hiddenReader{}
 }
 
 // Seed replaces rand.Seed, and does nothing. In the course's tests, all peers share one generator, so they

@@ -66,6 +66,8 @@ var (
 	lastID     int
 	runnable   queue
 	idle       []chan *goroutine // workers are reused, because growing a new stack is slow
+
+	ends bool // for the race detector: each goroutine releases it at its end
 )
 
 // Go starts a goroutine in the group.
@@ -79,7 +81,15 @@ func (group *Group) start(f func(), ancestors int) {
 	g := &goroutine{id: lastID, group: group, body: f, isAtRest: true, rounds: ancestors, ancestors: ancestors}
 	g.parent, g.born = current.id, now
 	goroutines[g.id] = g
+	if hasDetector { // it orders a real goroutine after the one that starts it
+		g.startWorker()
+	}
 	g.wake()
+}
+
+func (g *goroutine) startWorker() {
+	g.resume = make(chan *goroutine, 1)
+	go work(g.resume)
 }
 
 // work is a real goroutine.
@@ -95,7 +105,8 @@ func (g *goroutine) execute() {
 		if value := recover(); value != nil {
 			failWithPanic(value)
 		}
-		if hasReturned {
+		Release(&ends)
+		if hasReturned && !hasDetector {
 			idle = append(idle, g.resume)
 		} else { // Goexit ends the worker, even after a panic in a deferred call
 			close(g.resume)
@@ -112,13 +123,21 @@ func (g *goroutine) execute() {
 	}()
 
 	if !g.group.isKilled {
-		g.body()
+		g.callBody()
 	}
 	hasReturned = true
 }
 
+func (g *goroutine) callBody() {
+	Reveal()
+	g.body()
+}
+
 // Kill ends the group's goroutines and timers. Don't call it during Run.
 func (group *Group) Kill() {
+	muteDetector(true) // the deferred calls run without the locks that they expect
+	defer muteDetector(false)
+
 	group.isKilled = true
 	for _, g := range allGoroutines() {
 		if g.group == group {
@@ -148,8 +167,7 @@ func (g *goroutine) activate() {
 	if last := len(idle) - 1; g.resume == nil && last >= 0 {
 		g.resume, idle = idle[last], idle[:last]
 	} else if g.resume == nil {
-		g.resume = make(chan *goroutine, 1)
-		go work(g.resume)
+		g.startWorker()
 	}
 	if current = g; g != root {
 		g.group.loadGlobals()

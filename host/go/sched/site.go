@@ -71,6 +71,9 @@ var closureSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+)+$`)
 func (f frame) name() (name string, isClosure bool) {
 	function := strings.ReplaceAll(f.function, "[...]", "")
 	owner := closureSuffix.ReplaceAllString(function, "")
+	if strings.HasSuffix(owner, ".glob.") { // it is in a global variable, for which Go has said init since 1.21
+		return "init", true
+	}
 	return owner[strings.LastIndex(owner, ".")+1:], owner != function
 }
 
@@ -109,10 +112,18 @@ func (s site) isInUserCode() bool {
 }
 
 // userFrames returns the frames of the harness only if there are no others.
-func userFrames(stack []uintptr) (list []frame) {
+func userFrames(stack []uintptr) []frame {
+	all := make([]frame, len(stack))
+	for i, pc := range stack {
+		all[i] = frameAt(pc)
+	}
+	return preferUnderTest(all)
+}
+
+func preferUnderTest(all []frame) (list []frame) {
 	var harness []frame
-	for _, pc := range stack {
-		if f := frameAt(pc); f.isUnderTest {
+	for _, f := range all {
+		if f.isUnderTest {
 			list = append(list, f)
 		} else if f.line != "" {
 			harness = append(harness, f)

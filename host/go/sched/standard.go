@@ -19,16 +19,23 @@ func (p *Pool) Put(item any) {
 	if p.group != current.group {
 		p.group, p.free = current.group, nil
 	}
-	if item != nil && len(p.free) < freeMax {
+	if Release(p); item != nil && len(p.free) < freeMax {
 		p.free = append(p.free, item)
 	}
 }
 
-func (p *Pool) Get() (item any) {
+func (p *Pool) Get() any {
+	item := p.take()
+	if item == nil && p.New != nil {
+		return p.New()
+	}
+	return item
+}
+
+func (p *Pool) take() (item any) {
 	if last := len(p.free) - 1; last >= 0 && p.group == current.group {
 		item, p.free = p.free[last], p.free[:last]
-	} else if p.New != nil {
-		item = p.New()
+		Acquire(p)
 	}
 	return item
 }
@@ -130,6 +137,9 @@ func Pipe() (*PipeReader, *PipeWriter) {
 
 func (r *PipeReader) Read(buffer []byte) (int, error) {
 	p := r.pipe
+	Release(p)
+	defer Acquire(p)
+
 	for len(p.unread) == 0 && p.readError == nil {
 		p.waiting.wait(forChannel)
 	}
@@ -147,6 +157,8 @@ func (w *PipeWriter) Write(data []byte) (int, error) {
 	p := w.pipe
 	p.writing.Lock()
 	defer p.writing.Unlock()
+	Release(p)
+	defer Acquire(p)
 
 	p.waiting.wakeAll()
 	for p.unread = data; len(p.unread) > 0; p.waiting.wait(forChannel) {
@@ -175,7 +187,7 @@ func (w *PipeWriter) CloseWithError(err error) error {
 }
 
 func (p *pipe) close(readError, writeError error) error {
-	if p.readError == nil {
+	if Release(p); p.readError == nil {
 		p.readError, p.writeError = readError, writeError
 		p.waiting.wakeAll()
 	}

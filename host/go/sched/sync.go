@@ -57,6 +57,10 @@ func (m *Mutex) Lock()         { m.lock.Lock() }
 func (m *Mutex) TryLock() bool { return m.lock.TryLock() }
 func (m *Mutex) Unlock()       { m.lock.Unlock() }
 
+// As in Go, readers are ordered after writers, and writers after both. For the race detector, two fields stand for them.
+func (m *RWMutex) followWriters() { Acquire(&m.isLocked) }
+func (m *RWMutex) followReaders() { Acquire(&m.readers) }
+
 func (m *RWMutex) admitsWriter() bool {
 	isNext := m.starving.list == nil || m.starving.all()[0] == current
 	return !m.isLocked && m.readers.list == nil && isNext
@@ -73,6 +77,7 @@ func (m *RWMutex) try(isFree func() bool, add func(*goroutine, site)) bool {
 		return false
 	}
 	add(current, here())
+	m.followWriters()
 	return true
 }
 
@@ -93,6 +98,7 @@ func (m *RWMutex) Lock() {
 		m.wait(&m.waitingWriters)
 	}
 	m.addWriter(current, here())
+	m.followWriters()
 }
 
 // starve waits in a line that no other writer can pass.
@@ -116,10 +122,12 @@ func (m *RWMutex) RLock() {
 	} else {
 		m.wait(&m.waitingReaders)
 	}
+	m.followWriters()
 }
 
 func (m *RWMutex) addWriter(g *goroutine, at site) {
 	m.isLocked = true
+	m.followReaders()
 	m.addHolder(g, at)
 }
 
@@ -175,6 +183,7 @@ func (m *RWMutex) Unlock() {
 	if !m.isLocked {
 		abort("sync: unlock of unlocked mutex")
 	}
+	Release(&m.isLocked)
 	m.isLocked = false
 	m.holder.locks = without(m.holder.locks, m)
 	m.admitReaders()
@@ -186,6 +195,7 @@ func (m *RWMutex) RUnlock() {
 	if len(readers) == 0 {
 		abort("sync: RUnlock of unlocked RWMutex")
 	}
+	Release(&m.readers)
 	reader := readers[0] // any goroutine may unlock for it
 	for _, g := range readers {
 		if g == current {
@@ -234,17 +244,19 @@ type Cond struct {
 }
 
 func NewCond(l sync.Locker) *Cond { return &Cond{L: l} }
-func (c *Cond) Broadcast()        { c.waiting.wakeAll() }
+func (c *Cond) Broadcast()        { Release(c); c.waiting.wakeAll() }
 
 func (c *Cond) Wait() {
 	Preempt()
 	Atomically(c.L.Unlock)
 	c.waiting.wait(forCondition)
+	Acquire(c)
 	c.L.Lock()
 }
 
 func (c *Cond) Signal() {
 	if waiting := c.waiting.all(); len(waiting) > 0 {
+		Release(c)
 		waiting[0].wake()
 		c.waiting.set(waiting[1:])
 	}
@@ -258,6 +270,9 @@ type WaitGroup struct {
 func (w *WaitGroup) Done() { w.Add(-1) }
 
 func (w *WaitGroup) Add(delta int) {
+	if delta < 0 {
+		Release(w)
+	}
 	if w.count += delta; w.count < 0 {
 		panic("sync: negative WaitGroup counter")
 	} else if w.count == 0 {
@@ -270,6 +285,7 @@ func (w *WaitGroup) Wait() {
 	if w.count > 0 {
 		w.waiting.wait(forGroup)
 	}
+	Acquire(w)
 }
 
 func (w *WaitGroup) Go(f func()) {

@@ -40,6 +40,7 @@ func Reset(start time.Duration, seed int64) {
 	preempted.dropKilled()
 	deferring.dropKilled()
 	resetChoices(seed)
+	acquireEnds()
 }
 
 // NextTimer returns when the next timer expires that has an effect, or limit if that is sooner.
@@ -151,6 +152,10 @@ func (t *Timer) start(delay time.Duration) {
 		delay = forever
 	}
 
+	if Release(t); hasDetector && t.C != nil { // what follows the timer also follows its start
+		releaseAt(sendersOf(address(t.C)))
+	}
+
 	starts++
 	t.due, t.number = now+delay+lateness, starts
 	heap.Push(&timers, t)
@@ -176,16 +181,26 @@ func (t *Timer) Reset(delay time.Duration) bool {
 
 func NewTimer(delay time.Duration) *Timer {
 	channel := make(chan time.Time, 1)
-	t := Schedule(delay, func() { Offer(channel, Now()) })
-	t.C, t.onlyFills = channel, address(channel)
+	t := &Timer{C: channel, fire: func() { Offer(channel, Now()) }, group: current.group, onlyFills: address(channel)}
+	t.start(delay)
 	return t
 }
 
 func After(delay time.Duration) <-chan time.Time { return NewTimer(delay).C }
 
-func AfterFunc(delay time.Duration, f func()) *Timer {
+func AfterFunc(delay time.Duration, f func()) (t *Timer) {
 	group := current.group
-	return Schedule(delay, func() { group.Go(f) })
+	t = Schedule(delay, func() { group.Go(following(t, f)) })
+	return t
+}
+
+// following returns the body of a goroutine that calls f, and is ordered after the releases of a variable.
+func following[T any](variable *T, f func()) func() {
+	return func() {
+		Acquire(variable)
+		Reveal()
+		f()
+	}
 }
 
 func Sleep(delay time.Duration) {

@@ -8,14 +8,21 @@ type Persister struct{ state, snapshot []byte }
 
 func clone(data []byte) []byte { return append([]byte{}, data...) }
 
+// ordered tells the race detector about the lock that the course's Persister has.
+func (p *Persister) ordered() *Persister {
+	sched.Acquire(p)
+	sched.Release(p)
+	return p
+}
+
 func MakePersister() *Persister            { return &Persister{} }
-func (p *Persister) ReadRaftState() []byte { return clone(p.state) }
-func (p *Persister) ReadSnapshot() []byte  { return clone(p.snapshot) }
-func (p *Persister) RaftStateSize() int    { return len(p.state) }
-func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
+func (p *Persister) ReadRaftState() []byte { return clone(p.ordered().state) }
+func (p *Persister) ReadSnapshot() []byte  { return clone(p.ordered().snapshot) }
+func (p *Persister) RaftStateSize() int    { return len(p.ordered().state) }
+func (p *Persister) SnapshotSize() int     { return len(p.ordered().snapshot) }
 
 func (p *Persister) Save(state, snapshot []byte) {
-	p.state, p.snapshot = clone(state), clone(snapshot)
+	p.ordered().state, p.snapshot = clone(state), clone(snapshot)
 	sched.Saved()
 }
 

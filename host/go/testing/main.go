@@ -35,8 +35,9 @@ var request struct {
 }
 
 var result struct {
-	Failure   string   `json:"failure"` // "" if the test has passed
-	Place     string   `json:"place"`   // the lines that have reported it, or ""
+	Failure   string   `json:"failure"`        // "" if the test has passed
+	Place     string   `json:"place"`          // the lines that have reported it, or ""
+	Race      string   `json:"race,omitempty"` // the identity of the failure, if it is a data race
 	Deadlock  string   `json:"deadlock"`
 	Waits     []string `json:"waits"` // where the student's code waits when the test fails
 	IsSkipped bool     `json:"skipped"`
@@ -137,6 +138,7 @@ func Main(m *M) {
 
 	sched.IsHarness = m.isHarness
 	m.calibrate()
+	sched.DetectRaces()
 
 	for _, text := range append(m.Warnings, sched.EarlyWarnings...) {
 		warn(text)
@@ -149,6 +151,7 @@ func Main(m *M) {
 	}
 	new(sched.Group).Go(func() {
 		if m.TestMain != nil {
+			sched.Reveal()
 			m.TestMain(m)
 		}
 		m.Run()
@@ -228,6 +231,10 @@ func (m *M) runInstant() {
 	if sched.Run(); !m.isOver() {
 		Observer.Look()
 	}
+
+	if race := sched.FindRace(); race != nil { // it may be the cause of another failure in this instant
+		result.Place, result.Failure, result.Race = "", race.String(), race.Identity()
+	}
 }
 
 // finish lets the Observer see the peers of a failed test, and then lets the test clean up.
@@ -241,7 +248,7 @@ func (m *M) finish() {
 	failure := sched.Failure
 	sched.Failure = nil
 	result.Deadlock, sched.Failure = sched.FindDeadlock(), failure
-	if request.KeepsFiles && !m.isDone && failure == nil {
+	if request.KeepsFiles && !m.isDone && failure == nil && result.Race == "" {
 		describeWaits()
 	}
 

@@ -64,6 +64,7 @@ func (t *T) run(f func(*T)) {
 	hasReturned := false
 	done.Go(func() {
 		defer t.cleanUp()
+		sched.Reveal()
 		f(t)
 		hasReturned = true
 	})
@@ -75,6 +76,7 @@ func (t *T) run(f func(*T)) {
 }
 
 func (t *T) cleanUp() {
+	sched.Reveal()
 	for _, f := range t.cleanups {
 		defer f()
 	}

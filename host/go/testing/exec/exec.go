@@ -46,6 +46,7 @@ func (c *Cmd) Start() error {
 	c.Process = &Process{sched.StartProcess(func() {
 		os.Args, flag.CommandLine = c.Args, flag.NewFlagSet(name, flag.PanicOnError)
 		sched.Initialize()
+		sched.Reveal()
 		main()
 	})}
 	return nil
