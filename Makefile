@@ -1,7 +1,8 @@
 # Build, test and install Ringside. Each build variant has its own folder: make VARIANT=asan.
 #   make run   installs missing packages, builds Ringside and opens the dashboard with five peers, or runs them headless
 #   make test  installs missing packages, builds Ringside and runs the short tests
-#   make test-all  does the same for the short and the medium tests
+#   make deps  only installs the packages that Ringside needs; then `make` builds it
+#   make test-all  is like `make test`, but also runs the medium tests
 #   make test-long  runs the searches, and the tests with browsers and other people's programs
 #   make coverage  shows how many lines of the product `make test` and `make test-all` execute; needs gcovr
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
@@ -77,7 +78,8 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
 .PHONY: all run test test-all test-long test-threads test-arm64 test-slurm coverage museum mutants campaign kills \
-        rewrite pictures bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb clean
+        rewrite pictures screenshot bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb \
+        clean
 all: deps $(PROGRAM)
 
 run: all
@@ -130,6 +132,9 @@ rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 pictures: all
 	@scripts/pictures.sh $(PROGRAM) docs/pictures
 
+screenshot: all
+	@scripts/screenshot.sh $(PROGRAM) docs/pictures/web-page.png
+
 bench: $(BENCH)
 	@$(BENCH) $(ARGS)
 
@@ -147,6 +152,7 @@ packages:
 	@echo $(PACKAGES.test-all)
 
 # Only these three goals install packages. With TESTS, `make test` also runs medium tests.
+PACKAGES.deps     := $(PACKAGES)
 PACKAGES.run      := $(PACKAGES)
 PACKAGES.test     := $(PACKAGES) $(SHORT_TEST_PACKAGES) $(if $(TESTS),$(MEDIUM_TEST_PACKAGES))
 PACKAGES.test-all := $(PACKAGES) $(SHORT_TEST_PACKAGES) $(MEDIUM_TEST_PACKAGES)
@@ -155,9 +161,7 @@ deps:
 ifneq ($(NEEDED_PACKAGES),)
 	@scripts/install_packages.sh $(NEEDED_PACKAGES)
 endif
-	@{ $(PKG_CONFIG) --exists $(LIBRARIES) && $(CC) $(CPPFLAGS) $(CFLAGS) -include uthash.h -E - </dev/null; } \
-	    >/dev/null 2>&1 || { echo "ringside needs $(CC), pkg-config and the libraries $(LIBRARIES) uthash;" \
-	    "on Debian, type: sudo apt-get install $(PACKAGES)" >&2; exit 1; }
+	@scripts/check_deps.sh '$(subst ','\'',$(CC) $(CPPFLAGS) $(CFLAGS))' '$(PKG_CONFIG)' $(LIBRARIES)
 
 $(PROGRAM): $(OUT)/ctl/main.o $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(LIBS)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # scripts/install_packages.sh PACKAGE... - install those of these Debian packages that are missing, or print the command
-# if that fails. Does nothing on a system without apt-get. Run by `make run`, `make test`, `make test-all` and .ci/run.
+# if that fails. Does nothing on a system without apt-get. Run by `make deps`, `make run`, the tests and .ci/run.
 command -v apt-get >/dev/null || exit 0
 
 installed=$(dpkg-query -W -f '${db:Status-Status} ${Package}\n' "$@" 2>/dev/null)

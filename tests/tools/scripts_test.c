@@ -52,6 +52,24 @@ static void sudo_may_ask_only_in_a_terminal(void **state)
     free(typed);
 }
 
+static void plain_make_names_what_is_missing(void **state)
+{
+    UNUSED(state);
+    setenv("D", sandbox_path(""), 1);
+    int status =
+        system("unset MAKEFLAGS MAKELEVEL;"
+               "make install DESTDIR=$D BUILD=$D LIBRARIES='zlib absent' >$D/library 2>&1 ||"
+               "make BUILD=$D CC=absent-cc PKG_CONFIG=absent >$D/tools 2>&1");
+    assert_int_not_equal(status, 0);
+
+    char *library = file_read_text(sandbox_path("library"));
+    char *tools = file_read_text(sandbox_path("tools"));
+    assert_contains(library, "cannot be built without absent.\n");
+    assert_contains(tools, "without a C compiler (absent-cc) with its headers, pkg-config.\n");
+    free(library);
+    free(tools);
+}
+
 static void kubernetes_job_keeps_a_failure_on_its_volume(void **state)
 {
     UNUSED(state);
@@ -247,6 +265,7 @@ int main(void)
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(plain_make_names_what_is_missing));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(kubernetes_job_keeps_a_failure_on_its_volume));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(run_without_a_terminal_fills_one_screen));
     group_add_test(
