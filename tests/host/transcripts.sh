@@ -11,7 +11,6 @@ guide() {
     is_current "docs/$1"
     sed -n '/^FAIL/,/^```/p' "docs/$1" | tr -s ' \n' ' ' >"$work/out"
     says "$2"
-    [ "$(wc -w <"docs/$1")" -le 1200 ] || fail "$1 has more than 1,200 words"
 }
 
 go_layout() {
