@@ -140,7 +140,10 @@ bench: $(BENCH)
 
 # Run all benchmarks and update the table in docs/benchmarks.md. Use an idle machine.
 benchmarks: $(BENCH)
-	@scripts/benchmarks.sh $(BENCH) docs/benchmarks.md
+	@command -v jq >/dev/null && command -v gnuplot >/dev/null || \
+	    { echo "make benchmarks needs jq and gnuplot; type: sudo apt-get install jq gnuplot-nox" >&2; exit 1; }
+	@$(BENCH) --json >$(OUT)/benchmarks.jsonl
+	@scripts/benchmarks.sh $(OUT)/benchmarks.jsonl docs
 
 explore: $(EXPLORE)
 	@$(EXPLORE) $(ARGS)
@@ -170,6 +173,14 @@ $(PROGRAM): $(OUT)/ctl/main.o $(OUT)/ringside.a
 $(BENCH): $(BENCH_SOURCES:%.c=$(OUT)/%.o) $(OUT)/tests/harness/history_gen.o $(OUT)/ringside.a | $(PROGRAM)
 	@$(LINK) $^ -o $@ $(LIBS)
 $(OUT)/tests/bench_test: | $(BENCH)
+
+# If libraft is installed, the benchmarks compare Ringside with it.
+ifeq ($(shell $(PKG_CONFIG) --exists raft libuv 2>/dev/null && echo yes),yes)
+$(BENCH): | $(BENCH)-libraft
+endif
+$(BENCH)-libraft: $(OUT)/tests/bench/libraft/peer.o $(OUT)/tests/bench/samples.o \
+                  $(filter $(OUT)/base/%,$(OBJECTS)) $(COVERAGE_EXIT)
+	@$(LINK) $^ -o $@ $(shell $(PKG_CONFIG) --libs raft libuv) $(LIBS)
 
 $(EXPLORE): $(OUT)/tests/explore/main.o $(OUT)/explore.a $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(LIBS)

@@ -1,6 +1,6 @@
 /* tests/bench/bench.h - the table of benchmarks. Most are compared with a lower bound: the best
  * that this machine can do.
- * Owns   the table, the figures and the samples that the benchmarks share. bench.c runs each
+ * Owns   the table, and the figures that the benchmarks share. bench.c runs each
  *        benchmark several times and prints the medians, bench_cluster.c starts clusters, and the
  *        other files contain the benchmarks themselves. */
 #ifndef TESTS_BENCH_BENCH_H
@@ -8,26 +8,41 @@
 
 #include "base/base.h"
 #include "base/err.h"
+#include "tests/bench/samples.h"
 
 struct figures { /* a figure is 0 if it was not measured */
     double ops_per_s, p50_us, p99_us;
-    double cpu_s;       /* CPU time of all processes in the cluster */
-    double cpu_percent; /* CPU use of one peer, as a percentage of one CPU */
-    double rss_kib;     /* memory of one peer; for `check`, the peak memory of the process */
-    double ratio;       /* ratio to the lower bound or to the theoretical value */
+    double cpu_s;            /* CPU time of all processes in the cluster */
+    double cpu_percent;      /* CPU use of one peer, as a percentage of one CPU */
+    double rss_kib;          /* memory of one peer; for `check`, the peak memory of the process */
+    double ratio;            /* ratio to the lower bound or to the theoretical value */
+    double ratio_to_libraft; /* of the rates, so above 1 if Ringside is faster */
     double bytes_per_frame;
     double disk_writes; /* by all peers while the load was measured */
 };
+
+enum durability { STORES_NOTHING, SURVIVES_CRASH, SURVIVES_POWER_CUT };
+
 struct bench {
     const char *name, *help;
-    uint32_t peers, bytes, outstanding;
-    /* "process" if data survives a peer's crash, "disk" if it also survives a power failure, or
-     * NULL if no data is stored */
-    const char *durability;
-    const char *lower_bound; /* the benchmark to compare with, usually a lower bound, or NULL */
-    const char *goal;        /* the goal, as shown in the table; it is not checked */
     err_t (*run)(const struct bench *bench, struct figures *figures);
+    uint32_t peers;
+    uint32_t bytes;       /* of a value or a message */
+    uint32_t outstanding; /* requests at a time; for `check`, the number of clients */
+    uint32_t batch;       /* commands that libraft gets in one call; 0 means 1 */
+    enum durability durability;
+    /* The name of the benchmark to compare with, usually a lower bound, or NULL. With several
+     * outstanding requests, the ratio compares the rates, and otherwise the medians. */
+    const char *reference;
+
+    /* the history for `check` */
+    uint32_t operations, keys;
+    bool has_stale_read;
 };
+
+#define WARM_UP_NS (NS_PER_S / 2)  /* between the start of a load and its measurement */
+#define MEASURED_NS (2 * NS_PER_S) /* the duration of that measurement */
+
 /* The node for the `pipe` and `node` benchmarks. It claims to be the leader, and replies to each
  * write immediately. It requires GNU sed, whose -u option flushes each line of output. */
 #define BENCH_NODE                                                                                 \
@@ -38,7 +53,8 @@ struct bench {
     "s/.*\"src\":\"(c[0-9]+)\".*\"msg_id\":([0-9]+).*/"                                            \
     "{\"src\":\"n1\",\"dest\":\"\\1\",\"body\":{\"type\":\"write_ok\",\"in_reply_to\":\\2}}/'"
 
-extern const struct bench benches[];
+enum { BENCHES_MAX = 64 };
+extern const struct bench benches[]; /* bench_table.c */
 extern const size_t bench_count;
 
 /* bench_lower_bounds.c */
@@ -61,7 +77,10 @@ err_t bench_many_peers(const struct bench *bench, struct figures *figures);
 /* Measure the longest gap between commits during each of several changes (bench_change.c). */
 err_t bench_transfer(const struct bench *bench, struct figures *figures);
 err_t bench_replace(const struct bench *bench, struct figures *figures);
-/* Measure `ringside check` (bench_check.c). The benchmark's name selects the history. */
+/* Measure libraft's commits (bench_libraft.c). This works only if bench_has_libraft(). */
+err_t bench_libraft(const struct bench *bench, struct figures *figures);
+bool bench_has_libraft(void);
+/* Measure `ringside check` (bench_check.c). */
 err_t bench_check(const struct bench *bench, struct figures *figures);
 /* Measure how many one-minute runs the simulator completes per second, and how much faster than
  * real time that is (bench_sim.c). */
@@ -79,17 +98,8 @@ err_t bench_dashboard(const struct bench *bench, struct figures *figures);
 void *bench_alloc_shared(size_t bytes);
 /* Sort the values and return their median. */
 double bench_median(double *values, size_t count);
-/* Samples from one run, in memory that forked processes share. */
-#define SAMPLES_MAX (1u << 20)
-struct samples {
-    uint64_t count; /* total number of samples, including those that did not fit */
-    uint32_t ns[SAMPLES_MAX];
-};
-struct samples *samples_new(void);
-void samples_free(struct samples *samples);
-void samples_add(struct samples *samples, uint64_t ns);
-/* Sort the samples and return a percentile in microseconds. Pass 50 for the median. */
-double samples_percentile(struct samples *samples, double percent);
+/* Write the path of a program that is in the same folder as this one. It need not exist. */
+void bench_find_program(const char *name, char *path, size_t bytes);
 uint64_t process_rss_kib(int pid);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,14 +16,22 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define MIX(gets, puts, appends, cas, dels) gets, puts, appends, cas, dels
-/* The options for each benchmark's history. A few operations per thousand have an unknown outcome,
- * as after a leader's crash. */
-static const struct history_options histories[] = {
-    { "check-keys", 1, 100000, 20, 50, 0, 2000, MIX(8, 6, 1, 4, 1), false, LINEARIZABLE_YES },
-    { "check-one-key", 2, 10000, 10, 1, 0, 1000, MIX(8, 6, 1, 4, 1), false, LINEARIZABLE_YES },
-    { "check-stale", 3, 20000, 10, 1, 0, 1000, MIX(8, 6, 1, 4, 1), true, LINEARIZABLE_NO },
-};
+/* One or two operations per thousand have an unknown outcome, as after a leader's crash. */
+static struct history_options history_of(const struct bench *bench)
+{
+    return (struct history_options){ .name = bench->name,
+                                     .seed = 1,
+                                     .operations = bench->operations,
+                                     .clients = bench->outstanding,
+                                     .keys = bench->keys,
+                                     .unknown_ppm = bench->keys == 1 ? 1000 : 2000,
+                                     .gets = 8,
+                                     .puts = 6,
+                                     .appends = 1,
+                                     .cas = 4,
+                                     .dels = 1,
+                                     .stale = bench->has_stale_read };
+}
 
 struct measured {
     uint64_t elapsed_ns, cpu_ns;
@@ -53,9 +60,8 @@ _Noreturn static void run_check(const struct history_options *options, const cha
     int null_fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
     if (null_fd >= 0) dup2(null_fd, STDOUT_FILENO);
 
-    char self[PATH_MAX], program[PATH_MAX];
-    if (realpath("/proc/self/exe", self) == NULL) _exit(EXIT_INPUT);
-    snprintf(program, sizeof(program), "%s/ringside", dirname(self));
+    char program[PATH_MAX];
+    bench_find_program("ringside", program, sizeof(program));
     execv(program, argv);
     _exit(EXIT_INPUT);
 }
@@ -91,10 +97,9 @@ static err_t measure(void (*run)(const struct history_options *options, const ch
 
 err_t bench_check(const struct bench *bench, struct figures *figures)
 {
-    const struct history_options *options = histories;
+    const struct history_options history = history_of(bench), *options = &history;
     struct measured written = { 0 }, read = { 0 }, check = { 0 };
     char path[64];
-    while (strcmp(options->name, bench->name) != 0) options++;
     int fd = memfd_create("history", 0); /* the descriptor stays open across exec */
     if (fd < 0) return err_set(ERR_SYSTEM, "memfd_create: %s", strerror(errno));
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);

@@ -99,7 +99,7 @@ static void unblock_signals(void)
 err_t bench_cluster_open(const struct bench *bench, struct bench_setup setup,
                          struct bench_cluster *cluster)
 {
-    bool disk = bench->durability != NULL && strcmp(bench->durability, "disk") == 0;
+    bool disk = bench->durability == SURVIVES_POWER_CUT;
     bool is_node = strcmp(bench->name, "node") == 0;
     struct supervisor_config config = {
         .cluster = { .name = "bench",

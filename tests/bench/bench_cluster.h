@@ -5,8 +5,6 @@
 #include "cluster/live/supervisor.h"
 #include "tests/bench/bench.h"
 
-#define WARM_UP_NS (NS_PER_S / 2) /* warm-up time between starting a load and measuring */
-
 struct bench_setup {
     struct settings settings;
     uint64_t load_ns; /* duration of the load, including WARM_UP_NS, or 0 for no load */

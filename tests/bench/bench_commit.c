@@ -5,7 +5,7 @@
 
 #include <sys/mman.h>
 
-static const uint64_t RUN_NS = 2 * NS_PER_S, IDLE_NS = 5 * NS_PER_S;
+static const uint64_t IDLE_NS = 5 * NS_PER_S;
 enum { FAILOVERS = 21, DRAWS = 20001 };
 
 static uint64_t peers_cpu_ns(const struct cluster *cluster)
@@ -29,7 +29,7 @@ static err_t measure_load(const struct bench *bench, struct bench_setup setup,
                           struct figures *figures)
 {
     struct bench_cluster run;
-    setup.load_ns = WARM_UP_NS + RUN_NS;
+    setup.load_ns = WARM_UP_NS + MEASURED_NS;
     err_t err = bench_cluster_open(bench, setup, &run);
     if (err != ERR_OK) return err;
 

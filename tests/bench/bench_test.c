@@ -5,7 +5,9 @@
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
+#include <jansson.h>
 #include <limits.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +34,39 @@ static void tcp_benchmark_connects_two_networks(void **state)
     assert_null(strstr(strstr(output.out, "{\"bench\":\"tcp\","), "\"ops_per_s\":0.0,"));
 }
 
+/* Return the figure with this name in the line of a benchmark. */
+static double figure_of(const struct output *output, const char *bench, const char *name)
+{
+    char start[64];
+    snprintf(start, sizeof(start), "{\"bench\":\"%s\",", bench);
+    assert_contains(output->out, start);
+
+    json_t *line = json_loads(strstr(output->out, start), JSON_DISABLE_EOF_CHECK, NULL);
+    double figure = json_number_value(json_object_get(line, name));
+    json_decref(line);
+    return figure;
+}
+
+static void libraft_is_compared_at_its_best(void **state)
+{
+    UNUSED(state);
+    if (system("pkg-config --exists raft") != 0) skip_for_package("libraft-dev");
+    if (system("pkg-config --exists libuv") != 0) skip_for_package("libuv1-dev");
+
+    struct output output = RUN("--runs", "1", "--json", "commit-1024");
+    assert_int_equal(output.code, EXIT_OK);
+
+    double ours = figure_of(&output, "commit-1024", "ops_per_s");
+    double single = figure_of(&output, "libraft-1024", "ops_per_s");
+    double batched = figure_of(&output, "libraft-batch", "ops_per_s");
+    assert_true(ours > 0 && single > 0);
+    bool has_batches = system("pkg-config --exists 'raft < 0.16'") == 0; /* 0.22 has none */
+    if (has_batches) assert_true(batched > 0);
+
+    double ratio = figure_of(&output, "commit-1024", "ratio_to_libraft");
+    assert_true(fabs(ratio * fmax(single, batched) / ours - 1) < 0.001);
+}
+
 static void errors_name_this_program(void **state)
 {
     UNUSED(state);
@@ -50,10 +85,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(benchmarks_start_a_node_and_the_checker),
         IN_SANDBOX(tcp_benchmark_connects_two_networks),
+        IN_SANDBOX(libraft_is_compared_at_its_best),
         IN_SANDBOX(errors_name_this_program),
     };
     GROUP_TESTS(tests);
-    TESTS_IN(LONG_RUN, "tcp_*");
+    TESTS_IN(LONG_RUN, "tcp_*", "libraft_*");
     TESTS_IN(MEDIUM_RUN, "*");
     return group_run("bench");
 }

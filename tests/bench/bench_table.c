@@ -1,0 +1,110 @@
+/* tests/bench/bench_table.c - all benchmarks. A ratio always refers to an earlier row. */
+#include "tests/bench/bench.h"
+
+/* clang-format off */
+#define COMMITS(peers_, outstanding_, durability_) \
+    .peers = (peers_), .bytes = 64, .outstanding = (outstanding_), .durability = (durability_)
+#define CHECK_OF(operations_) .run = bench_check, .operations = (operations_)
+
+const struct bench benches[] = {
+    { "futex", "lower bound: a futex round trip between two processes", bench_futex, .peers = 0 },
+    { "request", "lower bound: a client's request to a leader and back, with two followers, but "
+                 "without Raft or disks",
+      bench_request, .peers = 3, .bytes = 64, .outstanding = 1 },
+    { "sync-write", "lower bound: a synchronous 4 KiB write to a preallocated file",
+      bench_sync_write, .peers = 1, .bytes = 4096, .outstanding = 1,
+      .durability = SURVIVES_POWER_CUT },
+    { "sync-write-3", "lower bound: `sync-write` in three processes at the same time",
+      bench_sync_write, .peers = 3, .bytes = 4096, .outstanding = 1,
+      .durability = SURVIVES_POWER_CUT },
+    { "pipe", "lower bound: a client's request through pipes to `sed` and back",
+      bench_pipe, .bytes = 64, .outstanding = 1 },
+    { "bare-turn", "lower bound: a `tick` through pipes to a trivial node, and `idle` back",
+      bench_bare_turn, .outstanding = 1 },
+
+    { "libraft-1", "libraft: commits in memory, with one outstanding",
+      bench_libraft, COMMITS(3, 1, SURVIVES_CRASH) },
+    { "libraft-1024", "libraft: the same with 1024 outstanding, proposed one by one",
+      bench_libraft, COMMITS(3, 1024, SURVIVES_CRASH) },
+    { "libraft-batch", "libraft: the same in batches of 64",
+      bench_libraft, COMMITS(3, 1024, SURVIVES_CRASH), .batch = 64 },
+    { "libraft-disk-1", "libraft: commits that are synced to disk, with one outstanding",
+      bench_libraft, COMMITS(3, 1, SURVIVES_POWER_CUT) },
+    { "libraft-disk-1024", "libraft: the same with 1024 outstanding, proposed one by one",
+      bench_libraft, COMMITS(3, 1024, SURVIVES_POWER_CUT) },
+    { "libraft-disk-batch", "libraft: the same in batches of 64",
+      bench_libraft, COMMITS(3, 1024, SURVIVES_POWER_CUT), .batch = 64 },
+
+    { "commit-1", "commits in memory, with one outstanding request",
+      bench_commit, COMMITS(3, 1, SURVIVES_CRASH), .reference = "request" },
+    { "commit-1024", "the same with 1024 outstanding requests",
+      bench_commit, COMMITS(3, 1024, SURVIVES_CRASH) },
+    { "disk-1", "commits that are synced to disk, with one outstanding request",
+      bench_commit, COMMITS(3, 1, SURVIVES_POWER_CUT), .reference = "sync-write-3" },
+    { "disk-1024", "the same with 1024 outstanding requests",
+      bench_commit, COMMITS(3, 1024, SURVIVES_POWER_CUT) },
+    { "peers-5", "`commit-1024` with 5 peers",
+      bench_commit, COMMITS(5, 1024, SURVIVES_CRASH), .reference = "commit-1024" },
+    { "peers-9", "`commit-1024` with 9 peers",
+      bench_commit, COMMITS(9, 1024, SURVIVES_CRASH), .reference = "commit-1024" },
+    { "peers-15", "`commit-1024` with 15 peers",
+      bench_commit, COMMITS(15, 1024, SURVIVES_CRASH), .reference = "commit-1024" },
+    { "peers-63", "`commit-1024` with 63 peers",
+      bench_commit, COMMITS(63, 1024, SURVIVES_CRASH), .reference = "commit-1024" },
+
+    { "read-1", "ReadIndex reads on a durable cluster, with one outstanding request",
+      bench_read_index, COMMITS(3, 1, SURVIVES_POWER_CUT), .reference = "request" },
+    { "read-1024", "ReadIndex reads with 1024 outstanding requests",
+      bench_read_index, COMMITS(3, 1024, SURVIVES_CRASH), .reference = "commit-1024" },
+    { "lease-1", "lease reads with one outstanding request",
+      bench_lease, COMMITS(3, 1, SURVIVES_CRASH), .reference = "futex" },
+
+    { "ring", "one-way messages through one ring", bench_ring, .bytes = 64 },
+    { "core", "Raft's core alone: 3 peers in one process, 64 proposals per round",
+      bench_core, .peers = 3, .outstanding = 64 },
+    { "node", "the same request as in `pipe`, through a cluster whose only node runs `sed`",
+      bench_commit, COMMITS(1, 1, STORES_NOTHING), .reference = "pipe" },
+    { "turn", "a turn in virtual time of a node that only answers `idle`",
+      bench_turn, .peers = 1, .outstanding = 1, .reference = "bare-turn" },
+    { "idle", "CPU time and memory of the busiest peer in an idle cluster (preset `lab`)",
+      bench_idle, .peers = 3, .durability = SURVIVES_CRASH },
+    { "failover", "time from a leader's death to the next leader (election timeouts: 150-300 ms); "
+                  "ratio to theory",
+      bench_failover, .peers = 3, .durability = SURVIVES_CRASH },
+    { "transfer", "longest gap between commits during a leadership transfer",
+      bench_transfer, COMMITS(3, 1, SURVIVES_CRASH), .reference = "failover" },
+    { "replace", "longest gap between commits while a new peer replaces the leader",
+      bench_replace, COMMITS(10, 1, SURVIVES_CRASH), .reference = "failover" },
+    { "start-63", "time from the start of 63 peers to their first commit",
+      bench_many_peers, .peers = 63, .bytes = 1, .outstanding = 1, .durability = SURVIVES_CRASH },
+    { "dashboard", "120x40 dashboard on a busy cluster; ratio: commits with and without it",
+      bench_dashboard, COMMITS(5, 1024, SURVIVES_CRASH) },
+
+    { "check-10k", "`check` of 10,000 operations by 20 clients on 50 keys; ratio to the time for "
+                   "reading the file",
+      CHECK_OF(10000), .outstanding = 20, .keys = 50 },
+    { "check-30k", "the same with 30,000 operations",
+      CHECK_OF(30000), .outstanding = 20, .keys = 50 },
+    { "check-100k", "the same with 100,000 operations",
+      CHECK_OF(100000), .outstanding = 20, .keys = 50 },
+    { "check-300k", "the same with 300,000 operations",
+      CHECK_OF(300000), .outstanding = 20, .keys = 50 },
+    { "check-1m", "the same with a million operations",
+      CHECK_OF(1000000), .outstanding = 20, .keys = 50 },
+    { "check-one-key", "the same with 10,000 operations by 10 clients on one key",
+      CHECK_OF(10000), .outstanding = 10, .keys = 1 },
+    { "check-stale", "the same with 20,000 operations on one key, and one stale read",
+      CHECK_OF(20000), .outstanding = 10, .keys = 1, .has_stale_read = true },
+    { "sim", "virtual minutes of 5 peers under load and faults, simulated on all CPUs; ratio to "
+             "real time",
+      bench_sim, .peers = 5 },
+
+    /* these come last, because the system may forbid namespaces */
+    { "loopback", "lower bound: a TCP round trip on the loopback interface",
+      bench_tcp, .bytes = 64, .outstanding = 1 },
+    { "tcp", "a TCP round trip between two peers of `--server`, without the filter for disk faults",
+      bench_tcp, .peers = 2, .bytes = 64, .outstanding = 1, .reference = "loopback" },
+};
+/* clang-format on */
+const size_t bench_count = COUNT(benches);
+_Static_assert(COUNT(benches) <= BENCHES_MAX, "raise BENCHES_MAX");
