@@ -30,7 +30,7 @@
 enum { PIPE_BYTES = 4096, REASON_SIZE = 400 };
 /* How long to wait for a program to exit after it has closed a pipe. It usually exits
  * immediately. The wait is repeated while the program uses a CPU or waits for one. */
-enum { EXIT_TIMEOUT_MS = 200, EXIT_CPU_MS = 5000, EXIT_MAX_MS = 60000 };
+enum { EXIT_LOOK_MS = 100, EXIT_CPU_MS = 5000, EXIT_MAX_MS = 60000 };
 
 struct node_child {
     pid_t reaper;
@@ -330,13 +330,17 @@ static void check_exit(struct node_child *child)
 /* Handle a closed pipe. The program has probably exited. Return CHILD_ENDED. */
 static enum child_event wait_for_exit(struct node_child *child, const char *reason)
 {
-    /* limit its CPU time, because a busy machine makes any exit slow */
+    /* Limit its CPU time, because a busy machine makes any exit slow. Also give up if it sleeps at
+     * two looks in a row. One look is not enough, because it reads the processes one after the
+     * other: the reaper may still sleep, and the program may have exited a moment later. */
     uint64_t first_cpu_ns = 0, cpu_ns = 0;
+    int idle_looks = 0;
     for (int ms = 1; cpu_ns < first_cpu_ns + EXIT_CPU_MS * NS_PER_MS && ms < EXIT_MAX_MS; ms++) {
-        bool is_asleep = ms % EXIT_TIMEOUT_MS == 0 && !child_is_running(child, &cpu_ns);
+        if (ms % EXIT_LOOK_MS == 0)
+            idle_looks = child_is_running(child, &cpu_ns) ? 0 : idle_looks + 1;
         if (first_cpu_ns == 0) first_cpu_ns = cpu_ns;
         check_exit(child);
-        if (child->has_ended || is_asleep) break;
+        if (child->has_ended || idle_looks == 2) break;
 
         file_calls_refuse(child->listener); /* it may need such a call to print its last words */
         child_read_stderr(child);
