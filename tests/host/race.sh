@@ -44,6 +44,12 @@ func TestState(t *testing.T) {
 	c := newCluster(t)
 	time.Sleep(time.Second)
 	c.peers[0].GetState()
+
+	// Ringside reads the peers' state in the instant of the race, and the test goes on.
+	for _, peer := range c.peers {
+		peer.Start(1)
+	}
+	time.Sleep(time.Second)
 }
 END
 }
@@ -111,7 +117,7 @@ race_in_arguments() {
 race_in_tests() {
     echo copy >precautions
     exits 0 lab --tests raft/TestCommit --seeds 1
-    exits 3 lab --tests raft/TestState --seeds 1
+    exits 3 lab --tests raft/TestState --seeds 2 # even seeds hold no goroutine up
     says 'raft/TestState has a data race: .* writes memory that GetState (raft.go:89) reads'
     grep -q 'state_test.go:9' "$(sed -n 's/^# output: //p' out)" || fail "the saved report lacks the test's call"
 }

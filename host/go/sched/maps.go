@@ -30,7 +30,7 @@ var escaped any // keeps keys off the stack, which can move
 
 func rankOf(address uintptr) int {
 	if ranks[address] == 0 && address != 0 {
-		const what = "the order of a map that the standard library has filled with pointers"
+		const what = "the order of a map with pointers in its keys, which a literal or the standard library has filled"
 		warnUncontrolled(fmt.Sprintf("%s uses %s in package %s", currentLines(), what, currentPackage()))
 	}
 	return ranks[address]

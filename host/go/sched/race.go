@@ -56,8 +56,14 @@ func forgetAccesses[T any](variable *T) {
 // RaceWrite, and a report must show Close.
 //
 //go:noinline
-func noteClose(channel any) { runtime.RaceWrite(reflect.ValueOf(channel).UnsafePointer()) }
-func noteSend(channel any)  { runtime.RaceRead(reflect.ValueOf(channel).UnsafePointer()) }
+func noteClose(channel any) { runtime.RaceWrite(raceAddress(channel)) }
+func noteSend(channel any)  { runtime.RaceRead(raceAddress(channel)) }
+
+// raceAddress returns the third word of a channel, as the runtime does. The first two hold its length and its capacity,
+// which len and cap may read at any time.
+func raceAddress(channel any) unsafe.Pointer {
+	return unsafe.Add(reflect.ValueOf(channel).UnsafePointer(), 2*unsafe.Sizeof(uint(0)))
+}
 
 // The detector's stack of an atomic operation lacks the function that has called it. These wrappers take that place.
 func FramedLoad[T any](f func(*T) T) func(*T) T { return func(at *T) T { return f(at) } }

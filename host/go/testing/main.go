@@ -228,12 +228,15 @@ func (m *M) runInstant() {
 		request.Debug = nil
 		Observer.AwaitDebugger()
 	}
-	if sched.Run(); !m.isOver() {
-		Observer.Look()
-	}
+	sched.Run()
 
-	if race := sched.FindRace(); race != nil { // it may be the cause of another failure in this instant
+	// A race may be the cause of another failure in this instant. Its report must not be printed during a look, because
+	// the saved output omits those prints.
+	if race := sched.FindRace(); race != nil {
 		result.Place, result.Failure, result.Race = "", race.String(), race.Identity()
+	}
+	if !m.isOver() {
+		Observer.Look()
 	}
 }
 

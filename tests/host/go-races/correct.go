@@ -16,8 +16,8 @@ import (
 
 // In each program, several goroutines write to a variable, and only one kind of synchronization orders them.
 var correct = []func(x *int){
-	goStatement, goWithArguments, unbufferedChannel, bufferedChannel, channelAsLock, closedChannel, closeAfterSend, selectStatement,
-	reflectedSelect, mutex, tryLock, readWriteMutex, condition, waitGroup, once, pool, syncMap, atomics, atomicInCallbacks,
+	goStatement, goWithArguments, unbufferedChannel, bufferedChannel, channelAsLock, closedChannel, closeAfterSend, lengthDuringClose,
+	selectStatement, reflectedSelect, mutex, tryLock, readWriteMutex, condition, waitGroup, once, pool, syncMap, atomics, atomicInCallbacks,
 	timer, ticker, afterFunc, canceledContext, pipe, socket, sharedLibraries,
 }
 
@@ -76,6 +76,13 @@ func closeAfterSend(*int) {
 		<-c
 		close(c)
 	}
+}
+
+func lengthDuringClose(x *int) {
+	c := make(chan bool, 1)
+	go func() { close(c) }()
+	*x = len(c) + cap(c)
+	pause()
 }
 
 func selectStatement(x *int) {
