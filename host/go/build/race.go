@@ -52,9 +52,12 @@ func raceSwitch() {
 
 func RaceMute(isMuted bool) { raceIsMuted = isMuted; raceSwitch() }
 
+// iter.Pull runs its iterator in a coroutine. For the scheduler, that is still the goroutine that has called next.
+func raceIsCoroutine(gp *g) bool { return funcname(findfunc(gp.startpc)) == "runtime.corostart" }
+
 // RaceShow returns the previous state. A goroutine that the scheduler does not control cannot hide another one.
 func RaceShow(isShown bool) (wasShown bool) {
-	wasShown = raceShown == getg()
+	wasShown = raceShown != nil && (raceShown == getg() || raceIsCoroutine(getg()) || raceIsCoroutine(raceShown))
 	if isShown {
 		raceShown = getg()
 		raceSwitch()

@@ -65,7 +65,7 @@ type frame struct {
 	isUnderTest    bool
 }
 
-var closureSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+)+$`)
+var closureSuffix = regexp.MustCompile(`((\.(func|gowrap|deferwrap)?|-range)\d+)+$`)
 
 // name omits the package and the receiver. For a closure, it names the function around it.
 func (f frame) name() (name string, isClosure bool) {
