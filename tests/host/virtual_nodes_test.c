@@ -312,10 +312,12 @@ static void proposed_value_is_written(void **state)
 
 /* ---- nodes that are not deterministic, and nodes that fail ---- */
 
+/* An unseeded election timeout would not do, because two runs draw the same one in 1 of 301 cases. */
 static void first_difference_is_named(void **state)
 {
     UNUSED(state);
-    const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
+    const char *node =
+        changed_template("'s/\"type\": \"init_ok\",/& \"noise\": random.random(),/'");
     struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out, "not-deterministic: <<RUNS_DIFFER detail='at 0 ms, n1 writes '>>");
