@@ -312,7 +312,7 @@ static void proposed_value_is_written(void **state)
 
 /* ---- nodes that are not deterministic, and nodes that fail ---- */
 
-/* An unseeded election timeout would not do, because two runs draw the same one in 1 of 301 cases. */
+/* An unseeded election timeout would not do: two runs draw the same one in 1 of 301 cases. */
 static void first_difference_is_named(void **state)
 {
     UNUSED(state);
