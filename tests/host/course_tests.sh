@@ -199,6 +199,44 @@ END
     says '^# 3 calls in a killed server wait in Get'
 }
 
+# The call must be late for a server that stops after 20 ms, as it can be on a busy machine.
+late_call() {
+    cat >lab/kvraft/door.go <<'END'
+package kvraft
+
+import "sync/atomic"
+
+type Door struct {
+	isClosed int32
+	guests   chan int
+}
+
+func (d *Door) Close() { atomic.StoreInt32(&d.isClosed, 1); close(d.guests) }
+
+func (d *Door) Enter() {
+	if atomic.LoadInt32(&d.isClosed) == 0 {
+		d.guests <- 1
+	}
+}
+END
+    cat >lab/kvraft/door_test.go <<'END'
+package kvraft
+
+import ("testing"; "time")
+
+func TestLate(t *testing.T) {
+	for i := 0; i < 100; i++ {
+		d := &Door{guests: make(chan int, 1)}
+		go d.Enter()
+		time.Sleep(20 * time.Millisecond)
+		d.Close()
+	}
+}
+END
+    exits 2 tests Late --seeds 1..40 --no-blame
+    says 'send on closed channel'
+}
+
 long_message() {
     fail_late 't.Fatalf("wanted\\n%0900d middle %0900d\\nbut got the end", 1, 2)'
     exits 2 tests AfterCuts --seeds 2 --no-blame
@@ -440,5 +478,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures stall hang killed_server long_message replay layout selection processes used_folder busy_loop hints part_a rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures stall hang killed_server late_call long_message replay layout selection processes used_folder busy_loop hints part_a rules recording late_links numbers errors
 run_tests new_lab "$@"

@@ -145,7 +145,7 @@ func Main(m *M) {
 	}
 	sched.Warn, sched.Hint = warn, hint
 	sched.Reset(0, hash(request.Test, request.Seed))
-	sched.HoldupMax = chooseHoldupMax()
+	sched.HoldupMax = m.chooseHoldupMax()
 	if request.Trial != nil {
 		sched.Replay(*request.Trial, notePreemption)
 	}
@@ -186,11 +186,18 @@ func measuresSpeed() bool { return strings.Contains(request.Test, "Speed") }
 
 // chooseHoldupMax leaves some seeds without holdups, so that a frequent race does not hide other failures.
 // Tests of speed have none: after a holdup, a correct server may have to wait for a timeout.
-func chooseHoldupMax() time.Duration {
-	if request.Seed%2 == 0 || measuresSpeed() {
+//
+// Other seeds get fewer but longer holdups, which can outlast a short sleep of the tester. For example, a call then
+// reaches a server that the tester has killed meanwhile. The Raft lab is spared, because its tests count RPCs and terms.
+func (m *M) chooseHoldupMax() time.Duration {
+	switch {
+	case request.Seed%2 == 0 || measuresSpeed():
 		return 0
+	case request.Seed%4 == 3 && !m.IsRaftLab:
+		return 50 * time.Millisecond
+	default:
+		return 10 * time.Millisecond
 	}
-	return 10 * time.Millisecond
 }
 
 // BeforeStart is called before the tester starts a peer. If the peer's killed predecessor applied an entry after
