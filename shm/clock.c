@@ -30,7 +30,7 @@ uint64_t clock_when(const struct clock_state *state, uint64_t cluster_ns)
 static void expire_slow_motion(struct clock_state *state)
 {
     uint64_t end_ns = state->real_ns + CLOCK_SLOW_LEASE_NS;
-    if (!state->is_slow_motion || real_now_ns() < end_ns) return;
+    if (!state->is_automatic || real_now_ns() < end_ns) return;
 
     *state = (struct clock_state){ .base_ns = clock_time_at(state, end_ns),
                                    .real_ns = end_ns,
@@ -80,7 +80,7 @@ void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm)
 {
     struct clock_state state = read_rebased(latch, real_ns);
     state.rate_ppm = rate_ppm;
-    state.is_slow_motion = false;
+    state.is_automatic = false;
     publish(latch, &state);
 }
 
@@ -89,7 +89,7 @@ void clock_slow_down(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm, u
     struct clock_state state = read_rebased(latch, real_ns);
     state.rate_ppm = rate_ppm;
     state.stop_ns = stop_ns;
-    state.is_slow_motion = true;
+    state.is_automatic = true;
     publish(latch, &state);
 }
 

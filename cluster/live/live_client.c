@@ -174,7 +174,7 @@ static uint64_t client_now(struct live_client *live, uint64_t real_ns)
 
     /* The user has not asked for slow motion, so it must not make a request time out or repeat. */
     uint64_t passed_ns = real_ns - live->read_ns;
-    if (live->clock.state.is_slow_motion && live->read_ns != 0)
+    if (clock_is_slow_motion(&live->clock.state) && live->read_ns != 0)
         live->slowed_ns += passed_ns - MIN_OF(cluster_ns - before_ns, passed_ns);
     live->read_ns = real_ns;
 

@@ -47,8 +47,9 @@ struct slow_motion {
     struct write write;
     /* for each peer, its elections that were shown and had no winner, since it last had a leader */
     uint32_t failures[PEER_MAX + 1];
-    bool has_slowed;    /* the last change of the clock by this module was to slow it down */
+    bool has_clock;     /* this module has set the clock's rate and stop, and not yet undone that */
     bool is_suspended;  /* the user has stopped the clock since then */
+    bool has_slowed;    /* something is being shown, so that rate is a slow one */
     uint64_t began_ns;  /* cluster time at which the clock was slowed */
     uint64_t polled_ns; /* real time of the last poll */
 };
@@ -106,20 +107,21 @@ static bool is_worth_showing(const struct slow_motion *slow, uint32_t candidate)
     return slow->failures[candidate] < (reaches_quorum(slow->cluster, candidate) ? 2 : 1);
 }
 
-/* Return true if the election timer of a peer is just running out. Users' nodes publish no timers,
- * so their elections are shown from the candidacy on. */
-static bool is_timer_running_out(const struct slow_motion *slow, uint64_t now_ns)
+/* Return the cluster time at which the next election timer runs out, or TIME_NEVER. Users' nodes
+ * publish no timers, so their elections are shown from the candidacy on. */
+static uint64_t next_timeout_ns(const struct slow_motion *slow, uint64_t now_ns)
 {
+    uint64_t next_ns = TIME_NEVER;
     struct status_page page;
     for (uint32_t id = 1; id <= slow->cluster->peers; id++) {
         if (!read_running(slow->cluster, id, &page)) continue;
 
         uint64_t due_ns = page.timer_deadline_ns;
-        bool is_due = due_ns <= now_ns + TIMER_LEAD_NS && now_ns <= due_ns + TIMER_LAG_NS;
+        bool is_ahead = due_ns < next_ns && now_ns <= due_ns + TIMER_LAG_NS;
         bool is_voter = peer_in(configuration_voters(&page.configuration), id);
-        if (is_due && is_voter && is_worth_showing(slow, id)) return true;
+        if (is_ahead && is_voter && is_worth_showing(slow, id)) next_ns = due_ns;
     }
-    return false;
+    return next_ns;
 }
 
 static void see_candidacy(struct slow_motion *slow, uint32_t candidate)
@@ -269,7 +271,21 @@ static void slow_down(struct slow_motion *slow, struct traffic traffic, uint64_t
     clock_slow_down(region_clock(slow->cluster->region), real_now_ns(), rate_ppm,
                     now_ns + advance_ns);
     cluster_wake_all(slow->cluster);
-    slow->has_slowed = true;
+    slow->has_clock = slow->has_slowed = true;
+}
+
+/* Run at full speed, but only until slow motion must begin for the timer that runs out at
+ * `timeout_ns`. On a busy machine, the next poll could otherwise come after the whole election. */
+static void run_until(struct slow_motion *slow, uint64_t timeout_ns,
+                      const struct clock_state *clock)
+{
+    uint64_t stop_ns = timeout_ns == TIME_NEVER ? 0 : timeout_ns - TIMER_LEAD_NS;
+    clock_slow_down(region_clock(slow->cluster->region), real_now_ns(), PPM, stop_ns);
+
+    /* a peer does not wake up by itself for a deadline that was beyond the old stop */
+    if (stop_ns != clock->stop_ns || clock->rate_ppm != PPM) cluster_wake_all(slow->cluster);
+    slow->has_clock = true;
+    slow->has_slowed = false;
 }
 
 /* Forget what is being shown, and let the clock run at the user's own rate. */
@@ -277,10 +293,10 @@ static void end_slow_motion(struct slow_motion *slow, const struct clock_state *
 {
     slow->election = (struct election){ 0 };
     slow->write = (struct write){ 0 };
-    if (!slow->has_slowed) return;
+    if (!slow->has_clock) return;
 
     struct cluster *cluster = slow->cluster;
-    slow->has_slowed = false;
+    slow->has_clock = slow->has_slowed = false;
     clock_stop_at(region_clock(cluster->region), real_now_ns(), 0);
     cluster_set_clock_rate(cluster, clock_chosen_rate(clock));
 }
@@ -319,7 +335,7 @@ void slow_motion_poll(struct slow_motion *slow)
     /* A stopped clock only suspends slow motion. Any other rate that the user sets ends it. */
     uint64_t chosen_ppm = clock_chosen_rate(&clock);
     bool is_overruled =
-        slow->has_slowed && !slow->is_suspended && !clock.is_slow_motion && chosen_ppm != 0;
+        slow->has_slowed && !slow->is_suspended && !clock.is_automatic && chosen_ppm != 0;
     bool is_allowed = atomic_load(&slow->wishes->is_on) && cluster->page.load_on == 0 &&
                       cluster->page.holding == 0 && (chosen_ppm == PPM || chosen_ppm == 0);
     slow->is_suspended = chosen_ppm == 0;
@@ -330,10 +346,11 @@ void slow_motion_poll(struct slow_motion *slow)
     if (slow->is_suspended) return;
 
     uint64_t now_ns = clock_time_at(&clock, real_ns);
-    bool is_due = is_timer_running_out(slow, now_ns);
+    uint64_t timeout_ns = next_timeout_ns(slow, now_ns);
+    bool is_due = timeout_ns <= now_ns + TIMER_LEAD_NS;
     if (!slow->has_slowed) slow->began_ns = now_ns;
     if (!is_due && slow->election.candidates == 0 && !slow->write.is_shown) {
-        end_slow_motion(slow, &clock);
+        run_until(slow, timeout_ns, &clock);
         return;
     }
 

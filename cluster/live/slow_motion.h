@@ -31,9 +31,9 @@ struct slow_motion *slow_motion_open(struct cluster *cluster,
                                      const struct slow_motion_wishes *wishes);
 /* Take note of a trace event. Pass all of them, in order. */
 void slow_motion_see(struct slow_motion *slow, const struct trace_event *event);
-/* Begin, adjust or end slow motion. Call this about every 10 ms, and after each command. During
- * slow motion, the clock waits up to a second for a late call, so that a busy machine skips no
- * message. */
+/* Begin, adjust or end slow motion. Call this about every 10 ms, and after each command. Just
+ * before an election timer runs out, and during slow motion, the clock waits up to a second for a
+ * late call, so that a busy machine skips no message. */
 void slow_motion_poll(struct slow_motion *slow);
 /* Free `slow`, which may be NULL. The clock stays as it is. */
 void slow_motion_close(struct slow_motion *slow);

@@ -123,6 +123,32 @@ static void every_election_shows_its_requests_and_votes(void **state)
     down();
 }
 
+/* On a busy machine, the supervisor may not run at all while a timer runs out. */
+static void election_waits_for_a_starved_supervisor(void **state)
+{
+    enum { STARVATION_US = 200000 };
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(is_calm(look()));
+
+    for (int round = 0; round < 2; round++) {
+        struct snapshot seen = look();
+        long long term = seen.term;
+        terminal_type(&terminal, "gK", "");
+
+        for (; seen.rate == 1 && seen.term == term; seen = look()) {
+            kill(terminal.pid, SIGSTOP);
+            usleep(STARVATION_US);
+            kill(terminal.pid, SIGCONT);
+        }
+        see_election(term);
+
+        command("restart all");
+        WAIT_UNTIL(is_calm(look()));
+    }
+    down();
+}
+
 static void typed_write_is_shown_and_appended_once(void **state)
 {
     UNUSED(state);
@@ -288,6 +314,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(every_election_shows_its_requests_and_votes),
+        IN_SANDBOX(election_waits_for_a_starved_supervisor),
         IN_SANDBOX(typed_write_is_shown_and_appended_once),
         IN_SANDBOX(split_vote_is_shown_before_the_clock_freezes),
         IN_SANDBOX(node_follows_the_cluster_clock),

@@ -148,7 +148,7 @@ static void add_speed(struct header *header, const struct model *model, const st
         add(header, RANK_MODE, INK_BAR_WARN, "playing %gx", rate);
     else if (view->past)
         add(header, RANK_MODE, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
-    else if (model->cluster.clock.is_slow_motion || view->splits_vote)
+    else if (clock_is_slow_motion(&model->cluster.clock) || view->splits_vote)
         add(header, RANK_ALWAYS, INK_BAR_WARN, "slow motion");
     else if (model->cluster.page.holding != 0)
         add(header, RANK_MODE, INK_BAR_WARN, "%s",

@@ -280,7 +280,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram.wire_count = xcalloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.router = router_new(&inside);
     const struct clock_state *clock = &model->cluster.clock;
-    bool is_clock_slow = clock->is_slow_motion || clock->rate_ppm <= PPM / SLOW_CLOCK;
+    bool is_clock_slow = clock_is_slow_motion(clock) || clock->rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_still = model->past ? !view->playback.on : is_clock_slow;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
     diagram_summarize(&diagram);

@@ -54,7 +54,7 @@ static bool is_slow(const struct model *model, const struct transit *transit)
 {
     uint64_t sent_ns = transit->sent.time_ns, arrives_ns = transit->deliver_at_ns;
     if (arrives_ns <= sent_ns) return false;
-    if (model->cluster.clock.is_slow_motion) return true;
+    if (clock_is_slow_motion(&model->cluster.clock)) return true;
     double real_ns = (double)(arrives_ns - sent_ns) * PPM / (double)model->cluster.clock.rate_ppm;
     return real_ns >= (double)FLIGHT_NS / 2;
 }
