@@ -120,7 +120,7 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     peer->probing = 0;
 }
 
-static void become_follower(struct model_peer *peer)
+void apply_become_follower(struct model_peer *peer)
 {
     peer->page.role = FOLLOWER;
     peer->page.votes = 0;
@@ -135,7 +135,7 @@ static void update_term(struct model_peer *peer, const struct trace_event *event
     peer->page.term = event->term;
     peer->page.voted_for = 0;
     peer->page.leader = 0;
-    become_follower(peer);
+    apply_become_follower(peer);
 }
 
 /* A leader stays in its term if it has lost its quorum, or has removed itself. */
@@ -144,7 +144,7 @@ static void step_down(struct model_peer *peer)
     if (peer->page.role != LEADER) return;
 
     peer->page.leader = 0;
-    become_follower(peer);
+    apply_become_follower(peer);
 }
 
 static void become_pre_candidate(struct status_page *page)
@@ -285,7 +285,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     case TRACE_STARTED: apply_start(peer, event); break;
     case TRACE_REPORTS_MORE: set_reported(peer, event->reported, event->unreported); break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
-    case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
+    case TRACE_BECAME_FOLLOWER: apply_become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
     case TRACE_BECAME_LEADER: become_leader(peer, event, state); break;
     case TRACE_BECAME_PRE_CANDIDATE: become_pre_candidate(page); break;

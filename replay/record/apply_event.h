@@ -15,5 +15,7 @@
 
 /* Apply one event from a peer or the supervisor. `seen_ns` is the current animation time. */
 void apply_event(struct cluster_state *state, const struct trace_event *event, uint64_t seen_ns);
+/* Make a peer a follower, and clear what only a candidate or a leader has. */
+void apply_become_follower(struct model_peer *peer);
 
 #endif

@@ -1,6 +1,7 @@
 /* replay/record/reader.c - reads all pages first, and then the trace events that led to them. */
 #include "replay/record/reader.h"
 
+#include "replay/record/apply_event.h"
 #include "replay/record/entry_texts.h"
 
 enum { EVENTS_PER_READ = 1 << 19 };
@@ -40,6 +41,10 @@ static void read_peer(struct reader *reader, uint32_t id, uint64_t now_ns)
             peer->unreported = (uint32_t)~page.node_members;
         reader->page_version[id] = version;
     }
+
+    /* Until a restarted peer publishes, the page is that of its old process, which may have led. */
+    if (peer->process.alive && peer->page.incarnation < peer->process.starts)
+        apply_become_follower(peer);
 
     uint64_t published_ns = peer->page.published_ns;
     peer->age_ns = peer->published && now_ns > published_ns ? now_ns - published_ns : 0;

@@ -23,7 +23,8 @@ static void frame_shows_the_content_of_a_region(void **state)
 {
     UNUSED(state);
     struct region *region = new_region(3, "real");
-    struct status_page page = { .role = LEADER,
+    struct status_page page = { .incarnation = 1,
+                                .role = LEADER,
                                 .term = 7,
                                 .voted_for = 1,
                                 .first_index = 1,
@@ -72,6 +73,27 @@ static void frame_shows_the_content_of_a_region(void **state)
     assert_int_equal(term, 6);
     assert_int_equal(state_entry(&model->cluster, 1, 13, &term), ENTRY_PAST_END);
     assert_int_equal(state_entry(&model->cluster, 2, 12, &term), ENTRY_MISSING);
+    live_model_free(reader);
+    region_close(region);
+}
+
+static void restarted_leader_does_not_lead_before_it_publishes(void **state)
+{
+    UNUSED(state);
+    struct region *region = new_region(3, "restart");
+    struct status_page page = { .incarnation = 1, .role = LEADER, .term = 7, .votes = 3 };
+    struct process_page process = { .pid = 1234, .alive = 1, .starts = 2 };
+    latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
+    latch_write(region_process_page(region, 1), &process, PROCESS_PAGE_WORDS);
+
+    struct live_model *reader = live_model_new(region);
+    const struct cluster_state *cluster = &reader->model->cluster;
+    live_model_read(reader, real_now_ns());
+    assert_int_equal(cluster->leader, PEER_NONE);
+    assert_int_equal(cluster->peer[1].page.role, FOLLOWER);
+    assert_int_equal(cluster->peer[1].page.votes, 0);
+    assert_int_equal(cluster->peer[1].page.term, 7);
+
     live_model_free(reader);
     region_close(region);
 }
@@ -354,6 +376,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(frame_shows_the_content_of_a_region),
+        cmocka_unit_test(restarted_leader_does_not_lead_before_it_publishes),
         cmocka_unit_test(many_events_do_not_hide_rare_ones),
         cmocka_unit_test(too_many_messages_are_omitted),
         cmocka_unit_test(headless_reader_records_every_message),
