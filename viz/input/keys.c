@@ -22,6 +22,14 @@
 
 enum { PAGE = 10 };
 
+/* Say so if there is no leader, because the next key, such as K, would act on another peer. */
+static void select_leader(struct view *view, const struct model *model)
+{
+    if (model->cluster.leader == PEER_NONE)
+        view_show_message(view, false, "there is no leader now");
+    else view_select_peer(view, model, model->cluster.leader);
+}
+
 /* Move the selection of the pane down by `rows`. If the pane has no selection, scroll it. */
 static void move_by(struct view *view, const struct model *model, int rows)
 {
@@ -146,7 +154,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         if (view->pane == PANE_FAULTS) sliders_change(view, model, key == VIEW_MORE);
         else view_show_pane(view, PANE_FAULTS);
         break;
-    case VIEW_LEADER: view_select_peer(view, model, model->cluster.leader); break;
+    case VIEW_LEADER: select_leader(view, model); break;
     case VIEW_LINK: select_link(view, model, false); break;
     case VIEW_LINK_BACK: select_link(view, model, true); break;
     case VIEW_MARK:

@@ -189,6 +189,19 @@ static void lowercase_keys_suggest_the_capital(void **state)
     free(model);
 }
 
+static void g_says_if_there_is_no_leader(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    model->cluster.leader = PEER_NONE;
+    struct view *view = new_view(model, true);
+
+    type_keys(view, model, "g");
+    assert_int_equal(wcscmp(view->message, L"there is no leader now"), 0);
+    free(view);
+    free(model);
+}
+
 /* A key has the same function in every pane, although it may do nothing in some of them. */
 static void keys_mean_the_same_in_all_panes(void **state)
 {
@@ -577,6 +590,7 @@ int main(void)
         cmocka_unit_test(some_keys_only_close_the_help),
         cmocka_unit_test(keys_are_unique),
         cmocka_unit_test(lowercase_keys_suggest_the_capital),
+        cmocka_unit_test(g_says_if_there_is_no_leader),
         cmocka_unit_test(keys_mean_the_same_in_all_panes),
         cmocka_unit_test(short_reply_takes_one_line),
         cmocka_unit_test(long_reply_takes_several_lines),
