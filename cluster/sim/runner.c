@@ -65,8 +65,11 @@ static void collect_result(struct run_result *result)
                              world->nodes != NULL ? virtual_nodes_traits(world->nodes) : NULL);
 
     /* the interpreter has added the exchange of a storm */
-    if (world->oracle.violated && violation_kind(&result->violation) != FAILURE_MESSAGE_STORM)
-        run_result_set_unsafe(result, &world->oracle.violation);
+    if (world->oracle.violated && violation_kind(&result->violation) != FAILURE_MESSAGE_STORM) {
+        struct violation violation = world->oracle.violation;
+        violation.line = result->violation.line; /* the oracle knows nothing of the plan */
+        run_result_set_unsafe(result, &violation);
+    }
 
     memcpy(result->counts, world->counts, sizeof(result->counts));
     result->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;

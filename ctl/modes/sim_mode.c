@@ -241,7 +241,7 @@ static void print_plan(const struct failure_case *failure, const struct printed_
 {
     const struct plan_run *plan_run = &run->plan_run;
     if (run->early_stop != NULL)
-        tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
+        tap_comment(tap, "shrinking stopped %s; to go on, run the plan again with --for 10m",
                     run->early_stop);
     if (run->shrunk_from == NULL) {
         if (failure->test->plan == NULL) tap_listing(tap_detail(tap), plan_run->text);

@@ -23,6 +23,12 @@ enum { SLOW_FAILURES_MAX = 4 };
 enum { FEW_EXECUTIONS = 4 };
 enum { CORRECT_RUNS = 20 }; /* of Ringside's Raft, to show that a plan allows progress */
 
+/* How the run of a plan has ended. */
+struct ending {
+    uint64_t hash;
+    size_t step; /* the index of the step that was running, or the number of steps if none was */
+};
+
 struct shrink {
     struct runner_config config;
     /* the configuration for correct Raft; NULL if the bug is in Ringside itself, or if the original
@@ -40,9 +46,9 @@ struct shrink {
     uint64_t node_turns; /* of a user's nodes, in all runs so far */
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
     uint32_t seeds;
-    bool is_thorough; /* true while other seeds or pairs of lines are tried */
-    char *text;       /* the smallest plan so far */
-    uint64_t hash;    /* hash of the run that `text` produces */
+    bool is_thorough;     /* true while other seeds or pairs of lines are tried */
+    char *text;           /* the smallest plan so far */
+    struct ending ending; /* of the run that `text` produces */
 
     /* Most passes are repeated, and would run many of their candidates again. */
     uint64_t *tried; /* a hash of each candidate so far, with its seed */
@@ -66,6 +72,13 @@ static bool same_failure(const struct run_result *a, const struct run_result *b)
 {
     bool has_same_step = a->end != PLAN_UNMET || strcmp(a->statement, b->statement) == 0;
     return failure_id_equals(a->id, b->id.text) && has_same_step;
+}
+
+static struct ending ending_of(const struct plan *plan, const struct run_result *outcome)
+{
+    size_t step = 0;
+    while (step < plan->count && plan->steps[step].line != outcome->violation.line) step++;
+    return (struct ending){ outcome->hash, step };
 }
 
 /* ---- does the code have a bug, or is the plan too strict? ---- */
@@ -256,7 +269,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
         return correct_raft_passes(shrink, plan, 1);
     }
     /* the run is unchanged, so the removed lines had no effect */
-    if (outcome->hash == shrink->hash) return true;
+    if (outcome->hash == shrink->ending.hash) return true;
     /* Correct Raft never violates safety, but it can still fail a plan that never elects a leader.
      * So if the original plan waits for a leader, the candidate plan must either elect one or wait
      * for one too. */
@@ -276,7 +289,8 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
 
 /* ---- candidates ---- */
 
-static bool fails_like_original(struct shrink *shrink, const struct plan *plan, uint64_t *hash)
+static bool fails_like_original(struct shrink *shrink, const struct plan *plan,
+                                struct ending *ending)
 {
     struct run_result outcome;
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
@@ -287,7 +301,7 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     bool is_storm = violation_kind(&outcome.violation) == FAILURE_MESSAGE_STORM;
     shrink->slow_failures += is_storm || run_result_is_hang(&outcome);
 
-    *hash = outcome.hash;
+    *ending = ending_of(plan, &outcome);
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
 
@@ -316,13 +330,14 @@ static bool has_reached_limit(const struct shrink *shrink)
 static bool try_plan(struct shrink *shrink, char *text)
 {
     struct plan plan;
-    uint64_t hash = 0;
+    struct ending ending = { 0 };
     bool same = false;
     if (strcmp(text, shrink->text) != 0 && parse_plan(text, &plan)) {
         uint64_t seed = plan.seed;
         for (uint32_t i = 0; !same && i < shrink->seeds && !has_reached_limit(shrink); i++) {
             plan.seed = seed + i;
-            same = add_tried(shrink, text, plan.seed) && fails_like_original(shrink, &plan, &hash);
+            same =
+                add_tried(shrink, text, plan.seed) && fails_like_original(shrink, &plan, &ending);
         }
         if (same && plan.seed != seed) {
             free(text);
@@ -333,7 +348,7 @@ static bool try_plan(struct shrink *shrink, char *text)
     free(same ? shrink->text : text);
     if (!same) return false;
     shrink->text = text;
-    shrink->hash = hash;
+    shrink->ending = ending;
     return true;
 }
 
@@ -449,7 +464,7 @@ static void try_fewer_executions(struct shrink *shrink, const struct plan *plan,
 static void unroll_step(struct shrink *shrink, const struct plan *plan, size_t index)
 {
     char *before = xstrdup(shrink->text);
-    uint64_t hash_before = shrink->hash;
+    struct ending ending_before = shrink->ending;
     struct executions kept;
     plan_edit_list_executions(plan, index, &kept);
     if (kept.count <= FEW_EXECUTIONS && kept.count > 0)
@@ -467,7 +482,7 @@ static void unroll_step(struct shrink *shrink, const struct plan *plan, size_t i
     if (kept.count > FEW_EXECUTIONS) {
         free(shrink->text);
         shrink->text = xstrdup(before);
-        shrink->hash = hash_before;
+        shrink->ending = ending_before;
     }
     free(before);
 }
@@ -693,6 +708,33 @@ static void simplify_cluster(struct shrink *shrink)
 
 /* ---- the end of the plan ---- */
 
+/* Remove the lines after the failure. They have never run, so the program need not run again. */
+static void cut_after_failure(struct shrink *shrink)
+{
+    struct plan whole, cut;
+    if (!parse_plan(shrink->text, &whole)) return;
+    if (shrink->ending.step + 1 >= whole.count) {
+        plan_free(&whole);
+        return;
+    }
+
+    char *text = plan_edit_cut_after(&whole, whole.steps[shrink->ending.step].line);
+    bool is_valid = parse_plan(text, &cut);
+
+    /* later lines can decide how many processes the cluster has from its start */
+    bool is_same_run =
+        is_valid && cut.spares == whole.spares && plan_clients(&cut) == plan_clients(&whole);
+    /* a plan that ends before the first election fails with any Raft (SH2) */
+    bool is_kept = is_same_run && !plan_is_empty(&cut) &&
+                   (shrink->correct == NULL || correct_raft_passes(shrink, &cut, 1) ||
+                    !correct_raft_passes(shrink, &whole, 1));
+    plan_free(&cut);
+    plan_free(&whole);
+
+    free(is_kept ? shrink->text : text);
+    if (is_kept) shrink->text = text;
+}
+
 /* Replace the last line with `line`. Return true if the plan still fails. */
 static bool try_last_line(struct shrink *shrink, const char *line)
 {
@@ -808,6 +850,8 @@ static void shrink_all(struct shrink *shrink)
     remove_commands(shrink);
     simplify_cluster(shrink);
     remove_lines(shrink); /* with fewer peers, the failure may come earlier */
+    /* a search that has stopped early has not tried to remove these lines */
+    if (has_reached_limit(shrink)) cut_after_failure(shrink);
     trim_end(shrink);
     add_first_election(shrink);
 }
@@ -823,29 +867,6 @@ static bool correct_raft_passes_smallest(const struct shrink *shrink, int seeds)
     return has_passed;
 }
 
-/* Remove the lines after the failure. They have never run, so the program need not run again. */
-static void cut_after_failure(struct shrink *shrink)
-{
-    struct plan cut;
-    const struct plan *whole = &shrink->original;
-    if (shrink->failed->violation.line == 0) return;
-
-    char *text = plan_edit_cut_after(whole, shrink->failed->violation.line);
-    bool is_valid = parse_plan(text, &cut);
-
-    /* later lines can decide how many processes the cluster has from its start */
-    bool is_same_run =
-        is_valid && cut.spares == whole->spares && plan_clients(&cut) == plan_clients(whole);
-    /* a plan that ends before the first election fails with any Raft (SH2) */
-    bool is_kept = is_same_run && !plan_is_empty(&cut) &&
-                   (shrink->correct == NULL || correct_raft_passes(shrink, &cut, 1) ||
-                    !correct_raft_passes(shrink, whole, 1));
-    plan_free(&cut);
-
-    free(is_kept ? shrink->text : text);
-    if (is_kept) shrink->text = text;
-}
-
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
                   const char *text, const struct run_result *failed, uint32_t runs_max)
 {
@@ -858,10 +879,10 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                              .failed = failed,
                              .runs_left = runs_max,
                              .seeds = 1,
-                             .text = strdup(text),
-                             .hash = failed->hash };
+                             .text = strdup(text) };
     CHECK_ALLOCATED(shrink.text);
     if (!parse_plan(text, &shrink.original)) return shrink.text;
+    shrink.ending = ending_of(&shrink.original, failed);
     cut_after_failure(&shrink);
     if (!correct_raft_passes_smallest(&shrink, 1)) shrink.correct = NULL;
 

@@ -218,6 +218,28 @@ static void lines_after_the_failure_need_no_run(void **state)
     free(cut);
 }
 
+/* Removing lines can make a rule break earlier, and the search may stop right after that. */
+static void stopped_search_leaves_no_line_after_a_broken_rule(void **state)
+{
+    UNUSED(state);
+    const struct runner_config config = { .bug = bug_find("commit-by-counting") };
+    struct run_result failed, again;
+    uint64_t seed = 1;
+    char *text = failing_plan(config.bug,
+                              "load put 20/s\nwait 1s\nwait 1s\nwait 1s\nisolate leader\nwait 1s\n"
+                              "heal\nwait 1s\nisolate leader\nwait 1s\nheal\nwait 1s\nheal\n",
+                              "", &seed, &failed);
+
+    for (uint32_t runs = 0; runs < 20; runs++) {
+        char *smallest = shrink_plan(&config, NULL, text, &failed, runs);
+        run_text(smallest, config.bug, &again);
+        assert_int_equal(again.end, PLAN_UNSAFE);
+        assert_int_equal(again.violation.line, count_lines(smallest));
+        free(smallest);
+    }
+    free(text);
+}
+
 /* ---- recurring faults ---- */
 
 static void recurring_fault_becomes_single_ones(void **state)
@@ -394,6 +416,7 @@ int main(void)
     GROUP_ROWS(declaration_rows, name, reference_passes_the_plans_of_a_node);
     const struct CMUnitTest ends[] = {
         cmocka_unit_test(lines_after_the_failure_need_no_run),
+        cmocka_unit_test(stopped_search_leaves_no_line_after_a_broken_rule),
         cmocka_unit_test(recurring_fault_becomes_single_ones),
         cmocka_unit_test(unrolled_commands_keep_their_times),
         cmocka_unit_test(line_after_the_failure_is_removed),
