@@ -1076,7 +1076,7 @@ void rs_fail(const char *format, ...)
 
     for (;;) {
         post(&kit.output, json_string("ringside"),
-             json_pack("{ss ss}", "type", "idle", "failure", text));
+             json_pack("{ss ss sb}", "type", "idle", "failure", text, "strict", 1));
         flush_output();
         json_decref(read_message(-1));
     }

@@ -121,7 +121,8 @@ struct rs_adapter {
 /* Run the node until its input ends. `argv` is not used. */
 __attribute__((noreturn)) void rs_main(char **argv, const struct rs_adapter *adapter);
 
-/* Fail the run, because the library has a bug. This is never tolerated, even after a disk fault. */
+/* Fail the run, because the library has a bug. `sim` does not tolerate this even after a disk
+ * error. So if the library only gives up after such an error, call exit instead. */
 __attribute__((noreturn, format(printf, 1, 2))) void rs_fail(const char *format, ...);
 
 /* Report now, and send the messages so far. Use this for a state that ends before its event does,

@@ -75,7 +75,7 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 		if race := sched.FindRace(); race != nil { // it may be the cause of another failure
 			conn.Write("ringside", Body{"type": "idle", "failure": race.String(), "race": race.Identity()})
 		} else if err := failure(); err != nil {
-			conn.Write("ringside", Body{"type": "idle", "failure": err.Error()})
+			conn.Write("ringside", Body{"type": "idle", "failure": err.Error(), "strict": applies.violation != nil})
 		} else {
 			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)
 			stdout.WriteString(`{"src":"` + conn.Name + `","dest":"ringside","body":{"type":"idle","wake_ms":` + wake + "}}\n")

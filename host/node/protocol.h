@@ -82,6 +82,7 @@ struct protocol_message {
     bool has_declarations;     /* for INIT_OK: any besides `clock` and `reset` */
     bool declares_sync;        /* for INIT_OK: whether the node claims to survive a power cut */
     const char *failure;       /* for IDLE: a bug that the node has found in itself, or NULL */
+    bool is_strict;            /* for IDLE: not even a disk error explains `failure` */
     const char *race;          /* for IDLE: the functions of a data race, or NULL */
     const char *warning;       /* for WARNING */
     const char *function;      /* for WARNING: it has failed, or worked if the text is "" */

@@ -81,8 +81,9 @@ static void fail(struct session *session, struct violation failure, const char *
     protocol_clean_text(session->failure.detail);
 }
 
-/* Handle a node that cannot continue (NS2). */
-static void give_up(struct session *session, struct violation failure, const char *text)
+/* Handle a node that cannot continue (NS2). If `is_strict`, the node has said that it has a bug. */
+static void give_up(struct session *session, struct violation failure, const char *text,
+                    bool is_strict)
 {
     fail(session, failure, text);
     if (node_disk_is_damaged(session->disk)) {
@@ -90,7 +91,7 @@ static void give_up(struct session *session, struct violation failure, const cha
         node_warnings_note(session->config.files->warnings,
                            "after its files were damaged, node n%u %s", self(session),
                            session->failure.detail);
-    } else if (node_disk_tolerates_exit(session->disk, session->now_ns)) {
+    } else if (!is_strict && node_disk_tolerates_exit(session->disk, session->now_ns)) {
         session->end = SESSION_KILLED;
     }
 }
@@ -115,10 +116,11 @@ static void crash(struct session *session, const char *text, const char *cause)
 
     uint64_t signature = panic_scanner_signature(child_stderr(session->child), cause);
     keep_last_words(session, cause);
-    give_up(session, VIOLATION(NODE_CRASHED, .signature = signature), whole);
+    give_up(session, VIOLATION(NODE_CRASHED, .signature = signature), whole, false);
 }
 
-static void report_own_failure(struct session *session, const char *action, const char *cause)
+static void report_own_failure(struct session *session, const char *action, const char *cause,
+                               bool is_strict)
 {
     char text[sizeof(session->failure.detail)];
     struct out out = { text, sizeof(text), 0 };
@@ -128,7 +130,8 @@ static void report_own_failure(struct session *session, const char *action, cons
     if (server->has_assertion) out_add(&out, "; it has printed: %s", server->alarm);
 
     keep_last_words(session, cause);
-    give_up(session, VIOLATION(NODE_FAILED, .signature = panic_signature(cause, "")), text);
+    give_up(session, VIOLATION(NODE_FAILED, .signature = panic_signature(cause, "")), text,
+            is_strict);
 }
 
 void session_on_hang(struct session *session, const char *text)
@@ -145,7 +148,7 @@ void session_on_hang(struct session *session, const char *text)
     if (length > 0) out_add(&out, "; its last line has no newline: %.*s", length, line);
 
     if (panic[0] != '\0') crash(session, whole, panic);
-    else give_up(session, VIOLATION(NODE_PROBLEM, .signature = PROBLEM_SILENT), whole);
+    else give_up(session, VIOLATION(NODE_PROBLEM, .signature = PROBLEM_SILENT), whole, false);
 }
 
 static void reach_kill_point(struct session *session, enum kill_point point)
@@ -306,7 +309,7 @@ static void process_idle(struct session *session, const struct protocol_message 
     session->is_idle = true;
     if (message->failure != NULL && message->race != NULL) report_race(session, message);
     else if (message->failure != NULL && !session->is_past_kill_point)
-        report_own_failure(session, "has failed", message->failure);
+        report_own_failure(session, "has failed", message->failure, message->is_strict);
     if (!session_has_virtual_time(session)) return;
 
     session->wake_ms = message->wake_ms;
@@ -427,7 +430,7 @@ static enum node_problem process_line(struct session *session, const char *line,
 
     if (!session->is_ready && message.error_text != NULL) {
         const char *text = message.error_text[0] != '\0' ? message.error_text : "no text";
-        report_own_failure(session, "answers `init` with an error", text);
+        report_own_failure(session, "answers `init` with an error", text, false);
         problem = PROBLEM_NONE;
     } else if (problem == PROBLEM_NONE) {
         if (message.ignored != NULL) warn_about_member(session, &message);

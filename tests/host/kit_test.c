@@ -136,6 +136,24 @@ static void mistakes_are_named(void **state)
     shell("rm -f $TMPDIR/ringside-*");
 }
 
+static void disk_error_explains_an_exit_but_no_bug(void **state)
+{
+    static const char fails_disk[] = "cluster 1\n"
+                                     "put x 1\n"
+                                     "fail-disk eio\n"
+                                     "wait 100ms\n"
+                                     "fail-disk off\n"
+                                     "restart 1\n"
+                                     "expect value x 1 within 20s\n";
+    UNUSED(state);
+    build_as_c();
+    assert_passes(run_node("sim", "exits-after-error", fails_disk));
+
+    struct output output = run_node("sim", "fails-after-error", fails_disk);
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "the library has ignored an error");
+}
+
 static void start_is_forked_unless_a_thread_would_be_lost(void **state)
 {
     UNUSED(state);
@@ -221,6 +239,7 @@ int main(void)
         IN_SANDBOX(c_node_passes_in_virtual_and_real_time),
         IN_SANDBOX(cpp_node_passes_with_the_kit_in_either_language),
         IN_SANDBOX(mistakes_are_named),
+        IN_SANDBOX_FAILED(disk_error_explains_an_exit_but_no_bug),
         IN_SANDBOX_FAILED(start_is_forked_unless_a_thread_would_be_lost),
         IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),
         IN_SANDBOX(snapshot_may_lack_only_entries_without_a_command),

@@ -2,7 +2,9 @@
  * It compiles as C and as C++. Its argument names a mistake; see tests/host/kit_test.c. */
 #include "ringside.h"
 
+#include <fcntl.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -155,6 +157,24 @@ static void tick(void *argument)
     rs_after(delay_ms, tick, due_ms);
 }
 
+/* Write to a file of the library's own, until that fails. */
+static void write_own_file(void *file)
+{
+    int fd = *(int *)file;
+    if (write(fd, "x", 1) == 1) rs_after(10, write_own_file, file);
+    else if (is("fails-after-error")) rs_fail("the library has ignored an error");
+    else exit(1);
+}
+
+static void open_own_file(const char *dir)
+{
+    static int fd;
+    char path[4096];
+    snprintf(path, sizeof(path), "%s/own", dir);
+    fd = open(path, O_WRONLY | O_CREAT, 0600);
+    write_own_file(&fd);
+}
+
 static void start(const struct rs_config *config)
 {
     static char text[] = "the timer has fired";
@@ -170,6 +190,7 @@ static void start(const struct rs_config *config)
         rs_fail("a restart has kept the working directory");
     if (is("names-process") || is("early-thread"))
         rs_fail("start runs in %s", getpid() == first_pid ? "main's process" : "a fork");
+    if (is("fails-after-error") || is("exits-after-error")) open_own_file(config->dir);
     if (is("prints")) puts("this is not JSON");
 
     int64_t timer = rs_after(100, fail, text);
