@@ -296,7 +296,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
 
 /* Values of `extra`. Recordings store these numbers. */
-enum proposal_kind { PROPOSAL_CLIENTS, PROPOSAL_EMPTY, PROPOSAL_CONFIGURATION }; /* PROPOSED */
+/* for PROPOSED. A user's node does not report why its leader has appended an entry. */
+enum proposal_kind { PROPOSAL_CLIENTS, PROPOSAL_EMPTY, PROPOSAL_CONFIGURATION, PROPOSAL_UNKNOWN };
 /* for PRE_VOTE_GRANTED and PRE_VOTE_REJECTED */
 enum pre_vote_decision {
     PRE_VOTE_GRANT = 0,

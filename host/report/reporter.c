@@ -356,6 +356,7 @@ static void emit_log(struct reporter *reporter, const struct node_log_change *ch
         emit(reporter,
              (struct trace_event){ .kind = is_own ? TRACE_PROPOSED : TRACE_APPENDED,
                                    .other = (uint8_t)(is_own ? PEER_NONE : reporter->now.leader),
+                                   .extra = is_own ? PROPOSAL_UNKNOWN : 0,
                                    .first_index = first,
                                    .last_index = last,
                                    .entry_term = run->term });

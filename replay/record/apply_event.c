@@ -316,7 +316,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         break;
     case TRACE_PROPOSED:
         extend_log(page, event->first_index, event->last_index, event->term);
-        if (event->extra == PROPOSAL_CLIENTS)
+        if (event->extra == PROPOSAL_CLIENTS || event->extra == PROPOSAL_UNKNOWN)
             page->proposals += event->last_index + 1 - event->first_index;
         break;
     case TRACE_TRUNCATED: truncate_log(page, event->first_index - (event->first_index > 0)); break;

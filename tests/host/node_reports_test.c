@@ -378,6 +378,16 @@ static void own_messages_arrive_and_types_matter(void **state)
     sandbox_delete_node_logs();
 }
 
+/* The entry could also be the leader's noop, or a configuration. */
+static void log_does_not_guess_where_an_entry_comes_from(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nput x 4\n");
+    struct output output = RUN("sim", "--node", "examples/raft.py", "--log", "-", plan);
+    assert_contains(output.out, "appends entry 1");
+    assert_null(strstr(output.out, "from a client"));
+}
+
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
@@ -391,6 +401,7 @@ int main(void)
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
         IN_SANDBOX_FAILED(random_plans_make_only_declared_requests),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
+        IN_SANDBOX(log_does_not_guess_where_an_entry_comes_from),
         IN_SANDBOX_FAILED(removed_leader_must_step_down),
         IN_SANDBOX_FAILED(removed_leader_must_not_resume_its_term),
         IN_SANDBOX_FAILED(unusable_indexes_are_unchecked),
@@ -407,7 +418,7 @@ int main(void)
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
              "* wins-without-own-vote", "* learns-old-commit", "* all-have-old-index",
-             "removed_leader_*", "own_messages_*", "evidence_*");
+             "removed_leader_*", "own_messages_*", "evidence_*", "log_does_not_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("node_reports");
 }
