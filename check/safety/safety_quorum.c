@@ -45,6 +45,8 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
         event->kind == TRACE_COMMITTED && (event->extra & COMMIT_NOT_DURABLE) != 0;
     if (is_inferred && lacks_own_copy)
         violation_set_detail(&violation, "the leader has not persisted its own copy");
+    else if (is_inferred && reason == VIOLATION_TOO_FEW_VOTES)
+        violation_set_detail(&violation, "a vote counts only if the voter's state has it");
     else if (is_inferred) violation_set_detail(&violation, "an upper bound from the peers' states");
     return report_violation(safety, first,
                             quorum_explain_commit(&violation, &configuration, set, half_suffices));

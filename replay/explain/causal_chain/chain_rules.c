@@ -53,9 +53,9 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
     },
     [MUST_WIN_MAJORITY] = {
         "a new leader has votes from more than half of all peers (section 5.2).",
-        "a candidate waits for votes from more than half of all peers. Two such majorities "
-        "always share a peer, which votes only once, so a term has at most one leader (section "
-        "5.2).",
+        "a candidate waits for votes from more than half of all peers, and each voter stores "
+        "its vote before it replies. Two such majorities always share a peer, so a term has at "
+        "most one leader (section 5.2).",
     },
     [MUST_APPLY_ALL] = {
         "every peer applies each committed entry, in order (Figure 2).",
