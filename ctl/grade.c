@@ -118,6 +118,16 @@ static void end_grading(struct grading *grading)
     free(grading->cases);
 }
 
+/* Allow the paths that the user has named. A lab's whole command would also have the letter of its
+ * part, and a folder `A` may be another student's. */
+static err_t allow_program(struct sandbox *sandbox, const struct shared_options *options,
+                           const char *executable)
+{
+    if (!program_has(options->program.kind, HAS_PARTS))
+        return sandbox_allow_command(sandbox, options->program.command);
+    return sandbox_allow(sandbox, executable);
+}
+
 /* Run the tests with the given program, or with the command of --node if that is NULL. */
 static err_t grade_program(struct grade *grade, const char *executable)
 {
@@ -133,8 +143,7 @@ static err_t grade_program(struct grade *grade, const char *executable)
         sandbox.readable[i] = xstrdup(sandbox.readable[i]);
     grade->report.sandbox = grading.runner.sandbox = grade->no_sandbox ? NULL : &sandbox;
 
-    err_t err =
-        grade->no_sandbox ? ERR_OK : sandbox_allow_command(&sandbox, parts->program.command);
+    err_t err = grade->no_sandbox ? ERR_OK : allow_program(&sandbox, parts, executable);
     if (err == ERR_OK) err = run_jobs(&grading);
 
     grade->report.sandbox = NULL;

@@ -158,6 +158,17 @@ submissions() {
     echo "#include \"$work/secret.h\"" >lab/raft/peek.s
     grade plan
     expect 'secret.h: no such file'
+
+    # The node's command ends with the part of the lab, which is no path.
+    mkdir A
+    : >A/secret
+    variant -e ''
+    cat >lab/raft/peek.go <<END
+package raft
+import "os"
+func init() { if _, err := os.Stat("$work/A/secret"); err == nil { panic("has read the secret") } }
+END
+    passes --part A "$plans/a1-first-election.plan"
 }
 
 [ $# -gt 0 ] || set -- correct incomplete size applies state hidden submissions
