@@ -89,11 +89,17 @@ func SendCase[T any](s *Select, channel chan<- T) func(T) <-chan struct{} {
 // the other cases. It performs one of them, or none if that would block and there is a default.
 func (s *Select) Choose(hasDefault bool) <-chan struct{} {
 	Preempt()
-	s.performOne(hasDefault)
+	if !s.performOne(hasDefault) {
+		// Each case costs about as much as a whole loop of other code, so a select that polls must pause sooner.
+		for range s.cases {
+			Loop()
+		}
+	}
 	return nil
 }
 
-func (s *Select) performOne(hasDefault bool) {
+// performOne returns false if it has chosen the default.
+func (s *Select) performOne(hasDefault bool) bool {
 	cases := s.cases
 	for i := range cases {
 		if untried := len(cases) - i; untried > 1 {
@@ -103,11 +109,11 @@ func (s *Select) performOne(hasDefault bool) {
 		if cases[i].perform() {
 			cases[i].releaseEnd()
 			cases[i].acquireEnd()
-			return
+			return true
 		}
 	}
 	if hasDefault {
-		return
+		return false
 	}
 
 	for _, op := range cases {
@@ -128,6 +134,7 @@ func (s *Select) performOne(hasDefault bool) {
 			op.try() // panics
 		}
 	}
+	return true
 }
 
 func (op *operation) perform() bool {

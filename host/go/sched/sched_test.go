@@ -240,6 +240,27 @@ func TestTimePassesInLoopsThatBlock(t *testing.T) {
 	}
 }
 
+// With as many rounds as a plain loop, such a lab needs more than the ten seconds that a turn may take.
+func TestWideSelectPollsLessOften(t *testing.T) {
+	rounds := 0
+	program(func(*string) {
+		isDue, silent := false, make(chan int)
+		AfterFunc(20*time.Millisecond, func() { isDue = true })
+		for ; !isDue; rounds++ {
+			var s Select
+			for i := 0; i < 9; i++ {
+				ReceiveCase(&s, silent)
+			}
+			Loop()
+			s.Choose(true)
+		}
+	}).play(1)
+
+	if rounds > pauseIterations {
+		t.Errorf("the loop has polled %d times", rounds)
+	}
+}
+
 func TestBurstOfMessagesTakesNoTime(t *testing.T) {
 	Warn = func(text string) { t.Error(text) }
 	defer func() { Warn = func(string) {} }()
