@@ -272,6 +272,9 @@ static void process_report(struct session *session, const struct state_report *r
 
 static void process_init_ok(struct session *session, const struct protocol_message *message)
 {
+    if (!session->config.is_virtual)
+        session->lag_ms = session->now_ns / NS_PER_MS - session->init_ms;
+
     session->traits = message->traits;
     session->traits.is_undeclared = !message->has_declarations;
     node_disk_begin(session->disk, child_listener(session->child), message->declares_sync);
@@ -313,7 +316,8 @@ static void process_idle(struct session *session, const struct protocol_message 
     if (!session_has_virtual_time(session)) return;
 
     session->wake_ms = message->wake_ms;
-    if (message->wake_ms > session->now_ns / NS_PER_MS) session->ticks = 0;
+    if (message->wake_ms != TIME_NEVER) session->wake_ms += session->lag_ms;
+    if (session->wake_ms > session->now_ns / NS_PER_MS) session->ticks = 0;
 }
 
 static void process_note(const struct session *session, struct node_note note)
@@ -458,7 +462,8 @@ void session_on_output(struct session *session, enum child_event event, const ch
 
 static uint64_t protocol_time(const struct session *session)
 {
-    return session_has_virtual_time(session) ? session->now_ns / NS_PER_MS : PROTOCOL_REAL_TIME;
+    if (!session_has_virtual_time(session)) return PROTOCOL_REAL_TIME;
+    return session->now_ns / NS_PER_MS - session->lag_ms;
 }
 
 static char *encode_init(const struct session *session)
@@ -537,7 +542,10 @@ static char *next_disk_input(struct session *session)
 
 static char *choose_input(struct session *session)
 {
-    if (!session->has_read_init) return encode_init(session);
+    if (!session->has_read_init) {
+        session->init_ms = session->now_ns / NS_PER_MS;
+        return encode_init(session);
+    }
 
     const struct net *net = &session->config.peer.net;
     struct packet packet;

@@ -78,6 +78,9 @@ struct session {
     struct session_faults faults;
     struct trial_share trial;
     uint64_t now_ns;
+    /* In a live cluster, the node's clock lags by the time that the node needed to answer `init`.
+     * Otherwise, a slow start would look like an election timeout. */
+    uint64_t init_ms, lag_ms;
 
     bool has_read_init, is_ready; /* is_ready is true if the node has answered `init` */
     bool is_idle;                 /* true if it has written `idle` since its last input */

@@ -197,6 +197,41 @@ static void node_follows_the_cluster_clock(void **state)
     down();
 }
 
+/* Otherwise, a lab that restarts would time out at once, and depose a healthy leader. */
+static void slow_start_does_not_count_on_the_clock_of_a_node(void **state)
+{
+    char line[PATH_MAX + 64], *text = NULL;
+    UNUSED(state);
+    snprintf(line, sizeof(line), "sleep 3; tee %s | examples/raft.py", sandbox_path("input"));
+    UP("-n", "1", "--node", line);
+    WAIT_UNTIL(is_calm(look()));
+
+    /* the cluster clock waits only for the first start */
+    long long term = look().term;
+    command("kill 1");
+    command("restart 1");
+    WAIT_UNTIL(look().term > term);
+
+    FILE *file = fopen(sandbox_path("input"), "r");
+    long long now_ms = 0;
+    for (size_t size = 0; getline(&text, &size, file) > 0;) {
+        json_t *message = json_loads(text, 0, NULL);
+        json_t *extra = json_object_get(json_object_get(message, "body"), "ringside");
+        if (extra != NULL) now_ms = json_number(extra, "now_ms");
+        json_decref(message);
+    }
+    free(text);
+    fclose(file);
+
+    /* the cluster clock is read last, so a busy machine can only widen the gap */
+    json_t *status = terminal_ask(&terminal, "status\n");
+    json_t *cluster_ms = json_object_get(json_object_get(status, "clock"), "now_ms");
+    assert_true(now_ms > 0);
+    assert_true((long long)json_number_value(cluster_ms) - now_ms > 2000);
+    json_decref(status);
+    down();
+}
+
 /* ---- when it is off ---- */
 
 static const struct off_row {
@@ -318,6 +353,7 @@ int main(void)
         IN_SANDBOX(typed_write_is_shown_and_appended_once),
         IN_SANDBOX(split_vote_is_shown_before_the_clock_freezes),
         IN_SANDBOX(node_follows_the_cluster_clock),
+        IN_SANDBOX(slow_start_does_not_count_on_the_clock_of_a_node),
         IN_SANDBOX(node_with_its_own_clock_is_not_slowed),
         IN_SANDBOX(isolated_peer_is_slowed_only_once),
         IN_SANDBOX(freezing_the_clock_does_not_keep_the_slow_rate),
