@@ -478,11 +478,13 @@ static void add_race(struct explanation *steps, const struct recording *recordin
     election_explain_race(&out, recording, begin, &model->cluster, extent->old_leader);
 }
 
-static void put_title(struct explanation *steps, const struct groups *groups, uint64_t split_term)
+static void put_title(struct explanation *steps, const struct groups *groups, uint64_t split_term,
+                      const struct cluster_state *state)
 {
     struct out out = { steps->title, sizeof(steps->title), 0 };
     const struct trace_event *win = NULL;
     bool has_old_log = false;
+    bool is_won = state->leader != PEER_NONE && state->peer[state->leader].page.term == state->term;
 
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
@@ -494,6 +496,7 @@ static void put_title(struct explanation *steps, const struct groups *groups, ui
     else if (split_term != 0) out_add(&out, "Why the vote in term %llu split", U(split_term));
     else if (win != NULL && win->term == 0) out_add(&out, "How peer %u became leader", win->self);
     else if (win != NULL) out_add(&out, "How peer %u won term %llu", win->self, U(win->term));
+    else if (is_won) out_add(&out, "Why no other candidate can win term %llu", U(state->term));
     else out_add(&out, "Why no candidate has won yet");
 }
 
@@ -552,7 +555,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         election_explain_early_answers(&out, recording, group->event.term, extent->first, at);
         election_explain_stale_leaders(&out, &model->cluster, &stale);
     }
-    put_title(steps, &groups, split_term);
+    put_title(steps, &groups, split_term, &model->cluster);
 }
 
 bool election_explain(const struct recording *recording, struct explanation *steps)

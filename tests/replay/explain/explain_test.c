@@ -114,6 +114,8 @@ static void election_steps_give_reasons(void **state)
                        (const char *[]){ "Why no candidate has won yet\n", " elections in terms ",
                                          "cut links block the votes", " vote messages are lost",
                                          NULL });
+    assert_explanation("at 1s kill 1\ntimeout 2\nwait 50ms\nrestart 1\ntimeout 1\nwait 1ms\n",
+                       (const char *[]){ "Why no other candidate can win term 2\n", NULL });
     assert_explanation(
         "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
         (const char *[]){ "Peer 5 was cut off when it asked",
