@@ -164,7 +164,7 @@ static void name_missing_state(struct out *out, struct coverage coverage)
     if (name_rules(out, coverage, LACKS_INDEXES)) {
         out_add(out, ": no ");
         coverage_name_members(out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
-        out_add(out, is_course ? " recognized in your Raft" : " in the reports");
+        out_add(out, is_course ? " seen in this run" : " in the reports");
     }
 }
 

@@ -72,7 +72,7 @@ follower_indexes() {
         -e 's/rf.matchIndex\[rf.me\] = rf.last()/& - 1/; s/index := stored\[.*/& + 1/' \
         -e 's/rf.nextIndex\[i\], rf.heard\[i\] = /rf.matchIndex[i] = -1; &/'
     passes sim "$plan"
-    says 'no `match_index` and `next_index` recognized in your Raft'
+    says 'no `match_index` and `next_index` seen in this run'
     never_says warning
 }
 
