@@ -139,8 +139,10 @@ static void print_totals(const struct test_point *point, struct tap *tap)
 
 void report_fields(const struct test_point *point, const char *reason, struct tap *tap)
 {
+    /* YAML allows each key once, and an inconclusive run has both a reason and its own failure */
+    bool has_failure = report_is_single_run(point) && point->outcome->result.failure[0] != '\0';
     tap_yaml_begin(tap);
-    tap_yaml_optional(tap, "failure", reason);
+    tap_yaml_optional(tap, has_failure ? "reason" : "failure", reason);
     if (!report_is_single_run(point)) print_totals(point, tap);
     else
         result_print_fields(&(struct result_report){ .plan = point->test->plan,
