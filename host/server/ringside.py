@@ -285,8 +285,12 @@ class _Node:
         """If the block takes too long, the peer does not start, and `self.obstacle` says why."""
         def watch():  # counts short waits, so that the time in `pause` is left out
             if not any(is_done.wait(timeout_s / 100) for _ in range(100)):
-                text = f"the server is not ready after {timeout_s} s (start_timeout_s): "
-                self.send("c0", "error", in_reply_to=1, code=_UNKNOWN, text=text + self.obstacle)
+                text = f"the server is not ready after {timeout_s} s (start_timeout_s)"
+                load, cpus = os.getloadavg()[0], os.cpu_count()
+                if load > 2 * cpus:
+                    text += f", maybe because the machine is busy (load {load:.0f} on {cpus} CPUs)"
+                text += f": {self.obstacle}"
+                self.send("c0", "error", in_reply_to=1, code=_UNKNOWN, text=text)
 
         self.obstacle, is_done = obstacle, threading.Event()
         _spawn(watch)
