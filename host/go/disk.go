@@ -17,6 +17,8 @@ const writesPerWait = 8
 
 // performOnDisk implements sched.Disk.
 func (n *Node) performOnDisk(isSync bool, operation func()) {
+	defer n.beginWork()()
+
 	switch {
 	case n.adapter == nil: // faults begin when init_ok leaves
 		operation()
@@ -34,6 +36,12 @@ func (n *Node) performOnDisk(isSync bool, operation func()) {
 	operation()
 }
 
+// beginWork counts the current goroutine in n.working, until it calls the result.
+func (n *Node) beginWork() (end func()) {
+	n.working++
+	return func() { n.working-- }
+}
+
 // performInBackground uses a real goroutine, because in real time the system call itself is slow.
 func (n *Node) performInBackground(operation func()) {
 	id, done := n.newCall()
@@ -48,6 +56,7 @@ func (n *Node) performInBackground(operation func()) {
 // work, and declare "defers_applies" or "defers_snapshots". Files need no such call.
 func (n *Node) Await(work string) {
 	if contains(n.slowWork, work) {
+		defer n.beginWork()()
 		id, done := n.newCall()
 		n.conn.Write("ringside", Body{"type": "begin", "work": work, "id": id})
 		n.awaitReply(id, done)

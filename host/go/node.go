@@ -47,6 +47,7 @@ type Node struct {
 
 	syncTime time.Duration
 	slowWork []string
+	working  int // the number of goroutines that wait for a file operation, or in Await
 }
 
 type outgoing struct {
@@ -145,6 +146,11 @@ func (n *Node) settle() {
 		return
 	}
 
+	// With two files, a library must store a snapshot before it can discard the entries that conflict with it.
+	if n.working > 0 && n.Log.keepsConflictingTail() {
+		return
+	}
+
 	applies.check(&n.Log)
 	n.report(state)
 	for _, message := range n.outbox[:count] {
@@ -185,7 +191,10 @@ func (n nodeDriver) Advance(now time.Duration) {
 	for sched.Advance(now) {
 		n.settle()
 	}
-	if text := sched.FindDeadlock(); text != "" { // a library may also hold a lock until a fault ends
+	if n.working > 0 { // a library may hold a lock for as long as the plan makes its disk take
+		return
+	}
+	if text := sched.FindDeadlock(); text != "" { // it may also hold one until another fault ends
 		sched.Warn("possible " + text)
 	}
 }

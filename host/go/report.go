@@ -86,6 +86,7 @@ type Log struct {
 	entries  map[uint64]Entry
 	deleted  map[uint64]Entry // recently, for entries that are applied late
 	snapshot Entry
+	tail     Entry  // the entry after the snapshot, if the log had another term at the snapshot's index
 	reported uint64 // Ringside knows the entries up to this index
 	highest  uint64 // the index of the last entry, which is above `reported` if there is a gap
 
@@ -130,9 +131,19 @@ func (l *Log) SetSnapshot(index, term uint64) {
 			}
 		}
 
+		l.tail = Entry{}
+		if replaced, found := l.entries[index]; found && replaced.Term != term {
+			l.tail = l.entries[index+1]
+		}
+
 		l.snapshot, l.reported = last, index
 		l.isChanged, l.hasNewSnapshot = true, true
 	}
+}
+
+// keepsConflictingTail returns true if a new snapshot still has entries after it that must be discarded [R §7].
+func (l *Log) keepsConflictingTail() bool {
+	return l.hasNewSnapshot && l.tail.Index != 0 && l.entries[l.tail.Index] == l.tail
 }
 
 // Position returns [index, term] of an entry, or of the snapshot that has replaced it.

@@ -20,6 +20,20 @@ slow_sync() {
     passes method run
 }
 
+lock_during_sync() {
+    plan 'slow-disk 1s' 'load put 10/s' 'wait 100ms' 'pause 1' 'wait 5s' 'slow-disk 0s' 'resume 1' 'wait 2s'
+    passes locked sim
+    never_says deadlock
+}
+
+conflicting_tail() {
+    plan 'slow-disk 100ms' 'wait 1s'
+    run discards-tail sim --no-shrink || true # it never elects a leader
+    never_says 'does not match its log'
+    fails keeps-tail sim --no-shrink
+    says 'does not match its log'
+}
+
 plain_sync() {
     # a sync takes time even without slow-disk, and saves nothing until its end
     plan 'put x 1' 'power-cut 1' 'restart 1' 'expect value x 1'
@@ -152,5 +166,5 @@ network_errors() {
     done
 }
 
-[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library applies uncontrolled panic_stack connections network_errors
+[ $# -gt 0 ] || set -- slow_sync lock_during_sync conflicting_tail plain_sync standard_library applies uncontrolled panic_stack connections network_errors
 run_tests needs_go "$@"

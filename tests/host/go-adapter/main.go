@@ -26,6 +26,9 @@ func main() {
 	if strings.HasPrefix(mode, "applies-") {
 		ringside.Main(ringside.Body{"checks_applies": mode != "applies-without-index"}, startApplier)
 	}
+	if strings.HasSuffix(mode, "-tail") {
+		ringside.Main(ringside.Body{"syncs": true}, startInstaller)
+	}
 	ringside.Main(ringside.Body{"syncs": true, "retries": true}, start)
 }
 
@@ -86,6 +89,12 @@ func (a *adapter) finishWrite() {
 		go func() { lock.Lock() }()
 		_ = os.Pipe
 		os.FindProcess(1)
+	case "locked":
+		var lock sync.Mutex
+		lock.Lock()
+		defer lock.Unlock()
+		go func() { lock.Lock() }()
+		a.file.Sync()
 	case "linked":
 		fastrand()
 	}
