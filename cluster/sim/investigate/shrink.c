@@ -802,8 +802,13 @@ static void add_first_election(struct shrink *shrink)
     runner_run(&shrink->config, &plan, NULL, &outcome);
     bool shows_elections = coverage_has(outcome.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     if (shows_elections && outcome.counts[COUNT_ELECTIONS] == 0 && !waits_for_leader(&plan)) {
-        char ending[64], *text;
-        add_recovery(&(struct out){ ending, sizeof(ending), 0 }, &plan);
+        char ending[96], *text;
+        struct out out = { ending, sizeof(ending), 0 };
+
+        /* a load can keep a run going after its last step, and the faults must last until then */
+        if (ending_of(&plan, &outcome).step == plan.count)
+            out_add(&out, "at %llums\n", U(outcome.counts[COUNT_VIRTUAL_MS] + 1));
+        add_recovery(&out, &plan);
         CHECK(asprintf(&text, "%s%s", shrink->text, ending) >= 0);
         try_plan(shrink, text);
     }
