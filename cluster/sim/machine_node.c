@@ -109,6 +109,7 @@ static void check_report(void *context, const struct reported_state *reported,
 
     struct peer_status status = reported_state_status(reported);
     uint64_t durable = find_durable_index(oracle, machine->id, &reported->reporter.now);
+    if (effect->is_new_log) oracle_forget_unsynced(oracle, machine->id);
     bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
     if (is_replaced && log->base > 0)
         oracle_write_node_snapshot(oracle, &status,

@@ -42,6 +42,9 @@ static const struct script {
     { SCRIPTED "uncommitted-snapshot", "commit-quorum" },
     { SCRIPTED "counts-unsynced", "commit-quorum" },
     { SCRIPTED "loses-synced", "store-first" },
+    { SCRIPTED "reuses-lost-index", NULL },
+    { SCRIPTED "reuses-copied-index", "log-matching" },
+    { SCRIPTED "reuses-sent-index", "log-matching" },
     { SCRIPTED "loses-unstored-snapshot", NULL },
     { SCRIPTED "keeps-unreported-snapshot", NULL },
     { SCRIPTED "loses-own-snapshot", NULL },
@@ -416,6 +419,7 @@ int main(void)
     TESTS_IN(MEDIUM_RUN | LONG_RUN, "* raft retries");
     TESTS_IN(MEDIUM_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
+             "* reuses-lost-index", "* reuses-sent-index",
              "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
              "* wins-without-own-vote", "* learns-old-commit", "* all-have-old-index",
              "removed_leader_*", "own_messages_*", "evidence_*", "log_does_not_*");

@@ -159,6 +159,28 @@ static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_
         report_different_logs(oracle, id, known);
 }
 
+static bool is_on_other_disk(const struct oracle *oracle, uint32_t id, struct entry_id entry)
+{
+    for (uint32_t other = 1; other <= oracle->slots; other++)
+        if (other != id && stored_term(&oracle->disks[other], entry.index) == entry.term)
+            return true;
+    return false;
+}
+
+void oracle_forget_unsynced(struct oracle *oracle, uint32_t id)
+{
+    const struct disk_contents *disk = &oracle->disks[id];
+    for (uint64_t index = disk->unsynced_from; index <= disk->count; index++) {
+        struct entry_id at = { stored_term(disk, index), index };
+        struct known_entry *known = NULL;
+        HASH_FIND(hh, oracle->known_entries, &at, sizeof(at), known);
+        if (known == NULL || is_on_other_disk(oracle, id, at)) continue;
+
+        HASH_DEL(oracle->known_entries, known);
+        free(known);
+    }
+}
+
 static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_save *save)
 {
     struct disk_contents *disk = &oracle->disks[id];
