@@ -96,10 +96,13 @@ void expect_view_infer(struct expect_view *view)
     bool has_role = coverage_has(view->coverage, STATE_BIT(ROLE));
     bool has_leader = coverage_has(view->coverage, STATE_BIT(LEADER));
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
+    bool is_polled = !program_has(view->coverage.program, REPORTS_EACH_CHANGE);
     for (uint32_t id = 1; id <= view->slots; id++) {
         struct peer_facts *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
 
+        if (is_polled && peer->role == FOLLOWER && peer->term == 0)
+            peer->term = view->peer[newest_leader(view, view->live)].term;
         if (!has_leader && peer->role == FOLLOWER) peer->leader = leader_of_term(view, peer->term);
         if (!has_applied) {
             peer->last_applied = peer->commit_index;

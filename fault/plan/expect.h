@@ -54,7 +54,8 @@ void expect_view_add(struct expect_view *view, uint32_t id, const struct peer_fa
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Fill in members that a user's nodes do not report. Without `leader`, a follower follows the
  * leader of its term. Without `applied`, a peer has applied what it has committed. Without
- * `role`, each term counts as an election. */
+ * `role`, each term counts as an election. A server that follows without telling its term is in the
+ * newest leader's. */
 void expect_view_infer(struct expect_view *view);
 /* Fill zeroed facts with the peers and the links. A peer that is not live counts as dead. */
 void expect_view_get_facts(const struct expect_view *view, struct cluster_facts *facts);

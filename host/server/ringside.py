@@ -444,7 +444,10 @@ class _Node:
         reported = {}
         while True:
             try:
-                state = {**reported, **self.read_status(status)}
+                state = self.read_status(status)
+                if "term" in reported:  # some servers tell their term only while they lead
+                    state.setdefault("term", 0)
+                state = {**reported, **state}
             except BaseException as error:
                 self.count_exception("status", error)
                 state = reported and {**reported, "role": "follower"}

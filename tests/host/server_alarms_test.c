@@ -141,6 +141,17 @@ static void newest_claim_selects_the_leader(void **state)
     assert_null(strstr(finish(&program, 0, EXIT_OK).out, "kill leader: kill 1"));
 }
 
+/* The second leader is followed by the first, which no longer gives the term that it led. */
+static void only_leaders_need_to_give_their_term(void **state)
+{
+    UNUSED(state);
+    struct program program;
+    start_variant(&program, 0, "leader-term",
+                  "cluster 3\nput k 1\nisolate 1\nwait 1s\nwait leader within 20s\n"
+                  "heal\nisolate 3\nwait 1s\nwait leader within 20s\n");
+    finish(&program, 0, EXIT_OK);
+}
+
 static void needless_elections_are_counted(void **state)
 {
     UNUSED(state);
@@ -169,6 +180,7 @@ int main(void)
 
     const struct CMUnitTest tests[] = { IN_SANDBOX(abandoned_attempt_may_take_effect_later),
                                         IN_SANDBOX(newest_claim_selects_the_leader),
+                                        IN_SANDBOX(only_leaders_need_to_give_their_term),
                                         IN_SANDBOX_FAILED(needless_elections_are_counted) };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(batches, name, correct_server_passes_and_broken_one_fails, sandbox_setup,

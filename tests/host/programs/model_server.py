@@ -117,7 +117,8 @@ def change(key, new, accepts):
 def status():
     term, leader = known
     role = {"role": "leader" if leader == me.name else "follower"}
-    return {**role, "term": term} if "term" in OPTIONS else role
+    has_term = "term" in OPTIONS or ("leader-term" in OPTIONS and leader == me.name)
+    return {**role, "term": term} if has_term else role
 
 
 ringside.serve(start, lambda key: request(lambda: newest(key)[1]),
