@@ -159,12 +159,12 @@ static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_
         report_different_logs(oracle, id, known);
 }
 
-static bool is_on_other_disk(const struct oracle *oracle, uint32_t id, struct entry_id entry)
+static uint32_t find_other_holder(const struct oracle *oracle, uint32_t id, struct entry_id entry)
 {
     for (uint32_t other = 1; other <= oracle->slots; other++)
         if (other != id && stored_term(&oracle->disks[other], entry.index) == entry.term)
-            return true;
-    return false;
+            return other;
+    return PEER_NONE;
 }
 
 void oracle_forget_unsynced(struct oracle *oracle, uint32_t id)
@@ -174,7 +174,10 @@ void oracle_forget_unsynced(struct oracle *oracle, uint32_t id)
         struct entry_id at = { stored_term(disk, index), index };
         struct known_entry *known = NULL;
         HASH_FIND(hh, oracle->known_entries, &at, sizeof(at), known);
-        if (known == NULL || is_on_other_disk(oracle, id, at)) continue;
+        if (known == NULL || known->peer != id) continue;
+
+        known->peer = find_other_holder(oracle, id, at);
+        if (known->peer != PEER_NONE) continue;
 
         HASH_DEL(oracle->known_entries, known);
         free(known);
