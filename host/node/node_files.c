@@ -166,6 +166,7 @@ static err_t open_root(const char *data, const char *default_temporary, struct n
     if (temporary == NULL || temporary[0] == '\0') temporary = default_temporary;
     if (data != NULL) snprintf(path, sizeof(path), "%s", data);
     else snprintf(path, sizeof(path), "%s/ringside-nodes-XXXXXX", temporary);
+    if (data != NULL && make_directory(path) != ERR_OK) return ERR_STORAGE;
     if (data == NULL && mkdtemp(path) == NULL)
         return err_set(ERR_STORAGE, "%s: cannot create the directory: %s", path, strerror(errno));
     files->janitor = (struct janitor){ .fd = -1 };
