@@ -64,7 +64,8 @@ static bool replaces_alarm(const struct server_output *output, const char *line,
     if (!is_panic && find(ALARM, line) == 0) return false;
     if (output->alarm[0] == '\0') return true;
 
-    if (output->has_survived) return !output->has_assertion || is_panic || find(BUG, line) > 0;
+    bool is_assertion = output->has_assertion || strcasestr(output->alarm, "assert") != NULL;
+    if (output->has_survived) return !is_assertion || is_panic || find(BUG, line) > 0;
     return find(ASSERTION, line) > 0 && find(BUG, output->alarm) == 0;
 }
 

@@ -59,6 +59,10 @@ static void assertion_outlasts_a_slow_dump(void **state)
     struct panic_scanner scanner = scan("a.c:7: assertion failed\n");
     add(&scanner, 200, "fatal signal 6\n");
     assert_string_equal(scanner.server.alarm, "a.c:7: assertion failed");
+
+    scanner = scan("Fatal assertion 50853\n");
+    add(&scanner, 105, "Writing fatal message\n");
+    assert_string_equal(scanner.server.alarm, "Fatal assertion 50853");
 }
 
 static void leaving_server_may_end_with_an_error_but_not_a_panic(void **state)
