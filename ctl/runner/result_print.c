@@ -107,7 +107,7 @@ void result_print_warnings(const struct warning_list *list, uint64_t runs, struc
 
         char share[96] = "";
         if (runs > 0 && item->runs > 0)
-            snprintf(share, sizeof(share), "; in %llu of %llu run%s (first seed: %llu)",
+            snprintf(share, sizeof(share), "; in %llu of %llu run%s (as shown in seed %llu)",
                      U(item->runs), U(runs), runs == 1 ? "" : "s", U(item->first_seed));
         tap_labeled(is_routine ? tap_detail(tap) : tap, item->is_note ? TAP_BOLD : TAP_YELLOW,
                     warning_label(item), "%s%s", item->text, share);

@@ -209,7 +209,7 @@ static void ranges_count_runs_without_success(void **state)
     RUN("sim", "--node", node, "--seeds", "4..5", "--json", sandbox_path("json"),
         sandbox_file("plan", RESTART "wait 1s"));
     assert_contains(RUN("sim", "--merge", sandbox_path("json")).out,
-                    NO_SUCCESS " in line 4 (21 started); in 2 of 2 runs (first seed: 4)");
+                    NO_SUCCESS " in line 4 (21 started); in 2 of 2 runs (as shown in seed 4)");
 }
 
 static void unknown_outcome_is_retried_if_nodes_deduplicate(void **state)
