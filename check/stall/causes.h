@@ -23,7 +23,8 @@ cause_finder cause_unrepeated_write;
 cause_finder cause_lost_leader, cause_changing_leaders, cause_higher_term, cause_disruptions,
     cause_overload;
 cause_finder cause_former_leader, cause_lost_election;
-cause_finder cause_idle_candidates, cause_held_back, cause_timers_running;
+cause_finder cause_idle_candidates, cause_timers_running;
+cause_finder cause_held_back_by_other, cause_held_back_by_leader;
 
 /* In omitted_step.c, which also needs facts.evidence. */
 cause_finder cause_missing_step;

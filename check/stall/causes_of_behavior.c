@@ -3,12 +3,6 @@
 
 enum { DEPOSITIONS_MIN = 2 }; /* fewer are normal */
 
-static bool sends_requests(const struct cluster_facts *facts, uint32_t from, uint32_t to)
-{
-    return facts_is_recent(facts,
-                           exchanges_latest(facts->evidence->exchanges, from, to)->sent_ns[0]);
-}
-
 /* Return a finding if a peer's clock runs at half the normal speed or less, or at twice or more. */
 static struct finding clock_fault(const struct cluster_facts *facts, uint32_t id,
                                   enum finding_kind kind)
@@ -281,11 +275,11 @@ static uint32_t find_holder(const struct cluster_facts *facts, uint32_t id)
 {
     /* a candidate's requests hold only a faulty peer back, so a slow clock explains more (DG2) */
     bool is_slow = clock_fault(facts, id, FINDING_SLOW_CLOCK).kind != FINDING_NONE;
-    for (uint32_t other = 1; other <= facts->slots; other++) {
-        bool is_heard = sends_requests(facts, other, id) &&
-                        !link_rule_blocks(facts->rule(facts->links, other, id));
-        if (is_heard && (!is_slow || facts->peer[other].role == LEADER)) return other;
-    }
+    uint32_t leader = facts_heard_leader(facts, id);
+    if (leader != PEER_NONE || is_slow) return leader;
+
+    for (uint32_t other = 1; other <= facts->slots; other++)
+        if (facts_hears_requests(facts, other, id)) return other;
     return PEER_NONE;
 }
 
@@ -308,11 +302,12 @@ void cause_idle_candidates(struct diagnosis *diagnosis)
 }
 
 /* An idle peer keeps getting requests from a peer that cannot lead the cluster. */
-void cause_held_back(struct diagnosis *diagnosis)
+static void add_held_back(struct diagnosis *diagnosis, bool is_by_leader)
 {
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
         uint32_t holder = find_holder(&diagnosis->facts, id);
         if (!is_idle(diagnosis, id) || holder == PEER_NONE) continue;
+        if ((holder == diagnosis->leader) != is_by_leader) continue;
 
         if (support_handicap(diagnosis, holder, id).severity >= SEVERE) continue; /* (DG2) */
 
@@ -320,6 +315,18 @@ void cause_held_back(struct diagnosis *diagnosis)
         diagnosis_add(diagnosis, FINDING(HELD_BACK, id, .other = holder));
         if (!diagnosis->has_cause) diagnosis->stuck = id;
     }
+}
+
+/* A follower should ignore a deposed leader, and a candidate that it refuses [R Fig.2]. */
+void cause_held_back_by_other(struct diagnosis *diagnosis)
+{
+    add_held_back(diagnosis, false);
+}
+
+/* A follower rightly obeys the current leader, even one that has no majority. */
+void cause_held_back_by_leader(struct diagnosis *diagnosis)
+{
+    add_held_back(diagnosis, true);
 }
 
 /* The caller has not waited as long as an election takes. */

@@ -104,6 +104,21 @@ bool facts_has_campaigned(const struct cluster_facts *facts, uint32_t id)
            facts_is_recent(facts, facts->evidence->peer[id].campaign_ns);
 }
 
+bool facts_hears_requests(const struct cluster_facts *facts, uint32_t from, uint32_t to)
+{
+    uint64_t sent_ns = exchanges_latest(facts->evidence->exchanges, from, to)->sent_ns[0];
+    return facts_is_recent(facts, sent_ns) &&
+           !link_rule_blocks(facts->rule(facts->links, from, to));
+}
+
+uint32_t facts_heard_leader(const struct cluster_facts *facts, uint32_t id)
+{
+    for (uint32_t other = 1; other <= facts->slots; other++)
+        if (facts->peer[other].role == LEADER && facts_hears_requests(facts, other, id))
+            return other;
+    return PEER_NONE;
+}
+
 uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns)
 {
     uint64_t period_ns = MIN_OF(MAX_OF(wait_ns, facts_quiet_ns(facts)), facts->now_ns);

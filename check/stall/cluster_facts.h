@@ -82,6 +82,10 @@ bool facts_has_old_proposal(const struct cluster_facts *facts);
 bool facts_is_settled(const struct cluster_facts *facts);
 /* Return true if a peer tries to be elected, or has recently tried. */
 bool facts_has_campaigned(const struct cluster_facts *facts, uint32_t id);
+/* Return true if peer `from` has recently sent a request to peer `to`, over a link that works. */
+bool facts_hears_requests(const struct cluster_facts *facts, uint32_t from, uint32_t to);
+/* Return a leader whose requests reach peer `id` in this way, or 0. */
+uint32_t facts_heard_leader(const struct cluster_facts *facts, uint32_t id);
 /* Return how many leaders have stopped leading recently, or within the last `wait_ns`. */
 uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns);
 

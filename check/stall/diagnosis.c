@@ -45,10 +45,11 @@ static const struct cause {
     { cause_missing_step, NEEDS_EVIDENCE },
     { cause_disruptions, NEEDS_EVIDENCE }, /* a leader that is stuck is deposed again and again */
     { cause_idle_candidates, NEEDS_EVIDENCE | UNLESS_STUCK },
+    { cause_held_back_by_other, NEEDS_EVIDENCE | UNLESS_STUCK },
 
     /* another peer could take over, but has not yet */
     { cause_leader_without_majority, IS_OBSTACLE },
-    { cause_held_back, NEEDS_EVIDENCE | UNLESS_STUCK },
+    { cause_held_back_by_leader, NEEDS_EVIDENCE | UNLESS_STUCK },
     { cause_lost_election, NEEDS_EVIDENCE | IS_FALLBACK },
     { cause_no_timers, 0 },
     { cause_no_heartbeats, IS_FALLBACK | NEEDS_DELAY },

@@ -679,6 +679,18 @@ static struct finding check_step(const struct expected_step *step, struct pair p
     return missing;
 }
 
+/* Return the peers that hear the leader of their term, and may ignore candidates [T §4.2.3]. */
+static peer_set loyal_peers(const struct cluster_facts *facts)
+{
+    peer_set loyal = 0;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        uint32_t leader = facts_heard_leader(facts, id);
+        if (leader != PEER_NONE && facts->peer[leader].term == facts->peer[id].term)
+            loyal |= peer_bit(id);
+    }
+    return loyal;
+}
+
 /* Each step loses the peers at which it did not happen. The first step that loses the actor's
  * quorum, or a peer that the caller needs, is the cause. */
 static void follow_steps(struct diagnosis *diagnosis, struct pair pair, uint32_t actor,
@@ -774,7 +786,11 @@ void cause_missing_step(struct diagnosis *diagnosis)
     if (past->leadership_ns < pair.due_ns) follow_steps(diagnosis, pair, leader, stage);
     if (peer_in(diagnosis->connected, leader) || !facts_is_settled(facts)) return;
 
-    for (uint32_t id = 1; id <= facts->slots; id++)
-        if (peer_in(diagnosis->electable, id) && facts_has_campaigned(facts, id))
-            follow_steps(diagnosis, pair, id, CAMPAIGNS);
+    peer_set loyal = loyal_peers(facts);
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (!peer_in(diagnosis->electable, id) || !facts_has_campaigned(facts, id)) continue;
+
+        peer_set willing = support_of(diagnosis, vote_obstacle, id) & ~loyal;
+        if (support_suffices(diagnosis, id, willing)) follow_steps(diagnosis, pair, id, CAMPAIGNS);
+    }
 }

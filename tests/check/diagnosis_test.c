@@ -379,6 +379,19 @@ static const struct node_row {
     { "a voter is not blamed for equal timeouts", "sim", CHANGED("raft.ELECTION_MS = 300, 300"),
       "cluster 3\ndelay 5ms\nexpect leader within 9s\n",
       "peers 1 2 3 keep starting elections in the same term" },
+    { "a voter that hears a leader may ignore candidates", "sim",
+      CHANGED("old = Raft.turn; Raft.turn = lambda s, now, src, type, **k: "
+              "type == \"request_vote\" "
+              "and s.leader and now < s.timeout or old(s, now, src, type, **k)"),
+      "cluster 5\nwait leader 5\nwait 200ms\ncut 5 > 2\ncut 5 > 3\ncut all > 1\nwait 1s\n"
+      "expect leader within 9s\n",
+      "peer 4 could win an election, but starts none while peer 5" },
+    { "a paused leader does not explain why it has no successor", "sim",
+      CHANGED("old = Raft.on_append_entries; Raft.on_append_entries = lambda s, *a, **k: "
+              "s.restart_timer() or old(s, *a, **k)"),
+      "cluster 5\nwait leader 5\nisolate 5\nwait 1s\nwait leader\npause leader\nheal 5 > all\n"
+      "expect leader within 9s\n",
+      "could win an election, but start none while peer 5 keeps sending them requests; line 8" },
     { "a follower is not blamed for a wrong request", "sim",
       CHANGED(
           NO_BACKOFF
