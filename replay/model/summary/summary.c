@@ -43,12 +43,13 @@ static bool is_split_into_minorities(const struct cluster_state *state)
 }
 
 /* The ways in which cut links can separate a peer from the majority. */
-enum cut { CUT_BOTH, CUT_SEND, CUT_RECEIVE, CUT_COUNT };
+enum cut { CUT_BOTH, CUT_SEND, CUT_RECEIVE, CUT_PARTLY, CUT_COUNT };
 static const char *const cut_texts[CUT_COUNT][2] = {
     /* for one peer, and for several */
     [CUT_BOTH] = { "is cut off", "are cut off" },
     [CUT_SEND] = { "cannot send", "cannot send" },
     [CUT_RECEIVE] = { "cannot receive", "cannot receive" },
+    [CUT_PARTLY] = { "reaches no majority", "reach no majority" },
 };
 
 /* Return the way in which peer `id` is separated. It must not be able to reach a majority. */
@@ -62,7 +63,9 @@ static enum cut cut_of(const struct cluster_state *state, uint32_t id)
 
     bool sends = state_has_quorum(state, id, receivers);
     bool receives = state_has_quorum(state, id, senders);
-    return sends == receives ? CUT_BOTH : sends ? CUT_RECEIVE : CUT_SEND;
+    if (sends == receives) return CUT_BOTH;
+    if (peer_count(sends ? senders : receivers) > 1) return CUT_PARTLY;
+    return sends ? CUT_RECEIVE : CUT_SEND;
 }
 
 uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX])

@@ -118,6 +118,12 @@ static void leader_cannot_send(struct cluster_state *state)
     for (uint32_t id = 1; id <= 5; id++) state->link[2][id].rule.cut = id != 2;
 }
 
+static void leader_sends_to_one(struct cluster_state *state)
+{
+    leader_cannot_send(state);
+    state->link[2][4].rule.cut = false;
+}
+
 static void leader_cut_off_in_old_term(struct cluster_state *state)
 {
     leader_cut_off(state);
@@ -236,6 +242,8 @@ static const struct summary_row {
       "Peer 2 leads term 4. Peer 5 cannot receive.", 5, "follower" },
     { "a leader whose links are cut in one direction", leader_cannot_send,
       "Peer 2 leads term 4, but cannot send.", 2, "leader (cut)" },
+    { "a leader that can send to a minority", leader_sends_to_one,
+      "Peer 2 leads term 4, but reaches no majority.", 2, "leader (cut)" },
     { "a leader that is cut off", leader_cut_off, "Peer 2 leads term 4, but is cut off.", 2,
       "leader (cut)" },
     { "a leader that is cut off, and a newer term", leader_cut_off_in_old_term,
