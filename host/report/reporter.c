@@ -265,8 +265,12 @@ static void emit_permission(struct reporter *reporter, const struct state_report
 
     event.kind = TRACE_PRE_VOTE_COUNTED;
     event.votes_needed = configuration_majority(reporter->now.configuration.voters);
+    event.other = (uint8_t)config->self; /* a node has its own pre-vote before any other */
+    event.votes = 1;
+    config->emit(config->context, &event);
+
     for (uint32_t id = 1; id <= config->peers; id++) {
-        if (id != config->self && !peer_in(report->pre_votes, id)) continue;
+        if (id == config->self || !peer_in(report->pre_votes, id)) continue;
 
         event.other = (uint8_t)id;
         event.votes++;
