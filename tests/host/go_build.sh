@@ -39,7 +39,7 @@ places() {
     library gopath/src/example.org/Cached cached 'another version'
 
     fails --go 'my node/cmd'
-    says "example.org/Cached v1.0.0 is not in Go's module cache; type: cd '$work/my node' && go mod tidy"
+    says "example.org/Cached v1.0.0 is not in Go's module cache; type: cd '$work/my node' && go mod tidy -e"
 
     file 'modules/example.org/!cached@v1.0.0/name.go' 'package cached' 'import ("time"; "example.org/indirect")' \
         'const Name = indirect.Name' 'var Now = time.Now'

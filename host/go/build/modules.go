@@ -194,7 +194,8 @@ func (f *finder) findInModules(name string) (_ origin, missing error) {
 			return origin{name, folder + rest, readModule(folder + "/go.mod").version, isCached}, nil
 		}
 		if _, err := os.Stat(folder); err != nil && isCached {
-			return origin{}, missingModule{fmt.Errorf("but %s %s is not in Go's module cache; type: cd %s && go mod tidy",
+			// without -e, this fails in MIT's labs, whose folder main imports packages that they lack
+			return origin{}, missingModule{fmt.Errorf("but %s %s is not in Go's module cache; type: cd %s && go mod tidy -e",
 				parent, version, shellWord(f.folder))}
 		}
 		missing = missingModule{fmt.Errorf("which is not in %s", folder)}
