@@ -471,9 +471,20 @@ saves() {
         -e 's/^\tif args.PrevLogIndex > rf.last() {/reply.OldLast = rf.last(); &/'
     fails sim --no-shrink --no-blame "$root/examples/2-replication.plan"
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
+
+    # A goroutine saves just after the handler has returned.
+    variant '/args.Entries\[i:\]/ { n; s/rf.persist()/go func() { rf.mu.Lock(); rf.persist(); rf.mu.Unlock() }()/ }'
+    fails sim --no-shrink --no-blame "$root/examples/2-replication.plan"
+    says 'acknowledged entry [0-9]* in AppendEntries before its call of Save'
 }
 
 late_saves() {
+    # A snapshot from the leader replaces a conflicting log, and is saved only with the next change.
+    variant -e '/rf.First, rf.snapshot = index/ { n; s/rf.persist()// }' -e 's/rf.discard(index, rf.term(index), snapshot)/&; rf.persist()/'
+    printf 'cluster 3\nput a 1\nisolate leader\nrepeat 1\nevery 2ms put z 1 on leader\nwait 80ms\nend\nwait 2s\n' >plan
+    printf 'repeat 14\nput b 1\nend\nheal\nwait 2s\nput c 1\nexpect logs equal within 10s\n' >>plan
+    passes sim --seeds 1..3 plan
+
     variant -f "$root/tests/course/styles/late-leader.sed" -f "$root/tests/course/styles/late-follower.sed"
     printf 'cluster 3\nwait leader\ncut rest > leader\nload put 3/s\nwait 300ms\n' >plan
     printf 'kill all\nheal\nrestart all\nput 0 0\n' >>plan

@@ -143,6 +143,15 @@ func (p *peer) snapshotIndex() int {
 	return p.base.index
 }
 
+// baseOf returns the last entry of the snapshot that precedes the log. If Raft has installed a snapshot without
+// persisting it, only the RPC tells that its term differs from that of the old entry at its index.
+func (p *peer) baseOf(log raftLog) position {
+	if term, isOffered := p.offered[log.first-1]; isOffered && log.first-1 > p.base.index {
+		return position{log.first - 1, term}
+	}
+	return p.base
+}
+
 func (p *peer) readLog() (raftLog, bool) {
 	log, isKnown := p.guesses.log.read(p.raft)
 	return log.after(p.snapshotIndex()), isKnown

@@ -188,9 +188,14 @@ func (n *node) deliver(message ringside.Message) {
 }
 
 func (n *node) serve(request ringside.Message) {
+	if last, _ := parseSnapshot(request.Data); last.index > 0 {
+		n.peer.offered[last.index] = last.term
+	}
+
 	reply := n.peer.handle(peerNumber(request.Src), request.Op, request.Data)
 	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
-		n.acks = append(n.acks, ack{request.Op, request.Data, reply.lastPromised(n.peer.guesses.replyIndexes)})
+		last := reply.lastPromised(n.peer.guesses.replyIndexes)
+		n.acks = append(n.acks, ack{request.Op, request.Data, last, n.savedState(), n.reporter.durable})
 	}
 	n.send(request.Src, n.peer.withApplied(reply.replyBody(request.ID, request.Term)))
 }

@@ -104,8 +104,8 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 		}
 	}
 
-	changed := log.first
-	isReplaced := log.first > r.log.first && r.log.at(log.first-1).term != p.base.term
+	base, changed := p.baseOf(log), log.first
+	isReplaced := log.first > r.log.first && r.log.at(log.first-1).term != base.term
 	for !isReplaced && changed <= log.last() && log.at(changed) == r.log.at(changed) {
 		changed++
 	}
@@ -136,8 +136,8 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	}
 
 	b["first"], b["last"], b["durable"] = next.first, next.last, next.durable
-	if isCompacted && log.first == p.base.index+1 && p.base.term > 0 {
-		b["snapshot"] = []int{p.base.index, p.base.term}
+	if isCompacted && log.first == base.index+1 && base.term > 0 {
+		b["snapshot"] = []int{base.index, base.term}
 	}
 	b["entries"] = []any{} // so that an empty log also counts as reported
 	conn.Report(b, log.since(changed))

@@ -16,6 +16,10 @@ type ack struct {
 	method  string
 	request []byte
 	last    int // the reply promises no later entry
+
+	// when the handler returned
+	saved   []byte // the persisted state
+	durable int    // the last index that was reported as saved
 }
 
 func (n *node) currentRecord() record {
@@ -29,6 +33,15 @@ func (n *node) onSave() {
 	if r, count := n.currentRecord(), len(n.saves); count == 0 || !r.hasDataOf(n.saves[count-1]) {
 		n.saves = append(n.saves, r)
 	}
+}
+
+// savedState returns what the last call of Save has stored. Asking the Persister would order the caller
+// after other goroutines, and so hide data races.
+func (n *node) savedState() []byte {
+	if count := len(n.saves); count > 0 {
+		return n.saves[count-1].state
+	}
+	return n.disk.last.state
 }
 
 // writeSaves writes each Save separately, so that a kill can strike after any of them. It returns false if it
@@ -108,8 +121,13 @@ func (n *node) checkAck(a ack) {
 		how += ". " + partAdvice
 	}
 
-	for index := n.reporter.durable + 1; index <= smaller(a.last, log.last()); index++ {
-		if e := log.at(index); e.isIn(a.request) && !e.isIn(state) {
+	for index := smaller(a.durable, n.reporter.durable) + 1; index <= smaller(a.last, log.last()); index++ {
+		e := log.at(index)
+		isLate, isMissing := e.isIn(state) && !e.isIn(a.saved), index > n.reporter.durable && !e.isIn(state)
+		if e.isIn(a.request) && (isLate || isMissing) {
+			if isLate {
+				how = "before its call of Save"
+			}
 			sched.Fail("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
 			n.peer.witness.blame(n.peer.witness.origin(log, index))
 			return

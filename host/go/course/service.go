@@ -30,8 +30,9 @@ type service struct {
 	commands map[int]command // those applied since the start
 	hashes   map[int]uint32  // of all commands up to an index
 	onApply  func(c command, reply body)
-	base     position // of the newest snapshot that Raft has persisted
-	parsed   []byte   // the persisted snapshot, when base was last updated
+	base     position    // of the newest snapshot that Raft has persisted
+	parsed   []byte      // the persisted snapshot, when base was last updated
+	offered  map[int]int // for the last index of each snapshot that has arrived in an RPC, its term
 
 	appliesSnapshots bool // in the course's way; until 2020, each student invented one
 
@@ -50,7 +51,7 @@ type service struct {
 
 func newService() service {
 	return service{commands: map[int]command{}, hashes: map[int]uint32{}, wake: make(chan bool),
-		onApply: func(command, body) {}}
+		offered: map[int]int{}, onApply: func(command, body) {}}
 }
 
 type applyMsg struct {
