@@ -479,6 +479,11 @@ saves() {
 }
 
 late_saves() {
+    # The student has added a method to the Persister, whose calls Ringside does not see.
+    variant 's/rf.persister.Save(/rf.persister.store(/'
+    echo 'func (ps *Persister) store(state, snapshot []byte) { ps.state, ps.snapshot = state, snapshot }' >>lab/raft/persister.go
+    passes sim "$root/examples/2-replication.plan"
+
     # A snapshot from the leader replaces a conflicting log, and is saved only with the next change.
     variant -e '/rf.First, rf.snapshot = index/ { n; s/rf.persist()// }' -e 's/rf.discard(index, rf.term(index), snapshot)/&; rf.persist()/'
     printf 'cluster 3\nput a 1\nisolate leader\nrepeat 1\nevery 2ms put z 1 on leader\nwait 80ms\nend\nwait 2s\n' >plan

@@ -4,6 +4,7 @@ package course
 
 import (
 	"bytes"
+	"reflect"
 	"time"
 
 	"ringside/sched"
@@ -18,8 +19,8 @@ type ack struct {
 	last    int // the reply promises no later entry
 
 	// when the handler returned
-	saved   []byte // the persisted state
-	durable int    // the last index that was reported as saved
+	saved   [][]byte // the Persister's data
+	durable int      // the last index that was reported as saved
 }
 
 func (n *node) currentRecord() record {
@@ -35,13 +36,16 @@ func (n *node) onSave() {
 	}
 }
 
-// savedState returns what the last call of Save has stored. Asking the Persister would order the caller
-// after other goroutines, and so hide data races.
-func (n *node) savedState() []byte {
-	if count := len(n.saves); count > 0 {
-		return n.saves[count-1].state
+// peekPersister returns the data in the Persister's fields. A call of ReadRaftState would take its lock, which lets
+// other goroutines run and hides data races. Watching Save would miss the methods that some students add.
+func (p *peer) peekPersister() (data [][]byte) {
+	persister := indirect(reflect.ValueOf(p.persister))
+	for i := 0; i < persister.NumField(); i++ {
+		if field := persister.Field(i); field.Type() == reflect.TypeOf([]byte{}) {
+			data = append(data, field.Bytes())
+		}
 	}
-	return n.disk.last.state
+	return data
 }
 
 // writeSaves writes each Save separately, so that a kill can strike after any of them. It returns false if it
@@ -109,6 +113,8 @@ func (p *peer) isSaved(state []byte, log raftLog, index int) bool {
 
 func (e entry) isIn(data []byte) bool { return bytes.Contains(data, []byte(e.command)) }
 
+func (e entry) isInAny(data [][]byte) bool { return len(filter(data, e.isIn)) > 0 }
+
 // checkAck fails if a reply promises an entry that a restart would lose.
 func (n *node) checkAck(a ack) {
 	state, log := n.disk.last.state, n.reporter.log
@@ -123,7 +129,8 @@ func (n *node) checkAck(a ack) {
 
 	for index := smaller(a.durable, n.reporter.durable) + 1; index <= smaller(a.last, log.last()); index++ {
 		e := log.at(index)
-		isLate, isMissing := e.isIn(state) && !e.isIn(a.saved), index > n.reporter.durable && !e.isIn(state)
+		isLate := !e.isInAny(a.saved) && e.isInAny(n.peer.peekPersister())
+		isMissing := index > n.reporter.durable && !e.isIn(state)
 		if e.isIn(a.request) && (isLate || isMissing) {
 			if isLate {
 				how = "before its call of Save"
