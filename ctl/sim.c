@@ -125,7 +125,7 @@ static err_t check_options(struct test_options *options, size_t plans)
     if (options->debugger.is_wanted && plans > 1)
         return err_set(ERR_INPUT, "--debug requires a single plan");
     if (options->runs_twice && !options->has_seeds)
-        return err_set(ERR_INPUT, "--twice requires --seeds, for example --seeds 1..1");
+        return err_set(ERR_INPUT, "--twice requires --seeds; give a plan's own seed, or else 1");
     return test_options_check(options, plans);
 }
 
