@@ -12,7 +12,8 @@
  * has omitted. The first cause that applies makes the sentence, and later ones add details.
  *
  * Owns   which findings matter for a question, and their order.
- * Leaves deciding that a cluster has stalled to the caller. A diagnosis never changes a verdict.
+ * Leaves deciding that a cluster has stalled to the caller, which accepts only one cause as an
+ *        excuse: a follower that is slowly but steadily catching up.
  * Always (DG1) a fault is named only if it affects a peer that the caller has waited for, or one
  *              that is needed for a quorum
  *        (DG2) a peer is blamed for its behavior only if no fault explains that behavior

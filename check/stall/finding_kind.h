@@ -26,6 +26,8 @@
     X(SNAPSHOT, "snapshot", BLOCKS | IS_IN_TRANSIT)                                                \
     X(SNAPSHOT_RESTARTS, "snapshot-restarts", BLOCKS | IS_IN_TRANSIT)                              \
     X(SNAPSHOT_CHASE, "snapshot-chase", BLOCKS | IS_IN_TRANSIT)                                    \
+    X(BACKS_UP, "slow-catch-up", 0)                                                                \
+    X(CATCHES_UP, "slow-catch-up", 0)                                                              \
     X(LOSSY, "lossy-link", 0)                                                                      \
     X(NARROW, "narrow-link", 0)                                                                    \
     X(DELAYED, "slow-link", 0)                                                                     \

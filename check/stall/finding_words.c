@@ -270,6 +270,14 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_WRONG_PREV_TERM] = {
         .predicate = "sends {prev}, but its own entry there has term {count}",
     },
+    [FINDING_BACKS_UP] = {
+        .predicate =
+            "is still going back through the log of peer {other}, after {count} rejections",
+        .details = " ({prev})",
+    },
+    [FINDING_CATCHES_UP] = {
+        .predicate = "[one?is|are] still catching up with leader {other}, at entry {count}",
+    },
     [FINDING_NO_BACKOFF] = {
         .predicate =
             "has not gone back to an entry that peer {other} has, after {count} rejections",

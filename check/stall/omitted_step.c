@@ -427,8 +427,11 @@ static struct finding judge_rejection(const struct pair *pair)
      * logs match. It is then right not to lower nextIndex, so don't report that as the cause. */
     bool has_acknowledged = pair->exchange->accepted_term == append.term;
     if (has_acknowledged || !must_reject(follower, &pair->exchange->lowest)) return nothing;
-    return FINDING(NO_BACKOFF, pair->actor, .other = pair->id,
-                   .count = pair->exchange->replies.count, .request = append);
+
+    struct finding finding = FINDING(NO_BACKOFF, pair->actor, .other = pair->id,
+                                     .count = pair->exchange->replies.count, .request = append);
+    if (pair->exchange->lowest.time_ns > pair->due_ns) finding.kind = FINDING_BACKS_UP;
+    return finding;
 }
 
 static struct finding append_is_accepted(const struct pair *pair)
@@ -473,10 +476,21 @@ static bool repeats_snapshot(const struct pair *pair)
            may_have_replied(pair);
 }
 
+/* Return how many entries a peer's log has gained since the step was due. */
+static uint64_t growth_since_due(const struct pair *pair, uint32_t id)
+{
+    const struct gauge *last = &pair->past->peer[id].last;
+    uint64_t before = gauge_at(last, pair->due_ns), now = gauge_at(last, TIME_NEVER);
+    return before != 0 && now > before ? now - before : 0;
+}
+
 static struct finding entry_is_stored(const struct pair *pair)
 {
     uint64_t stored = pair->facts->peer[pair->id].durable_index;
     if (!knows(pair, STATE_BIT(LOG)) || stored >= due_entry(pair)) return nothing;
+
+    if (growth_since_due(pair, pair->id) >= growth_since_due(pair, pair->actor) + APPENDS_MIN)
+        return FINDING(CATCHES_UP, pair->id, .other = pair->actor, .count = stored);
 
     uint64_t last = pair->facts->peer[pair->id].last_index;
     if (last > stored || is_offered(pair, last + 1))

@@ -118,6 +118,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     struct plan_run seeded = { plan_run.text,
                                .plan = is_random ? plan_run.plan : *job->test->plan };
     seeded.plan.seed = is_random ? plan_run.plan.seed : job->seed;
+    seeded.plan.is_random = is_random;
     err_t err = run_quietly(&config, &seeded, outcome);
 
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */

@@ -77,7 +77,12 @@ static void add_warnings(struct totals *totals, const struct job *job,
     warning_list_merge(&totals->warnings, &outcome->warnings);
     if (result->end == PLAN_DONE) warn_of_idle_faults(totals, job, result);
 
-    if (result->comeback.lacks_success)
+    if (result->catch_up_line != 0)
+        warn(totals, job->seed, WARNING, "slow-catch-up",
+             "the plan has ended early in line %u, because a follower was still catching up; let "
+             "your leader go back, and send, more than one entry for each heartbeat",
+             result->catch_up_line);
+    else if (result->comeback.lacks_success)
         warn(totals, job->seed, WARNING, WARNING_UNRECOVERED,
              "no operation has succeeded since all peers came back in line %u (%llu started)",
              result->comeback.line, U(result->comeback.started));

@@ -232,6 +232,19 @@ static uint32_t stalled_peer(const struct diagnosis *diagnosis)
     return named != 0 ? (uint32_t)__builtin_ctzll(named) : PEER_NONE;
 }
 
+/* Figure 2 lets a leader go back, and then forward, by one entry for each heartbeat. That can miss
+ * any deadline that a random plan has chosen. Only the course's tester demands more. */
+static bool is_legally_slow(const struct interpreter *run, const struct diagnosis *diagnosis)
+{
+    enum finding_kind cause =
+        diagnosis->source == SOURCE_FINDINGS ? diagnosis->findings[0].kind : FINDING_NONE;
+    bool makes_progress = cause == FINDING_BACKS_UP || cause == FINDING_CATCHES_UP;
+
+    enum program_kind program = diagnosis->facts.coverage.program;
+    bool must_be_fast = program_has(program, HAS_PARTS) || program_has(program, OBEYS_SETTINGS);
+    return makes_progress && run->plan->is_random && !must_be_fast;
+}
+
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom)
 {
@@ -243,6 +256,11 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     struct diagnosis diagnosis;
     struct diagnosis_text words;
     run->backend->diagnose(run->backend->state, question, &diagnosis);
+    if (is_legally_slow(run, &diagnosis)) {
+        run->result.catch_up_line = step->line;
+        run->result.end = PLAN_DONE;
+        return;
+    }
     diagnosis_put_in_words(&diagnosis, &words);
 
     char reason[MESSAGE_SIZE];

@@ -193,6 +193,7 @@ struct plan {
     struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
+    bool is_random; /* it is generated from a seed, so no user has chosen its deadlines */
     /* the state of each peer at the start, which Raft can reach; NULL without `log` statements */
     struct given_state *given;
     struct step *steps;

@@ -330,6 +330,8 @@ static void liveness_bug_is_diagnosed(void **state)
 #define NO_BACKOFF                                                                                 \
     "old = Raft.on_appended; "                                                                     \
     "Raft.on_appended = lambda *a, **k: k[\"success\"] and old(*a, **k)"
+#define CRAWLING "tests/host/programs/crawling.py"
+#define LONG_LAG "cluster 3\nkill 3\nload put 50/s\nwait 4s\nload off\n"
 #define BEHIND_PLAN "cluster 3\nkill 3\nput a 1\nkill leader\nrestart 3\nwait 3s\nput a 2\n"
 
 static const struct node_row {
@@ -401,6 +403,11 @@ static const struct node_row {
       "prevLogTerm 7, but its own entry there has term 1" },
     { "a follower is not blamed for a right rejection", "sim", CHANGED(NO_BACKOFF), BEHIND_PLAN,
       "has not gone back to an entry that peer 3 has" },
+    { "a slow way back is not taken for none", "sim", CRAWLING,
+      LONG_LAG "kill leader\nrestart all\nexpect caught up within 9s\n",
+      "is still going back through the log of peer 3" },
+    { "slow entries are not taken for none", "sim", CRAWLING,
+      LONG_LAG "restart 3\nexpect caught up within 9s\n", "peer 3 is still catching up" },
     { "indexes that differ from the reports are not judged", "sim",
       CHANGED(NO_BACKOFF "; send = Raft.send; Raft.send = lambda s, d, type, **k: send(s, d, type, "
                          "**{n: v + 1 if n == \"last_log_index\" else v for n, v in k.items()})"),
@@ -561,6 +568,15 @@ static void broken_lease_names_the_clock_or_the_transfer(void **state)
                     "kept its lease after it began a transfer");
 }
 
+/* A leader that never goes back still fails: see `make mutants`. */
+static void random_plans_accept_a_slow_leader(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", CRAWLING, "--seeds", "1..20");
+    assert_int_equal(output.code, EXIT_OK);
+    assert_contains(output.out, "because a follower was still catching up");
+}
+
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_named);
@@ -582,7 +598,9 @@ int main(void)
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         isolated_candidate_deposes_no_leader, sandbox_setup, sandbox_teardown_failed));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(without_timers_commands_depose_leaders));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(random_plans_accept_a_slow_leader));
 
+    TESTS_IN(LONG_RUN, "random_plans_*");
     TESTS_IN(MEDIUM_RUN | LONG_RUN, "isolated_candidate_*");
     ROWS_IN(SHORT_RUN, fault_rows, name);
     ROWS_IN(SHORT_RUN, server_rows, name);

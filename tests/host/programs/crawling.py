@@ -1,0 +1,28 @@
+#!/usr/bin/python3 -BS
+"""The template, but as slow as Figure 2 allows: each heartbeat carries one entry, and each rejection goes back by one."""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
+import raft
+
+
+class Raft(raft.Raft):
+    def send_batch(self, node):
+        first = self.next_index[node]
+        self.send(node, "append_entries", term=self.current_term, prev_log_index=first - 1,
+                  prev_log_term=self.log[first - 1][0], leader_commit=self.commit_index,
+                  entries=self.log[first:first + 1])
+
+    def on_appended(self, src, term, success, index):
+        if self.role != raft.LEADER or term < self.current_term:
+            return
+        if success:
+            self.match_index[src] = max(self.match_index[src], index)
+            self.next_index[src] = self.match_index[src] + 1
+        else:
+            self.next_index[src] = max(self.next_index[src] - 1, self.match_index[src] + 1)
+
+
+raft.Raft = Raft
+raft.main()
