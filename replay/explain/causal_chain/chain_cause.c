@@ -556,6 +556,7 @@ const struct raft_rule *chain_violated_rule(const struct violation *violation)
 {
     switch (violation->reason) {
     case VIOLATION_TOO_FEW_VOTES: return &raft_rules[MUST_WIN_MAJORITY];
+    case VIOLATION_COMMITS_OLD_TERM: return &raft_rules[MUST_COMMIT_OWN_TERM];
     case VIOLATION_TOO_FEW_HEARD: return &raft_rules[MUST_HEAR_BEFORE_COMMIT];
     case VIOLATION_APPLIES_UNCOMMITTED: return &raft_rules[MUST_APPLY_COMMITTED];
     case VIOLATION_LEADS_WITHOUT_QUORUM: return &raft_rules[MUST_STEP_DOWN];

@@ -100,6 +100,10 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
         if (search->committed != 0 && !is_named(search->peer, event->self)) return false;
         search->committed |= peer_bit(event->self);
         return true;
+    case TRACE_STARTED: /* the peer has forgotten the commit, and may repeat it wrongly */
+        if (is_rule(search, FAILURE_COMMIT_QUORUM) && event->self == search->peer[0])
+            search->committed &= ~peer_bit(event->self);
+        return false;
     case TRACE_BECAME_LEADER: return is_named(search->term, event->term);
     case TRACE_VOTE_GRANTED:
         return is_rule(search, FAILURE_LEADER_COMPLETENESS) &&

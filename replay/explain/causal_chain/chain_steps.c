@@ -484,7 +484,6 @@ static bool is_said_by(const struct violation *violation, const struct raft_rule
         enum violation_reason reason;
         const struct raft_rule *rule;
     } rows[] = {
-        { VIOLATION_COMMITS_OLD_TERM, &raft_rules[MUST_COMMIT_OWN_TERM] },
         { VIOLATION_TOO_FEW_HOLDERS, &raft_rules[MUST_COMMIT_MAJORITY] },
         { VIOLATION_TOO_FEW_HOLDERS, &raft_rules[MUST_COUNT_ONLY_VOTERS] },
         { VIOLATION_CHANGES_BEFORE_OWN_COMMIT, &raft_rules[MUST_CHANGE_AFTER_COMMIT] },

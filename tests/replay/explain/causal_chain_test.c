@@ -496,6 +496,13 @@ static void broken_rule_without_harm_says_so(void **state)
                      "<<PROPOSED story entries='entry 23' commands=k1=c*>>",
                      "Leader 3 stepped down: peer 2 had term 2. Peer 1 <<BECAME_LEADER story>>",
                      "Cause: ", "The commit rule is broken", NULL });
+
+    /* the new leader had learned of the commit before its restart */
+    RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 3\nat 10.396s kill follower after-send\n"
+                               "at 11.467s restart all\npause 5\npause 1\nwait leader\nwait 1s\n"));
+    assert_steps(path, (const char *[]){ "In short: ", "No harm follows here",
+                                         "The commit rule is broken", NULL });
 }
 
 /* Peer 2 votes for peer 1 in several terms. Only its oldest votes have arrived. */
