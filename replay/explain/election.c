@@ -209,7 +209,7 @@ static bool precedes_candidacy(const struct groups *groups, const struct group *
 }
 
 /* If several candidates have failed in one term, that is the story. Remove the single votes, but
- * keep the refusals that depend on a log. Return the first term with a split vote, or 0. */
+ * keep the refusals that depend on a log. Return the last term with a split vote, or 0. */
 static uint64_t condense(struct groups *groups, const struct recording *recording,
                          struct model *model)
 {
@@ -221,7 +221,7 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
          group++) {
         if (group->event.kind != OUTCOME || peer_count(group->peers) < 2) continue;
         recording_show(recording, group->position, model);
-        if (split_term == 0 && group->event.term != groups->won_term &&
+        if (group->event.term != groups->won_term &&
             election_is_split(group, &model->cluster))
             split_term = group->event.term;
         is_contested |= split_term != 0 || group->event.term < groups->term;

@@ -149,8 +149,8 @@ static void explain_outcome(struct out *out, const struct group *group,
         are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
 
     if (group->terms > 1) {
-        put_subject(out, group->peers, "starts", "start");
-        out_add(out, " elections in terms %llu-%llu, but no candidate gets the %u votes needed",
+        put_subject(out, group->peers, "has", "have");
+        out_add(out, " started elections in terms %llu-%llu, but nobody got the %u votes needed",
                 U(group->first_term), U(group->event.term), needed);
     } else if (election_is_split(group, state)) {
         out_add(out,
@@ -172,6 +172,12 @@ static void explain_outcome(struct out *out, const struct group *group,
     out_add(out, ".");
     put_obstacles(out, state,
                   has_majority ? stopped & group->peers : stopped & state_voters(state, PEER_NONE));
+
+    if (election_is_split(group, state) && !are_cut_off) {
+        out_add(out, " In term %llu, the vote is split.", U(group->event.term));
+        put_votes(out, state, group->event.term);
+        return;
+    }
 
     put_missing_votes(out, group);
     if ((group->peers & stopped) == 0)

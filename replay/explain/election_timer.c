@@ -102,6 +102,8 @@ static void describe_timer(struct out *out, const struct silence *silence)
         out_add(out, " Peer %u's timer ran out while it %s.", id, silence->late_reason);
     else if (state_running_as(state, PRE_CANDIDATE) != 0)
         out_add(out, " No pre-vote has succeeded yet when peer %u's timer runs out.", id);
+    else if ((state_running_as(state, CANDIDATE) & ~election_bystanders(state)) != 0)
+        out_add(out, " No candidate has won yet when peer %u's timer runs out.", id);
     else if (state_skew_ppm(&state->peer[id]) > 0)
         out_add(out, " Peer %u's clock is fast, so its timer runs out early.", id);
     else if (slower != 0) {
