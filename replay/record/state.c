@@ -298,8 +298,8 @@ bool state_has_timers(const struct cluster_state *state)
 peer_set state_unasked(const struct cluster_state *state, uint32_t id)
 {
     const struct model_peer *peer = &state->peer[id];
-    bool has_sent = peer->requests.term == peer->page.term && peer->requests.asked != 0 &&
-                    peer->requests.first_ns < state->time_ns;
+    /* a candidate whose call is blocked sends nothing in its later terms */
+    bool has_sent = peer->requests.asked != 0 && peer->requests.first_ns < state->time_ns;
     if (peer->page.role != CANDIDATE || !has_sent) return 0;
 
     return state_voters(state, id) & ~peer->requests.asked & ~peer_bit(id);
