@@ -246,8 +246,10 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
                           "Choose with Up and Down first, or press Enter to see the answer.");
         return true;
     }
-    /* an open explanation replaces the lesson, so Left and Right turn its steps instead */
-    if (is_function_key && view->playback.explanation.count == 0) {
+    /* an open explanation replaces the lesson, so these keys turn its steps instead */
+    const struct playback *playback = &view->playback;
+    if (is_enter && playback->step + 1 < playback->explanation.count) return false;
+    if (is_function_key && playback->explanation.count == 0) {
         is_back |= key == KEY_LEFT;
         is_next |= key == KEY_RIGHT;
     }

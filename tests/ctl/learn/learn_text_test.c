@@ -218,6 +218,8 @@ static void left_and_right_turn_pages_after_a_prediction(void **state)
         view->playback.explanation.count = 2; /* an explanation takes over the keys */
         keys_handle(view, model, true, KEY_LEFT);
         assert_int_equal(view->strip.back, 0);
+        keys_handle(view, model, false, '\r');
+        assert_string_not_equal(view->outgoing, "next");
         view->playback.explanation.count = 0;
         keys_handle(view, model, true, KEY_RIGHT);
         assert_string_equal(view->outgoing, "next");
