@@ -1,6 +1,7 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
 #include "ctl/client/dashboard.h"
 #include "ctl/modes/sim_record.h"
+#include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 #include "node/bugs/bug_story.h"
 
@@ -17,8 +18,13 @@ static void print_table(void)
 {
     for (uint32_t group = 0; group < BUG_GROUP_COUNT; group++) {
         printf("%s\n", bug_group_name((enum bug_group)group));
-        for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++)
-            if (bug->group == (enum bug_group)group) printf("  %-26s %s\n", bug->name, bug->title);
+        for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
+            if (bug->group != (enum bug_group)group) continue;
+
+            int column = printf("  %-26s ", bug->name);
+            if (isatty(STDOUT_FILENO)) options_print_wrapped(bug->title, column);
+            else printf("%s\n", bug->title); /* one line for each bug suits grep */
+        }
         printf("\n");
     }
     printf("To read about a bug:  ringside bugs NAME\n"

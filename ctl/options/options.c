@@ -188,9 +188,7 @@ static err_t set_variable(const struct option_row *row, const char *value, void 
 
 enum { HELP_WIDTH = 79, HELP_COLUMN = 29 };
 
-/* Print `text` up to its end or a \v, and end the line. The cursor is in column `indent`, where
- * further lines also start. A line that starts with a space is not wrapped. */
-static void print_wrapped(const char *text, int indent)
+void options_print_wrapped(const char *text, int indent)
 {
     int column = indent;
     while (*text != '\0' && *text != '\v') {
@@ -215,7 +213,7 @@ static void print_option(const struct option_row *row)
 
     if (column >= HELP_COLUMN) column = printf("\n") - 1;
     printf("%*s", HELP_COLUMN - column, "");
-    print_wrapped(row->help, HELP_COLUMN);
+    options_print_wrapped(row->help, HELP_COLUMN);
 }
 
 static void print_usage(const char *title, const char *arguments)
@@ -233,7 +231,7 @@ static void print_usage(const char *title, const char *arguments)
 void options_print_help(const struct syntax *syntax, const char *name)
 {
     print_usage(subcommand_title(name), syntax->arguments != NULL ? syntax->arguments : "");
-    print_wrapped(syntax->description, 0);
+    options_print_wrapped(syntax->description, 0);
 
     struct option_list list;
     options_list(syntax, &list);
@@ -251,7 +249,7 @@ void options_print_help(const struct syntax *syntax, const char *name)
     const char *details = strchr(syntax->description, '\v');
     if (details != NULL) {
         printf("\n");
-        print_wrapped(details + 1, 0);
+        options_print_wrapped(details + 1, 0);
     }
 
     printf("\nExamples:\n");

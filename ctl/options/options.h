@@ -124,6 +124,9 @@ void options_list(const struct syntax *syntax, struct option_list *list);
 int options_parse(const struct syntax *syntax, void *target, int argc, char **argv);
 /* Print the help of the subcommand `name`. */
 void options_print_help(const struct syntax *syntax, const char *name);
+/* Print `text` up to its end or a \v, within 79 columns, and end the line. The cursor is in column
+ * `indent`, where further lines also start. A line that starts with a space is not wrapped. */
+void options_print_wrapped(const char *text, int indent);
 
 /* Keep standard output for output_write(). All other output then goes to standard error. */
 err_t output_reserve_stdout(void);
