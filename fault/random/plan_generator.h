@@ -158,7 +158,6 @@ void generator_print_repair(struct plan_generator *plan);
 /* Ask the target for changes or transfers, which it may refuse. */
 void generator_print_requests(struct plan_generator *plan);
 void generator_print_scenario(struct plan_generator *plan);
-void generator_print_needless_snapshot(struct plan_generator *plan);
 
 /* ---- fault/random/random_rounds.c: one chosen leader after another ---- */
 enum { ROUNDS_NEED = THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING };

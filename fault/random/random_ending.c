@@ -288,6 +288,25 @@ static void print_narrow_miss(struct plan_generator *plan)
     expect_logs(plan, "caught up");
 }
 
+/* A follower is still writing the entries of a snapshot when it misses a later one. So it gets that
+ * snapshot, has nothing to install, and crashes after its reply. */
+static void print_needless_snapshot(struct plan_generator *plan)
+{
+    emit_await_writing(plan, "append");
+    emit(plan, "slow-disk 1s for writes on actor");
+    emit_writes(plan, "leader", random_between(plan, 3, 20), 100);
+
+    /* some programs take the snapshot when they apply the next entry */
+    emit(plan, "snapshot leader");
+    emit_writes(plan, "leader", 1000, 50);
+    emit(plan, "isolate actor");
+    emit_writes(plan, "leader", 1000, 50);
+
+    emit(plan, "heal cuts");
+    emit_wait(plan, 150, 400);
+    emit(plan, "power-cut actor\nslow-disk 0ms\nrestart all");
+}
+
 /* A follower that has acknowledged more than it has stored stays behind, until the next snapshot or
  * leader repairs that by chance. */
 static void print_unstored_snapshot(struct plan_generator *plan)
@@ -295,7 +314,7 @@ static void print_unstored_snapshot(struct plan_generator *plan)
     emit(plan, "load off");
     expect_logs(plan, "caught up");
 
-    generator_print_needless_snapshot(plan);
+    print_needless_snapshot(plan);
     expect_logs(plan, "caught up");
 }
 

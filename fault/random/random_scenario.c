@@ -361,46 +361,6 @@ static void print_overtaken_writes(struct plan_generator *plan)
     print_strike(plan, "follower");
 }
 
-/* A follower is still writing the entries of a snapshot when it misses a later one. So it gets that
- * snapshot, has nothing to install, and crashes after its reply. */
-void generator_print_needless_snapshot(struct plan_generator *plan)
-{
-    emit_await_writing(plan, "append");
-    emit(plan, "slow-disk 1s for writes on actor");
-    emit_writes(plan, "leader", random_between(plan, 3, 20), 100);
-
-    /* some programs take the snapshot when they apply the next entry */
-    emit(plan, "snapshot leader");
-    emit_writes(plan, "leader", 1000, 50);
-    emit(plan, "isolate actor");
-    emit_writes(plan, "leader", 1000, 50);
-
-    emit(plan, "heal cuts");
-    emit_wait(plan, 150, 400);
-    emit(plan, "power-cut actor\nslow-disk 0ms\nrestart all");
-}
-
-/* A follower falls behind while it writes slowly, gets a snapshot, and crashes. It may then have
- * stored only some of its entries, its term and the snapshot. */
-static void print_slow_install(struct plan_generator *plan)
-{
-    if (has(plan, SLOW_WRITES) && chance(plan, 40)) {
-        generator_print_needless_snapshot(plan);
-        return;
-    }
-
-    emit(plan, "await append within 200ms\nslow-disk {100..600}ms%s on actor",
-         has(plan, SLOW_WRITES) ? "{, for writes}" : "");
-    emit_busy_wait(plan, 20, 100);
-    emit(plan, "isolate actor");
-    emit_busy_wait(plan, 50, 150);
-
-    emit(plan, "snapshot leader\nwait 30ms\nheal cuts\nawait install within 2s");
-    if (chance(plan, 40)) emit_wait(plan, 1, 300);
-    emit(plan, "{kill,power-cut,power-cut} actor\nslow-disk 0ms\nrestart all");
-    emit_wait(plan, 100, 400);
-}
-
 /* Two leaders in a row append entries that reach nobody. The first is then paused. */
 static void print_two_lone_leaders(struct plan_generator *plan)
 {
@@ -509,8 +469,6 @@ static const struct move scenarios[] = {
     { 2, THREE_VOTERS | INSTALLS, .print = print_interrupted_install, .aim = REACHED_INSTALL },
     { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install,
       .aim = REACHED_INSTALL },
-    { 2, THREE_VOTERS | SNAPSHOTS | LOGS | RESTARTS, .print = print_slow_install,
-      .aim = REACHED_CRASH_AFTER_INSTALL },
     { 2, THREE_VOTERS | CHANGES | SNAPSHOTS | LOGS, .print = print_snapshot_of_change,
       .aim = REACHED_CHANGE_FROM_SNAPSHOT },
     { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES, .print = print_unapplied_changes,

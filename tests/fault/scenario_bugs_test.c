@@ -61,7 +61,6 @@ static const struct row {
     { "figure-8", "commit-by-counting", NULL },
     { "overtaken-timeout-now", "late-timeout-now-obeyed", NULL },
     { "figure-8-with-snapshot", "current-term", BACKGROUND },
-    { "crash-after-install", "acks-memory", BACKGROUND },
     { "truncation", "stale-write", BACKGROUND },
     { "outdated-candidate", "-expose unapplied-change", ETCD },
     { "removed-candidate", "-expose unapplied-change", ETCD },

@@ -55,6 +55,9 @@ snapshots_are_read_or_named() {
     ! "$bin/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
     says 'not linearizable'
 
+    ! "$bin/ringside" sim --node "$node acks-memory" --seeds 1..40 --no-shrink >out 2>&1 || fail 'the bug passes'
+    says 'still needs a snapshot'
+
     "$bin/ringside" sim --node "$node no-snapshots" --seeds 1..2 >out 2>&1
     says 'not tested: .*snapshots (the node reported none)'
 }
