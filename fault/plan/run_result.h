@@ -57,7 +57,7 @@ struct run_result {
     struct ignore_list ignored;
     struct comeback comeback;
     uint32_t missed_transfer_line; /* a transfer on a healthy cluster that has not worked, or 0 */
-    uint32_t catch_up_line;     /* where a slow follower has ended a random plan early, or 0 */
+    uint32_t catch_up_line;        /* where a slow follower has ended a random plan early, or 0 */
     struct reach reach;
 
     struct attempt_list attempts; /* complete after run_result_count_operations() */

@@ -221,8 +221,7 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
          group++) {
         if (group->event.kind != OUTCOME || peer_count(group->peers) < 2) continue;
         recording_show(recording, group->position, model);
-        if (group->event.term != groups->won_term &&
-            election_is_split(group, &model->cluster))
+        if (group->event.term != groups->won_term && election_is_split(group, &model->cluster))
             split_term = group->event.term;
         is_contested |= split_term != 0 || group->event.term < groups->term;
     }

@@ -419,10 +419,10 @@ int main(void)
     TESTS_IN(MEDIUM_RUN | LONG_RUN, "* raft retries");
     TESTS_IN(MEDIUM_RUN, "* wrong-snapshot", "* equal-after-snapshot", "* keeps-tail",
              "* lucky-commit", "* relays-reply", "* joint-quorum", "* one-tally-of-votes",
-             "* reuses-lost-index", "* reuses-sent-index",
-             "* changes-overlap thesis_membership", "* has-pre-votes *", "* one-half *",
-             "* wins-without-own-vote", "* learns-old-commit", "* all-have-old-index",
-             "removed_leader_*", "own_messages_*", "evidence_*", "log_does_not_*");
+             "* reuses-lost-index", "* reuses-sent-index", "* changes-overlap thesis_membership",
+             "* has-pre-votes *", "* one-half *", "* wins-without-own-vote", "* learns-old-commit",
+             "* all-have-old-index", "removed_leader_*", "own_messages_*", "evidence_*",
+             "log_does_not_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("node_reports");
 }
