@@ -16,7 +16,8 @@
 #define BEGIN "# a scenario that aims at "
 #define END "# the end of the scenario"
 
-enum { SEEDS = 5000, TRIES_MAX = 100 };
+/* The rarest scenario is worth a try in about one seed of 100, so it needs this many. */
+enum { TRIES_MAX = 100, SEEDS = 100 * TRIES_MAX };
 
 /* ---- bugs ---- */
 
