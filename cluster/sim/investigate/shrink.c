@@ -153,15 +153,28 @@ static bool waits_for_leader(const struct plan *plan)
     return false;
 }
 
-/* Return true if a command with this verb follows step `index`, before line `end`. */
-static bool is_followed_by(const struct plan *plan, size_t index, uint32_t end, enum verb verb)
+/* Return the next repair or power cut with this verb after step `index` and before line `end`, or
+ * 0 if there is none. */
+static size_t find_next(const struct plan *plan, size_t index, uint32_t end, enum verb verb)
 {
     for (size_t i = index + 1; i < plan->count && plan->steps[i].line < end; i++) {
         const struct command *command = plan->steps[i].command;
         if (command == NULL || command->verb != verb) continue;
-        if (!command_is_fault(command) || verb == VERB_POWER_CUT) return true;
+        if (!command_is_fault(command) || verb == VERB_POWER_CUT) return i;
     }
-    return false;
+    return 0;
+}
+
+static bool is_followed_by(const struct plan *plan, size_t index, uint32_t end, enum verb verb)
+{
+    return find_next(plan, index, end, verb) != 0;
+}
+
+/* A kill that waits for its moment can strike after a restart, unless this verb has ended it. */
+static bool restarts_after(const struct plan *plan, size_t index, uint32_t end, enum verb verb)
+{
+    size_t next = find_next(plan, index, end, verb);
+    return next != 0 && is_followed_by(plan, next, end, VERB_RESTART);
 }
 
 static bool is_repaired(const struct plan *plan, size_t index, uint32_t end)
@@ -172,7 +185,9 @@ static bool is_repaired(const struct plan *plan, size_t index, uint32_t end)
     bool turns_off = is_followed_by(plan, index, end, fault->verb);
     switch (fault->verb) {
     case VERB_KILL:
-        return restarts && (fault->kill_point == KILL_NOWHERE || turns_off || loses_power);
+        if (fault->kill_point == KILL_NOWHERE) return restarts;
+        return restarts_after(plan, index, end, VERB_KILL) ||
+               restarts_after(plan, index, end, VERB_POWER_CUT);
     case VERB_POWER_CUT: return restarts;
     case VERB_FAIL_DISK: return turns_off && loses_power; /* a node may refuse to go on */
     case VERB_SLOW_DISK:
@@ -192,6 +207,16 @@ static uint32_t count_lasting_faults(const struct plan *plan, uint32_t end, enum
                  !is_repaired(plan, i, end);
     }
     return count;
+}
+
+/* Return true if more faults last until line `end` than until the original plan's failure. */
+static bool has_lost_repair(const struct shrink *shrink, const struct plan *plan, uint32_t end)
+{
+    for (enum verb verb = 0; verb < VERB_COUNT; verb++)
+        if (count_lasting_faults(plan, end, verb) >
+            count_lasting_faults(&shrink->original, shrink->failed->line, verb))
+            return true;
+    return false;
 }
 
 /* What lets a cluster settle after the last fault or repair. */
@@ -235,12 +260,7 @@ static bool allows_progress(const struct shrink *shrink, const struct plan *plan
                                          measure_settling(&shrink->original, failed->line)))
         return false;
 
-    for (enum verb verb = 0; verb < VERB_COUNT; verb++)
-        if (count_lasting_faults(plan, end, verb) >
-            count_lasting_faults(&shrink->original, shrink->failed->line, verb))
-            return false;
-
-    return correct_raft_passes(shrink, plan, CORRECT_RUNS);
+    return !has_lost_repair(shrink, plan, end) && correct_raft_passes(shrink, plan, CORRECT_RUNS);
 }
 
 /* Return true if both plans have the settings that decide which faults Raft can tolerate. */
@@ -268,8 +288,10 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
 
         return correct_raft_passes(shrink, plan, 1);
     }
-    /* the run is unchanged, so the removed lines had no effect */
-    if (outcome->hash == shrink->ending.hash) return true;
+    /* The run is unchanged, so the removed lines had no effect. But correct Raft may need a repair
+     * that this run did not, for example because `kill all before-write` hits it later. */
+    if (outcome->hash == shrink->ending.hash)
+        return outcome->end != PLAN_UNMET || !has_lost_repair(shrink, plan, outcome->line);
     /* Correct Raft never violates safety, but it can still fail a plan that never elects a leader.
      * So if the original plan waits for a leader, the candidate plan must either elect one or wait
      * for one too. */
