@@ -256,14 +256,28 @@ static void print_interrupted_install(struct plan_generator *plan)
     emit_wait(plan, 100, 600);
 }
 
+/* Most random requests are refused or change nothing, such as adding a voter. These mostly work. */
+static void print_likely_change(struct plan_generator *plan)
+{
+    static const struct move changes[] = {
+        { 2, SINGLE_CHANGES | REJOINS, .lines = "remove follower{, force} nowait" },
+        { 1, LEARNER_CHANGES, .lines = "demote follower{, force} nowait" },
+        { 2, JOINT_CHANGES | REJOINS, .lines = "voters leader{, #}{, force} nowait" },
+        { 2, 0, .print = generator_print_requests },
+    };
+    emit_move(plan, changes, COUNT(changes), ALL_MOVES);
+    emit(plan, "await configuration within 200ms");
+}
+
 /* A follower learns of a change, which may be incomplete, only from a snapshot. */
 static void print_snapshot_of_change(struct plan_generator *plan)
 {
     emit(plan, "isolate follower");
-    provoke_change(plan);
+    print_likely_change(plan);
     if (chance(plan, 50)) await_commit(plan);
 
-    emit(plan, "snapshot all\nheal cuts");
+    /* the leader must have discarded the entries before the follower can ask for them */
+    emit(plan, "snapshot all\nwait 30ms\nheal cuts");
     print_strike(plan, chance(plan, 50) ? "leader" : "follower");
     emit_wait(plan, 100, 600);
 }
@@ -292,15 +306,8 @@ static void print_unanswered_leader(struct plan_generator *plan)
 /* The fewer voters remain, the more likely is a quorum of the old ones that has none of them. */
 static void print_several_changes(struct plan_generator *plan)
 {
-    static const struct move changes[] = {
-        { 2, SINGLE_CHANGES | REJOINS, .lines = "remove follower{, force} nowait" },
-        { 1, LEARNER_CHANGES, .lines = "demote follower{, force} nowait" },
-        { 2, JOINT_CHANGES | REJOINS, .lines = "voters leader{, #}{, force} nowait" },
-        { 2, 0, .print = generator_print_requests },
-    };
     for (uint32_t count = random_between(plan, 2, 4); count > 0; count--) {
-        emit_move(plan, changes, COUNT(changes), ALL_MOVES);
-        emit(plan, "await configuration within 200ms");
+        print_likely_change(plan);
         emit_wait(plan, 1, 80);
     }
 }

@@ -155,7 +155,7 @@ static void check_scenarios(struct virtual_nodes *nodes, struct virtual_nodes *r
 static void scenarios_work_with_our_raft(void **state)
 {
     UNUSED(state);
-    check_scenarios(NULL, NULL, 400, 10);
+    check_scenarios(NULL, NULL, 400, 9);
 }
 
 /* Only this program has slow applies, which some scenarios need. It must not prevent the elections
@@ -177,7 +177,7 @@ static void scenarios_work_with_etcd(void **state)
     snprintf(command, sizeof(command), "'%s'", path);
     assert_int_equal(virtual_nodes_open(program, &repaired), ERR_OK);
 
-    check_scenarios(nodes, repaired, 450, 13);
+    check_scenarios(nodes, repaired, 450, 12);
     virtual_nodes_close(repaired);
     virtual_nodes_close(nodes);
 }
