@@ -132,6 +132,29 @@ void coverage_name_members(struct out *out, state_set members)
     }
 }
 
+void coverage_explain_missing(struct out *out, struct coverage coverage, state_set missing)
+{
+    if (!program_has(coverage.program, REPORTS_EACH_CHANGE)) {
+        state_set hidden = missing & ~(STATE_BIT(ROLE) | STATE_BIT(TERM) | STATE_BIT(COMMIT));
+        out_add(out,
+                hidden != 0 ? "Ringside cannot see a server's " : "status() has not returned ");
+        coverage_name_members(out, hidden != 0 ? hidden : missing);
+        out_add(out, " (docs/server-scripts.md)");
+        return;
+    }
+
+    bool is_course = program_has(coverage.program, HAS_PARTS);
+    bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
+    if (is_withdrawn)
+        out_add(out,
+                is_course ? "Ringside has lost track of your Raft's " : "`withdraw_log` hides ");
+    else
+        out_add(out,
+                is_course ? "Ringside has not found your Raft's " : "the nodes have not reported ");
+    coverage_name_members(out, missing);
+    out_add(out, is_course ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
+}
+
 static void begin_clause(struct out *out)
 {
     if (out->length > 0) out_add(out, "; ");

@@ -58,6 +58,8 @@ void coverage_merge(struct coverage *sum, struct coverage other);
 
 /* Append the names of members: "`role`, `commit` and `log`". */
 void coverage_name_members(struct out *out, state_set members);
+/* Append why the `missing` members are unknown, and which document says more. */
+void coverage_explain_missing(struct out *out, struct coverage coverage, state_set missing);
 /* Say in one line which rules were not checked, and what enables them. Return `text`, which is
  * empty if there are none. For a lab, omit the rules that no node can have checked, because the
  * student can do nothing about them. */

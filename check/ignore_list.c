@@ -46,28 +46,22 @@ static bool leaves_logs_intact(const struct violation *violation)
     }
 }
 
-bool ignore_list_passes(struct ignore_list *list, const struct violation *violation)
-{
-    if (list == NULL || !leaves_logs_intact(violation)) return false;
-
-    struct failure_id id = failure_id_of(violation);
-    if (contains(list, id.text)) return false; /* (IG2) */
-    if (!ignore_list_tolerates(list, violation_kind(violation), id, false)) return false;
-
-    if (list->first_passed.text[0] == '\0') list->first_passed = id;
-    return true;
-}
-
-bool ignore_list_tolerates(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
-                           bool is_early)
+bool ignore_list_apply(struct ignore_list *list, const struct violation *violation,
+                       struct failure_id id, enum ignored_sequel sequel)
 {
     if (list == NULL) return false;
 
-    size_t i = find(list, contains(list, id.text) ? id.text : failure_name(kind));
+    bool has_id = contains(list, id.text);
+    size_t i = find(list, has_id ? id.text : failure_name(violation_kind(violation)));
     if (i == list->count) return false;
 
+    if (sequel == RUN_CONTINUES) {
+        if (has_id || !leaves_logs_intact(violation)) return false;
+        if (list->first_passed.text[0] == '\0') list->first_passed = id;
+    }
+
     list->items[i].runs = 1;
-    list->items[i].ended_early |= is_early;
+    list->items[i].ended_early |= sequel == RUN_ENDS_EARLY;
     return true;
 }
 

@@ -26,12 +26,13 @@ struct ignore_list {
 /* Return the item with this name, after adding it if it is new. Return NULL if the list is full. */
 struct ignored *ignore_list_add(struct ignore_list *list, const char *name);
 
-/* These two count an occurrence if they return true. `list` may be NULL. */
-/* Return true if a checker must not report the violation, because the run continues. */
-bool ignore_list_passes(struct ignore_list *list, const struct violation *violation);
-/* Return true if the failure that has ended a run is ignored. */
-bool ignore_list_tolerates(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
-                           bool is_early);
+/* What becomes of the run if a failure is ignored. */
+enum ignored_sequel { RUN_CONTINUES, RUN_ENDS_EARLY, RUN_WAS_OVER };
+
+/* Return true if the failure with this ID is ignored, and count it. Few failures allow
+ * RUN_CONTINUES (IG1) (IG2). Any other stops the run, which then asks again. `list` may be NULL. */
+bool ignore_list_apply(struct ignore_list *list, const struct violation *violation,
+                       struct failure_id id, enum ignored_sequel sequel);
 
 /* Return the sums of all items, without a name. */
 struct ignored ignore_list_total(const struct ignore_list *list);

@@ -63,9 +63,10 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
 {
     struct grading *grading = context;
     struct grade *grade = grading->grade;
-    struct grade_result result = grade_judge(&grade->suite, &grading->summary, index, worst);
+    struct grade_result result = grade_result_of(&grade->suite, &grading->summary, index, worst);
     grade_report_add(&grade->report, &grade->suite.tests[index], &result);
-    grade->has_machine_error |= worst != NULL && worst->is_machine_error;
+    grade->has_machine_error |=
+        caveat_list_find(&result.totals->caveats, CAVEAT_FAILED_STORAGE) != NULL;
 
     /* a test that was not checked earns no pass, so it must not look skipped */
     enum junit_status problem = result.verdict == GRADE_FAILED ? JUNIT_FAILED : JUNIT_ERROR;
@@ -102,6 +103,7 @@ static struct grading begin_grading(struct grade *grade)
                                                                   !grade->report.is_json },
                                test_options_summary(&grade->options, grade->tests, count),
                                xcalloc(count, sizeof(*grading.cases)) };
+    grading.summary.is_graded = true;
     for (int i = 0; i < GRADE_PARTS; i++) {
         grading.runner.parts[i] = grade->options.shared;
         grading.runner.parts[i].program.part = (char)('A' + i);
@@ -257,10 +259,15 @@ static err_t choose_tests(struct grade *grade)
     grade->tests = xcalloc(suite->count, sizeof(*grade->tests));
     for (size_t i = 0; i < suite->count; i++) {
         const struct grade_test *test = &suite->tests[i];
-        grade->tests[i] = (struct test){ test->name, .plan = &test->plan };
+        grade->tests[i] =
+            (struct test){ test->name, .plan = &test->plan, .only_elects = test->part == 'A' };
         if (test->first_seed != 0)
-            grade->tests[i] = (struct test){ test->name, NULL, test->first_seed, 1,
-                                             test->last_seed - test->first_seed + 1 };
+            grade->tests[i] = (struct test){ test->name,
+                                             NULL,
+                                             test->first_seed,
+                                             1,
+                                             test->last_seed - test->first_seed + 1,
+                                             .only_elects = test->part == 'A' };
     }
     test_options_select_jobs(&grade->options, grade->tests, suite->count);
     return ERR_OK;

@@ -284,11 +284,13 @@ static void print_start(const struct up *up, uint32_t peers)
 
 static void print_warnings(const struct cluster *cluster)
 {
-    struct warning_list list = { 0 };
+    struct caveat_list list = { 0 };
     node_warnings_read(cluster->node_files.warnings, true, &list);
-    node_warnings_read_counted(cluster->node_files.warnings, cluster->config.seed, &list);
-    for (size_t i = 0; i < list.count; i++)
-        fprintf(stderr, "%s: %s\n", warning_label(&list.items[i]), list.items[i].text);
+    node_warnings_read_counted(cluster->node_files.warnings, &list);
+    for (size_t i = 0; i < list.count; i++) {
+        const char *label = caveat_label(&list.items[i], MODE_RUN);
+        if (label != NULL) fprintf(stderr, "%s: %s\n", label, list.items[i].text);
+    }
 }
 
 static int run(struct up *up, char *plan_path)

@@ -17,11 +17,23 @@ static void add_sighting(struct sightings *seen, const struct trace_event *event
     }
 }
 
+void event_watch_see_disk(struct event_watch *watch, const struct trace_event *event)
+{
+    enum trace_kind kind = event->kind;
+    if (kind == TRACE_DISK_FAILED || kind == TRACE_SNAPSHOT_FAILED)
+        watch->disk_errors[event->self]++;
+
+    if (kind == TRACE_DISK_FAILED) watch->failing_disks |= peer_bit(event->self);
+    else if (kind == TRACE_DISK_RESUMED || kind == TRACE_STARTED)
+        watch->failing_disks &= ~peer_bit(event->self);
+}
+
 void event_watch_see(struct event_watch *watch, const struct trace_event *event)
 {
     if (event->self > PEER_MAX) return;
 
     add_sighting(&watch->seen, event);
+    event_watch_see_disk(watch, event);
     if (!watch->is_waiting || watch->actor != PEER_NONE) return;
 
     bool is_by_leader =

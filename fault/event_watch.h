@@ -42,10 +42,16 @@ struct event_watch {
     void (*after_turn)(void *context);
     void *context;
     struct sightings seen;
+
+    /* These show whether a `fail-disk` has met a write. */
+    uint64_t disk_errors[PEER_MAX + 1];
+    peer_set failing_disks;
 };
 
 /* Call this for each event of the cluster. */
 void event_watch_see(struct event_watch *watch, const struct trace_event *event);
+/* This part of it suffices for a backend that calls `after_turn`, while no `await` is waiting. */
+void event_watch_see_disk(struct event_watch *watch, const struct trace_event *event);
 /* Return true if the event has occurred, and the plan has not continued yet. */
 static inline bool event_watch_has_fired(const struct event_watch *watch)
 {

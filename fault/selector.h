@@ -25,6 +25,8 @@
 enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_COUNT };
 #undef SELECT_ENUM
 #define SELECT_BIT(name) (1u << SELECT_##name)
+#define SELECT_BY_ROLE                                                                             \
+    (SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(FOLLOWERS) | SELECT_BIT(CANDIDATE))
 /* the words that name at most one peer */
 #define SELECT_ONE_PEER                                                                            \
     (SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM) |      \

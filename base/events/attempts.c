@@ -55,10 +55,18 @@ bool attempts_are_runs(const struct attempts *attempts)
     return strcmp(attempts->name, ATTEMPT_RUN) == 0;
 }
 
+enum caveat_kind attempts_caveat(const struct attempts *attempts)
+{
+    if (attempts->tried <= attempts->tolerated) return CAVEAT_EXCUSED_ATTEMPTS;
+
+    bool may_be_unlucky = attempts->is_disturbed && !attempts->is_required;
+    bool are_few = attempts->tried <= attempts->tolerated + UNLUCKY_ATTEMPTS;
+    return may_be_unlucky && are_few ? CAVEAT_FEW_ATTEMPTS : CAVEAT_NO_EFFECT;
+}
+
 bool attempts_are_in_vain(const struct attempts *attempts)
 {
-    uint64_t unlucky = attempts->is_disturbed && !attempts->is_required ? UNLUCKY_ATTEMPTS : 0;
-    return attempts->worked == 0 && attempts->tried > attempts->tolerated + unlucky;
+    return attempts->worked == 0 && attempts_caveat(attempts) == CAVEAT_NO_EFFECT;
 }
 
 void attempts_describe(struct out *out, const struct attempts *attempts)

@@ -8,6 +8,7 @@
 #ifndef BASE_EVENTS_ATTEMPTS_H
 #define BASE_EVENTS_ATTEMPTS_H
 
+#include "base/events/caveat_kind.h"
 #include "base/text.h"
 
 enum { ATTEMPT_KINDS_MAX = 48, ATTEMPT_NAME_SIZE = 20, ATTEMPT_ERROR_SIZE = 200 };
@@ -41,6 +42,8 @@ uint64_t attempt_list_worked(const struct attempt_list *list, const char *name);
 const struct attempts *attempt_list_find_lack(const struct attempt_list *list);
 
 bool attempts_are_runs(const struct attempts *attempts); /* ATTEMPT_RUN */
+/* Return the caveat for attempts of which none has worked. */
+enum caveat_kind attempts_caveat(const struct attempts *attempts);
 /* Return true if nothing has worked, and some failure is not tolerated. */
 bool attempts_are_in_vain(const struct attempts *attempts);
 /* Append "writes never worked (tried 16 times); the last error was ...". */

@@ -66,8 +66,7 @@ void safety_ignore(struct safety *safety, struct ignore_list *ignored)
 bool report_violation(struct safety *safety, const struct trace_event *first,
                       const struct violation *violation)
 {
-    if (safety_tolerates(safety, violation)) return true;
-    if (safety->is_violated || ignore_list_passes(safety->ignored, violation)) return true;
+    if (safety->is_violated || safety_tolerates(safety, violation)) return true;
 
     safety->is_violated = true;
     *safety->violation = *violation;

@@ -101,7 +101,8 @@ void safety_set_rules(struct safety *safety, struct safety_rules rules);
 void safety_ignore(struct safety *safety, struct ignore_list *ignored);
 /* Return a bit for each enum node_problem in the events so far. */
 uint32_t safety_node_problems(const struct safety *safety);
-/* Return true if the violation may rest on a log that a node has withdrawn. */
+/* Return true if the run continues past the violation, because it may rest on a log that a node has
+ * withdrawn, or because its rule is ignored. Every checker asks this before it reports one. */
 bool safety_tolerates(const struct safety *safety, const struct violation *violation);
 /* Check one event. Return true and fill `violation` if it contradicts an earlier one. Events from
  * the supervisor (self 0) never do. */

@@ -38,8 +38,10 @@ uint32_t safety_node_problems(const struct safety *safety)
 
 bool safety_tolerates(const struct safety *safety, const struct violation *violation)
 {
-    return coverage_tolerates((struct coverage){ .problems = safety->node_problems },
-                              violation_kind(violation));
+    struct coverage coverage = { .problems = safety->node_problems };
+    if (coverage_tolerates(coverage, violation_kind(violation))) return true;
+
+    return ignore_list_apply(safety->ignored, violation, failure_id_of(violation), RUN_CONTINUES);
 }
 
 bool safety_has_half_commits(const struct safety *safety)

@@ -74,7 +74,12 @@ static void add_append(struct rpc_exchange *exchange, const struct message_event
     bool is_new_term = append->term > exchange->lowest.term;
     if (is_new_term) exchange->sent_index = 0;
     if (is_new_term || append->prev_index < exchange->lowest.prev_index) exchange->lowest = *append;
-    if (append->count == 0) return;
+
+    exchange->append = *append;
+    if (append->count == 0) {
+        exchange->heartbeat_ns = append->time_ns;
+        return;
+    }
 
     exchange->batch = *append;
     exchange->sent_index = MAX_OF(exchange->sent_index, message_event_last_index(append));

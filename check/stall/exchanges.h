@@ -20,6 +20,8 @@ struct rpc_exchange { /* the requests of one peer to another, and their replies 
     uint64_t asked_ns;                 /* of the first request after a reply */
     uint64_t sent_index; /* the highest that an append of the latest term has carried */
     uint64_t opaque_ns;  /* of the last request that was not an append, and so may carry anything */
+    uint64_t heartbeat_ns;       /* of the last append without entries */
+    struct message_event append; /* the last one */
     struct message_event batch;  /* the last append that had entries */
     struct message_event lowest; /* the append of the latest term that went back furthest */
     uint64_t accepted_term;      /* of the last request that was granted */

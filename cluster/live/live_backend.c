@@ -282,6 +282,12 @@ static const char *get_crash(void *state)
     return live->crash[0] != '\0' ? live->crash : NULL;
 }
 
+static const struct evidence *get_evidence(void *state)
+{
+    const struct live_backend *live = state;
+    return trace_monitor_evidence(live->supervisor->monitor);
+}
+
 static void diagnose_cluster(void *state, struct question question, struct diagnosis *diagnosis)
 {
     const struct live_backend *live = state;
@@ -400,6 +406,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .get_violation = get_violation,
                      .get_crash = get_crash,
                      .add_node_problems = add_node_problems,
+                     .evidence = get_evidence,
                      .diagnose = diagnose_cluster,
                      .cluster_now = cluster_now,
                      .history_now = history_now,

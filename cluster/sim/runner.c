@@ -2,6 +2,7 @@
  * longjmp(). */
 #include "cluster/sim/runner.h"
 
+#include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/machine_checks.h"
 #include "cluster/sim/given_disk.h"
 #include "cluster/sim/sim_backend.h"
@@ -63,6 +64,8 @@ static void collect_result(struct run_result *result)
     result->ignored = run.ignored;
     result->reach = reach_of(world->situations.reached,
                              world->nodes != NULL ? virtual_nodes_traits(world->nodes) : NULL);
+    if (knowledge_has_late_reports(world->oracle.knowledge))
+        caveat_add(&result->caveats, CAVEAT_LATE_REPORTS, NULL, NULL);
 
     /* the interpreter has added the exchange of a storm */
     if (world->oracle.violated && violation_kind(&result->violation) != FAILURE_MESSAGE_STORM) {
@@ -117,7 +120,6 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.observer = config->observer;
 
     run.ignored = config->ignored != NULL ? *config->ignored : (struct ignore_list){ 0 };
-    run.world.oracle.ignored = &run.ignored;
     safety_ignore(run.world.oracle.safety, &run.ignored);
 
     bool runs_journal =
@@ -128,6 +130,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     if (plan->given != NULL) prepare_disks(plan);
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
+    run.backend.backend.ignored = &run.ignored;
     run.backend.settings = *settings;
     run.backend.workload.whole_values = config->whole_values;
     run.interpreter = interpreter_open(&run.backend.backend, plan, tap);

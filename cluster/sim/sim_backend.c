@@ -433,10 +433,16 @@ static void observe(void *state, struct expect_view *view)
 /* Hints are the warnings that only a failure shows. */
 static bool has_hints(const struct virtual_nodes *nodes)
 {
-    struct warning_list usual = { 0 }, all = { 0 };
+    struct caveat_list usual = { 0 }, all = { 0 };
     virtual_nodes_warnings(nodes, false, &usual);
     virtual_nodes_warnings(nodes, true, &all);
     return all.count > usual.count;
+}
+
+static const struct evidence *get_evidence(void *state)
+{
+    const struct sim_backend *backend = state;
+    return backend->world->evidence;
 }
 
 static void diagnose_world(void *state, struct question question, struct diagnosis *diagnosis)
@@ -538,7 +544,6 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
     /* get_crash is not needed, because a failed CHECK ends the whole run */
     backend->backend = (struct backend){ .state = backend,
                                          .watch = &world->watch,
-                                         .ignored = world->oracle.ignored,
                                          .now = now,
                                          .execute = execute,
                                          .submit = submit,
@@ -547,6 +552,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .check_history = check_history,
                                          .get_violation = get_violation,
                                          .add_node_problems = add_node_problems,
+                                         .evidence = get_evidence,
                                          .diagnose = diagnose_world,
                                          .cluster_now = cluster_now,
                                          .history_now = cluster_now,

@@ -5,12 +5,13 @@
 #include "base/exit_code.h"
 #include "ctl/runner/report.h"
 #include "ctl/runner/result_print.h"
+#include "ctl/runner/summary_json.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { REMARKS_SIZE = WARNINGS_MAX * (WARNING_TEXT_SIZE + 16) };
+enum { REMARKS_SIZE = CAVEATS_MAX * (CAVEAT_TEXT_SIZE + 16) };
 
 static const char PROVISIONAL[] = "the score is provisional, because Ringside could not read "
                                   "Raft's log or its commit index";
@@ -97,21 +98,23 @@ void grade_report_begin(const struct grade_report *report)
 
 /* Join the warnings of a test into one clean line. Omit those in `shown`, unless it is NULL, and
  * add the others to it. */
-static void join_remarks(const struct totals *totals, struct warning_list *shown, bool omits_notes,
+static void join_remarks(const struct totals *totals, struct caveat_list *shown, bool omits_notes,
                          char text[REMARKS_SIZE])
 {
     struct out out = { text, REMARKS_SIZE, 0 };
     text[0] = '\0';
-    for (size_t i = 0; i < totals->warnings.count; i++) {
-        const struct warning *warning = &totals->warnings.items[i];
-        if (warning->is_note && omits_notes) continue;
+    for (size_t i = 0; i < totals->caveats.count; i++) {
+        const struct caveat *caveat = &totals->caveats.items[i];
+        const char *label = caveat_label(caveat, MODE_GRADE);
+        enum consequence consequence = caveat_consequence(caveat, MODE_GRADE);
+        if (consequence == CONSEQUENCE_INCONCLUSIVE) continue; /* the row has it as its reason */
+        if (label == NULL || (consequence == CONSEQUENCE_NOTE && omits_notes)) continue;
 
-        bool concerns_program = warning->runs == 0;
-        if (shown != NULL && concerns_program && warning_list_find(shown, warning->id) != NULL)
-            continue;
+        bool concerns_program = caveat->runs == 0;
+        if (shown != NULL && concerns_program && caveat_list_has_id(shown, caveat->id)) continue;
 
-        if (shown != NULL) warning_list_add(shown, warning);
-        out_add(&out, "%s%s: %s", out.length > 0 ? " " : "", warning_label(warning), warning->text);
+        if (shown != NULL) caveat_list_add(shown, caveat);
+        out_add(&out, "%s%s: %s", out.length > 0 ? " " : "", label, caveat->text);
     }
     clean_text(text);
 }
@@ -184,6 +187,12 @@ static json_t *row_json(const struct grade_test *test, const struct grade_result
     set_text(row, "recording", result->artifacts.recording);
     set_text(row, "stderr", result->artifacts.logs);
     coverage_to_json(result->totals->coverage, row);
+
+    const struct caveat_list *list = &result->totals->caveats;
+    json_t *caveats = json_array();
+    for (size_t i = 0; i < list->count; i++)
+        json_array_append_new(caveats, summary_caveat_json(&list->items[i], MODE_GRADE));
+    json_object_set_new(row, "caveats", caveats);
     return row;
 }
 

@@ -14,7 +14,7 @@ struct grade_submission {
     bool is_provisional; /* a lab has passed a test in which Ringside could not read its log */
     int counts[GRADE_PARTS][GRADE_VERDICT_COUNT];
     struct coverage coverage;
-    struct warning_list warnings; /* that the table has shown */
+    struct caveat_list warnings; /* that the table has shown */
     enum grade_verdict worst;
     char reason[2048];   /* for the first test with the worst verdict */
     struct json_t *rows; /* for a summary in JSON; NULL before the first test */

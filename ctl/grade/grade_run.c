@@ -1,4 +1,4 @@
-/* ctl/grade/grade_run.c - runs a plan or a seed, and judges the sum of a test's runs (GR1). */
+/* ctl/grade/grade_run.c - runs a plan or a seed, and words a test's verdict. */
 #include "ctl/grade/grade_run.h"
 
 #include "base/process/interrupt.h"
@@ -22,7 +22,6 @@ static void fail(struct job_outcome *outcome, const char *reason)
 {
     struct run_result *result = &outcome->result;
     result->end = PLAN_UNMET;
-    result->unreported = 0;
     result->violation = (struct violation){ .reason = VIOLATION_RUN_FAILED };
     result->id = failure_id_of(&result->violation);
     snprintf(result->failure, sizeof(result->failure), "%s", reason);
@@ -30,27 +29,20 @@ static void fail(struct job_outcome *outcome, const char *reason)
 
 static void skip(struct job_outcome *outcome, const char *reason)
 {
-    outcome->is_skipped = true;
-    snprintf(outcome->result.failure, sizeof(outcome->result.failure), "%s", reason);
+    outcome->result = (struct run_result){ .end = PLAN_DONE };
+    caveat_add(&outcome->result.caveats, CAVEAT_SKIPPED, NULL, reason);
 }
 
 /* The machine's storage is not the submission's fault. The other submissions are still graded. */
 static void blame_machine(struct job_outcome *outcome)
 {
-    skip(outcome, err_context());
-    outcome->is_machine_error = true;
+    caveat_add(&outcome->result.caveats, CAVEAT_FAILED_STORAGE, NULL, err_context());
 }
 
 static void end_with_error(struct job_outcome *outcome, err_t err)
 {
     if (err == ERR_STORAGE) blame_machine(outcome);
     else fail(outcome, err_context());
-}
-
-/* An expectation that cannot be evaluated says nothing about the node. */
-static bool has_failed(const struct run_result *result)
-{
-    return result->end == PLAN_UNSAFE || (result->end == PLAN_UNMET && result->unreported == 0);
 }
 
 /* ---- virtual time ----
@@ -66,7 +58,7 @@ static bool limits_files(const struct grade_runner *runner)
 /* Measure the files from outside, because a node can report a shorter log than it has. */
 static void judge_files(const struct grade_runner *runner, struct job_outcome *outcome)
 {
-    for (uint32_t id = 1; id <= PEER_MAX && !has_failed(&outcome->result); id++) {
+    for (uint32_t id = 1; id <= PEER_MAX && !run_result_has_failed(&outcome->result); id++) {
         uint64_t bytes = virtual_nodes_file_bytes(runner->nodes, id);
         if (bytes <= runner->test->file_bytes_max) continue;
 
@@ -110,14 +102,14 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
     if (limits_files(runner)) judge_files(runner, outcome);
-    if (has_failed(result) && !runner->skips_evidence)
+    if (run_result_has_failed(result) && !runner->skips_evidence)
         sim_record_failure(&(struct sim_recording){ options_of(runner), .nodes = runner->nodes },
                            plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
     if (failure_id_equals(rerun.id, result->id.text)) result->mistake = rerun.mistake;
     if (result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
 
     result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
-    virtual_nodes_warnings(runner->nodes, has_failed(result), &outcome->warnings);
+    virtual_nodes_warnings(runner->nodes, run_result_has_failed(result), &result->caveats);
     return true;
 }
 
@@ -183,9 +175,8 @@ static void run_in_real_time(const struct grade_runner *runner, struct job_outco
     for (uint32_t attempt = 1; attempt <= ATTEMPTS; attempt++) {
         err_t err = run_plan(&config, test->name, &test->plan, &(struct tap){ 0 }, outcome);
         if (err != ERR_OK) end_with_error(outcome, err);
-        if (!outcome->is_inconclusive) return;
+        if (caveat_list_find(&outcome->result.caveats, CAVEAT_BUSY_MACHINE) == NULL) return;
     }
-    skip(outcome, "the machine is too busy for a test in real time");
 }
 
 static void run_plan_job(struct grade_runner *runner, struct job_outcome *outcome)
@@ -198,8 +189,6 @@ static void run_plan_job(struct grade_runner *runner, struct job_outcome *outcom
     if (!is_virtual && limits_files(runner))
         fail(outcome, "the node does not start in virtual time");
     else if (!is_virtual) run_in_real_time(runner, outcome);
-
-    if (runner->suite->is_built_in) outcome->result.idle_count = 0; /* no student can change it */
 }
 
 err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct job_outcome *outcome)
@@ -211,57 +200,36 @@ err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct j
     else if (!simulate_seed(runner, job->seed, outcome))
         skip(outcome, "seeds need virtual time (docs/node-protocol.md, level 3)");
 
-    bool lacks_reports = outcome->result.end == PLAN_UNMET && !has_failed(&outcome->result);
-    if (lacks_reports && !outcome->is_skipped) skip(outcome, "");
     unlink(outcome->artifacts.trace); /* the recording has the same events */
     return interrupt_check();
 }
 
 /* ---- verdicts ---- */
 
-/* Return the members that are missing for the part's rules, or else for an expectation. */
-static state_set missing_members(char part, const struct totals *totals,
-                                 const struct job_outcome *worst)
+struct grade_result grade_result_of(const struct grade_suite *suite, const struct summary *summary,
+                                    size_t index, const struct job_outcome *worst)
 {
-    const state_set get_state = STATE_BIT(TERM) | STATE_BIT(ROLE);
-    state_set missing = coverage_missing_for_all_rules(totals->coverage);
-    if (program_has(totals->coverage.program, HAS_PARTS)) missing &= get_state; /* (GR2) */
-    else if (part == 'A') missing &= get_state | STATE_BIT(VOTED_FOR);
-    return missing != 0 ? missing : worst->result.unreported;
-}
-
-struct grade_result grade_judge(const struct grade_suite *suite, const struct summary *summary,
-                                size_t index, const struct job_outcome *worst)
-{
-    const struct grade_test *test = &suite->tests[index];
+    static const enum grade_verdict grades[TEST_VERDICT_COUNT] = {
+        [TEST_FAILED] = GRADE_FAILED,       [TEST_INCOMPLETE] = GRADE_NOT_CHECKED,
+        [TEST_NOT_RUN] = GRADE_NOT_CHECKED, [TEST_INCONCLUSIVE] = GRADE_NOT_CHECKED,
+        [TEST_UNTESTED] = GRADE_FAILED,     [TEST_WARNED] = GRADE_FAILED,
+        [TEST_PASSED] = GRADE_PASSED,
+    };
     const struct totals *totals = &summary->tests[index];
     enum test_verdict verdict = summary_verdict(summary, totals);
-    const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
-    bool lacks_success = lack != NULL && !attempts_are_runs(lack);
-    struct grade_result result = { GRADE_NOT_CHECKED, EXIT_UNMET, .totals = totals };
+    struct grade_result result = { grades[verdict], summary_exit_code(summary, totals),
+                                   .totals = totals };
     struct out out = { result.reason, sizeof(result.reason), 0 };
-
-    if (verdict == TEST_FAILED) {
-        if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(totals->failures.seeds->seed));
-        result_add_mistake(&out, &worst->result);
-        result_add_failure(&out, &worst->result, true);
-        result.verdict = GRADE_FAILED;
-        result.code = summary_exit_code(summary, totals);
-        result.failed = &worst->result;
-        result.artifacts = worst->artifacts;
-    } else if (verdict == TEST_INCOMPLETE || totals->runs == 0) {
+    if (verdict != TEST_FAILED) {
         summary_add_reason(&out, summary, totals);
-        if (verdict == TEST_INCOMPLETE) result.code = EXIT_INPUT;
-    } else if (worst->is_skipped && worst->result.unreported == 0) {
-        out_add(&out, "%s", worst->result.failure);
-    } else if (missing_members(test->part, totals, worst) != 0 && !lacks_success) {
-        out_add(&out, "no failure found, but ");
-        expect_add_unreported(&out, totals->coverage.program,
-                              missing_members(test->part, totals, worst));
-    } else {
-        summary_add_reason(&out, summary, totals);
-        result.verdict = verdict == TEST_PASSED ? GRADE_PASSED : GRADE_FAILED;
-        result.code = summary_exit_code(summary, totals);
+        return result;
     }
+
+    if (suite->tests[index].first_seed != 0)
+        out_add(&out, "seed %llu: ", U(totals->failures.seeds->seed));
+    result_add_mistake(&out, &worst->result);
+    result_add_failure(&out, &worst->result, true);
+    result.failed = &worst->result;
+    result.artifacts = worst->artifacts;
     return result;
 }

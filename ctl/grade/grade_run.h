@@ -1,6 +1,6 @@
-/* ctl/grade/grade_run.h - runs one job of `ringside grade`, and judges a test when all its jobs
- * have ended. Jobs run in virtual time if the node supports that.
- * Owns   the decision between "passed", "failed" and "not checked".
+/* ctl/grade/grade_run.h - runs one job of `ringside grade`, and words the verdict of a test when
+ * all its jobs have ended. Jobs run in virtual time if the node supports that.
+ * Leaves the verdict itself to ctl/runner/summary.h.
  * Always (GR1) a test passes only if the nodes report all state that the rules of its part need, so
  *              hiding state never turns a failure into a pass
  *        (GR2) a lab (--course) is the exception, because its author does not choose which state
@@ -46,8 +46,8 @@ err_t grade_run_job(struct grade_runner *runner, const struct job *job,
                     struct job_outcome *outcome);
 /* Stop the worker's nodes. */
 void grade_runner_close(struct grade_runner *runner);
-/* Judge test number `index`. `worst` is the outcome that stands for it, or NULL. */
-struct grade_result grade_judge(const struct grade_suite *suite, const struct summary *summary,
-                                size_t index, const struct job_outcome *worst);
+/* Return the result of test number `index`. `worst` is the outcome that stands for it, or NULL. */
+struct grade_result grade_result_of(const struct grade_suite *suite, const struct summary *summary,
+                                    size_t index, const struct job_outcome *worst);
 
 #endif

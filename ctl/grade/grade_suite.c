@@ -64,8 +64,7 @@ static const struct test_row {
 
 struct grade_suite grade_suite_built_in(char last_part)
 {
-    struct grade_suite suite = { .tests = xcalloc(COUNT(rows), sizeof(*suite.tests)),
-                                 .is_built_in = true };
+    struct grade_suite suite = { .tests = xcalloc(COUNT(rows), sizeof(*suite.tests)) };
     for (const struct test_row *row = rows; row < rows + COUNT(rows); row++) {
         if (row->part > last_part) break;
 
@@ -73,6 +72,7 @@ struct grade_suite grade_suite_built_in(char last_part)
         struct plan plan = { 0 };
         if (row->text != NULL)
             CHECK(plan_parse(row->text, strlen(row->text), &plan, &error) == ERR_OK);
+        plan.has_optional_faults = true; /* no student can repair these plans */
         suite.tests[suite.count++] =
             (struct grade_test){ row->name,      row->part, row->first_seed,
                                  row->last_seed, plan,      row->file_bytes_max };

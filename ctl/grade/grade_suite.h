@@ -14,7 +14,6 @@ struct grade_test {
 struct grade_suite {
     struct grade_test *tests; /* sorted by part */
     size_t count;
-    bool is_built_in;
 };
 
 /* Return the built-in tests from part A up to `last_part`. */

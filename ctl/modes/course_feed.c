@@ -222,6 +222,7 @@ static bool kill_peer(struct course_feed *feed, uint64_t id, bool was_busy)
     if (!has_started(feed, id)) return false;
 
     feed->peer[id].is_alive = false;
+    feed->findings.has_missed_state |= was_busy;
     if (was_busy) safety_events_missed(feed->safety, (uint32_t)id);
     publish(feed, &(struct trace_event){ .kind = TRACE_KILLED, .other = (uint8_t)id });
     return true;
@@ -291,7 +292,7 @@ static void take_failure(struct course_feed *feed, uint32_t id, const char *text
         VIOLATION(NODE_FAILED, .peer = id, .signature = panic_signature(text, ""));
     snprintf(violation.detail, sizeof(violation.detail), "has failed: %s", text);
     violation_sanitize(&violation);
-    if (!ignore_list_passes(&feed->ignored, &violation)) set_broken(feed, &violation);
+    set_broken(feed, &violation);
 }
 
 /* An earlier violation may rest on the misread log. */
@@ -410,6 +411,7 @@ const struct course_findings *course_feed_finish(struct course_feed *feed)
     /* a tester has no disks, and pauses no peer */
     feed->findings.reach.applicable &=
         ~(situation_bit(REACHED_DISK_ERROR) | situation_bit(REACHED_PAUSED_LEADER_RETURNS));
+    feed->findings.has_ignored_rule = ignore_list_total(&feed->ignored).runs > 0;
     return &feed->findings;
 }
 

@@ -39,6 +39,8 @@ struct course_findings {
     uint32_t peers;           /* 0 if no peer has started */
     struct coverage coverage; /* zeroed in that case */
     struct reach reach;       /* the same */
+    bool has_missed_state;    /* of a peer that was killed while it was busy */
+    bool has_ignored_rule;
     struct panic_scanner scanner;
 };
 struct course_feed;

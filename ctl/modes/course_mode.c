@@ -48,7 +48,7 @@ struct test_run {
     const struct export_options *exports;
     struct node_trial *trial;
     const struct course_findings *suspect; /* the trial only follows the peers of its broken rule */
-    struct warning_list *warnings;
+    struct caveat_list *caveats;
     struct debugger *debugger;
 
     /* The rest is set by run_test(). */
@@ -194,13 +194,13 @@ static void unpack_preemptions(struct node_trial *trial, json_t *list)
     }
 }
 
-static void unpack_warnings(const struct test_run *run, json_t *list, bool are_notes)
+static void unpack_warnings(const struct test_run *run, json_t *list, enum caveat_kind kind)
 {
     size_t i;
     json_t *text;
     json_array_foreach (list, i, text)
-        if (json_is_string(text) && run->warnings != NULL)
-            warning_list_quote(run->warnings, are_notes, json_string_value(text));
+        if (json_is_string(text) && run->caveats != NULL)
+            caveat_quote(run->caveats, kind, json_string_value(text));
 }
 
 static void unpack_waits(struct test_run *run, const json_t *list)
@@ -236,8 +236,8 @@ static bool unpack_result(struct test_run *run, json_t *result)
     run->may_have_stalled = failure[0] != '\0' && place[0] != '\0' && deadlock[0] == '\0';
 
     unpack_waits(run, json_object_get(result, "waits"));
-    unpack_warnings(run, json_object_get(result, "warnings"), false);
-    unpack_warnings(run, json_object_get(result, "notes"), true);
+    unpack_warnings(run, json_object_get(result, "warnings"), CAVEAT_PROGRAM_WARNING);
+    unpack_warnings(run, json_object_get(result, "notes"), CAVEAT_PROGRAM_NOTE);
     return true;
 }
 
@@ -333,26 +333,33 @@ static void add_broken_rule(struct out *out, const struct course_findings *findi
             violation_describe(&findings->broken).text);
 }
 
-/* The tester decides. Only --strict lets a broken rule fail a test. */
+/* If the caveat would fail the test, make it the failure of the run, so that it is explained. */
 static void apply_strictness(const struct suite *suite, struct test_run *run)
 {
     bool has_passed = run->violation.reason == VIOLATION_NONE;
-    if (has_passed && has_broken_rule(run) && suite->options->is_strict)
+    bool is_fatal =
+        consequence_fails(caveat_rows[CAVEAT_BROKEN_RULE].in[MODE_SIM], suite->options->is_strict);
+    if (has_passed && has_broken_rule(run) && is_fatal)
         set_failure(run, failure_title(violation_kind(&run->findings.broken)),
                     "the tester is satisfied, but --strict allows no broken rule", "");
 }
 
-static void warn_of_broken_rule(const struct test_run *run)
+/* Record what a test that has passed does not show. */
+static void add_caveats(const struct test_run *run)
 {
-    struct warning warning = { .runs = 1, .first_seed = run->seed };
-    snprintf(warning.id, sizeof(warning.id), "%s",
-             failure_name(violation_kind(&run->findings.broken)));
+    const struct course_findings *findings = &run->findings;
+    if (run->is_skipped) caveat_add(run->caveats, CAVEAT_SKIPPED, NULL, "a test skipped itself");
+    if (findings->has_missed_state) caveat_add(run->caveats, CAVEAT_MISSED_STATE, NULL, NULL);
+    if (findings->has_ignored_rule) caveat_add(run->caveats, CAVEAT_IGNORED, NULL, NULL);
+    if (!has_broken_rule(run)) return;
 
-    struct out out = { warning.text, sizeof(warning.text), 0 };
+    char text[CAVEAT_TEXT_SIZE];
+    struct out out = { text, sizeof(text), 0 };
     out_add(&out, "%s passes, but breaks a safety rule (peer 1 is `me` 0; --strict shows more): ",
             run->name);
-    add_broken_rule(&out, &run->findings);
-    warning_list_add(run->warnings, &warning);
+    add_broken_rule(&out, findings);
+    caveat_add(run->caveats, CAVEAT_BROKEN_RULE, failure_name(violation_kind(&findings->broken)),
+               text);
 }
 
 static struct run_result result_of(const struct test_run *run)
@@ -376,14 +383,15 @@ static err_t run_job(const struct suite *suite, const struct job *job, struct ta
 {
     UNUSED(steps);
     struct test_run run = test_run_of(suite, job->test, job->seed);
-    run.warnings = &outcome->warnings;
+    struct caveat_list caveats = { 0 };
+    run.caveats = &caveats;
     err_t err = suite->options->runs_twice ? run_test_twice(&run) : run_test(&run);
     if (err != ERR_OK) return err;
 
     apply_strictness(suite, &run);
-    if (run.violation.reason == VIOLATION_NONE && has_broken_rule(&run)) warn_of_broken_rule(&run);
+    if (run.violation.reason == VIOLATION_NONE) add_caveats(&run);
     outcome->result = result_of(&run);
-    outcome->is_skipped = run.is_skipped && run.violation.reason == VIOLATION_NONE;
+    outcome->result.caveats = caveats;
     return ERR_OK;
 }
 

@@ -23,17 +23,22 @@ static bool hides_stderr(const struct suite *suite)
     return !printer_of(&tap)->shows_steps;
 }
 
-static void warn_of_busy_machine(const struct suite *suite, const struct job *job,
-                                 struct job_outcome *outcome)
+/* An inconclusive run gets no explanation, so its caveat must name its files. */
+static void name_evidence(const struct suite *suite, const struct job *job,
+                          struct job_outcome *outcome)
 {
-    struct warning warning = { WARNING_INCONCLUSIVE, .runs = 1, .first_seed = job->seed };
+    struct caveat_list *list = &outcome->result.caveats;
+    const struct caveat *excuse = caveat_list_with(list, EXCUSES_FAILURE);
+    if (excuse == NULL) return;
+
+    struct out out = { list->items[excuse - list->items].text, CAVEAT_TEXT_SIZE,
+                       strlen(excuse->text) };
+    out_add(&out, "; see %s",
+            outcome->folder[0] != '\0' ? outcome->folder : outcome->artifacts.recording);
+
     bool has_other_jobs = suite->options->workers > 1 && job->test->job_count > 1;
-    const char *files = outcome->folder[0] != '\0' ? outcome->folder : outcome->artifacts.recording;
-    out_add(&(struct out){ warning.text, sizeof(warning.text), 0 },
-            "inconclusive: %s in line %u, while the machine was too busy; see %s%s",
-            outcome->result.id.text, outcome->result.violation.line, files,
-            has_other_jobs ? " and try fewer --jobs" : "");
-    warning_list_add(&outcome->warnings, &warning);
+    if (has_other_jobs && excuse->kind == CAVEAT_BUSY_MACHINE)
+        out_add(&out, " and try fewer --jobs");
 }
 
 /* ---- a single run ---- */
@@ -52,7 +57,7 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
                                  .job = job };
     err_t err = run_plan(&config, job->test->name, job->test->plan, steps, outcome);
 
-    if (outcome->is_inconclusive) warn_of_busy_machine(suite, job, outcome);
+    name_evidence(suite, job, outcome);
     return err;
 }
 
@@ -118,7 +123,6 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     struct plan_run seeded = { plan_run.text,
                                .plan = is_random ? plan_run.plan : *job->test->plan };
     seeded.plan.seed = is_random ? plan_run.plan.seed : job->seed;
-    seeded.plan.is_random = is_random;
     err_t err = run_quietly(&config, &seeded, outcome);
 
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */
@@ -126,9 +130,10 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     while (outcome->result.end == PLAN_RUNNING && !interrupt_has_arrived() && retries-- > 0) {
         progress_line_interrupt("seed %llu: %s; trying again\n", U(job->seed), err_context());
         err = run_quietly(&config, &seeded, outcome);
+        caveat_add(&outcome->result.caveats, CAVEAT_REPEATED_START, NULL, NULL);
     }
 
-    if (outcome->is_inconclusive) warn_of_busy_machine(suite, job, outcome);
+    name_evidence(suite, job, outcome);
     plan_run_free(&plan_run);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "seed %llu", U(job->seed));
 }

@@ -55,6 +55,11 @@ static void summarize(struct live_backend *live, struct run_result *result)
     const struct cluster *cluster = supervisor->cluster;
     result->end_ns = real_now_ns() - cluster->started_ns;
     result->events_missed = cluster->page.missed;
+    if (result->events_missed > 0)
+        caveat_add_formatted(
+            &result->caveats, CAVEAT_MISSED_EVENTS, NULL,
+            "the safety checker missed %llu events; the verdict does not cover them",
+            U(result->events_missed));
     result->longest_starvation_ns = supervisor->longest_starvation_ns;
     result->coverage = live_backend_coverage(live);
     result->coverage.disk_gaps = node_disk_gaps(cluster->node_files.root);
@@ -214,7 +219,7 @@ static void save_events(const struct run_config *config, FILE *trace, uint32_t p
 /* Return true if a lack of time can explain the failure. */
 static bool may_be_lateness(const struct run_result *result)
 {
-    bool is_unmet = result->violation.reason == VIOLATION_STEP_FAILED && result->unreported == 0;
+    bool is_unmet = result->violation.reason == VIOLATION_STEP_FAILED && !result->lacks_majority;
     return is_unmet || run_result_is_hang(result);
 }
 
@@ -274,6 +279,16 @@ static bool run_and_watch_machine(const struct run_config *config, struct live_b
     return was_starved;
 }
 
+static void blame_busy_machine(struct run_result *result)
+{
+    /* a worse failure may have followed */
+    if (!may_be_lateness(result) || !run_result_has_failed(result)) return;
+
+    caveat_add_formatted(&result->caveats, CAVEAT_BUSY_MACHINE, NULL,
+                         "%s in line %u, while the machine was too busy", result->id.text,
+                         result->violation.line);
+}
+
 /* What a signal or `down` has left of a run. */
 struct interruption {
     bool has_verdict;
@@ -319,8 +334,7 @@ int run_plan_exit_code(const struct run_config *config, const struct run_result 
 static bool keeps_files(const struct run_config *config, const struct job_outcome *run)
 {
     const struct run_result *result = &run->result;
-    bool is_unreported = result->end == PLAN_UNMET && result->unreported != 0;
-    if ((is_unreported || run->is_inconclusive) && config->keeps == KEEPS_EVIDENCE) return false;
+    if (config->keeps == KEEPS_EVIDENCE) return run_result_has_failed(result);
     return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
 }
 
@@ -328,10 +342,15 @@ static bool keeps_files(const struct run_config *config, const struct job_outcom
 static err_t keep_logs_for_warnings(const struct live_backend *live, uint64_t seed,
                                     struct job_outcome *run)
 {
-    bool has_warning = warning_list_first(&run->warnings) != NULL ||
-                       run->result.comeback.lacks_success || run->result.comeback.outage_ns > 0;
+    struct caveat_list *caveats = &run->result.caveats;
+    bool has_warning = caveat_list_with(caveats, NEEDS_LOGS) != NULL;
     if (!has_warning || !program_has(run->result.coverage.program, SENDS_PACKETS)) return ERR_OK;
-    return make_folder(live, seed, run);
+
+    err_t err = make_folder(live, seed, run);
+    if (err == ERR_OK)
+        caveat_add_formatted(caveats, CAVEAT_KEPT_LOGS, NULL, "a warning has kept the logs: %s",
+                             run->folder);
+    return err;
 }
 
 /* Keep what a finished run needs. */
@@ -372,14 +391,15 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     struct live_backend live;
     live_backend_open(&live, supervisor);
     struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
-    run->is_inconclusive = run_and_watch_machine(config, &live, interpreter);
+    bool was_starved = run_and_watch_machine(config, &live, interpreter);
     struct interruption interruption = { .has_verdict = true };
     if (supervisor->stop) interruption = check_interrupted_run(&live, interpreter);
 
     run->result = *interpreter_result(interpreter);
     if (!interruption.has_verdict) run->result.end = PLAN_RUNNING;
     summarize(&live, &run->result);
-    run->is_inconclusive &= may_be_lateness(&run->result); /* a worse failure may have followed */
+    run->is_interrupted = supervisor->stop;
+    if (was_starved) blame_busy_machine(&run->result);
     if (config->traits != NULL)
         *config->traits = learn_traits(supervisor->cluster, run->result.coverage);
     node_warnings_read_calls(supervisor->cluster->node_files.warnings, &run->result.attempts);
@@ -388,9 +408,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 
     bool has_failed = run->result.end != PLAN_DONE;
-    node_warnings_read(supervisor->cluster->node_files.warnings, has_failed, &run->warnings);
-    node_warnings_read_counted(supervisor->cluster->node_files.warnings, plan->seed,
-                               &run->warnings);
+    node_warnings_read(supervisor->cluster->node_files.warnings, has_failed, &run->result.caveats);
+    node_warnings_read_counted(supervisor->cluster->node_files.warnings, &run->result.caveats);
 
     err = interruption.has_verdict
               ? keep_files(config, &live, plan->seed, run)
@@ -500,7 +519,7 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
     tap_yaml_end(tap);
 
     result_print_limits(result, plan, tap);
-    result_print_warnings(&outcome->warnings, 0, tap);
+    result_print_caveats(&result->caveats, MODE_RUN, 0, tap);
     result_print_logs(&outcome->artifacts, tap);
     if (!is_ok && program_has(config->shared.program.kind, HAS_PARTS))
         tap_comment(tap, COURSE_NUMBERS);

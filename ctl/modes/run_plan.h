@@ -14,7 +14,7 @@
 /* What remains of a run that fails. */
 enum run_keeps {
     KEEPS_FILES,    /* the trace, the recording and the nodes' directories */
-    KEEPS_EVIDENCE, /* the same, unless the run is inconclusive or lacks a member of the reports */
+    KEEPS_EVIDENCE, /* the same, unless the run is inconclusive */
     KEEPS_FOLDER,   /* one folder with the trace, the recording, the history and the nodes' logs */
     KEEPS_NOTHING,
 };

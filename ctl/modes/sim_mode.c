@@ -92,7 +92,6 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     if (job->test->plan == NULL) {
         plan_run_parse(suite_plan_text(suite, job->test, job->seed), &random);
         plan = random.plan;
-        plan.is_random = true;
         steps = NULL;
     } else {
         plan = *job->test->plan;

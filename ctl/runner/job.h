@@ -4,7 +4,6 @@
 #ifndef CTL_RUNNER_JOB_H
 #define CTL_RUNNER_JOB_H
 
-#include "base/events/warning.h"
 #include "cluster/temporary_files.h"
 #include "fault/plan/run_times.h"
 
@@ -13,6 +12,7 @@ struct test {
     const struct plan *plan; /* NULL for random plans and for the course's tests */
     uint64_t first_seed, seed_step;
     uint64_t job_count; /* 0 if the test belongs to another shard */
+    bool only_elects;   /* the program need not have a log, as in part A of the course */
 };
 
 /* What a running job is waiting for. The job writes it, and the progress line shows it. */
@@ -34,18 +34,10 @@ struct job {
 /* It has no pointers, because it is copied between processes. */
 struct job_outcome {
     struct run_result result;
-    bool is_skipped;       /* the job has not been judged; result.failure may say why */
-    bool is_machine_error; /* it is skipped because of the machine, such as a full folder */
-    bool is_inconclusive;  /* it has failed, but the machine was too busy to blame the peers */
-    struct warning_list warnings; /* about the program; those in `result` are added for it */
+    bool is_interrupted; /* by a signal or `down`, but it has a result all the same */
     struct artifacts artifacts;
     char folder[ARTIFACT_PATH_MAX]; /* with the evidence of a run in real time, or "" */
     char file_error[1024]; /* why a file that the user has named is missing, or ""; ends the loop */
 };
-
-static inline bool job_has_failed(const struct job_outcome *outcome)
-{
-    return outcome->result.end != PLAN_DONE && !outcome->is_skipped && !outcome->is_inconclusive;
-}
 
 #endif

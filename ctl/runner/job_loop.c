@@ -135,14 +135,10 @@ static uint64_t job_clock_ns(const struct worker *worker)
 
 /* ---- the end of a job ---- */
 
-static int badness(const struct job_outcome *outcome)
-{
-    return job_has_failed(outcome) ? 2 : outcome->is_skipped;
-}
-
 static void keep_if_worst(struct test_state *test, const struct exchange *exchange)
 {
-    int excess = test->worst == NULL ? 1 : badness(&exchange->outcome) - badness(test->worst);
+    bool has_failed = run_result_has_failed(&exchange->outcome.result);
+    int excess = test->worst == NULL ? 1 : has_failed - run_result_has_failed(&test->worst->result);
     if (excess < 0 || (excess == 0 && exchange->job.seed > test->worst_seed)) return;
 
     if (test->worst == NULL) test->worst = xmalloc(sizeof(*test->worst));
@@ -164,8 +160,8 @@ static void end_job(struct state *state, struct worker *worker)
     double seconds = (double)(real_now_ns() - test->began_ns) / NS_PER_S;
     state->summary->seconds = (double)(real_now_ns() - state->progress.began_ns) / NS_PER_S;
     summary_add_job(state->summary, &exchange->job, &exchange->outcome, seconds);
-    bool ends_test =
-        job_has_failed(&exchange->outcome) && state->loop->after_failure != FAILURE_ENDS_NOTHING;
+    bool ends_test = run_result_has_failed(&exchange->outcome.result) &&
+                     state->loop->after_failure != FAILURE_ENDS_NOTHING;
     progress_add_job(&state->progress, &exchange->job, &exchange->outcome, ends_test);
     keep_if_worst(test, exchange);
     if (exchange->outcome.file_error[0] != '\0')

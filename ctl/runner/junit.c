@@ -90,20 +90,27 @@ static void write_problem(FILE *file, const struct failure_list *failures,
     fprintf(file, "</%s>\n", elements[result->status]);
 }
 
-static void write_case(FILE *file, const char *suite, const struct totals *test,
-                       const struct junit_case *result)
+static void write_caveats(FILE *file, const struct caveat_list *list, enum verdict_mode mode)
+{
+    size_t written = 0;
+    for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
+        if (caveat_label(item, mode) == NULL) continue;
+
+        if (written++ == 0) fputs("<system-out>", file);
+        write_line(file, caveat_label(item, mode), item->text);
+    }
+    if (written > 0) fputs("</system-out>\n", file);
+}
+
+static void write_case(FILE *file, const char *suite, enum verdict_mode mode,
+                       const struct totals *test, const struct junit_case *result)
 {
     fputs("<testcase", file);
     write_attribute(file, "classname", suite);
     write_attribute(file, "name", test->name);
     fprintf(file, " time=\"%.3f\">\n", test->seconds);
     if (result->status != JUNIT_PASSED) write_problem(file, &test->failures, result);
-
-    const struct warning_list *warnings = &test->warnings;
-    if (warnings->count > 0) fputs("<system-out>", file);
-    for (size_t i = 0; i < warnings->count; i++)
-        write_line(file, warning_label(&warnings->items[i]), warnings->items[i].text);
-    if (warnings->count > 0) fputs("</system-out>\n", file);
+    write_caveats(file, &test->caveats, mode);
     fputs("</testcase>\n", file);
 }
 
@@ -123,7 +130,8 @@ void junit_write_suite(FILE *file, const char *name, const struct summary *summa
             total, counts[JUNIT_FAILED], counts[JUNIT_ERROR], counts[JUNIT_SKIPPED],
             summary->seconds);
     for (size_t i = 0; i < summary->test_count; i++)
-        if (summary->tests[i].planned > 0) write_case(file, name, &summary->tests[i], &cases[i]);
+        if (summary->tests[i].planned > 0)
+            write_case(file, name, summary_mode(summary), &summary->tests[i], &cases[i]);
     fputs("</testsuite>\n", file);
 }
 

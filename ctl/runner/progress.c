@@ -20,13 +20,14 @@ void progress_add_job(struct progress *progress, const struct job *job,
                       const struct job_outcome *outcome, bool ends_test)
 {
     progress->done++;
-    progress->failed += job_has_failed(outcome);
+    progress->failed += run_result_has_failed(&outcome->result);
 
     bool is_explained_soon = progress->is_terminal && ends_test;
+    bool is_excused = caveat_list_with(&outcome->result.caveats, EXCUSES_FAILURE) != NULL;
     const char *reason = outcome->result.id.text[0] != '\0' ? outcome->result.id.text : "a warning";
     if (outcome->folder[0] != '\0' && !is_explained_soon)
         progress_line_interrupt("seed %llu: %s%s, see %s\n", U(job->seed), reason,
-                                outcome->is_inconclusive ? " (inconclusive)" : "", outcome->folder);
+                                is_excused ? " (inconclusive)" : "", outcome->folder);
 }
 
 static void add_pace(struct out *out, const struct progress *progress, uint64_t now_ns)

@@ -4,7 +4,6 @@
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
-#include "fault/plan/expect.h"
 
 #include <string.h>
 
@@ -202,8 +201,7 @@ void report_unchecked(struct coverage coverage, struct tap *tap)
         program_has(coverage.program, REPORTS_EACH_CHANGE) && !coverage.only_elects;
     if (can_show_more && missing != 0) {
         char reason[COVERAGE_TEXT];
-        expect_add_unreported(&(struct out){ reason, sizeof(reason), 0 }, coverage.program,
-                              missing);
+        coverage_explain_missing(&(struct out){ reason, sizeof(reason), 0 }, coverage, missing);
         tap_comment(tap, "not checked: some rules, because %s", reason);
     }
     report_disk_gaps(coverage, tap);
@@ -213,7 +211,8 @@ void report_disk_gaps(struct coverage coverage, struct tap *tap)
 {
     for (unsigned gap = 0; gap < GAP_NONE; gap++) {
         bool is_chance = gap == GAP_NO_SYNC;
-        if (coverage.disk_gaps >> gap & 1)
+        bool is_note = disk_gap_rows[gap].caveat == CAVEAT_SPARED_DISK; /* others are warnings */
+        if (is_note && (coverage.disk_gaps >> gap & 1))
             tap_comment(is_chance ? tap_detail(tap) : tap, "not checked: %s",
                         disk_gap_rows[gap].text);
     }
@@ -254,7 +253,8 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 void report_warnings(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
-    result_print_warnings(&totals->warnings, report_is_single_run(point) ? 0 : totals->runs, tap);
+    result_print_caveats(&totals->caveats, summary_mode(point->summary),
+                         report_is_single_run(point) ? 0 : totals->runs, tap);
 }
 
 void report_last_remarks(const struct test_point *point, struct tap *tap)
@@ -312,8 +312,9 @@ void report_tally(const struct summary *summary, const struct totals *total, boo
     for (const struct totals *test = summary->tests; test < summary->tests + summary->test_count;
          test++) {
         tests[summary_verdict(summary, test)]++;
-        for (size_t i = 0; i < test->warnings.count; i++)
-            warnings += !test->warnings.items[i].is_note;
+        for (size_t i = 0; i < test->caveats.count; i++)
+            warnings += caveat_consequence(&test->caveats.items[i], summary_mode(summary)) !=
+                        CONSEQUENCE_NOTE;
     }
 
     char text[256] = "";

@@ -2,7 +2,6 @@
 #include "ctl/runner/result_print.h"
 
 #include "ctl/runner/printer.h"
-#include "ctl/runner/summary.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -99,18 +98,21 @@ void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, stru
     }
 }
 
-void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap)
+void result_print_caveats(const struct caveat_list *list, enum verdict_mode mode, uint64_t runs,
+                          struct tap *tap)
 {
-    for (const struct warning *item = list->items; item < list->items + list->count; item++) {
-        bool is_routine = item->is_note && strcmp(item->id, WARNING_MISSED_EVENTS) != 0 &&
-                          strcmp(item->id, WARNING_LOGS) != 0;
+    for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
+        const char *label = caveat_label(item, mode);
+        if (label == NULL) continue;
 
+        bool is_note = caveat_consequence(item, mode) == CONSEQUENCE_NOTE;
+        bool is_routine = is_note && (caveat_rows[item->kind].traits & ONLY_IF_VERBOSE);
         char share[96] = "";
         if (runs > 0 && item->runs > 0)
             snprintf(share, sizeof(share), "; in %llu of %llu run%s (as shown in seed %llu)",
                      U(item->runs), U(runs), runs == 1 ? "" : "s", U(item->first_seed));
-        tap_labeled(is_routine ? tap_detail(tap) : tap, item->is_note ? TAP_BOLD : TAP_YELLOW,
-                    warning_label(item), "%s%s", item->text, share);
+        tap_labeled(is_routine ? tap_detail(tap) : tap, is_note ? TAP_BOLD : TAP_YELLOW, label,
+                    "%s%s", item->text, share);
     }
 }
 

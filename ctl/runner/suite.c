@@ -83,7 +83,10 @@ char *suite_plan_text(const struct suite *suite, const struct test *test, uint64
     }
 
     bool has_traits = program_has(suite->options->shared.program.kind, RUNS_PROGRAM);
-    const struct node_traits *traits = has_traits ? &suite->traits : NULL;
+    struct node_traits known = suite->traits;
+    known.is_lab = program_has(suite->options->shared.program.kind, HAS_PARTS);
+
+    const struct node_traits *traits = has_traits ? &known : NULL;
     if (suite->mode->is_real_time) return random_plan_in_real_time(seed, traits);
     return has_traits ? random_plan_for_nodes(seed, traits) : random_plan(seed);
 }
@@ -171,6 +174,19 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
     return explain_failures(run, &point);
 }
 
+static bool may_have_disk_faults(const struct test *test)
+{
+    for (size_t i = 0; test->plan != NULL && i < test->plan->count; i++) {
+        const struct command *command = test->plan->steps[i].command;
+        if (command == NULL) continue;
+
+        enum verb verb = command->verb;
+        if (verb == VERB_POWER_CUT || verb == VERB_FAIL_DISK || verb == VERB_SLOW_DISK) return true;
+        if (command_kills_later(command)) return true;
+    }
+    return test->plan == NULL;
+}
+
 static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
 {
     struct suite_run *run = context;
@@ -178,11 +194,13 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
     const struct test *test = &run->tests[index];
     struct totals *totals = &run->summary.tests[index];
 
-    /* the simulator's workers collect these in one place */
+    /* the simulator's workers collect these in one place, for all tests */
     if (suite->nodes != NULL && totals->runs > 0) {
         bool has_failed = summary_verdict(&run->summary, totals) != TEST_PASSED;
-        virtual_nodes_warnings(suite->nodes, has_failed, &totals->warnings);
-        totals->coverage.disk_gaps = virtual_nodes_disk_gaps(suite->nodes);
+        virtual_nodes_warnings(suite->nodes, has_failed, &totals->caveats);
+        if (may_have_disk_faults(test))
+            totals->coverage.disk_gaps = virtual_nodes_disk_gaps(suite->nodes);
+        totals_update_caveats(totals);
     }
     if (totals->failures.seed_count > 0) name_command(suite, test, &totals->failures);
 

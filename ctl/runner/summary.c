@@ -1,7 +1,6 @@
-/* ctl/runner/summary.c - adds up jobs, turns their results into warnings, and judges the sums. */
+/* ctl/runner/summary.c - adds up jobs, and judges the sums. */
 #include "ctl/runner/summary.h"
 
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,6 +16,7 @@ void summary_add_tests(struct summary *summary, const struct test *tests, size_t
         struct totals *totals = &summary->tests[i];
         totals->name = xstrdup(tests[i].name);
         totals->planned = tests[i].job_count;
+        totals->only_elects = tests[i].only_elects;
         if (ignored != NULL) totals->ignored = *ignored;
     }
 }
@@ -40,101 +40,92 @@ void summary_free(struct summary *summary)
     *summary = (struct summary){ 0 };
 }
 
-/* ---- one job ---- */
+/* ---- caveats of a whole test ---- */
 
-enum severity { WARNING, NOTE };
-
-__attribute__((format(printf, 5, 6))) static void warn(struct totals *totals, uint64_t seed,
-                                                       enum severity severity, const char *id,
-                                                       const char *format, ...)
+static void add_caveat(struct totals *totals, enum caveat_kind kind, const char *key,
+                       const char *text)
 {
-    struct warning warning = { .is_note = severity == NOTE, .runs = 1, .first_seed = seed };
-    snprintf(warning.id, sizeof(warning.id), "%s", id);
-
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(warning.text, sizeof(warning.text), format, arguments);
-    va_end(arguments);
-    warning_list_add(&totals->warnings, &warning);
+    struct caveat caveat = caveat_make(kind, key, text);
+    caveat_list_add(&totals->caveats, &caveat);
 }
 
-/* Only the author of a plan can repair a line that has no effect. */
-static void warn_of_idle_faults(struct totals *totals, const struct job *job,
-                                const struct run_result *result)
+static void add_futile_attempts(struct totals *totals)
 {
-    for (size_t i = 0; i < result->idle_count && job->test->plan != NULL; i++) {
-        const struct idle_line *idle = &result->idle_lines[i];
-        char id[WARNING_ID_SIZE];
-        snprintf(id, sizeof(id), "no-effect/%u", idle->line);
-        if (idle->is_warning) warn(totals, job->seed, WARNING, id, "no effect: %s", idle->text);
+    const struct attempt_list *list = &totals->attempts;
+    bool has_worse_news = totals->failures.seed_count > 0 || attempt_list_find_lack(list) != NULL;
+
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
+        if (has_worse_news || item->worked > 0) continue;
+
+        char text[CAVEAT_TEXT_SIZE];
+        attempts_describe(&(struct out){ text, sizeof(text), 0 }, item);
+        add_caveat(totals, attempts_caveat(item), item->name, text);
     }
 }
 
-static void add_warnings(struct totals *totals, const struct job *job,
-                         const struct job_outcome *outcome)
+/* Return the members that the program's author could report, and that the test's rules need (GR1).
+ * A lab's author only implements GetState; the rest is up to Ringside (GR2). */
+static state_set owed_members(const struct totals *totals)
 {
-    const struct run_result *result = &outcome->result;
-    warning_list_merge(&totals->warnings, &outcome->warnings);
-    if (result->end == PLAN_DONE) warn_of_idle_faults(totals, job, result);
+    if (program_has(totals->coverage.program, HAS_PARTS)) return READS_ROLES;
+    return totals->only_elects ? READS_ROLES | STATE_BIT(VOTED_FOR) : ~(state_set)0;
+}
 
-    if (result->catch_up_line != 0)
-        warn(totals, job->seed, WARNING, "slow-catch-up",
-             "the plan has ended early in line %u, because a follower was still catching up; let "
-             "your leader go back, and send, more than one entry for each heartbeat",
-             result->catch_up_line);
-    else if (result->comeback.lacks_success)
-        warn(totals, job->seed, WARNING, WARNING_UNRECOVERED,
-             "no operation has succeeded since all peers came back in line %u (%llu started)",
-             result->comeback.line, U(result->comeback.started));
-    else if (result->comeback.outage_ns > 0)
-        warn(totals, job->seed, WARNING, "outage",
-             "no operation has succeeded in the load's last %llu s, although a majority could work",
-             U(result->comeback.outage_ns / NS_PER_S));
-    if (result->missed_transfer_line != 0)
-        warn(totals, job->seed, WARNING, "missed-transfer",
-             "the transfer in line %u has not worked, although the cluster was healthy and its "
-             "target had caught up",
-             result->missed_transfer_line);
-    if (result->end == PLAN_DONE && result->unchecked_history[0] != '\0')
-        warn(totals, job->seed, WARNING, "unchecked-history", "%s", result->unchecked_history);
-    if (result->end == PLAN_DONE && outcome->folder[0] != '\0')
-        warn(totals, job->seed, NOTE, WARNING_LOGS, "a warning has kept the logs: %s",
-             outcome->folder);
-    if (result->events_missed > 0)
-        warn(totals, job->seed, NOTE, WARNING_MISSED_EVENTS,
-             "the safety checker missed %llu events; the verdict does not cover them",
-             U(result->events_missed));
+static void add_gaps_in_coverage(struct totals *totals)
+{
+    struct coverage coverage = totals->coverage;
+    char text[COVERAGE_TEXT];
+    if (program_has(coverage.program, SHOWS_ALL_STATE)) return;
+    add_caveat(totals, CAVEAT_UNCHECKED_RULES, NULL, NULL);
+
+    state_set missing = coverage_missing_for_all_rules(coverage) & owed_members(totals);
+    if (missing != 0 && program_has(coverage.program, REPORTS_EACH_CHANGE)) {
+        coverage_explain_missing(&(struct out){ text, sizeof(text), 0 }, coverage, missing);
+        add_caveat(totals, CAVEAT_UNREPORTED_STATE, NULL, text);
+    }
+
+    for (unsigned gap = 0; gap < GAP_NONE; gap++) {
+        if (!(coverage.disk_gaps >> gap & 1)) continue;
+
+        snprintf(text, sizeof(text), "not checked: %s", disk_gap_rows[gap].text);
+        add_caveat(totals, disk_gap_rows[gap].caveat, disk_gap_rows[gap].key, text);
+    }
+}
+
+void totals_update_caveats(struct totals *totals)
+{
+    /* a later run or shard can make up for these */
+    static const enum caveat_kind provisional[] = { CAVEAT_NO_EFFECT, CAVEAT_FEW_ATTEMPTS,
+                                                    CAVEAT_EXCUSED_ATTEMPTS,
+                                                    CAVEAT_UNREPORTED_STATE };
+    for (size_t i = 0; i < COUNT(provisional); i++)
+        caveat_list_retract(&totals->caveats, provisional[i]);
+
+    add_futile_attempts(totals);
+    add_gaps_in_coverage(totals);
+    if (ignore_list_total(&totals->ignored).runs > 0)
+        add_caveat(totals, CAVEAT_IGNORED, NULL, NULL);
+}
+
+/* ---- one job ---- */
+
+static bool is_skipped(const struct run_result *result)
+{
+    return caveat_list_find(&result->caveats, CAVEAT_SKIPPED) != NULL;
 }
 
 /* Return true if the run has done some of Raft's work, or has failed (TV1). */
-static bool has_tested(const struct job_outcome *outcome)
+static bool has_tested(const struct run_result *result)
 {
-    const struct run_result *result = &outcome->result;
     const uint64_t *counts = result->counts;
-    if (outcome->is_skipped || outcome->is_inconclusive) return false;
+    if (is_skipped(result) || caveat_list_with(&result->caveats, EXCUSES_FAILURE) != NULL)
+        return false;
     if (result->end != PLAN_DONE || counts[COUNT_OPERATIONS_OK] > 0) return true;
     if (ignore_list_total(&result->ignored).runs == 0) return !result->needs_answer;
 
     bool is_judged = program_has(result->coverage.program, REPORTS_EACH_CHANGE);
     bool has_worked = is_judged && counts[COUNT_ELECTIONS] + counts[COUNT_COMMITS] > 0;
     return has_worked && !result->expects_answers;
-}
-
-/* These warnings concern the sum of a test's runs, so a later run or shard can take them back. */
-static void update_warnings(struct totals *totals)
-{
-    const struct attempt_list *list = &totals->attempts;
-    bool has_worse_news = totals->failures.seed_count > 0 || attempt_list_find_lack(list) != NULL;
-
-    for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
-        struct warning warning = { 0 };
-        out_add(&(struct out){ warning.id, sizeof(warning.id), 0 }, "in-vain/%s", item->name);
-        warning_list_remove(&totals->warnings, warning.id);
-        if (has_worse_news || !attempts_are_in_vain(item)) continue;
-
-        attempts_describe(&(struct out){ warning.text, sizeof(warning.text), 0 }, item);
-        warning_list_add(&totals->warnings, &warning);
-    }
 }
 
 static void add_failure(const struct summary *summary, struct totals *totals, const struct job *job,
@@ -152,8 +143,9 @@ void summary_add_job(struct summary *summary, const struct job *job,
     const struct run_result *result = &outcome->result;
     struct totals *totals = &summary->tests[job->index];
     totals->runs++;
-    totals->skipped += outcome->is_skipped;
+    totals->skipped += is_skipped(result);
     totals->seconds = seconds;
+    totals->is_cut_short |= outcome->is_interrupted;
 
     totals->hash += result->hash;
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) totals->counts[i] += result->counts[i];
@@ -161,14 +153,19 @@ void summary_add_job(struct summary *summary, const struct job *job,
     reach_tally_add(&totals->reach, result->reach);
     ignore_list_merge(&totals->ignored, &result->ignored);
     run_times_merge(&totals->times, job->times);
-    add_warnings(totals, job, outcome);
 
-    if (job_has_failed(outcome)) add_failure(summary, totals, job, outcome);
+    for (size_t i = 0; i < result->caveats.count; i++) {
+        struct caveat caveat = result->caveats.items[i];
+        if (caveat.runs > 0) caveat.first_seed = job->seed;
+        caveat_list_add(&totals->caveats, &caveat);
+    }
+
+    if (run_result_has_failed(result)) add_failure(summary, totals, job, outcome);
     if (result->end == PLAN_DONE) attempt_list_merge(&totals->attempts, &result->attempts);
 
-    struct attempts run = { ATTEMPT_RUN, true, .tried = 1, .worked = has_tested(outcome) };
+    struct attempts run = { ATTEMPT_RUN, true, .tried = 1, .worked = has_tested(result) };
     attempt_list_add(&totals->attempts, &run);
-    update_warnings(totals);
+    totals_update_caveats(totals);
 }
 
 /* ---- sums ---- */
@@ -183,6 +180,7 @@ void totals_add(struct totals *sum, const struct totals *part)
     sum->planned = add_up_to_max(sum->planned, part->planned);
     sum->runs += part->runs;
     sum->skipped += part->skipped;
+    sum->is_cut_short |= part->is_cut_short;
     sum->has_idle_shard |= part->has_idle_shard;
     sum->seconds = MAX_OF(sum->seconds, part->seconds);
 
@@ -192,12 +190,12 @@ void totals_add(struct totals *sum, const struct totals *part)
     reach_tally_merge(&sum->reach, &part->reach);
     ignore_list_merge(&sum->ignored, &part->ignored);
     run_times_merge(&sum->times, &part->times);
-    warning_list_merge(&sum->warnings, &part->warnings);
+    caveat_list_merge(&sum->caveats, &part->caveats);
     failure_list_merge(&sum->failures, &part->failures);
     attempt_list_merge(&sum->attempts, &part->attempts);
 
     bool is_one_test = sum->name != NULL;
-    if (is_one_test) update_warnings(sum);
+    if (is_one_test) totals_update_caveats(sum);
 }
 
 uint64_t summary_planned(const struct summary *summary)
@@ -218,8 +216,11 @@ struct totals *summary_total(const struct summary *summary)
 
 uint64_t totals_inconclusive(const struct totals *totals)
 {
-    const struct warning *warning = warning_list_find(&totals->warnings, WARNING_INCONCLUSIVE);
-    return warning != NULL ? warning->runs : 0;
+    const struct caveat_list *list = &totals->caveats;
+    uint64_t runs = 0;
+    for (const struct caveat *item = list->items; item < list->items + list->count; item++)
+        if (caveat_rows[item->kind].traits & EXCUSES_FAILURE) runs += item->runs;
+    return MIN_OF(runs, totals->runs);
 }
 
 /* ---- verdicts ---- */
@@ -235,6 +236,18 @@ const char *test_verdict_name(enum test_verdict verdict)
     return verdicts[verdict].name;
 }
 
+enum verdict_mode summary_mode(const struct summary *summary)
+{
+    if (summary->is_graded) return MODE_GRADE;
+    return summary->is_real_time ? MODE_RUN : MODE_SIM;
+}
+
+bool consequence_fails(enum consequence consequence, bool is_strict)
+{
+    return consequence >= (is_strict ? CONSEQUENCE_WARNING : CONSEQUENCE_FAILURE);
+}
+
+/* Every verdict of `sim`, `run` and `grade` comes from here. */
 static enum test_verdict judge(const struct summary *summary, const struct totals *totals)
 {
     bool is_total = totals->name == NULL;
@@ -248,11 +261,19 @@ static enum test_verdict judge(const struct summary *summary, const struct total
     if (is_cut_short) return TEST_INCOMPLETE; /* (TV2) */
     if (totals->has_idle_shard) return TEST_UNTESTED;
     if (totals->runs == 0) return is_due ? TEST_UNTESTED : TEST_NOT_RUN;
-    if (totals_inconclusive(totals) == totals->runs) return TEST_INCONCLUSIVE;
-    if (attempt_list_find_lack(&totals->attempts) != NULL) /* (TV1) */
-        return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
-    if (summary->is_strict && warning_list_first(&totals->warnings) != NULL) return TEST_WARNED;
-    return TEST_PASSED;
+
+    enum verdict_mode mode = summary_mode(summary);
+    const struct caveat *caveat = caveat_list_worst(&totals->caveats, mode);
+    enum consequence worst = caveat != NULL ? caveat_consequence(caveat, mode) : CONSEQUENCE_NOTE;
+    const struct attempts *lack = attempt_list_find_lack(&totals->attempts); /* (TV1) */
+
+    /* A search is useful even if some of its runs don't count, but a grade needs all of them. */
+    bool lacks_runs = mode == MODE_GRADE || totals_inconclusive(totals) == totals->runs;
+    bool has_tried_in_vain = lack != NULL && !attempts_are_runs(lack);
+    if (worst == CONSEQUENCE_INCONCLUSIVE && lacks_runs && !has_tried_in_vain)
+        return TEST_INCONCLUSIVE;
+    if (lack != NULL) return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
+    return consequence_fails(worst, summary->is_strict) ? TEST_WARNED : TEST_PASSED;
 }
 
 /* Return the test whose verdict is that of `totals`. No test hides in the sum of all. */
@@ -275,7 +296,12 @@ enum test_verdict summary_verdict(const struct summary *summary, const struct to
 
 int summary_exit_code(const struct summary *summary, const struct totals *totals)
 {
-    int code = verdicts[summary_verdict(summary, totals)].code;
+    enum test_verdict verdict = summary_verdict(summary, totals);
+
+    /* `grade` keeps code 1 for a machine that cannot run a test at all (docs/grading.md) */
+    bool earns_no_point = summary->is_graded && verdict == TEST_INCONCLUSIVE &&
+                          caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL;
+    int code = earns_no_point ? EXIT_UNMET : verdicts[verdict].code;
     return MAX_OF(code, failure_list_exit_code(&totals->failures));
 }
 
@@ -305,6 +331,8 @@ static void add_untested_reason(struct out *out, const struct totals *totals)
 void summary_add_reason(struct out *out, const struct summary *summary, const struct totals *totals)
 {
     totals = deciding_totals(summary, totals);
+    const struct caveat *worst = caveat_list_worst(&totals->caveats, summary_mode(summary));
+
     switch (judge(summary, totals)) {
     case TEST_FAILED: failed_seed_describe(out, totals->failures.seeds, summary->has_seeds); break;
     case TEST_INCOMPLETE:
@@ -317,12 +345,11 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
         else out_add(out, "%s before its turn", stop_rows[summary->stop].text);
         break;
     case TEST_INCONCLUSIVE:
-        out_add(out, "no verdict: in each run, a step failed while the machine was too busy");
+        if (summary->is_graded) out_add(out, "%s", worst->text);
+        else out_add(out, "no verdict: in each run, %s", caveat_rows[worst->kind].text);
         break;
     case TEST_UNTESTED: add_untested_reason(out, totals); break;
-    case TEST_WARNED:
-        out_add(out, "--strict allows no warning: %s", warning_list_first(&totals->warnings)->text);
-        break;
+    case TEST_WARNED: out_add(out, "--strict allows no warning: %s", worst->text); break;
     default: break;
     }
 }

@@ -7,8 +7,10 @@
  * verdict is about the sum. For example, a test whose writes have failed in all of its seeds is
  * reported as untested.
  *
- * Owns   the sums over jobs and shards, and the decision whether a test has passed. No other module
- *        makes that decision.
+ * Nor does a run say whether it has passed. It has a failure or none, and records a caveat for
+ * whatever it has tolerated or could not check (base/events/caveat_kind.h).
+ *
+ * Owns   the sums over jobs and shards, and the verdict and the exit code that follow from them.
  * Leaves running the jobs to ctl/runner/job_loop.h, and the formats to ctl/runner/report.h,
  *        ctl/runner/summary_json.h and ctl/runner/junit.h.
  * Always (TV1) a test passes only if each of its shards has run it, and each required kind of
@@ -20,13 +22,6 @@
 
 #include "ctl/runner/failure_list.h"
 #include "ctl/runner/job.h"
-
-/* The IDs of the warnings that also have a member of their own in JSON. */
-#define WARNING_UNRECOVERED "unrecovered"
-#define WARNING_MISSED_EVENTS "incomplete"
-#define WARNING_INCONCLUSIVE "inconclusive"
-/* The ID of the note that says where a run with a warning has left its logs. */
-#define WARNING_LOGS "logs"
 
 /* X(NAME, its name in JSON, whether it makes the result incomplete, whether tests that did not
  * start count as skipped, text): why no more jobs were
@@ -54,6 +49,8 @@ struct totals {
     uint64_t runs;                /* number of jobs that have ended */
     uint64_t skipped;             /* of those */
     bool has_idle_shard;          /* a merged shard has run none of its jobs */
+    bool is_cut_short;            /* a signal has ended one of the runs, after its failure */
+    bool only_elects;             /* see struct test */
     struct attempt_list attempts; /* the runs, and what those that passed have tried */
     uint64_t hash;                /* the sum of all runs' hashes; 0 in real time */
     uint64_t counts[COUNT_PRINTED];
@@ -62,7 +59,7 @@ struct totals {
     double seconds; /* real time */
     struct failure_list failures;
     struct ignore_list ignored;
-    struct warning_list warnings;
+    struct caveat_list caveats;
     struct run_times times; /* empty for random plans */
 };
 
@@ -75,6 +72,7 @@ struct summary {
     uint32_t program;       /* a hash of --node, --server and the like, or 0 if it is unknown */
     bool is_volatile;       /* the program stores nothing, so random plans do not restart it */
     bool is_real_time;
+    bool is_graded;
     bool is_foreign; /* the tests are the course's own, which count only their virtual time */
     bool is_strict;  /* a warning is a failure */
     bool is_merged;  /* it is the sum of files */
@@ -110,9 +108,15 @@ uint64_t summary_planned(const struct summary *summary);
 struct totals *summary_total(const struct summary *summary);
 
 void totals_add(struct totals *sum, const struct totals *part);
+/* Renew the caveats that follow from the sums of one test. Call this after changing those. */
+void totals_update_caveats(struct totals *totals);
 void totals_delete(struct totals *totals);
-/* Return the number of runs that were inconclusive. */
+/* Return the number of runs whose failure a caveat excuses. */
 uint64_t totals_inconclusive(const struct totals *totals);
+
+enum verdict_mode summary_mode(const struct summary *summary);
+/* Return true if a test with such a caveat cannot pass. */
+bool consequence_fails(enum consequence consequence, bool is_strict);
 
 /* These accept one test or the total. */
 enum test_verdict summary_verdict(const struct summary *summary, const struct totals *totals);

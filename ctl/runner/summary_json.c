@@ -4,12 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* These warnings are also members, and in version 1.0 only members. */
-static const struct warning tallies[] = {
-    { WARNING_UNRECOVERED, false, .text = "no operation has succeeded since all peers came back" },
-    { WARNING_MISSED_EVENTS, true, .text = "the safety checker missed events" },
-    { WARNING_INCONCLUSIVE, false, .text = "a step failed while the machine was too busy" },
-};
+/* These caveats are also members, and in version 1.0 only members. */
+static const enum caveat_kind tallies[] = { CAVEAT_UNRECOVERED, CAVEAT_MISSED_EVENTS,
+                                            CAVEAT_BUSY_MACHINE };
 
 static void set_number(json_t *object, const char *name, uint64_t value)
 {
@@ -69,26 +66,33 @@ static json_t *pack_counts(const struct summary *summary, const struct totals *t
     return counts;
 }
 
-static json_t *pack_tally(const struct warning *warning)
+static json_t *pack_tally(const struct caveat *caveat)
 {
-    if (warning->runs == 0) return json_object();
-    return json_pack("{sI,sI}", "count", (json_int_t)warning->runs, "first_seed",
-                     (json_int_t)warning->first_seed);
+    if (caveat->runs == 0) return json_object();
+    return json_pack("{sI,sI}", "count", (json_int_t)caveat->runs, "first_seed",
+                     (json_int_t)caveat->first_seed);
 }
 
-static void pack_warnings(const struct warning_list *list, json_t *object)
+json_t *summary_caveat_json(const struct caveat *caveat, enum verdict_mode mode)
+{
+    json_t *object = json_pack("{ss,so,ss}", "id", caveat->id, "text", json_any_text(caveat->text),
+                               "consequence", consequence_names[caveat_consequence(caveat, mode)]);
+    json_object_update_new(object, pack_tally(caveat));
+    return object;
+}
+
+static void pack_caveats(const struct caveat_list *list, enum verdict_mode mode, json_t *object)
 {
     json_t *warnings = json_array(), *notes = json_array();
-    for (const struct warning *item = list->items; item < list->items + list->count; item++) {
-        json_t *packed = json_pack("{ss,so}", "id", item->id, "text", json_any_text(item->text));
-        json_object_update_new(packed, pack_tally(item));
-        json_array_append_new(item->is_note ? notes : warnings, packed);
+    for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
+        bool is_note = caveat_consequence(item, mode) == CONSEQUENCE_NOTE;
+        json_array_append_new(is_note ? notes : warnings, summary_caveat_json(item, mode));
     }
     json_object_set_new(object, "warnings", warnings);
     json_object_set_new(object, "notes", notes);
 
     for (size_t i = 0; i < COUNT(tallies); i++) {
-        const struct warning *item = warning_list_find(list, tallies[i].id);
+        const struct caveat *item = caveat_list_find(list, tallies[i]);
         if (item != NULL) json_object_set_new(object, item->id, pack_tally(item));
     }
 }
@@ -98,18 +102,19 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
     char hash[24];
     snprintf(hash, sizeof(hash), "%016llx", U(totals->hash));
     const char *verdict = test_verdict_name(summary_verdict(summary, totals));
-    json_object_update_new(object,
-                           json_pack("{ss,sb,ss,sf,so,so}", "verdict", verdict, "complete",
-                                     totals->runs == totals->planned, "hash", hash, "seconds",
-                                     totals->seconds, "ignored", pack_ignored(&totals->ignored),
-                                     "counts", pack_counts(summary, totals)));
+    bool is_interrupted = totals->name == NULL && stop_rows[summary->stop].is_abrupt;
+    bool is_complete = totals->runs == totals->planned && !totals->is_cut_short && !is_interrupted;
+    json_object_update_new(object, json_pack("{ss,sb,ss,sf,so,so}", "verdict", verdict, "complete",
+                                             is_complete, "hash", hash, "seconds", totals->seconds,
+                                             "ignored", pack_ignored(&totals->ignored), "counts",
+                                             pack_counts(summary, totals)));
     set_number(object, "planned", MIN_OF(totals->planned, (uint64_t)INT64_MAX));
     set_number(object, "runs", totals->runs);
     set_number(object, "skipped", totals->skipped);
     set_number(object, "tested", attempt_list_worked(&totals->attempts, ATTEMPT_RUN));
     json_object_set_new(object, "attempts", pack_attempts(&totals->attempts));
 
-    pack_warnings(&totals->warnings, object);
+    pack_caveats(&totals->caveats, summary_mode(summary), object);
     failure_list_to_json(&totals->failures, object);
     run_times_to_json(&totals->times, object);
     coverage_to_json(totals->coverage, object);
@@ -201,14 +206,28 @@ static void unpack_attempts(struct attempt_list *list, json_t *object)
     }
 }
 
-static void add_with_tally(struct warning_list *list, struct warning warning, const json_t *tally)
+static void add_with_tally(struct caveat_list *list, struct caveat caveat, const json_t *tally)
 {
-    warning.runs = get_number(tally, "count", 0);
-    warning.first_seed = get_number(tally, "first_seed", 0);
-    warning_list_add(list, &warning);
+    caveat.runs = get_number(tally, "count", 0);
+    caveat.first_seed = get_number(tally, "first_seed", 0);
+    caveat_list_add(list, &caveat);
 }
 
-static bool unpack_warnings(struct warning_list *list, const json_t *array, bool is_note)
+/* Another version may have other rows. Such a caveat stays a note or a warning, as in its file. */
+static enum caveat_kind kind_in_file(const char *id, enum verdict_mode mode, bool is_note)
+{
+    enum caveat_kind kind = caveat_kind_of(id);
+    if (strncmp(id, "in-vain/", strlen("in-vain/")) == 0) kind = CAVEAT_NO_EFFECT; /* before 1.5 */
+
+    enum consequence consequence =
+        kind < CAVEAT_KIND_COUNT ? caveat_rows[kind].in[mode] : CONSEQUENCE_NEVER;
+    if (consequence != CONSEQUENCE_NEVER && is_note == (consequence == CONSEQUENCE_NOTE))
+        return kind;
+    return is_note ? CAVEAT_PROGRAM_NOTE : CAVEAT_PROGRAM_WARNING;
+}
+
+static bool unpack_caveats(struct caveat_list *list, enum verdict_mode mode, const json_t *array,
+                           bool is_note)
 {
     size_t i;
     json_t *object;
@@ -216,10 +235,9 @@ static bool unpack_warnings(struct warning_list *list, const json_t *array, bool
         const char *id, *text;
         if (json_unpack(object, "{ss,ss}", "id", &id, "text", &text) != 0) return false;
 
-        struct warning warning = { .is_note = is_note };
-        snprintf(warning.id, sizeof(warning.id), "%s", id);
-        snprintf(warning.text, sizeof(warning.text), "%s", text);
-        add_with_tally(list, warning, object);
+        struct caveat caveat = caveat_make(kind_in_file(id, mode, is_note), NULL, text);
+        snprintf(caveat.id, sizeof(caveat.id), "%s", id);
+        add_with_tally(list, caveat, object);
     }
     return true;
 }
@@ -256,12 +274,14 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
 
     const json_t *warnings = json_object_get(object, "warnings");
     for (size_t i = 0; i < COUNT(tallies) && warnings == NULL; i++) {
-        const json_t *tally = json_object_get(object, tallies[i].id);
-        if (tally != NULL) add_with_tally(&totals->warnings, tallies[i], tally);
+        const json_t *tally = json_object_get(object, caveat_rows[tallies[i]].id);
+        if (tally != NULL)
+            add_with_tally(&totals->caveats, caveat_make(tallies[i], NULL, NULL), tally);
     }
 
-    return unpack_warnings(&totals->warnings, warnings, false) &&
-           unpack_warnings(&totals->warnings, json_object_get(object, "notes"), true) &&
+    return unpack_caveats(&totals->caveats, summary_mode(summary), warnings, false) &&
+           unpack_caveats(&totals->caveats, summary_mode(summary), json_object_get(object, "notes"),
+                          true) &&
            unpack_ignored(&totals->ignored, json_object_get(object, "ignored")) &&
            run_times_from_json(&totals->times, object) &&
            failure_list_from_json(&totals->failures, object, summary->has_seeds);
@@ -378,8 +398,8 @@ static void add_shard(struct summary *sum, const struct summary *shard)
     /* This is no error, because one program can have another path on each machine. */
     if (sum->program == 0) sum->program = shard->program;
     if (shard->program != 0 && shard->program != sum->program)
-        warning_list_quote(&sum->tests->warnings, false,
-                           "the shards differ in --node, --server, --go or --course");
+        caveat_quote(&sum->tests->caveats, CAVEAT_PROGRAM_WARNING,
+                     "the shards differ in --node, --server, --go or --course");
 
     sum->is_strict |= shard->is_strict;
     sum->stop = MAX_OF(sum->stop, shard->stop);

@@ -17,4 +17,8 @@ uint32_t summary_file_shards(const char *path);
  * shards do not belong together, or if one is missing. Call summary_free() in either case. */
 err_t summary_merge_files(char *const *paths, size_t count, struct summary *sum);
 
+struct json_t;
+/* Return a new object with the ID, the text, the consequence and the runs of a caveat. */
+struct json_t *summary_caveat_json(const struct caveat *caveat, enum verdict_mode mode);
+
 #endif

@@ -80,6 +80,8 @@ struct backend {
     /* Append the protocol errors and panics of a user's nodes to a failure message, and fill the
      * zeroed `words`. The function pointer may be NULL. */
     void (*add_node_problems)(void *state, struct out *out, struct last_words *words);
+    /* Return the summary of all events and messages so far. */
+    const struct evidence *(*evidence)(void *state);
     /* Explain why the cluster makes no progress. The function pointer may be NULL. */
     void (*diagnose)(void *state, struct question question, struct diagnosis *diagnosis);
     /* Show a `say` statement to the user. Return false until the user has read it. The

@@ -24,6 +24,46 @@ static bool is_slow_for_clients(const struct conditions *conditions, uint64_t ra
     return conditions->is_virtual ? rate_ppm == 0 : rate_ppm < PPM;
 }
 
+bool conditions_is_disturbance(const struct command *command)
+{
+    enum verb verb = command->verb;
+    return command_is_fault(command) || verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
+}
+
+static bool is_whole(const struct expect_view *view, peer_set members)
+{
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        if (!peer_in(members & view->live, id)) continue;
+
+        bool lacks_clients = link_rule_blocks(&view->links->rule[LINK_CLIENTS][id]) ||
+                             link_rule_blocks(&view->links->rule[id][LINK_CLIENTS]);
+        if (lacks_clients || (members & view->live & ~view->reaches[id]) != 0) return false;
+    }
+    return (members & ~(view->live | view->starting)) == 0;
+}
+
+static bool has_faults(const struct cluster_facts *facts, peer_set members)
+{
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (!peer_in(members, id)) continue;
+
+        uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
+        if (rate_ppm != 0 && rate_ppm != PPM) return true;
+        for (uint32_t other = 1; other <= facts->slots; other++)
+            if (peer_in(members, other) && facts_fault(facts, id, other).kind != FINDING_NONE)
+                return true;
+    }
+    return false;
+}
+
+uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum health health)
+{
+    if (health == HEALTH_WHOLE) return conditions->whole_ns;
+
+    bool lacks_it = conditions->is_harsh || (health == HEALTH_FAULTLESS && conditions->has_faults);
+    return lacks_it ? TIME_NEVER : MAX_OF(conditions->since_ns, conditions->fault_ns);
+}
+
 void conditions_observe(struct conditions *conditions, const struct expect_view *view,
                         uint64_t now_ns)
 {
@@ -41,6 +81,13 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
     }
     conditions->is_harsh = is_harsh;
     conditions->observed_ns = now_ns;
+
+    struct configuration configuration = expect_view_configuration(view);
+    peer_set members = configuration_members(&configuration);
+    conditions->whole_ns =
+        is_whole(view, members) ? MIN_OF(conditions->whole_ns, now_ns) : TIME_NEVER;
+    conditions->has_faults =
+        (members & view->kill_pending) != 0 || has_faults(&diagnosis.facts, members);
 
     bool has_lasted = now_ns - conditions->since_ns > facts_quiet_ns(&diagnosis.facts);
     conditions->had_time_to_elect |= !is_harsh && has_lasted;
@@ -139,7 +186,7 @@ bool conditions_cut_off(const struct conditions *conditions, const struct operat
 uint64_t conditions_final_outage_ns(const struct conditions *conditions,
                                     const struct history *history)
 {
-    uint64_t calm_ns = MAX_OF(conditions->since_ns, conditions->fault_ns);
+    uint64_t calm_ns = conditions_healthy_since_ns(conditions, HEALTH_MAJORITY);
     for (size_t i = 0; i < history->count; i++)
         if (history->operations[i].status == HISTORY_OK)
             calm_ns = MAX_OF(calm_ns, history->operations[i].return_ns);
@@ -151,7 +198,7 @@ uint64_t conditions_final_outage_ns(const struct conditions *conditions,
         first_ns = MIN_OF(first_ns, operation->call_ns);
         last_ns = MAX_OF(last_ns, operation->call_ns);
     }
-    if (conditions->is_harsh || last_ns < first_ns) return 0;
+    if (last_ns < first_ns) return 0;
 
     uint64_t outage_ns = last_ns - first_ns;
     return outage_ns > time_scale_wait(RECOVERY_NS, conditions->election_ms) ? outage_ns : 0;

@@ -9,7 +9,8 @@
  * work, and a step such as `expect no leader` says that the plan intends this. The stall then lasts
  * from the loss of the majority until the next repair, such as `restart all`.
  *
- * Owns   the expected stalls of a run, and the rule that says whether an operation may fail
+ * Owns   the health of the cluster, the expected stalls of a run, and the rule that says whether an
+ *        operation may fail
  *        (docs/verdicts.md). All times are on the history's clock.
  * Leaves the question whether a majority can work to check/stall/support.h, and counting the
  *        failures to fault/plan/run_result.h. */
@@ -18,6 +19,13 @@
 
 #include "check/history/history.h"
 #include "fault/plan/expect.h"
+
+/* How free of faults a cluster is. */
+enum health {
+    HEALTH_MAJORITY,  /* a majority can work, and the faults have not changed */
+    HEALTH_WHOLE,     /* all members run, and no link between them or to the clients is cut */
+    HEALTH_FAULTLESS, /* no member has any fault */
+};
 
 struct expected_stall {
     uint64_t start_ns, stop_ns; /* TIME_NEVER while it lasts */
@@ -38,6 +46,8 @@ struct conditions {
     uint64_t since_ns;      /* when it last changed, or a stall was ended */
     bool had_time_to_elect; /* a majority could work for several election timeouts in a row */
 
+    bool has_faults;    /* on any member */
+    uint64_t whole_ns;  /* see HEALTH_WHOLE; 0 if it has always held */
     uint64_t fault_ns;  /* of the last fault or repair */
     uint64_t leader_ns; /* the last time at which the plan was waiting for a leader */
     uint64_t end_ns;
@@ -50,6 +60,10 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
 /* Note a command that has had an effect. `view` is from afterwards. */
 void conditions_add_command(struct conditions *conditions, const struct command *command,
                             const struct expect_view *view, uint64_t now_ns);
+/* Return since when the cluster has had this health, or TIME_NEVER if the last view lacks it. */
+uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum health health);
+/* Return true if the command is a fault, or changes how time passes. */
+bool conditions_is_disturbance(const struct command *command);
 /* Note that a step expects a stall in the conditions that were just observed. */
 void conditions_expect_stall(struct conditions *conditions);
 /* End the expected stall, if there is one. */

@@ -600,100 +600,51 @@ static bool holds_on_peers(const struct expect_view *view, const struct step *st
 
 bool expects_absence(const struct step *step)
 {
-    if (step->kind != STEP_EXPECT) return step->no_answer;
-    switch (step->expect) {
-    case EXPECT_NO_LEADER:
-    case EXPECT_TERM:
-    case EXPECT_COMMITS:
-    case EXPECT_ELECTIONS:
-    case EXPECT_RPCS: return true;
-    default: return false;
-    }
+    return step->kind == STEP_EXPECT ? expectation_has(step->expect, IS_ABSENCE) : step->no_answer;
 }
 
-bool expects_progress(const struct step *step)
+bool expect_lacks_majority(const struct expect_view *view)
 {
-    switch (step->expect) {
-    case EXPECT_NO_LEADER:
-    case EXPECT_DEAD:
-    case EXPECT_COMMITS:
-    case EXPECT_LOG:
-    case EXPECT_RPCS: return false;
-    default: return true;
-    }
+    return view->starting == 0 && connected_peers(view) == 0;
 }
 
-/* Return the members of a state report that an expectation reads. */
-static state_set needed_members(const struct expect_view *view, const struct step *step)
+/* Return the members that an expectation can do without, because others stand in for them. See
+ * expect_view_infer(). */
+static state_set inferred_members(const struct expect_view *view, enum expectation expect)
 {
-    state_set role = coverage_leader_members(view->coverage),
-              log = STATE_BIT(TERM) | STATE_BIT(LOG);
-    bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
-    bool is_polled = !program_has(view->coverage.program, REPORTS_EACH_CHANGE);
+    struct coverage coverage = view->coverage;
+    bool is_polled = !program_has(coverage.program, REPORTS_EACH_CHANGE);
+    bool has_applied = coverage_has(coverage, STATE_BIT(APPLIED));
+    bool is_about_progress =
+        expect == EXPECT_LOGS_EQUAL || expect == EXPECT_CAUGHT_UP || expect == EXPECT_COMMIT;
+
+    state_set inferred = 0;
+    if (is_polled && expect != EXPECT_TERM) inferred |= STATE_BIT(TERM);
+    if (is_polled && expect == EXPECT_VOTERS) inferred |= STATE_BIT(COMMIT);
+    if (expect == EXPECT_ELECTIONS && coverage_has(coverage, STATE_BIT(TERM)))
+        inferred |= STATE_BIT(ROLE);
+    if (expect == EXPECT_LOGS_EQUAL && has_applied) inferred |= STATE_BIT(COMMIT);
+    if (is_about_progress && has_applied && shows_only_applies(view))
+        inferred |= STATE_BIT(LOG) | STATE_BIT(COMMIT);
+
+    /* a lab's adapter reports each snapshot, so no report means that there was none */
+    if (program_has(coverage.program, HAS_PARTS)) inferred |= STATE_BIT(SNAPSHOT);
+    return inferred;
+}
+
+static state_set missing_members(const struct expect_view *view, const struct step *step)
+{
+    state_set reads = expect_rows[step->expect].reads & ~inferred_members(view, step->expect);
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
-    if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
-
-    bool is_about_progress = step->expect == EXPECT_LOGS_EQUAL ||
-                             step->expect == EXPECT_CAUGHT_UP || step->expect == EXPECT_COMMIT;
-    if (is_about_progress && shows_only_applies(view)) return role | STATE_BIT(APPLIED);
-
-    switch (step->expect) {
-    case EXPECT_DEAD:
-    case EXPECT_RPCS: return 0;
-    case EXPECT_ELECTIONS:
-        return coverage_has(view->coverage, STATE_BIT(TERM)) ? STATE_BIT(TERM) : role;
-    case EXPECT_LOG: return log;
-    case EXPECT_TERM: return role | STATE_BIT(TERM);
-    case EXPECT_VOTERS: return role | STATE_BIT(VOTERS) | (is_polled ? 0 : STATE_BIT(COMMIT));
-    case EXPECT_LOGS_EQUAL: return has_applied ? log : log | STATE_BIT(COMMIT);
-    case EXPECT_CAUGHT_UP: return role | log | STATE_BIT(COMMIT);
-    case EXPECT_COMMITS: return log | STATE_BIT(COMMIT);
-    case EXPECT_COMMIT: return (role & STATE_BIT(TERM)) | STATE_BIT(COMMIT);
-    case EXPECT_SNAPSHOTS: return log | STATE_BIT(SNAPSHOT);
-    default: return role;
-    }
+    if (is_about_leader && step->on != 0) reads |= STATE_BIT(LEADER);
+    return coverage_missing(view->coverage, reads);
 }
 
-state_set expect_unreported(const struct expect_view *view, const struct step *step)
-{
-    return coverage_missing(view->coverage, needed_members(view, step));
-}
-
-void expect_add_unreported(struct out *out, enum program_kind program, state_set missing)
-{
-    if (!program_has(program, REPORTS_EACH_CHANGE)) {
-        state_set hidden = missing & ~(STATE_BIT(ROLE) | STATE_BIT(TERM) | STATE_BIT(COMMIT));
-        out_add(out,
-                hidden != 0 ? "Ringside cannot see a server's " : "status() has not returned ");
-        coverage_name_members(out, hidden != 0 ? hidden : missing);
-        out_add(out, " (docs/server-scripts.md)");
-        return;
-    }
-
-    bool is_course = program_has(program, HAS_PARTS);
-    out_add(out,
-            is_course ? "Ringside has not found your Raft's " : "the nodes have not reported ");
-    coverage_name_members(out, missing);
-    out_add(out, is_course ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
-}
-
-bool expect_holds(const struct expect_view *view, const struct step *step,
+static bool holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size)
 {
     const struct expect_counts *now = &view->counts;
     uint64_t number = step->number;
-    /* even a negative expectation needs a live peer (EX3) */
-    if (expects_absence(step) && (view->live | view->starting) == 0) {
-        describe(observed, size, "no peer is running, so there is nothing to check");
-        return false;
-    }
-    state_set missing = expect_unreported(view, step);
-    if (missing != 0) {
-        if (size > 0)
-            expect_add_unreported(&(struct out){ observed, size, 0 }, view->coverage.program,
-                                  missing);
-        return false;
-    }
     if (step->on != 0) return holds_on_peers(view, step, observed, size);
 
     switch (step->expect) {
@@ -721,4 +672,21 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         return is_below_limit(now->rpcs - since->rpcs, number, "RPC", "RPCs", observed, size);
     default: check_failed(__FILE__, __LINE__, "the interpreter checks `value` and `linearizable`");
     }
+}
+
+enum truth expect_evaluate(const struct expect_view *view, const struct step *step,
+                           const struct expect_counts *since, char *observed, size_t size)
+{
+    /* even a negative expectation needs a live peer (EX3) */
+    if (expects_absence(step) && (view->live | view->starting) == 0) {
+        describe(observed, size, "no peer is running, so there is nothing to check");
+        return TRUTH_UNMET;
+    }
+
+    state_set missing = missing_members(view, step);
+    if (missing == 0) return holds(view, step, since, observed, size) ? TRUTH_MET : TRUTH_UNMET;
+
+    if (size > 0)
+        coverage_explain_missing(&(struct out){ observed, size, 0 }, view->coverage, missing);
+    return TRUTH_UNKNOWN; /* (EX4) */
 }

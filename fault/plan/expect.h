@@ -8,8 +8,9 @@
  *        (EX2) a dead or paused peer counts neither as a leader nor as a follower, and cannot reach
  *              any peer, whatever its last state was
  *        (EX3) an expectation fails if there is nothing to check. `expect` needs a live peer, even
- *              to state that something does not happen, and `logs equal` needs two. With a user's
- *              nodes, the state reports must contain the fields that the expectation reads. */
+ *              to state that something does not happen, and `logs equal` needs two.
+ *        (EX4) an expectation is unknown if it reads state that a user's nodes have not reported.
+ *              It then neither passes nor fails. */
 #ifndef FAULT_PLAN_EXPECT_H
 #define FAULT_PLAN_EXPECT_H
 
@@ -18,6 +19,8 @@
 #include "check/coverage.h"
 #include "check/stall/cluster_facts.h"
 #include "fault/plan/plan.h"
+
+enum truth { TRUTH_UNMET, TRUTH_MET, TRUTH_UNKNOWN };
 
 struct expect_counts {  /* totals since the cluster started */
     uint64_t rpcs;      /* number of RPCs that the peers have received */
@@ -61,11 +64,11 @@ void expect_view_infer(struct expect_view *view);
 void expect_view_get_facts(const struct expect_view *view, struct cluster_facts *facts);
 /* Return the newest leader's configuration, or else the newest one of a live peer. */
 struct configuration expect_view_configuration(const struct expect_view *view);
-/* Return true if the expectation is met. `since` contains the totals at the start of the period
- * covered by the step. If the expectation is not met, `observed` receives what was found instead,
- * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
-bool expect_holds(const struct expect_view *view, const struct step *step,
-                  const struct expect_counts *since, char *observed, size_t size);
+/* Check an expectation. `since` contains the totals at the start of the period covered by the step.
+ * Unless it is met or `size` is 0, `observed` receives what was found instead, or why it is
+ * unknown. Handles all of EXPECT_LIST except value and linearizable. */
+enum truth expect_evaluate(const struct expect_view *view, const struct step *step,
+                           const struct expect_counts *since, char *observed, size_t size);
 /* Return true if `logs equal` is met under a load, which keeps followers behind: all members
  * have applied more than `commits` entries, and none contradicts another. */
 bool expect_keeps_up(const struct expect_view *view, uint64_t commits);
@@ -74,11 +77,7 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);
-/* Return true if a stalled or unstable cluster can be the reason why an expectation fails. */
-bool expects_progress(const struct step *step);
-/* Return the members that expect_holds() needs for the step, but no node has reported. */
-state_set expect_unreported(const struct expect_view *view, const struct step *step);
-/* Append that the nodes do not report the `missing` members. */
-void expect_add_unreported(struct out *out, enum program_kind program, state_set missing);
+/* Return true if no peer reaches a majority, and none is about to start. */
+bool expect_lacks_majority(const struct expect_view *view);
 
 #endif

@@ -92,6 +92,36 @@ uint64_t interpreter_watch_leader(struct interpreter *run)
     return run->next_watch_ns = now_ns + OBSERVE_INTERVAL_NS;
 }
 
+/* ---- deadlines that progress renews ---- */
+
+/* These times are for the usual election timeout. */
+static const uint64_t SAMPLE_INTERVAL_NS = NS_PER_S;
+static const uint64_t RENEWAL_NS = 10 * NS_PER_S;   /* to finish the step after the last progress */
+static const uint64_t STEP_MAX_NS = 600 * NS_PER_S; /* a load can outrun a follower forever */
+
+static void watch_progress(struct interpreter *run)
+{
+    const struct backend *backend = run->backend;
+    if (!run->plan->renews_deadlines || run->now_ns < run->next_sample_ns) return;
+
+    struct expect_view view;
+    backend->observe(backend->state, &view);
+    if (catch_up_sample(&run->catch_up, &view, backend->evidence(backend->state),
+                        backend->cluster_now(backend->state), run->is_renewed))
+        run->progress_ns = run->now_ns;
+    run->next_sample_ns = run->now_ns + interpreter_patience_ns(run, SAMPLE_INTERVAL_NS);
+}
+
+bool interpreter_renew_deadline(struct interpreter *run)
+{
+    if (run->progress_ns == run->step_start_ns) return false;
+
+    uint64_t until_ns = MIN_OF(run->progress_ns + interpreter_patience_ns(run, RENEWAL_NS),
+                               run->step_start_ns + interpreter_patience_ns(run, STEP_MAX_NS));
+    run->is_renewed = !interpreter_has_reached(run, until_ns);
+    return run->is_renewed;
+}
+
 /* ---- repeats ---- */
 
 static void begin_round(struct interpreter *run, uint64_t number)
@@ -135,8 +165,11 @@ static bool run_say(struct interpreter *run, const struct step *step)
 static bool run_await(struct interpreter *run, const struct step *step)
 {
     struct event_watch *watch = run->backend->watch;
-    if (!watch->is_waiting)
-        *watch = (struct event_watch){ .is_waiting = true, .awaited = step->awaited };
+    if (!watch->is_waiting) {
+        watch->is_waiting = true;
+        watch->awaited = step->awaited;
+        watch->actor = PEER_NONE;
+    }
     if (watch->actor == PEER_NONE &&
         !interpreter_has_reached(run, run->step_start_ns + step->within_ns)) {
         interpreter_poll_again_soon(run);
@@ -150,26 +183,46 @@ static bool run_await(struct interpreter *run, const struct step *step)
     return true;
 }
 
+/* Return true if the command chooses peers by their roles, but these are unknown. */
+static bool is_blind(const struct interpreter *run, const struct command *command)
+{
+    uint32_t words = 0;
+    for (uint32_t i = 0; command != NULL && i < command->groups; i++)
+        words |= command->group[i].words;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    return (words & SELECT_BY_ROLE) != 0 &&
+           !coverage_has(view.coverage, coverage_leader_members(view.coverage));
+}
+
+static void begin_step(struct interpreter *run, const struct step *step)
+{
+    /* read the clock again, because the previous command may have advanced it */
+    run->now_ns = run->backend->now(run->backend->state);
+    run->has_step_begun = true;
+    run->step_start_ns = run->lag_start_ns = run->progress_ns = run->next_sample_ns = run->now_ns;
+    run->catch_up = (struct catch_up){ 0 };
+    run->is_renewed = false;
+    run->allows_lag = interpreter_compares_growing_logs(run, step);
+    run->pending = NULL;
+    run->next_call_ns = run->report_due_ns = 0;
+    run->failed_attempts = 0;
+    run->has_read_value = false;
+    run->observed[0] = run->unknown[0] = '\0';
+
+    if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP || step->expect == EXPECT_LOGS_EQUAL)
+        run->step_start_counts = interpreter_counts_now(run);
+    if (run->has_skipped_step && is_blind(run, step->command)) run->blind_line = step->line;
+}
+
 /* Execute a step. Return false if it has to wait. */
 static bool run_step(struct interpreter *run, const struct step *step)
 {
     size_t next = run->pc + 1;
     bool is_done = true;
-    if (!run->has_step_begun) {
-        /* read the clock again, because the previous command may have advanced it */
-        run->now_ns = run->backend->now(run->backend->state);
-        run->has_step_begun = true;
-        run->step_start_ns = run->lag_start_ns = run->now_ns;
-        run->allows_lag = interpreter_compares_growing_logs(run, step);
-        run->pending = NULL;
-        run->next_call_ns = run->report_due_ns = 0;
-        run->failed_attempts = 0;
-        run->has_read_value = false;
-        run->observed[0] = '\0';
-        if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP ||
-            step->expect == EXPECT_LOGS_EQUAL)
-            run->step_start_counts = interpreter_counts_now(run);
-    }
+    if (!run->has_step_begun) begin_step(run, step);
+
     switch (step->kind) {
     case STEP_CLUSTER:
     case STEP_LOG: break; /* the peers have started with these */
@@ -189,8 +242,15 @@ static bool run_step(struct interpreter *run, const struct step *step)
     case STEP_REPEAT: run_repeat(run); break;
     case STEP_END: next = run_end(run, step); break;
     }
-    if (!is_done) return false;
+    if (!is_done) {
+        watch_progress(run);
+        return false;
+    }
 
+    if (run->is_renewed)
+        interpreter_add_caveat(run, CAVEAT_SLOW_CATCH_UP, step,
+                               "it took longer, because a follower was still catching up; let your "
+                               "leader go back, and send, more than one entry for each heartbeat");
     bool is_expectation =
         step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
     if (is_expectation) interpreter_end_expectation(run, step);
@@ -227,6 +287,7 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     if (tap != NULL) run->effects = calloc(plan->count + 1, sizeof(*run->effects));
     run->now_ns = run->wake_ns = run->next_watch_ns = backend->now(backend->state);
     run->cluster_start_ns = backend->cluster_now(backend->state);
+    run->requests.events = backend->watch;
     run->conditions.settings = plan->settings;
     run->conditions.is_virtual = backend->is_virtual;
     run->conditions.observed_ns = run->conditions.since_ns = interpreter_history_now(run);
@@ -278,6 +339,18 @@ static void run_last_check(struct interpreter *run)
     interpreter_wake_at(run, run->now_ns);
 }
 
+/* If `isolate leader` has hit no peer, a correct program answers a write that should get no
+ * answer. */
+static void doubt_failure(struct interpreter *run)
+{
+    struct run_result *result = &run->result;
+    if (run->blind_line == 0 || result->violation.reason != VIOLATION_STEP_FAILED) return;
+
+    caveat_add_formatted(&result->caveats, CAVEAT_UNKNOWN_ROLE, NULL,
+                         "line %u has failed, but line %u names a role, and the roles are unknown",
+                         result->line, run->blind_line);
+}
+
 /* End a plan in which no step has failed, and count what it has shown (IN4). */
 static void decide_result(struct interpreter *run)
 {
@@ -305,11 +378,7 @@ static void decide_result(struct interpreter *run)
     attempt_list_add(&run->result.attempts, &election);
 
     uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
-    transfer_watch_observe(&run->transfers, &view, cluster_ns);
-    struct attempts transfers = transfer_watch_attempts(&run->transfers);
-    attempt_list_add(&run->result.attempts, &transfers);
-    run->result.missed_transfer_line = run->transfers.missed_line;
-    request_watch_finish(&run->requests, &view, cluster_ns, &run->result.attempts);
+    request_watch_finish(&run->requests, &view, cluster_ns, &run->result);
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)
@@ -341,6 +410,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     if (run->phase == PHASE_HISTORY) run_last_check(run);
     if (run->phase != PHASE_END) return PLAN_RUNNING;
     decide_result(run);
+    doubt_failure(run);
     interpreter_list_ineffective(run);
     return run->result.end;
 }

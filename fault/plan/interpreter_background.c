@@ -11,9 +11,11 @@ static void end_background(struct interpreter *run, size_t index)
     char text[MESSAGE_SIZE] = "";
     struct out out = { text, sizeof(text), 0 };
     out_add(&out, "executed %llu times", U(background->runs));
-    if (background->failures > 0)
+    if (background->failures > 0) {
         out_add(&out, "; %llu attempts failed (first error: %s)", U(background->failures),
                 background->first_error);
+        interpreter_add_caveat(run, CAVEAT_FAILED_REPETITION, background->step, text);
+    }
     interpreter_comment_step(run, background->step, text);
     run->backgrounds[index] = run->backgrounds[--run->background_count];
 }

@@ -12,15 +12,9 @@ static bool may_wait_for_leader(const struct interpreter *run)
 /* Send a change to its peer. Return true if the step is done, because there is no such peer. */
 static bool submit_change(struct interpreter *run, const struct step *step)
 {
-    interpreter_observe_conditions(run);
+    interpreter_observe(run, &run->before_change);
     err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
-    if (err == ERR_OK) {
-        struct expect_view view;
-        run->backend->observe(run->backend->state, &view);
-        run->witnesses = view.live | view.starting;
-        run->change_term = view.counts.term;
-        interpreter_update_conditions(run, step->command);
-    }
+    if (err == ERR_OK) interpreter_update_conditions(run, step->command);
 
     bool may_wait = may_wait_for_leader(run);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) {
@@ -58,45 +52,13 @@ static void check_outcome(struct interpreter *run, const struct step *step,
     }
 }
 
-/* Return true if the targets of a transfer report that they neither lead nor have left the term in
- * which it was requested. A target that has taken over must be in a later term [T §3.10]. */
-static bool is_transfer_denied(const struct interpreter *run, const struct expect_view *view)
-{
-    bool sees_roles = program_has(view->coverage.program, REPORTS_EACH_CHANGE) &&
-                      coverage_has(view->coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
-    bool sees_targets = run->changed_peers != 0 && (run->changed_peers & ~view->live) == 0;
-    if (!sees_roles || !sees_targets || view->counts.term != run->change_term) return false;
-
-    for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct peer_facts *peer = &view->peer[id];
-        bool has_moved = peer->role == LEADER || peer->term > run->change_term;
-        if (peer_in(run->changed_peers, id) && has_moved) return false;
-    }
-    return true;
-}
-
-/* Return true if all peers report voters without the effect of this change. One of the witnesses
- * has made it, so they must all still be there. */
-static bool is_change_denied(const struct interpreter *run, const struct command *command)
+/* A node may report the effect some time after its reply. Return true when the step is done. */
+static bool await_effect(struct interpreter *run, const struct step *step)
 {
     struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    if (command->verb == VERB_TRANSFER) return is_transfer_denied(run, &view);
+    interpreter_observe(run, &view);
 
-    bool is_visible =
-        coverage_has(view.coverage, STATE_BIT(VOTERS)) && (run->witnesses & ~view.live) == 0;
-    if (!is_visible || command->as_learner || run->has_unawaited_changes) return false;
-
-    return !request_change_is_shown(&view, change_order_kind(command), run->changed_peers);
-}
-
-/* A node may report its voters some time after its reply. Return true when the step is done. */
-static bool confirm_change(struct interpreter *run, const struct step *step)
-{
-    if (run->report_due_ns == 0)
-        run->report_due_ns = run->now_ns + interpreter_patience_ns(run, WAIT_WITHIN_NS);
-
-    if (!is_change_denied(run, step->command)) {
+    if (!request_watch_is_open(&run->requests, step)) {
         check_outcome(run, step, CHANGE_DONE);
     } else if (interpreter_has_reached(run, run->report_due_ns)) {
         interpreter_fail_step(run, step,
@@ -112,7 +74,7 @@ static bool confirm_change(struct interpreter *run, const struct step *step)
 
 bool interpreter_run_change(struct interpreter *run, const struct step *step)
 {
-    if (run->report_due_ns != 0) return confirm_change(run, step);
+    if (run->report_due_ns != 0) return await_effect(run, step);
 
     struct answer answer = { .outcome = CHANGE_PENDING };
     bool is_over =
@@ -127,11 +89,20 @@ bool interpreter_run_change(struct interpreter *run, const struct step *step)
 
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
     run->result.tolerance.is_disturbed |= answer.outcome != CHANGE_DONE;
-    run->transfers.worked += step->command->verb == VERB_TRANSFER && answer.outcome == CHANGE_DONE;
-    run->transfers.command_ns = run->backend->cluster_now(run->backend->state);
-    run->changed_peers = answer.peers;
-    if (answer.outcome == CHANGE_DONE) return confirm_change(run, step);
 
-    check_outcome(run, step, answer.outcome);
-    return true;
+    bool is_done = answer.outcome == CHANGE_DONE;
+    struct sent_command sent = { step,
+                                 &run->before_change,
+                                 is_done ? answer.peers : 0,
+                                 .now_ns = run->backend->cluster_now(run->backend->state),
+                                 .idle_ns = TIME_NEVER,
+                                 .is_claimed = true };
+    request_watch_add(&run->requests, &sent);
+    if (!is_done) {
+        check_outcome(run, step, answer.outcome);
+        return true;
+    }
+
+    run->report_due_ns = run->now_ns + interpreter_patience_ns(run, WAIT_WITHIN_NS);
+    return await_effect(run, step);
 }

@@ -9,56 +9,17 @@
 /* No peer may take longer to start, but `every` can kill and restart it before it is ready. */
 static const uint64_t RESTART_WITHIN_NS = 600 * NS_PER_S;
 
-bool interpreter_is_cluster_whole(const struct expect_view *view)
+void interpreter_observe(struct interpreter *run, struct expect_view *view)
 {
-    struct configuration newest = { 0 };
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->live, id))
-            configuration_keep_newer(&newest, &view->peer[id].configuration);
-    if (newest.voters == 0) newest = configuration_initial(view->slots);
-
-    peer_set members = configuration_members(&newest);
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(members & view->live, id) && (members & view->live & ~view->reaches[id]) != 0)
-            return false;
-    return (members & ~(view->live | view->starting)) == 0;
-}
-
-/* Remember the step if it has brought back the last missing peer. */
-static void note_comeback(struct interpreter *run, const struct step *step,
-                          const struct command_effect *effect)
-{
-    const struct backend *backend = run->backend;
-    enum verb verb = step->command->verb;
-    run->has_cut_links |= effect->cut > 0;
-    bool is_repair =
-        verb == VERB_RESTART || verb == VERB_RESUME || (verb == VERB_HEAL && run->has_cut_links);
-    if (!is_repair || !command_had_effect(step->command, effect) || backend->history_now == NULL)
-        return;
-
-    struct expect_view view;
-    backend->observe(backend->state, &view);
-    if (!interpreter_is_cluster_whole(&view)) return;
-
-    run->has_cut_links &= verb != VERB_HEAL;
-    run->result.comeback =
-        (struct comeback){ .line = step->line, .time_ns = backend->history_now(backend->state) };
-}
-
-void interpreter_observe_conditions(struct interpreter *run)
-{
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    conditions_observe(&run->conditions, &view, interpreter_history_now(run));
-
-    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
-    transfer_watch_observe(&run->transfers, &view, cluster_ns);
-    request_watch_observe(&run->requests, &view, cluster_ns);
+    run->backend->observe(run->backend->state, view);
+    conditions_observe(&run->conditions, view, interpreter_history_now(run));
+    request_watch_observe(&run->requests, view, run->backend->cluster_now(run->backend->state));
 }
 
 void interpreter_expect_stall(struct interpreter *run)
 {
-    interpreter_observe_conditions(run);
+    struct expect_view view;
+    interpreter_observe(run, &view);
     conditions_expect_stall(&run->conditions);
 }
 
@@ -72,18 +33,29 @@ void interpreter_update_conditions(struct interpreter *run, const struct command
     conditions_add_command(&run->conditions, command, &view, now_ns);
 }
 
-static void watch_transfer(struct interpreter *run, const struct step *step,
-                           const struct command_effect *effect)
+/* Follow up on a command that has had an effect. */
+static void follow_command(struct interpreter *run, const struct step *step,
+                           const struct command_effect *effect, const struct expect_view *before)
 {
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
+    /* in real time, the machine can disturb the peers at any moment */
+    const struct conditions *conditions = &run->conditions;
+    bool can_be_idle = run->backend->is_virtual && !run->has_load;
+    struct sent_command sent = {
+        step,
+        before,
+        effect->peers,
+        effect->to,
+        .now_ns = run->backend->cluster_now(run->backend->state),
+        .idle_ns =
+            can_be_idle ? conditions_healthy_since_ns(conditions, HEALTH_FAULTLESS) : TIME_NEVER,
+    };
+    request_watch_add(&run->requests, &sent);
 
-    uint64_t now_ns = run->backend->cluster_now(run->backend->state);
-    transfer_watch_add(&run->transfers, &view, effect->to, effect->peers,
-                       now_ns + interpreter_patience_ns(run, TRANSFER_DUE_NS));
-    if (run->backend->is_virtual && !run->has_load)
-        transfer_watch_add_if_healthy(&run->transfers, &view, effect->to, effect->peers, step->line,
-                                      now_ns);
+    bool was_whole = conditions_healthy_since_ns(conditions, HEALTH_WHOLE) != TIME_NEVER;
+    interpreter_update_conditions(run, step->command);
+    uint64_t whole_ns = conditions_healthy_since_ns(conditions, HEALTH_WHOLE);
+    if (!was_whole && whole_ns != TIME_NEVER)
+        run->result.comeback = (struct comeback){ .line = step->line, .time_ns = whole_ns };
 }
 
 /* Count a command that has been executed. */
@@ -93,15 +65,8 @@ static void count_attempt(struct interpreter *run, const struct step *step,
     const struct command *command = step->command;
     enum verb verb = command->verb;
     bool is_fault = command_is_fault(command);
-    bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
-    run->result.tolerance.is_disturbed |= is_fault || shifts_time;
+    run->result.tolerance.is_disturbed |= conditions_is_disturbance(command);
     run->has_asked_question |= verb == VERB_ELECTABLE;
-    run->has_unawaited_changes |= verb_is_change(verb);
-
-    if (verb == VERB_TRANSFER) watch_transfer(run, step, effect);
-    else if (is_fault || shifts_time || verb_is_change(verb))
-        run->transfers.is_disturbed |= command_had_effect(command, effect);
-    run->transfers.command_ns = run->backend->cluster_now(run->backend->state);
 
     if (!is_fault || run->plan->peers == 1) return; /* a single peer has no links or followers */
 
@@ -121,18 +86,16 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
 
-    interpreter_observe_conditions(run);
+    struct expect_view before;
+    interpreter_observe(run, &before);
     err_t err = run->backend->execute(run->backend->state, command, &effect);
-    if (err == ERR_OK && command_had_effect(command, &effect)) {
-        interpreter_update_conditions(run, command);
-        request_watch_add(&run->requests, step, effect.peers);
-    }
+    if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
+        follow_command(run, step, &effect, &before);
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, step, &effect);
     if (command->verb == VERB_FAIL_DISK && command->disk_errno == ENOSPC)
         run->result.has_planned_enospc = true;
-    if (err == ERR_OK) note_comeback(run, step, &effect);
     if (err == ERR_OK) fault_log_add(&run->faults, step, &effect, interpreter_history_now(run));
 
     if (run->tap == NULL) return err;
@@ -165,12 +128,12 @@ static bool run_burst(struct interpreter *run, const struct step *step)
 {
     uint64_t left = interpreter_counts_now(run).burst_left,
              limit_ns = interpreter_patience_ns(run, WAIT_WITHIN_NS);
-    if (left != run->burst_left) run->burst_moved_ns = run->now_ns;
+    if (left != run->burst_left) run->progress_ns = run->now_ns;
     run->burst_left = left;
     if (left == 0) return true;
 
     interpreter_poll_again_soon(run);
-    if (run->now_ns < run->burst_moved_ns + limit_ns) return false;
+    if (run->now_ns < run->progress_ns + limit_ns) return false;
 
     char text[MESSAGE_SIZE];
     struct expect_view view;

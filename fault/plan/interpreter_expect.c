@@ -87,31 +87,24 @@ static bool keeps_up(struct interpreter *run, const struct step *step,
     return has_caught_up || run->now_ns < run->lag_start_ns + interpreter_patience_ns(run, LAG_NS);
 }
 
-static bool is_met(struct interpreter *run, const struct step *step, bool last)
+/* If `describes`, set run->observed unless the expectation is met. */
+static enum truth check(struct interpreter *run, const struct step *step, bool describes)
 {
     struct expect_view view;
-    if (step->expect == EXPECT_VALUE) return is_value_met(run, step);
+    if (step->expect == EXPECT_VALUE) return is_value_met(run, step) ? TRUTH_MET : TRUTH_UNMET;
     run->backend->observe(run->backend->state, &view);
     run->must_catch_up = false;
-
-    /* the verdict says that the log was not checked */
-    state_set withdrawn = coverage_withdrawn(view.coverage);
-    if (withdrawn != 0 && (expect_unreported(&view, step) & withdrawn) != 0) return true;
-
-    /* a lab's adapter also looks for old entries in the Persister */
-    bool is_lab = program_has(view.coverage.program, HAS_PARTS);
-    if (is_lab && step->expect == EXPECT_LOG && expect_unreported(&view, step) != 0) return true;
 
     const struct expect_counts *since = &run->rounds[run->depth].counts;
     if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
-    bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
-    if (run->allows_lag && expect_unreported(&view, step) == 0)
-        met = keeps_up(run, step, &view, met);
+    enum truth truth =
+        expect_evaluate(&view, step, since, run->observed, describes ? sizeof(run->observed) : 0);
+    if (run->allows_lag && truth != TRUTH_UNKNOWN)
+        truth = keeps_up(run, step, &view, truth == TRUTH_MET) ? TRUTH_MET : TRUTH_UNMET;
 
-    if (met) run->latest_counts = view.counts;
-    else if (last) run->result.unreported = expect_unreported(&view, step);
-    return met;
+    if (truth == TRUTH_MET) run->latest_counts = view.counts;
+    return truth;
 }
 
 /* Return true if writes are refused or stay uncommitted. Call this after a read has succeeded. */
@@ -138,7 +131,7 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         interpreter_fail_stalled(run, step, question, seen);
         return;
     }
-    if (!expects_progress(step) || run->has_read_value || run->result.unreported != 0) {
+    if (!expectation_has(step->expect, NEEDS_PROGRESS) || run->has_read_value) {
         interpreter_fail_step(run, step, seen);
         return;
     }
@@ -178,7 +171,7 @@ static void check_after_turn(void *context)
     if (run->is_decided || run->phase != PHASE_STEPS) return;
 
     bool must_last = step->for_ns > 0;
-    run->is_decided = is_met(run, step, must_last) != must_last;
+    run->is_decided = check(run, step, must_last) == (must_last ? TRUTH_UNMET : TRUTH_MET);
 }
 
 /* Poll again soon, and watch for states that do not last until then. */
@@ -225,7 +218,8 @@ static void refresh_observation(struct interpreter *run, const struct step *step
     struct expect_view view;
     char observed[sizeof(run->observed)];
     run->backend->observe(run->backend->state, &view);
-    if (!expect_holds(&view, step, &run->step_start_counts, observed, sizeof(observed)))
+    if (expect_evaluate(&view, step, &run->step_start_counts, observed, sizeof(observed)) ==
+        TRUTH_UNMET)
         memcpy(run->observed, observed, sizeof(observed));
 }
 
@@ -234,7 +228,10 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
 {
     /* if it still fails, describe the state that the diagnosis sees, and not an earlier one */
     if (run->is_decided && step->expect == EXPECT_LEADER) refresh_observation(run, step);
-    if (run->is_decided || !is_met(run, step, true) || has_lapsed(run, step)) {
+
+    enum truth truth = run->is_decided ? TRUTH_UNMET : check(run, step, true);
+    if (truth == TRUTH_UNKNOWN) memcpy(run->unknown, run->observed, sizeof(run->unknown));
+    if (truth == TRUTH_UNMET || has_lapsed(run, step)) {
         fail_expectation(run, step, 0);
         return true;
     }
@@ -242,7 +239,9 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
         keep_watching(run);
         return false;
     }
-    interpreter_pass_step(run, step);
+
+    if (run->unknown[0] != '\0') interpreter_skip_step(run, step, run->unknown);
+    else interpreter_pass_step(run, step);
     return true;
 }
 
@@ -254,6 +253,8 @@ static bool expects_stall(const struct step *step)
 
 void interpreter_end_expectation(struct interpreter *run, const struct step *step)
 {
+    if (run->allows_lag) caveat_add(&run->result.caveats, CAVEAT_GROWING_LOGS, NULL, NULL);
+
     bool has_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER;
     if (!has_leader) return;
 
@@ -276,7 +277,8 @@ bool interpreter_run_expect(struct interpreter *run, const struct step *step)
     if (within_ns == 0 && run->allows_lag) within_ns = interpreter_patience_ns(run, LAG_NS);
 
     uint64_t until_ns = run->step_start_ns + within_ns;
-    if (is_met(run, step, run->now_ns >= until_ns) || has_held(run, step)) {
+    enum truth truth = check(run, step, run->now_ns >= until_ns);
+    if (truth == TRUTH_MET || has_held(run, step)) {
         interpreter_pass_step(run, step);
         return true;
     }
@@ -284,11 +286,14 @@ bool interpreter_run_expect(struct interpreter *run, const struct step *step)
     bool has_no_answer = step->expect == EXPECT_VALUE && step->within_ns == 0 &&
                          run->observed[0] == '\0' &&
                          (run->pending != NULL || interpreter_may_wait_for_client(run));
-    if (run->now_ns < until_ns || has_no_answer) {
-        if (!has_no_answer) interpreter_wake_at(run, until_ns);
+    if (has_no_answer || !interpreter_has_reached(run, until_ns) ||
+        interpreter_renew_deadline(run)) {
         if (step->expect != EXPECT_VALUE) keep_watching(run);
         return false;
     }
-    fail_expectation(run, step, within_ns);
+
+    /* an unknown expectation has also waited, because a node may report a member late */
+    if (truth == TRUTH_UNKNOWN) interpreter_skip_step(run, step, run->observed);
+    else fail_expectation(run, step, within_ns);
     return true;
 }

@@ -19,9 +19,8 @@ static void fail_answer(struct interpreter *run, const char *name, const struct 
     fault_log_describe(&(struct out){ faults, sizeof(faults), 0 }, &run->faults, &wrong->missing);
 
     struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    uint64_t whole_ns =
-        interpreter_is_cluster_whole(&view) ? run->result.comeback.time_ns : TIME_NEVER;
+    interpreter_observe(run, &view);
+    uint64_t whole_ns = conditions_healthy_since_ns(&run->conditions, HEALTH_WHOLE);
     bool is_lost = fault_log_shows_loss(&run->faults, &wrong->missing, view.coverage, whole_ns);
 
     struct violation lost = *wrong;
@@ -69,6 +68,8 @@ static void report_verdict(struct interpreter *run, const struct step *step,
         return;
     }
     if (verdict->linearizable == LINEARIZABLE_NO) fail_history(run, name, &verdict->violation);
+    else if (step != NULL && verdict->linearizable == LINEARIZABLE_UNDECIDED)
+        interpreter_skip_step(run, step, first_line);
     else if (step != NULL) interpreter_fail_step(run, step, first_line);
     else if (run->result.expects_answers)
         memcpy(run->result.unchecked_history, first_line, sizeof(first_line));

@@ -5,11 +5,11 @@
 #ifndef FAULT_PLAN_INTERPRETER_INTERNAL_H
 #define FAULT_PLAN_INTERPRETER_INTERNAL_H
 
+#include "fault/plan/catch_up.h"
 #include "fault/plan/fault_log.h"
 #include "fault/plan/interpreter.h"
 #include "fault/plan/leader_gaps.h"
 #include "fault/plan/request_watch.h"
-#include "fault/plan/transfer_watch.h"
 
 enum { MESSAGE_SIZE = 768 };
 /* the time limit of a wait for which the plan has chosen none */
@@ -65,13 +65,15 @@ struct interpreter {
                                           * was met */
     /* true if, since the last poll, the expectation has held, or with `for` has failed */
     bool is_decided;
-    peer_set restarting;     /* the peers that a `restart` is still waiting for */
-    uint64_t report_due_ns;  /* a change is done, and the voters must show it by then; or 0 */
-    peer_set changed_peers;  /* that this change has named */
-    peer_set witnesses;      /* the peers that were live when it was sent */
-    uint64_t change_term;    /* the term of the newest leader at that time */
+    char unknown[MESSAGE_SIZE]; /* why an expectation with `for` was unknown at some time, or "" */
+    peer_set restarting;        /* the peers that a `restart` is still waiting for */
+    uint64_t report_due_ns;     /* a change is done, and the voters must show it by then; or 0 */
+    struct expect_view before_change; /* the cluster when the change was sent */
     uint64_t burst_left;     /* its operations that had not succeeded at the last poll, or 0 */
-    uint64_t burst_moved_ns; /* when that number last changed */
+    uint64_t progress_ns;    /* when the step last made progress, or else its start */
+    uint64_t next_sample_ns; /* for `catch_up` */
+    bool is_renewed;         /* progress has carried the step past its deadline */
+    struct catch_up catch_up;
     struct pending_operation *pending;
     uint64_t next_call_ns;    /* the earliest time for the step's next operation */
     uint32_t failed_attempts; /* of the step's write, with an unknown outcome */
@@ -87,10 +89,9 @@ struct interpreter {
     bool expects_no_election, has_asked_question;
     bool has_load; /* true from `load` until `load off` or a check of the history */
     uint64_t command_ns, command_commits; /* the time and the commits at the last command's end */
-    bool has_cut_links; /* true if links were cut since all peers last came back */
-    bool has_unawaited_changes;
+    bool has_skipped_step;
+    uint32_t blind_line; /* a later command that names a role, although roles are unknown; or 0 */
     struct fault_log faults;
-    struct transfer_watch transfers;
     struct request_watch requests;
     struct conditions conditions;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
@@ -108,6 +109,9 @@ bool interpreter_has_reached(struct interpreter *run, uint64_t plan_ns);
 void interpreter_poll_again_soon(struct interpreter *run);
 /* Adapt a time limit that the plan has not chosen to the peers' election timeout. */
 uint64_t interpreter_patience_ns(const struct interpreter *run, uint64_t usual_ns);
+/* Call this while a step waits past its deadline. Return true if it may wait longer, because the
+ * plan has `deadlines renewed`, and a follower has just made progress (fault/plan/catch_up.h). */
+bool interpreter_renew_deadline(struct interpreter *run);
 /* Return the time on the clock that stamps the operations of the history. */
 uint64_t interpreter_history_now(const struct interpreter *run);
 /* Return the cluster's totals, such as its commits and elections. */
@@ -115,10 +119,8 @@ struct expect_counts interpreter_counts_now(const struct interpreter *run);
 
 /* ---- interpreter_command.c ---- */
 
-/* Return true if all members run, and no link between them is cut. */
-bool interpreter_is_cluster_whole(const struct expect_view *view);
-/* Show the current state of the cluster to `conditions`, `transfers` and `requests`. */
-void interpreter_observe_conditions(struct interpreter *run);
+/* Read the state of the cluster into `view`, and show it to `conditions` and `requests`. */
+void interpreter_observe(struct interpreter *run, struct expect_view *view);
 /* Note that the current step expects the cluster to make no progress. */
 void interpreter_expect_stall(struct interpreter *run);
 /* Tell `conditions` and `faults` about a command that has had an effect. */
@@ -203,6 +205,11 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
                             const char *result);
 void interpreter_pass_step(struct interpreter *run, const struct step *step);
+/* Report that it is unknown whether an expectation is met. The plan goes on. */
+void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason);
+/* Record a caveat about a step. Its text names the step, and then gives the reason. */
+void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, const struct step *step,
+                            const char *reason);
 /* Record whether a command had an effect. `effect` is NULL if it failed or was never executed.
  * `outcome` describes the result. */
 void interpreter_record_effect(struct interpreter *run, const struct step *step,

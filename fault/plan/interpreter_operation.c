@@ -86,10 +86,15 @@ static void fail_operation(struct interpreter *run, const struct step *step,
     interpreter_fail_stalled(run, step, question, text);
 }
 
-/* Return true if a server's client sends the step's write again after an unknown outcome. Each
+/* Return true if the step's operation is sent again, after it has not succeeded. Each
  * attempt is an operation of its own, because an earlier one may still take effect. */
-static bool may_try_again(const struct interpreter *run, const struct step *step)
+static bool may_try_again(struct interpreter *run, const struct step *step,
+                          const struct answer *answer)
 {
+    if (answer->unanswered && interpreter_renew_deadline(run)) return true;
+
+    /* only a server's client does not try the other peers by itself */
+    if (answer->status != HISTORY_UNKNOWN || step->command->verb == VERB_GET) return false;
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     bool is_pinned = step->command->groups > 0;
@@ -131,8 +136,7 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         check_no_answer(run, step, &answer);
         return true;
     }
-    if (answer.status == HISTORY_UNKNOWN && step->command->verb != VERB_GET && !step->any_result &&
-        may_try_again(run, step)) {
+    if (answer.status != HISTORY_OK && !step->any_result && may_try_again(run, step, &answer)) {
         run->pending = NULL;
         run->failed_attempts++;
         run->next_call_ns = run->now_ns + interpreter_patience_ns(run, ATTEMPT_INTERVAL_NS);
@@ -149,9 +153,11 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
     }
 
     interpreter_answer_text(step->command, &answer, text, sizeof(text));
-    if (run->failed_attempts > 0)
+    if (run->failed_attempts > 0) {
         out_add(&(struct out){ text, sizeof(text), strlen(text) },
                 " in attempt %u; an earlier one may still take effect", run->failed_attempts + 1);
+        interpreter_add_caveat(run, CAVEAT_REPEATED_OPERATION, step, text);
+    }
     if (run->tap != NULL && step->command->verb == VERB_GET)
         interpreter_keep_answer(&run->result, step, text);
     interpreter_trace_step(run, step, text);

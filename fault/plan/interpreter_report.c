@@ -50,20 +50,6 @@ static double seconds(uint64_t cluster_ns)
     return (double)ms / 1e3;
 }
 
-/* If the failure is ignored, say so, let the plan end, and return true. */
-static bool ignore_failure(struct interpreter *run, enum failure_kind kind, struct failure_id id,
-                           const char *reason)
-{
-    bool halts_peers = !failure_is_found_by_plan(kind);
-    bool skips_steps = run->phase == PHASE_STEPS && run->pc + 1 < run->plan->count;
-    if (!ignore_list_tolerates(run->backend->ignored, kind, id, halts_peers || skips_steps))
-        return false;
-
-    if (run->result.end == PLAN_RUNNING) run->result.end = PLAN_DONE;
-    if (run->tap != NULL) tap_comment(run->tap, "ignoring %s: %s", id.text, reason);
-    return true;
-}
-
 static void set_failed_step(struct run_result *result, const struct step *step)
 {
     if (result->violation.line == 0) result->violation.line = step->line;
@@ -95,7 +81,13 @@ static void report_failure(struct interpreter *run, const char *name, const char
         run->backend->add_node_problems(run->backend->state, &out, &words);
 
     enum failure_kind kind = violation_kind(violation);
-    if (ignore_failure(run, kind, id, reason)) return;
+    bool halts_peers = !failure_is_found_by_plan(kind);
+    bool skips_steps = run->phase == PHASE_STEPS && run->pc + 1 < run->plan->count;
+    if (run_result_ignore(&run->result, run->backend->ignored, violation, id,
+                          halts_peers || skips_steps)) {
+        if (run->tap != NULL) tap_comment(run->tap, "ignoring %s: %s", id.text, reason);
+        return;
+    }
 
     const struct step *step = interpreter_current_step(run);
     struct run_result *result = &run->result;
@@ -232,17 +224,14 @@ static uint32_t stalled_peer(const struct diagnosis *diagnosis)
     return named != 0 ? (uint32_t)__builtin_ctzll(named) : PEER_NONE;
 }
 
-/* Figure 2 lets a leader go back, and then forward, by one entry for each heartbeat. That can miss
- * any deadline that a random plan has chosen. Only the course's tester demands more. */
-static bool is_legally_slow(const struct interpreter *run, const struct diagnosis *diagnosis)
+/* Return true if the step would have failed with any program, and on any machine. */
+static bool lacks_majority(const struct interpreter *run, const struct step *step)
 {
-    enum finding_kind cause =
-        diagnosis->source == SOURCE_FINDINGS ? diagnosis->findings[0].kind : FINDING_NONE;
-    bool makes_progress = cause == FINDING_BACKS_UP || cause == FINDING_CATCHES_UP;
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
 
-    enum program_kind program = diagnosis->facts.coverage.program;
-    bool must_be_fast = program_has(program, HAS_PARTS) || program_has(program, OBEYS_SETTINGS);
-    return makes_progress && run->plan->is_random && !must_be_fast;
+    bool needs_majority = step->command != NULL || expectation_has(step->expect, NEEDS_MAJORITY);
+    return needs_majority && !run->conditions.has_unknown_voters && expect_lacks_majority(&view);
 }
 
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
@@ -256,11 +245,7 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     struct diagnosis diagnosis;
     struct diagnosis_text words;
     run->backend->diagnose(run->backend->state, question, &diagnosis);
-    if (is_legally_slow(run, &diagnosis)) {
-        run->result.catch_up_line = step->line;
-        run->result.end = PLAN_DONE;
-        return;
-    }
+    run->result.lacks_majority = lacks_majority(run, step);
     diagnosis_put_in_words(&diagnosis, &words);
 
     char reason[MESSAGE_SIZE];
@@ -309,6 +294,34 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step)
     if (run->tap == NULL) return;
     interpreter_name_step(run, step, name, sizeof(name));
     tap_point(run->tap, true, "%s", name);
+}
+
+void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, const struct step *step,
+                            const char *reason)
+{
+    char name[160];
+    interpreter_name_step(run, step, name, sizeof(name));
+    caveat_add_formatted(&run->result.caveats, kind, NULL, "%s: %s", name, reason);
+}
+
+void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool is_lab = program_has(view.coverage.program, HAS_PARTS);
+
+    /* the key is not the line, so that a range of random plans gets few warnings */
+    char name[160], key[16];
+    const char *words = expect_rows[step->expect].words;
+    snprintf(key, sizeof(key), "%.*s", (int)strcspn(words, " "), words);
+    interpreter_name_step(run, step, name, sizeof(name));
+    caveat_add_formatted(&run->result.caveats,
+                         is_lab ? CAVEAT_UNKNOWN_LAB_STEP : CAVEAT_UNKNOWN_STEP, key,
+                         "not checked: %s: %s", name, reason);
+
+    run->has_skipped_step = true;
+    interpreter_trace_step(run, step, "unknown");
+    if (run->tap != NULL) tap_skip(run->tap, name, reason);
 }
 
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
@@ -376,8 +389,20 @@ void interpreter_list_ineffective(struct interpreter *run)
         if (reason == NULL) reason = request_watch_lack(&run->requests, step);
         if (reason == NULL) continue;
 
-        add_idle_line(&run->result, ++count, step, should_act(step->command, &run->effects[i]),
-                      reason);
+        bool is_warning =
+            !run->plan->has_optional_faults && should_act(step->command, &run->effects[i]);
+        add_idle_line(&run->result, ++count, step, is_warning, reason);
+    }
+
+    /* a run that has failed may have ended before an effect */
+    for (size_t i = 0; i < run->result.idle_count && run->result.end == PLAN_DONE; i++) {
+        const struct idle_line *idle = &run->result.idle_lines[i];
+        char line[16];
+        snprintf(line, sizeof(line), "%u", idle->line);
+        if (idle->is_warning)
+            caveat_add_formatted(&run->result.caveats, CAVEAT_NO_EFFECT, line, "no effect: %s",
+                                 idle->text);
+        else caveat_add(&run->result.caveats, CAVEAT_NEEDLESS_LINE, NULL, idle->text);
     }
 }
 
@@ -416,11 +441,12 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     state_set missing = coverage_missing(view.coverage, coverage_leader_members(view.coverage));
     if (missing != 0) {
         out_add(&out, "; ");
-        expect_add_unreported(&out, view.coverage.program, missing);
+        coverage_explain_missing(&out, view.coverage, missing);
         return;
     }
 
-    while (step.number <= view.slots && !expect_holds(&view, &step, &view.counts, NULL, 0))
+    while (step.number <= view.slots &&
+           expect_evaluate(&view, &step, &view.counts, NULL, 0) != TRUTH_MET)
         step.number++;
     if (step.number <= view.slots) out_add(&out, "; the leader is peer %llu", U(step.number));
     else out_add(&out, "; no leader has a majority yet (add `wait leader` before this line)");

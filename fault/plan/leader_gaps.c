@@ -20,12 +20,13 @@ void leader_gaps_advance(struct leader_gaps *gaps, uint64_t now_ns)
 static bool has_working_leader(const struct expect_view *view)
 {
     static const struct step leader = { .kind = STEP_WAIT, .expect = EXPECT_LEADER };
-    if (view->failed_disks == 0) return expect_holds(view, &leader, &view->counts, NULL, 0);
+    if (view->failed_disks == 0)
+        return expect_evaluate(view, &leader, &view->counts, NULL, 0) == TRUTH_MET;
     struct expect_view working = *view;
     working.live &= ~view->failed_disks;
     for (uint32_t id = 1; id <= view->slots; id++)
         working.reaches[id] &= peer_in(working.live, id) ? working.live : 0;
-    return expect_holds(&working, &leader, &view->counts, NULL, 0);
+    return expect_evaluate(&working, &leader, &view->counts, NULL, 0) == TRUTH_MET;
 }
 
 void leader_gaps_update(struct leader_gaps *gaps, uint64_t now_ns, const struct expect_view *view)

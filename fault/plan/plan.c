@@ -20,7 +20,7 @@ const struct direction_row direction_rows[DIRECTION_COUNT] = {
 #undef DIRECTION_ROW
 };
 const struct expect_row expect_rows[EXPECT_COUNT] = {
-#define EXPECT_ROW(name, words, argument, waits, help) { words, argument, waits, help },
+#define EXPECT_ROW(name, ...) { __VA_ARGS__ },
     EXPECT_LIST(EXPECT_ROW)
 #undef EXPECT_ROW
 };
@@ -108,7 +108,14 @@ static void link_commands(struct plan *plan)
 }
 
 /* The words after `cluster N`. The settings come first. */
-enum { OPTION_SEED = SETTING_COUNT, OPTION_PRESET, OPTION_LOG_LIMIT, OPTION_COUNT };
+enum {
+    OPTION_SEED = SETTING_COUNT,
+    OPTION_PRESET,
+    OPTION_LOG_LIMIT,
+    OPTION_FAULTS,
+    OPTION_DEADLINES,
+    OPTION_COUNT
+};
 
 static void parse_preset(struct line_parser *line, struct settings *settings)
 {
@@ -119,10 +126,19 @@ static void parse_preset(struct line_parser *line, struct settings *settings)
     if (i < PRESET_COUNT) *settings = preset_settings(names[i]);
 }
 
+/* Read one of two words, and return true if it is the second. */
+static bool parse_either(struct line_parser *line, const char *usual, const char *other)
+{
+    const char *words[] = { usual, other };
+    return line_one_of(line, "a choice", words, COUNT(words)) == 1;
+}
+
 static void parse_cluster_options(struct line_parser *line, struct plan *plan)
 {
     const char *words[OPTION_COUNT] = {
-        [OPTION_SEED] = "seed", [OPTION_PRESET] = "preset", [OPTION_LOG_LIMIT] = "log-limit"
+        [OPTION_SEED] = "seed",           [OPTION_PRESET] = "preset",
+        [OPTION_LOG_LIMIT] = "log-limit", [OPTION_FAULTS] = "faults",
+        [OPTION_DEADLINES] = "deadlines",
     };
     for (size_t i = 0; i < SETTING_COUNT; i++) words[i] = setting_rows[i].word;
 
@@ -139,6 +155,10 @@ static void parse_cluster_options(struct line_parser *line, struct plan *plan)
         else if (option == OPTION_PRESET) parse_preset(line, &plan->settings);
         else if (option == OPTION_LOG_LIMIT)
             plan->log_limit = (uint32_t)line_size(line, UINT32_MAX);
+        else if (option == OPTION_FAULTS)
+            plan->has_optional_faults = parse_either(line, "required", "optional");
+        else if (option == OPTION_DEADLINES)
+            plan->renews_deadlines = parse_either(line, "fixed", "renewed");
         else setting_parse(line, (enum setting)option, &plan->settings);
     }
 
@@ -234,7 +254,7 @@ static bool accept_words(struct line_parser *line, const char *words)
 /* Parse the optional [within TIME | for TIME] after an expectation. */
 static void parse_within_or_for(struct line_parser *line, struct step *step)
 {
-    bool waits = expect_rows[step->expect].is_waitable, allows_for = step->kind == STEP_EXPECT;
+    bool waits = expectation_has(step->expect, IS_WAITABLE), allows_for = step->kind == STEP_EXPECT;
     if (step->expect == EXPECT_LINEARIZABLE) return;
     if (step->expect == EXPECT_VALUE)
         allows_for = false; /* a get takes time, so the value cannot be checked continuously */
@@ -275,9 +295,9 @@ static void parse_expectation(struct parser *parser, bool waits, struct step *st
     const char *words[EXPECT_COUNT];
     size_t count = 0, i = 0;
     for (size_t e = 0; e < EXPECT_COUNT; e++)
-        if (!waits || expect_rows[e].is_waitable) words[count++] = expect_rows[e].words;
-    while (i < EXPECT_COUNT &&
-           !((!waits || expect_rows[i].is_waitable) && accept_words(line, expect_rows[i].words)))
+        if (!waits || expectation_has(e, IS_WAITABLE)) words[count++] = expect_rows[e].words;
+    while (i < EXPECT_COUNT && !((!waits || expectation_has(i, IS_WAITABLE)) &&
+                                 accept_words(line, expect_rows[i].words)))
         i++;
     if (i == EXPECT_COUNT) {
         line_one_of(line, waits ? "a time, or an expectation" : "an expectation", words, count);

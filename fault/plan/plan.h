@@ -27,6 +27,7 @@
 #ifndef FAULT_PLAN_PLAN_H
 #define FAULT_PLAN_PLAN_H
 
+#include "base/events/state_member.h"
 #include "base/raft/raft_types.h"
 #include "base/raft/settings.h"
 #include "fault/command.h"
@@ -39,7 +40,7 @@
     X(CLUSTER, "cluster",                                                                          \
       "N [seed S] [preset lab|watch|fast|hand|production] [log-limit BYTES] [voters N] [pre-vote " \
       "on|off] [check-quorum on|off] [reads log|index|lease] [election TIME..TIME] [heartbeat "    \
-      "TIME]",                                                                                     \
+      "TIME] [faults required|optional] [deadlines fixed|renewed]",                                \
       "set the number of peers and the settings; must be the first statement. Peers take a "       \
       "snapshot after BYTES "                                                                      \
       "of log entries (default 64 MiB)")                                                           \
@@ -69,48 +70,67 @@ struct statement_row {
 };
 extern const struct statement_row statement_rows[STATEMENT_COUNT];
 
-/* EXPECTATION(name, words, argument, whether a plan can wait for it, help). No two expectations
- * start with the same word. */
+enum expect_trait {
+    IS_WAITABLE = 1 << 0,    /* a plan can wait for it, so `within` is allowed */
+    IS_ABSENCE = 1 << 1,     /* it says that something does not happen */
+    NEEDS_PROGRESS = 1 << 2, /* a stalled or unstable cluster can be the reason why it is unmet */
+    NEEDS_MAJORITY = 1 << 3, /* it cannot be met while no peer reaches a majority */
+};
+#define READS_ROLES (STATE_BIT(TERM) | STATE_BIT(ROLE))
+#define READS_LOGS (STATE_BIT(TERM) | STATE_BIT(LOG))
+
+/* EXPECTATION(name, words, argument, the reported state that it reads, traits, help). Without that
+ * state, it is unknown. No two expectations start with the same word. */
 #define EXPECT_LIST(X)                                                                             \
-    X(LEADER, "leader", "[PEER]", true,                                                            \
+    X(LEADER, "leader", "[PEER]", READS_ROLES, IS_WAITABLE | NEEDS_PROGRESS | NEEDS_MAJORITY,      \
       "the highest term has exactly one live leader (PEER), and a majority follows it")            \
-    X(ONE_LEADER, "one leader", "", true,                                                          \
+    X(ONE_LEADER, "one leader", "", READS_ROLES, IS_WAITABLE | NEEDS_PROGRESS | NEEDS_MAJORITY,    \
       "no term has two reachable leaders, and the highest term has one")                           \
-    X(NO_LEADER, "no leader", "", true,                                                            \
+    X(NO_LEADER, "no leader", "", READS_ROLES, IS_WAITABLE | IS_ABSENCE,                           \
       "no peer that can reach a majority thinks it is the leader")                                 \
-    X(CANDIDATE, "candidate", "", true, "a live peer is a candidate or a pre-candidate")           \
-    X(DEAD, "dead", "PEER", true, "PEER is not running")                                           \
-    X(VOTERS, "voters", "PEERS", true,                                                             \
+    X(CANDIDATE, "candidate", "", READS_ROLES, IS_WAITABLE | NEEDS_PROGRESS,                       \
+      "a live peer is a candidate or a pre-candidate")                                             \
+    X(DEAD, "dead", "PEER", 0, IS_WAITABLE, "PEER is not running")                                 \
+    X(VOTERS, "voters", "PEERS", READS_ROLES | STATE_BIT(VOTERS) | STATE_BIT(COMMIT),              \
+      IS_WAITABLE | NEEDS_PROGRESS,                                                                \
       "the configuration is committed, is not joint and has exactly these voters")                 \
-    X(LOGS_EQUAL, "logs equal", "", true,                                                          \
+    X(LOGS_EQUAL, "logs equal", "", READS_LOGS | STATE_BIT(COMMIT), IS_WAITABLE | NEEDS_PROGRESS,  \
       "all live members have the same last entry, and have applied the same commands")             \
-    X(CAUGHT_UP, "caught up", "", true,                                                            \
+    X(CAUGHT_UP, "caught up", "", READS_ROLES | READS_LOGS | STATE_BIT(COMMIT),                    \
+      IS_WAITABLE | NEEDS_PROGRESS | NEEDS_MAJORITY,                                               \
       "all members that the leader reaches have applied what was committed when this line began")  \
-    X(VALUE, "value", "KEY VALUE", true,                                                           \
+    X(VALUE, "value", "KEY VALUE", 0, IS_WAITABLE | NEEDS_PROGRESS | NEEDS_MAJORITY,               \
       "a get of KEY returns VALUE; `wait value KEY` accepts any result")                           \
-    X(TERM, "term", "N", true,                                                                     \
+    X(TERM, "term", "N", READS_ROLES, IS_WAITABLE | IS_ABSENCE | NEEDS_PROGRESS,                   \
       "the newest leader was elected in term N (0: no leader was ever elected)")                   \
-    X(COMMIT, "commit", "N", true, "the highest commit index of all live peers is at least N")     \
-    X(SNAPSHOTS, "snapshots", "N", true,                                                           \
+    X(COMMIT, "commit", "N", STATE_BIT(TERM) | STATE_BIT(COMMIT), IS_WAITABLE | NEEDS_PROGRESS,    \
+      "the highest commit index of all live peers is at least N")                                  \
+    X(SNAPSHOTS, "snapshots", "N", READS_LOGS | STATE_BIT(SNAPSHOT), IS_WAITABLE | NEEDS_PROGRESS, \
       "peers have taken or installed N snapshots since the plan or round started")                 \
-    X(LOG, "log <", "N", true, "the log of each live peer has fewer than N entries")               \
-    X(COMMITS, "commits <", "N", false,                                                            \
+    X(LOG, "log <", "N", READS_LOGS, IS_WAITABLE,                                                  \
+      "the log of each live peer has fewer than N entries")                                        \
+    X(COMMITS, "commits <", "N", READS_LOGS | STATE_BIT(COMMIT), IS_ABSENCE,                       \
       "fewer than N entries were committed since the plan or round started, or during TIME")       \
-    X(ELECTIONS, "elections <", "N", false,                                                        \
+    X(ELECTIONS, "elections <", "N", READS_ROLES, IS_ABSENCE | NEEDS_PROGRESS,                     \
       "fewer than N leaders were elected since the plan or round started, or during TIME")         \
-    X(RPCS, "rpcs <", "N", false,                                                                  \
+    X(RPCS, "rpcs <", "N", 0, IS_ABSENCE,                                                          \
       "peers sent each other fewer than N RPCs since the plan or round started, or during TIME")   \
-    X(LINEARIZABLE, "linearizable", "", false,                                                     \
+    X(LINEARIZABLE, "linearizable", "", 0, 0,                                                      \
       "all operations so far are linearizable, and at least one succeeded")
-#define EXPECT_ENUM(name, words, argument, waits, help) EXPECT_##name,
+#define EXPECT_ENUM(name, ...) EXPECT_##name,
 enum expectation { EXPECT_LIST(EXPECT_ENUM) EXPECT_COUNT };
 #undef EXPECT_ENUM
 struct expect_row {
     const char *words, *argument;
-    bool is_waitable; /* true if a plan can wait for this expectation; `within` is then allowed */
+    state_set reads;
+    unsigned traits; /* bits of enum expect_trait */
     const char *help;
 };
 extern const struct expect_row expect_rows[EXPECT_COUNT];
+static inline bool expectation_has(enum expectation expect, enum expect_trait trait)
+{
+    return (expect_rows[expect].traits & trait) != 0;
+}
 /* What each expectation means if `on PEERS` follows it, or NULL if that is not allowed. */
 extern const char *const expect_on_help[EXPECT_COUNT];
 
@@ -193,7 +213,8 @@ struct plan {
     struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
-    bool is_random; /* it is generated from a seed, so no user has chosen its deadlines */
+    bool has_optional_faults; /* a line may have no effect, as many lines of a random plan do */
+    bool renews_deadlines;    /* a step may take longer while a follower is catching up */
     /* the state of each peer at the start, which Raft can reach; NULL without `log` statements */
     struct given_state *given;
     struct step *steps;

@@ -33,7 +33,8 @@ static void out_expectation(struct out *out, const struct step *step)
         out_add(out, " on ");
         out_peers(out, step->on);
     }
-    if (row->is_waitable && step->within_ns != (step->kind == STEP_WAIT ? WITHIN_DEFAULT : 0)) {
+    if ((row->traits & IS_WAITABLE) &&
+        step->within_ns != (step->kind == STEP_WAIT ? WITHIN_DEFAULT : 0)) {
         out_add(out, " within ");
         out_time(out, step->within_ns);
     }
@@ -137,6 +138,8 @@ static void out_header(struct out *out, const struct plan *plan)
             plan->settings.preset);
     if (plan->log_limit != 0) out_add(out, " log-limit %u", plan->log_limit);
     settings_print_overrides(out, &plan->settings);
+    if (plan->has_optional_faults) out_add(out, " faults optional");
+    if (plan->renews_deadlines) out_add(out, " deadlines renewed");
     out_add(out, "\n");
 }
 

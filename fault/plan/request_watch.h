@@ -1,61 +1,66 @@
-/* fault/plan/request_watch.h - finds out whether the peers have acted on a request for which the
- * plan does not wait: `snapshot`, and a change of the members with `nowait` or `every`.
+/* fault/plan/request_watch.h - follows each request of a plan until it is known what became of it:
+ * a transfer, a snapshot, a change of the members, or an error for the next write to a disk.
  *
- * Sending such a request always succeeds. If a node ignored it, a plan that is meant to test a
- * restart from a snapshot would pass without any snapshot.
+ * Sending a request always succeeds, and a node can answer that it is done without doing anything.
+ * If a node ignored `snapshot`, a plan that is meant to test a restart from a snapshot would pass
+ * without any snapshot. So we look for the effect in the state of the peers.
  *
- * Owns   the rules that say when the state of the peers shows a request.
- * Leaves transfers to fault/plan/transfer_watch.h, and the warnings to ctl/runner/summary.h.
- * Always (RW1) a request counts as ignored only if the peers report what it would have changed
- *        (RW2) reports do not say why a snapshot was taken, so any snapshot counts that follows
- *              the request within SNAPSHOT_DUE_NS. A later one is the node's own compaction. The
- *              time does not run while a peer that was asked is paused or has a slow disk
- *        (RW3) a plan may request a snapshot only to make it fail, so that is not watched. */
+ * Owns   the table of effects, and the outcome of each request. Times are on the cluster clock.
+ * Leaves the consequences to base/events/caveat_kind.h.
+ * Always (RW1) a request is missed only if the peers report what it would have changed, and had
+ *              time to act before anything disturbed them
+ *        (RW2) an effect counts only while nothing else is likely to cause it. A much later
+ *              snapshot is the node's own, and after a fault, any peer can win an election
+ *        (RW3) a leader may abort a transfer [T §3.10], so usually only the sum of all transfers is
+ *              judged. But on an idle cluster without faults, the first request must suffice. */
 #ifndef FAULT_PLAN_REQUEST_WATCH_H
 #define FAULT_PLAN_REQUEST_WATCH_H
 
-#include "base/events/attempts.h"
-#include "base/raft/change.h"
 #include "fault/plan/expect.h"
+#include "fault/plan/run_result.h"
 
-#define SNAPSHOT_DUE_NS (2 * NS_PER_S) /* with the usual election timeout */
-
-struct watched_request { /* all executions of one step with the same peers */
-    const struct step *step;
-    peer_set peers;
-    uint64_t count;     /* in the end, 0 if the effect cannot be seen */
-    uint64_t first_ns;  /* cluster time of the first execution */
-    uint64_t due_ns;    /* until this cluster time, a snapshot counts; 0 if none is awaited */
-    uint64_t snapshots; /* the cluster's total when that period began */
-    bool has_worked;
+enum request_outcome {
+    REQUEST_SEEN,
+    REQUEST_MISSED,
+    REQUEST_DISTURBED, /* by a fault, by another request or by the end of the run */
+    REQUEST_INVISIBLE, /* the peers do not report its effect */
+    REQUEST_OPEN,
 };
-/* A zeroed watch has seen no requests. */
+
+/* A command that has been executed, or answered. */
+struct sent_command {
+    const struct step *step;          /* must outlive the watch */
+    const struct expect_view *before; /* the cluster just before it was sent */
+    peer_set peers;                   /* that it names, or 0 if it was refused */
+    uint32_t receiver;                /* of a transfer */
+    uint64_t now_ns;
+    uint64_t idle_ns; /* since when there has been no fault and no load, or TIME_NEVER */
+    bool is_claimed;  /* a peer has answered that it is done */
+};
+
+struct watched_request;
+/* At the start of a run, only `events` is set. */
 struct request_watch {
+    const struct event_watch *events;
     struct watched_request *requests;
     size_t count;
-    uint64_t snapshots; /* the total in the last view */
-    peer_set doomed;    /* the peers in that view whose next write kills them, or fails */
-    uint64_t now_ns;    /* the cluster time of that view */
-    uint64_t period_ns; /* SNAPSHOT_DUE_NS, scaled to the program's election timeout */
-    bool is_finished;
+    uint64_t command_ns; /* of the last command */
 };
 
-/* Add a step that has been executed, if it is such a request. The step must outlive the watch. */
-void request_watch_add(struct request_watch *watch, const struct step *step, peer_set peers);
-/* Return the cluster time at which the watch next needs a view, or TIME_NEVER. */
+/* Call this for each command that has had an effect, because any can disturb earlier requests. */
+void request_watch_add(struct request_watch *watch, const struct sent_command *sent);
+/* Return the time at which the watch next needs a view, or TIME_NEVER. */
 uint64_t request_watch_due_ns(const struct request_watch *watch);
 /* Call this before each command, and at that time. */
 void request_watch_observe(struct request_watch *watch, const struct expect_view *view,
                            uint64_t now_ns);
-/* Call this at the end of a run, to add the attempts "snapshot" and "changes". */
+/* Return true if the outcome of one of the step's requests is not known yet. */
+bool request_watch_is_open(const struct request_watch *watch, const struct step *step);
+/* End all requests of a run that has passed, and add their attempts and caveats to its result. */
 void request_watch_finish(struct request_watch *watch, const struct expect_view *view,
-                          uint64_t now_ns, struct attempt_list *attempts);
-/* Return what is missing if the watch is finished and no request of the step has worked, or else
- * NULL. */
+                          uint64_t now_ns, struct run_result *result);
+/* Then return what is missing if no request of the step has worked, or else NULL. */
 const char *request_watch_lack(const struct request_watch *watch, const struct step *step);
 void request_watch_free(struct request_watch *watch);
-
-/* Return true if a live peer uses a configuration in which a change of the members is made. */
-bool request_change_is_shown(const struct expect_view *view, enum change_kind kind, peer_set peers);
 
 #endif

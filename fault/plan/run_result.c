@@ -89,7 +89,10 @@ void run_result_count_operations(struct run_result *result, const struct history
         expected.of[operation->op] += is_expected;
         tolerated.of[operation->op] += is_expected || is_cut_off;
     }
-    if (is_empty_on_purpose(result, history, expected)) result->unchecked_history[0] = '\0';
+
+    bool is_unchecked = result->end == PLAN_DONE && result->unchecked_history[0] != '\0';
+    if (is_unchecked && !is_empty_on_purpose(result, history, expected))
+        caveat_add(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL, result->unchecked_history);
 
     struct attempt_list *list = &result->attempts;
     struct history_attempts operations = history_count_attempts(history, tolerated);
@@ -112,9 +115,7 @@ void run_result_check_comeback(struct run_result *result, const struct history *
         result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
     if (!is_complete || history->count == 0) return;
 
-    comeback->outage_ns = conditions_final_outage_ns(conditions, history);
-    if (comeback->line == 0) return;
-
+    uint64_t started = 0;
     bool has_tried = false, has_succeeded = false;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
@@ -122,20 +123,39 @@ void run_result_check_comeback(struct run_result *result, const struct history *
         bool is_answered = operation->status != HISTORY_UNKNOWN;
         bool is_later = is_new || (is_answered && operation->return_ns > comeback->time_ns);
 
-        comeback->started += is_new;
+        started += is_new;
         has_tried |= is_later;
         has_succeeded |= is_later && operation->status == HISTORY_OK;
     }
-    comeback->lacks_success = has_tried && !has_succeeded;
+    comeback->lacks_success = comeback->line != 0 && has_tried && !has_succeeded;
+
+    uint64_t outage_ns = conditions_final_outage_ns(conditions, history);
+    if (comeback->lacks_success)
+        caveat_add_formatted(
+            &result->caveats, CAVEAT_UNRECOVERED, NULL,
+            "no operation has succeeded since all peers came back in line %u (%llu started)",
+            comeback->line, U(started));
+    else if (outage_ns > 0)
+        caveat_add_formatted(
+            &result->caveats, CAVEAT_UNRECOVERED, NULL,
+            "no operation has succeeded in the load's last %llu s, although a majority could work",
+            U(outage_ns / NS_PER_S));
+}
+
+bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,
+                       const struct violation *violation, struct failure_id id, bool is_early)
+{
+    if (!ignore_list_apply(ignored, violation, id, is_early ? RUN_ENDS_EARLY : RUN_WAS_OVER))
+        return false;
+
+    if (result->end == PLAN_RUNNING) result->end = PLAN_DONE;
+    return true;
 }
 
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation)
 {
     struct failure_id id = failure_id_of(violation);
-    if (ignore_list_tolerates(&result->ignored, violation_kind(violation), id, true)) {
-        if (result->end == PLAN_RUNNING) result->end = PLAN_DONE;
-        return;
-    }
+    if (run_result_ignore(result, &result->ignored, violation, id, true)) return;
 
     bool has_wrong_answer = violation_kind(&result->violation) == FAILURE_LINEARIZABILITY;
     if (has_wrong_answer && !failure_is_rule(violation_kind(violation))) return;

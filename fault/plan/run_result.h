@@ -8,6 +8,7 @@
 #define FAULT_PLAN_RUN_RESULT_H
 
 #include "base/events/attempts.h"
+#include "base/events/caveat.h"
 #include "base/events/last_words.h"
 #include "base/exit_code.h"
 #include "check/history/linearizable.h"
@@ -28,9 +29,7 @@ static inline int interpreter_exit_code(enum interpreter_end end)
 struct comeback {
     uint32_t line;      /* of the plan, or 0 if this has not happened */
     uint64_t time_ns;   /* on the history's clock */
-    uint64_t started;   /* number of operations since then */
     bool lacks_success; /* the run has passed, but each operation since then was in vain */
-    uint64_t outage_ns; /* if the run has passed, see conditions_final_outage_ns() */
 };
 
 /* A line of the plan that has never had an effect. */
@@ -56,8 +55,7 @@ struct run_result {
     struct coverage coverage;
     struct ignore_list ignored;
     struct comeback comeback;
-    uint32_t missed_transfer_line; /* a transfer on a healthy cluster that has not worked, or 0 */
-    uint32_t catch_up_line;        /* where a slow follower has ended a random plan early, or 0 */
+    struct caveat_list caveats;
     struct reach reach;
 
     struct attempt_list attempts; /* complete after run_result_count_operations() */
@@ -78,8 +76,7 @@ struct run_result {
     uint32_t line;
     enum step_kind step_kind;
     char statement[256];
-    state_set
-        unreported; /* the members of a state report that it reads, but no node has reported */
+    bool lacks_majority; /* it needed one, but faults had left none */
 
     bool is_simulated;
     uint64_t end_ns; /* the length of the run, in virtual or real time */
@@ -103,6 +100,12 @@ struct run_result {
     bool is_leaderless_inferred; /* see run_result_infer_leaderless() */
 };
 
+/* Return true if the run has failed, and no caveat excuses that. */
+static inline bool run_result_has_failed(const struct run_result *result)
+{
+    return result->end != PLAN_DONE && caveat_list_with(&result->caveats, EXCUSES_FAILURE) == NULL;
+}
+
 static inline bool run_result_knows_leaderless(const struct run_result *result)
 {
     return result->is_leaderless_inferred || coverage_has(result->coverage, STATE_BIT(ROLE));
@@ -118,9 +121,13 @@ void run_result_latency(struct run_result *result, const struct history *history
  * once, after all other attempts have been added. */
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions);
-/* Complete `comeback` from the history of a finished run. */
+/* Record a caveat if the history of a run that has passed ends with an outage. */
 void run_result_check_comeback(struct run_result *result, const struct history *history,
                                const struct conditions *conditions);
+/* If --ignore names a failure that stops the run, count it in `ignored`, which may be NULL. Then
+ * end the run as passed, unless it has failed earlier, and return true. */
+bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,
+                       const struct violation *violation, struct failure_id id, bool is_early);
 /* End the run at `violation`, which replaces any earlier failure unless it is ignored. Only a
  * safety rule replaces a wrong answer. */
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation);

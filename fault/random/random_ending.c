@@ -319,7 +319,7 @@ static void print_unstored_snapshot(struct plan_generator *plan)
 }
 
 /* A transfer must work in the end. On a healthy cluster, the first request should suffice, but that
- * is only a warning (TW3). */
+ * is only a warning (RW3). */
 static void print_transfer(struct plan_generator *plan)
 {
     uint32_t id = generator_choose_peer(plan, plan->voters);

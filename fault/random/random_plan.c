@@ -51,9 +51,10 @@ static void choose_features(struct plan_generator *plan, uint64_t seed, struct o
                 min_ms + 300, min_ms / 6, min_ms / 3);
 }
 
-static void print_cluster(struct plan_generator *plan, uint64_t seed)
+static void print_cluster(struct plan_generator *plan, uint64_t seed,
+                          const struct node_traits *node)
 {
-    char text[256];
+    char text[320];
     struct out settings = { text, sizeof(text), 0 };
     out_add(&settings, "preset %s",
             program_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
@@ -64,6 +65,10 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed)
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
+
+    out_add(&settings, " faults optional");
+    bool must_be_fast = program_has(plan->kind, OBEYS_SETTINGS) || node->is_lab || node->is_graded;
+    if (!must_be_fast && !node->is_polled) out_add(&settings, " deadlines renewed");
     emit(plan, "cluster %u seed %llu %s", plan->peers, U(seed), text);
 }
 
@@ -338,7 +343,7 @@ static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
     plan.strike_swarm = rng_next(&plan.rng);
     generator_choose_network(&plan);
 
-    print_cluster(&plan, seed);
+    print_cluster(&plan, seed, node);
     if (phase.print != NULL) phase.print(&plan, node);
     else if (plan.has_prelude) print_prelude_and_safety_phase(&plan, seed, node);
     else if (plan.has_rounds) generator_print_rounds(&plan);

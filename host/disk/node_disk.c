@@ -166,8 +166,9 @@ err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_s
     if (!file_damage_apply(open(damage.path, O_RDWR | O_NOFOLLOW | O_CLOEXEC), damage.offset))
         return err_set(ERR_STORAGE, "cannot change a file of node n%u: %s", id.peer,
                        strerror(errno));
-    node_warnings_note(warnings, "corrupt-disk has changed a byte in the middle of DIR%s",
-                       damage.path + strlen(directory));
+    node_warnings_add(warnings, CAVEAT_DAMAGED_FILES,
+                      "corrupt-disk has changed a byte in the middle of DIR%s",
+                      damage.path + strlen(directory));
     return ERR_OK;
 }
 
@@ -429,7 +430,7 @@ static void warn_about_outside_data(struct node_disk *disk, char *path)
     disk->has_outside_data = true;
     text_make_printable(path);
     node_warnings_add(
-        disk->config.warnings,
+        disk->config.warnings, CAVEAT_UNSEEN_WRITES,
         "disk faults do not reach a file that a node syncs outside its directory: %.160s", path);
 }
 

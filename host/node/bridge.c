@@ -130,8 +130,8 @@ static void on_problem(void *context, const struct session_problem *problem)
     text_replace_controls(bridge->last_problem);
 
     if (count == 1)
-        node_warnings_add(bridge->config->files->warnings, "node n%u %s: %s", bridge->config->self,
-                          text, problem->detail);
+        node_warnings_add(bridge->config->files->warnings, CAVEAT_DROPPED_LINE, "node n%u %s: %s",
+                          bridge->config->self, text, problem->detail);
     if (count <= PROBLEMS_LOGGED)
         child_log(bridge->session.child, "ringside: the node %s: %s: %.*s", text, problem->detail,
                   (int)problem->length, problem->line);
@@ -351,7 +351,7 @@ static void warn_about_tolerated_crash(struct bridge *bridge)
     if (crash[0] == '\0' || bridge->has_tolerated_crash) return;
 
     bridge->has_tolerated_crash = true;
-    node_warnings_add(bridge->config->files->warnings,
+    node_warnings_add(bridge->config->files->warnings, CAVEAT_PANIC_IN_CHANGE,
                       "a server that joins, leaves or has left has crashed %s", crash);
 }
 

@@ -22,9 +22,9 @@ enum { ERROR_WORDS = NODE_WARNING_SIZE / sizeof(uint64_t) };
 static const char *const functions[] = { "status", "snapshot", "add_member", "remove_member",
                                          "transfer" };
 
-enum remark_kind { REMARK_WARNING, REMARK_NOTE, REMARK_HINT };
 struct remark {
-    enum remark_kind kind;
+    enum caveat_kind kind;
+    bool is_hint;
     size_t key_length; /* so much of the text tells one remark from another */
     char text[NODE_WARNING_SIZE - 1];
 };
@@ -65,7 +65,7 @@ void node_warnings_free(struct node_warnings *warnings)
 
 /* ---- records ---- */
 
-static struct remark make_remark(enum remark_kind kind, const char *text)
+static struct remark make_remark(enum caveat_kind kind, const char *text)
 {
     struct remark remark = { .kind = kind };
     memcpy(remark.text, text, strnlen(text, sizeof(remark.text) - 1));
@@ -76,8 +76,8 @@ static struct remark make_remark(enum remark_kind kind, const char *text)
 
 static bool is_same(const struct remark *a, const struct remark *b)
 {
-    if (a->kind != b->kind || a->key_length != b->key_length) return false;
-    return memcmp(a->text, b->text, a->key_length) == 0;
+    if (a->kind != b->kind || a->is_hint != b->is_hint) return false;
+    return a->key_length == b->key_length && memcmp(a->text, b->text, a->key_length) == 0;
 }
 
 /* Put `remark` into a slot, unless another writer is faster (NW1). */
@@ -109,52 +109,43 @@ static struct record *store(struct node_warnings *warnings, int first, int end,
 
 /* ---- warnings ---- */
 
-__attribute__((format(printf, 3, 0))) static void add(struct node_warnings *warnings,
-                                                      enum remark_kind kind, const char *format,
-                                                      va_list arguments)
+void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, const char *format,
+                       ...)
 {
     char text[NODE_WARNING_SIZE];
+    va_list arguments;
+    va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
-    store(warnings, 0, NODE_WARNINGS_MAX, make_remark(kind, text));
-}
-
-void node_warnings_add(struct node_warnings *warnings, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    add(warnings, REMARK_WARNING, format, arguments);
     va_end(arguments);
-}
 
-void node_warnings_note(struct node_warnings *warnings, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    add(warnings, REMARK_NOTE, format, arguments);
-    va_end(arguments);
+    /* a note leaves room for warnings, because only these change a verdict */
+    bool is_note = caveat_rows[kind].in[MODE_RUN] == CONSEQUENCE_NOTE;
+    store(warnings, 0, is_note ? NODE_WARNINGS_MAX / 2 : NODE_WARNINGS_MAX,
+          make_remark(kind, text));
 }
 
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text)
 {
-    struct remark remark = make_remark(is_hint ? REMARK_HINT : REMARK_WARNING, text);
+    struct remark remark = make_remark(CAVEAT_PROGRAM_WARNING, text);
+    remark.is_hint = is_hint;
     store(warnings, NODE_WARNINGS_MAX / 2, NODE_WARNINGS_MAX, remark);
 }
 
-void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct warning_list *list)
+void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct caveat_list *list)
 {
     for (int slot = 0; warnings != NULL && slot < NODE_WARNINGS_MAX; slot++) {
         const struct record *record = atomic_load(&warnings->slots[slot]);
         if (record == NULL) continue;
 
         const struct remark *remark = &record->remark;
-        if (has_failed || remark->kind != REMARK_HINT)
-            warning_list_quote(list, remark->kind == REMARK_NOTE, remark->text);
+        if (has_failed || !remark->is_hint) caveat_quote(list, remark->kind, remark->text);
     }
 }
 
 void node_warnings_count(struct node_warnings *warnings, bool is_note, const char *text)
 {
-    struct remark remark = make_remark(is_note ? REMARK_NOTE : REMARK_WARNING, text);
+    struct remark remark =
+        make_remark(is_note ? CAVEAT_PROGRAM_NOTE : CAVEAT_PROGRAM_WARNING, text);
     remark.key_length = strcspn(remark.text, ":");
 
     int first = FIRST_COUNTED + (is_note ? NODE_COUNTED_MAX / 4 : 0);
@@ -162,16 +153,7 @@ void node_warnings_count(struct node_warnings *warnings, bool is_note, const cha
     if (record != NULL) atomic_fetch_add(&record->times, 1);
 }
 
-/* Results in JSON contain this hash, so it must not change. */
-static uint32_t hash_key(const struct remark *remark)
-{
-    char key[1 + sizeof(remark->text)] = { remark->kind == REMARK_NOTE ? 'n' : 'w' };
-    memcpy(key + 1, remark->text, remark->key_length);
-    return XXH32(key, 1 + remark->key_length, 0);
-}
-
-void node_warnings_read_counted(struct node_warnings *warnings, uint64_t seed,
-                                struct warning_list *list)
+void node_warnings_read_counted(struct node_warnings *warnings, struct caveat_list *list)
 {
     for (int slot = FIRST_COUNTED; warnings != NULL && slot < END_COUNTED; slot++) {
         struct record *record = atomic_load(&warnings->slots[slot]);
@@ -179,13 +161,10 @@ void node_warnings_read_counted(struct node_warnings *warnings, uint64_t seed,
         if (times == 0) continue;
 
         const struct remark *remark = &record->remark;
-        struct warning warning = { .is_note = remark->kind == REMARK_NOTE,
-                                   .runs = 1,
-                                   .first_seed = seed };
-        snprintf(warning.id, sizeof(warning.id), "counted/%08x", hash_key(remark));
-        snprintf(warning.text, sizeof(warning.text), "%s (%llu time%s)", remark->text, U(times),
-                 times == 1 ? "" : "s");
-        warning_list_add(list, &warning);
+        char key[16];
+        snprintf(key, sizeof(key), "%08x", XXH32(remark->text, remark->key_length, 0));
+        caveat_add_formatted(list, remark->kind, key, "%s (%llu time%s)", remark->text, U(times),
+                             times == 1 ? "" : "s");
     }
 }
 

@@ -7,7 +7,7 @@
 #define HOST_NODE_NODE_WARNINGS_H
 
 #include "base/events/attempts.h"
-#include "base/events/warning.h"
+#include "base/events/caveat.h"
 
 /* Half of the warnings are reserved for Ringside, so that the nodes' own cannot displace them. */
 enum { NODE_WARNINGS_MAX = 32, NODE_COUNTED_MAX = 32, NODE_WARNING_SIZE = 320 };
@@ -19,22 +19,18 @@ struct node_warnings *node_warnings_new(void);
 void node_warnings_free(struct node_warnings *warnings);
 
 /* Keep the start of an untrusted text, unless it is known or there are NODE_WARNINGS_MAX. */
-void node_warnings_add(struct node_warnings *warnings, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-/* The same for a fact on which the user cannot act. */
-void node_warnings_note(struct node_warnings *warnings, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, const char *format,
+                       ...) __attribute__((format(printf, 3, 4)));
 /* The same for a `warning` message of a node. A hint names a mistake that need not do harm. */
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text);
 /* Add them to `list`, the hints only if the test has failed. `warnings` may be NULL. */
-void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct warning_list *list);
+void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct caveat_list *list);
 
 /* Count a node's text. Texts that are equal up to their first colon count together, and the first
  * one is kept. Kinds beyond NODE_COUNTED_MAX are dropped, but notes leave room for warnings. */
 void node_warnings_count(struct node_warnings *warnings, bool is_note, const char *text);
-/* Add these texts and their counts to `list`, as those of the run with `seed`. */
-void node_warnings_read_counted(struct node_warnings *warnings, uint64_t seed,
-                                struct warning_list *list);
+/* Add these texts and their counts to `list`, which is that of one run. */
+void node_warnings_read_counted(struct node_warnings *warnings, struct caveat_list *list);
 
 /* Count a call of an optional function in a server's script. `error` is "" if it has worked.
  * Only the process of `peer` may call this. */

@@ -81,6 +81,13 @@ static void fail(struct session *session, struct violation failure, const char *
     protocol_clean_text(session->failure.detail);
 }
 
+static void stop_after_disk_error(struct session *session)
+{
+    session->end = SESSION_KILLED;
+    node_warnings_add(session->config.files->warnings, CAVEAT_EXIT_AFTER_DISK_ERROR, "%s",
+                      caveat_rows[CAVEAT_EXIT_AFTER_DISK_ERROR].text);
+}
+
 /* Handle a node that cannot continue (NS2). If `is_strict`, the node has said that it has a bug. */
 static void give_up(struct session *session, struct violation failure, const char *text,
                     bool is_strict)
@@ -88,11 +95,11 @@ static void give_up(struct session *session, struct violation failure, const cha
     fail(session, failure, text);
     if (node_disk_is_damaged(session->disk)) {
         session->end = SESSION_DAMAGED;
-        node_warnings_note(session->config.files->warnings,
-                           "after its files were damaged, node n%u %s", self(session),
-                           session->failure.detail);
+        node_warnings_add(session->config.files->warnings, CAVEAT_DAMAGED_FILES,
+                          "after its files were damaged, node n%u %s", self(session),
+                          session->failure.detail);
     } else if (!is_strict && node_disk_tolerates_exit(session->disk, session->now_ns)) {
-        session->end = SESSION_KILLED;
+        stop_after_disk_error(session);
     }
 }
 
@@ -221,7 +228,8 @@ void session_on_file_call(struct session *session)
 
     bool retries_forever =
         session->config.is_virtual && node_disk_failures(session->disk) >= DISK_FAILURES_MAX;
-    if (!survives || retries_forever) session->end = SESSION_KILLED;
+    if (!survives) session->end = SESSION_KILLED;
+    else if (retries_forever) stop_after_disk_error(session);
 }
 
 /* In virtual time, the report of a write stands in for a sync that Ringside does not see. */
@@ -293,7 +301,7 @@ static void process_init_ok(struct session *session, const struct protocol_messa
     session->is_ready = session->end == SESSION_RUNNING;
 
     if (node_disk_is_damaged(session->disk))
-        node_warnings_add(session->config.files->warnings,
+        node_warnings_add(session->config.files->warnings, CAVEAT_PROGRAM_WARNING,
                           "node n%u has started although its files were damaged or erased; Raft "
                           "needs it to have kept its term, vote and log",
                           self(session));
@@ -420,7 +428,7 @@ static void warn_about_member(struct session *session, const struct protocol_mes
     if (session->has_ignored_member) return;
     session->has_ignored_member = message->kind == PROTOCOL_STATE;
 
-    node_warnings_add(session->config.files->warnings,
+    node_warnings_add(session->config.files->warnings, CAVEAT_PROGRAM_WARNING,
                       "the member '%.64s' of `%s` is ignored: it is unknown, or has the wrong type "
                       "(docs/node-protocol.md)",
                       message->ignored, message->type);

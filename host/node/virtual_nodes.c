@@ -176,7 +176,7 @@ void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *tri
 }
 
 void virtual_nodes_warnings(const struct virtual_nodes *nodes, bool has_failed,
-                            struct warning_list *list)
+                            struct caveat_list *list)
 {
     node_warnings_read(nodes->files.warnings, has_failed, list);
 }

@@ -56,7 +56,7 @@ void virtual_nodes_set_time(struct virtual_nodes *nodes, uint64_t cluster_ns);
 void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *trial);
 /* Add the warnings of all runs so far, and after a failure also their hints. */
 void virtual_nodes_warnings(const struct virtual_nodes *nodes, bool has_failed,
-                            struct warning_list *list);
+                            struct caveat_list *list);
 
 /* Damage a node's files; see node_disk_corrupt() and node_disk_wipe(). */
 err_t virtual_nodes_corrupt(struct virtual_nodes *nodes, uint32_t id, bool in_snapshot);

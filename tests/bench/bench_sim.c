@@ -43,7 +43,7 @@ err_t bench_sim(const struct bench *bench, struct figures *figures)
     struct plan plan;
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
-    const struct test test = { bench->name, &plan, 1, 1, SEEDS };
+    const struct test test = { bench->name, &plan, 1, 1, .job_count = SEEDS };
     const struct job_loop loop = { &test, .workers = test_options_default().workers,
                                    .until_ns = TIME_NEVER, .hang_ns = 600 * NS_PER_S,
                                    .run = run_seed };

@@ -1,6 +1,7 @@
 /* tests/ctl/docs_test.c - checks that the documents match the program: verbs, the plan language,
  * presets, topics and pictures. These tests fail if a table in the code changes and the documents
  * are not updated. REWRITE=1 regenerates the tables of verbs and plan statements. */
+#include "base/events/caveat.h"
 #include "base/events/failure.h"
 #include "base/events/trace_event.h"
 #include "base/raft/preset.h"
@@ -30,21 +31,20 @@ static char *help_text(void (*help)(FILE *))
     return text;
 }
 
-/* The lines around a generated table. The first one is a comment that names the help topic. */
+/* The lines around a generated table. The first one is a comment that names its source. */
 struct markup {
     const char *comment_start, *table_start, *table_end;
 };
 static const struct markup markdown = { "<!-- ", " -->\n```\n", "```\n" };
 static const struct markup man_page = { ".\\\" ", "\n.Bd -literal\n", ".Ed\n" };
 
-/* Check that a document has the current output of `ringside help TOPIC` below its marker. */
-static void assert_generated(const char *path, const struct markup *markup, const char *topic,
+/* Check that a document has the current table below the marker that names its source. */
+static void assert_generated(const char *path, const struct markup *markup, const char *source,
                              const char *table)
 {
     char marker[128];
-    snprintf(marker, sizeof(marker),
-             "%s`make rewrite` generates this table from `ringside help %s`.%s",
-             markup->comment_start, topic, markup->table_start);
+    snprintf(marker, sizeof(marker), "%s`make rewrite` generates this table from `%s`.%s",
+             markup->comment_start, source, markup->table_start);
 
     char *document = file_read_text(path);
     const char *start = strstr(document, marker);
@@ -66,8 +66,28 @@ static void documents_list_every_verb(void **state)
 {
     UNUSED(state);
     char *text = help_text(help_verbs);
-    assert_generated("docs/commands.md", &markdown, "verbs", text);
-    assert_generated("docs/ringside.1", &man_page, "verbs", text);
+    assert_generated("docs/commands.md", &markdown, "ringside help verbs", text);
+    assert_generated("docs/ringside.1", &man_page, "ringside help verbs", text);
+    free(text);
+}
+
+static void print_caveats(FILE *file)
+{
+    fprintf(file, "| ID | `sim` | `run` | `grade` | meaning |\n| --- | --- | --- | --- | --- |");
+    for (const struct caveat_row *row = caveat_rows; row < caveat_rows + CAVEAT_KIND_COUNT; row++) {
+        fprintf(file, "\n| `%s` |", row->id);
+        for (size_t mode = 0; mode < VERDICT_MODE_COUNT; mode++)
+            fprintf(file, " %s |", consequence_names[row->in[mode]]);
+        fprintf(file, " %s |", row->text);
+    }
+}
+
+static void documents_list_every_caveat(void **state)
+{
+    UNUSED(state);
+    static const struct markup table = { "<!-- ", " -->\n", "\n\n" };
+    char *text = help_text(print_caveats);
+    assert_generated("docs/verdicts.md", &table, "base/events/caveat_kind.h", text);
     free(text);
 }
 
@@ -75,8 +95,8 @@ static void documents_describe_the_plan_language(void **state)
 {
     UNUSED(state);
     char *text = help_text(help_plans);
-    assert_generated("docs/plans.md", &markdown, "plans", text);
-    assert_generated("docs/ringside.1", &man_page, "plans", text);
+    assert_generated("docs/plans.md", &markdown, "ringside help plans", text);
+    assert_generated("docs/ringside.1", &man_page, "ringside help plans", text);
     free(text);
 }
 
@@ -108,7 +128,7 @@ static void man_page_lists_the_options_of_each_command(void **state)
 {
     UNUSED(state);
     char *text = help_text(print_synopsis);
-    assert_generated("docs/ringside.1", &man_page, "COMMAND", text);
+    assert_generated("docs/ringside.1", &man_page, "ringside help COMMAND", text);
     free(text);
 }
 
@@ -306,6 +326,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(documents_list_every_verb),
+        cmocka_unit_test(documents_list_every_caveat),
         cmocka_unit_test(documents_describe_the_plan_language),
         cmocka_unit_test(man_page_lists_the_options_of_each_command),
         cmocka_unit_test(man_page_describes_every_option),

@@ -8,7 +8,7 @@
 /* Describe a message, for example "1->2 RequestVote: term 1, candidateId 1, ...". */
 static void describe_message(FILE *file, uint64_t word)
 {
-    uint64_t terms[STATE_ENTRIES];
+    uint64_t terms[STATE_LOG_SIZE];
     struct message message;
     char fields[160];
     message_decode(word, &message, terms);

@@ -221,7 +221,7 @@ static void forget_history(const struct turn_view *turn)
     for (uint32_t i = 0; i < turn->peers; i++)
         lowest = MIN_OF(lowest, (uint32_t)FIELD_GET(turn->after->peer[i], TERM));
     if (lowest > 0) turn->after->leaders &= ~(uint64_t)0 << (3 * (lowest - 1));
-    for (uint32_t i = 1; i <= STATE_ENTRIES; i++)
+    for (uint32_t i = 1; i <= STATE_LOG_SIZE; i++)
         if (log_word_term(turn->after->commit_terms, i) < lowest)
             turn->after->commit_terms &= ~((uint64_t)15 << (4 * (i - 1)));
 }

@@ -133,7 +133,7 @@ static void print_end(const struct explore_result *result, const struct explore_
     case EXPLORED_TOO_LARGE:
         printf("incomplete: a state holds at most %d entries, %d terms and %d configurations; no "
                "violation found in any sequence of up to %u events\n",
-               STATE_ENTRIES, STATE_TERMS, STATE_CONFIGURATIONS, result->depth);
+               STATE_LOG_SIZE, STATE_TERMS, STATE_CONFIGURATIONS, result->depth);
         break;
     case EXPLORED_INTERRUPTED:
         printf("incomplete: a signal has arrived; no violation found in any sequence of up to %u "

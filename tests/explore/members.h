@@ -51,8 +51,8 @@ bool members_add_entry(struct state *state, const struct configuration *entry, u
 struct configuration members_in_log(const struct state *state, uint64_t log);
 
 struct sent_entries {
-    struct entry entries[STATE_ENTRIES];
-    struct configuration configurations[STATE_ENTRIES];
+    struct entry entries[STATE_LOG_SIZE];
+    struct configuration configurations[STATE_LOG_SIZE];
 };
 /* Give a decoded append request its entries. They are stored in `memory`. */
 void members_attach_entries(const struct state *state, struct message *append,

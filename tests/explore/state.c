@@ -35,7 +35,7 @@ static void load_log(uint64_t word, uint64_t base, struct log *log)
 
 uint64_t whole_log(const struct state *state, uint32_t id, const struct log *log)
 {
-    CHECK(log->last_index <= STATE_ENTRIES);
+    CHECK(log->last_index <= STATE_LOG_SIZE);
     uint64_t word = state->peer[id - 1] >> LOG_AT & log_word_mask(log->first_index - 1);
     for (uint32_t run = 0; run < log->count; run++) {
         uint64_t end = run + 1 < log->count ? log->runs[run + 1].first_index : log->last_index + 1;
@@ -77,7 +77,7 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
 bool state_can_hold(const struct raft *raft)
 {
     uint64_t sent_term = raft->current_term + (raft->role == PRE_CANDIDATE);
-    return sent_term <= STATE_TERMS && raft->log.last_index <= STATE_ENTRIES;
+    return sent_term <= STATE_TERMS && raft->log.last_index <= STATE_LOG_SIZE;
 }
 
 void state_store(struct state *state, uint32_t id, const struct raft *raft)
@@ -94,7 +94,7 @@ void state_store(struct state *state, uint32_t id, const struct raft *raft)
         for (uint32_t to = 1; to <= raft->config.slots; to++) {
             const struct follower *follower = &raft->followers[to];
             if (to == id) continue;
-            CHECK(follower->next_index <= STATE_ENTRIES + 1);
+            CHECK(follower->next_index <= STATE_LOG_SIZE + 1);
             uint64_t progress =
                 FIELD_PUT(NEXT, follower->next_index) | FIELD_PUT(MATCH, follower->match_index) |
                 FIELD_PUT(PROBING, follower->probing) | FIELD_PUT(WAITING, follower->waiting);

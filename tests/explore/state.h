@@ -20,7 +20,7 @@
 #include <stddef.h>
 #include <string.h>
 
-enum { STATE_PEERS = 5, STATE_ENTRIES = 9, STATE_TERMS = 15, STATE_MESSAGES = 10 };
+enum { STATE_PEERS = 5, STATE_LOG_SIZE = 9, STATE_TERMS = 15, STATE_MESSAGES = 10 };
 enum { STATE_CONFIGURATIONS = 8 }; /* including the initial one */
 
 /* A budget is the number of events of one kind that may still happen. The maximum is 15. */
@@ -159,7 +159,7 @@ static inline uint32_t leader_of(const struct state *state, uint32_t term)
 void state_init(struct state *state, uint32_t peers, const uint32_t budgets[BUDGET_COUNT]);
 
 /* Copy peer `id` from the state to `raft`. It must have been initialized, and raft->log
- * must have room for STATE_ENTRIES + 1 runs. A leader's heartbeats are due when now_ns is at least
+ * must have room for STATE_LOG_SIZE + 1 runs. A leader's heartbeats are due when now_ns is at least
  * 1. No other timer expires by itself. */
 void state_load(const struct state *state, uint32_t id, struct raft *raft);
 /* Return true if a state has room for the terms and the log of `raft`. */
@@ -174,7 +174,7 @@ uint64_t whole_log(const struct state *state, uint32_t id, const struct log *log
 /* Encode a message as a word. `log` is the whole log of the sender. */
 uint64_t message_encode(const struct message *message, uint64_t log);
 enum message_kind message_word_kind(uint64_t word);
-/* Decode a message. `terms` must have room for STATE_ENTRIES terms. */
+/* Decode a message. `terms` must have room for STATE_LOG_SIZE terms. */
 void message_decode(uint64_t word, struct message *message, uint64_t *terms);
 void state_add_message(struct state *state, uint64_t message);
 void state_remove_message(struct state *state, uint32_t index);

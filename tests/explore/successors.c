@@ -16,11 +16,11 @@ err_t bounds_check(const struct bounds *bounds)
 
     uint32_t entries = bounds->budgets[BUDGET_PROPOSALS];
     if (bounds->noop) entries += bounds->budgets[BUDGET_TIMEOUTS];
-    if (entries <= STATE_ENTRIES) return ERR_OK;
+    if (entries <= STATE_LOG_SIZE) return ERR_OK;
     return err_set(ERR_INPUT, "the search can create %u entries (%s), but a state holds at most %d",
                    entries,
                    bounds->noop ? "one for each proposal and timeout" : "one for each proposal",
-                   STATE_ENTRIES);
+                   STATE_LOG_SIZE);
 }
 
 void bounds_first_state(const struct bounds *bounds, struct state *state)
@@ -46,7 +46,7 @@ void executor_init(struct executor *exec, const struct bounds *bounds, const str
         .election_max_ns = NS_PER_S,
         .heartbeat_ns = NS_PER_S,
         .notify_ns = NS_PER_S, /* this timer never expires during a turn (A4) */
-        .window = STATE_ENTRIES,
+        .window = STATE_LOG_SIZE,
         .noop_on_election = bounds->noop,
         .rules = &exec->rules,
     };
@@ -364,7 +364,7 @@ static enum executed take_turn(struct executor *exec, const struct state *before
 static enum executed deliver(struct executor *exec, const struct state *before,
                              struct action action, struct state *after)
 {
-    uint64_t terms[STATE_ENTRIES];
+    uint64_t terms[STATE_LOG_SIZE];
     struct message message;
     struct sent_entries entries;
     message_decode(before->messages[action.target], &message, terms);

@@ -88,7 +88,7 @@ struct executor { /* working memory for a peer's turn; each thread needs its own
     struct rules rules;
     struct raft raft;
     struct update update;
-    struct term_run runs[STATE_ENTRIES + 2];
+    struct term_run runs[STATE_LOG_SIZE + 2];
     struct violation finding;
     const struct state *before; /* the state before the current turn */
     peer_set other_successors;  /* of a leader that has left in the last event (A9) */

@@ -257,7 +257,7 @@ static const struct bad_row {
       "'fast'?" },
     { "cluster 5 5", 1, 11,
       "expected the end of the line, or an option (voters, pre-vote, check-quorum, reads, "
-      "election, heartbeat, seed, preset, log-limit), found '5'" },
+      "election, heartbeat, seed, preset, log-limit, faults, deadlines), found '5'" },
     { "cluster 5\ncluster 5", 2, 1, "'cluster' must be the first statement" },
     { "kill 1\ncluster 5", 2, 1, "'cluster' must be the first statement" },
     { "at", 1, 3, "expected a time like 300ms, 1.5s or 2m, found the end of the line" },

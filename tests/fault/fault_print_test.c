@@ -192,7 +192,7 @@ static void random_expectation(struct rng *rng, char (*space)[TEXT], struct step
     step->expect = (enum expectation)below(rng, waits ? EXPECT_COMMITS : EXPECT_COUNT);
     const struct expect_row *row = &expect_rows[step->expect];
     if (waits) step->within_ns = WITHIN_DEFAULT;
-    if (row->is_waitable && below(rng, 2)) step->within_ns = number(rng, 0, TIME_MAX_NS);
+    if ((row->traits & IS_WAITABLE) && below(rng, 2)) step->within_ns = number(rng, 0, TIME_MAX_NS);
     else if (!waits && step->expect != EXPECT_VALUE && step->expect != EXPECT_LINEARIZABLE)
         step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
     if (strcmp(row->argument, "N") == 0) step->number = number(rng, 1, INT64_MAX);

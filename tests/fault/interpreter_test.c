@@ -322,8 +322,9 @@ static void undecided_history_is_not_a_failure(void **state)
     assert_int_equal(played.linearizable, LINEARIZABLE_UNDECIDED);
     fake.submitted = 0;
     play("cluster 1\nput a b\nexpect linearizable\n");
-    /* the plan fails, because it expects a linearizable history */
-    assert_int_equal(played.end, PLAN_UNMET);
+    /* the expectation is neither met nor unmet */
+    assert_int_equal(played.end, PLAN_DONE);
+    assert_non_null(caveat_list_find(&played.caveats, CAVEAT_UNKNOWN_STEP));
 }
 
 static void history_without_replies_does_not_meet_an_expectation(void **state)
@@ -453,14 +454,14 @@ static void wait_distinguishes_leaders_from_candidates(void **unused)
         struct plan plan;
         snprintf(line, sizeof(line), "expect %s", expected_rows[i].expectation);
         assert_int_equal(plan_parse(line, strlen(line), &plan, &error), ERR_OK);
-        if (expect_holds(&view, &plan.steps[0], &none, seen, sizeof(seen)) !=
+        if ((expect_evaluate(&view, &plan.steps[0], &none, seen, sizeof(seen)) == TRUTH_MET) !=
             expected_rows[i].holds)
             fail_msg("wrong result: %s", line);
         plan_free(&plan);
     }
     view.peer[1].role = FOLLOWER;
     struct step candidate = { .kind = STEP_EXPECT, .expect = EXPECT_CANDIDATE };
-    assert_false(expect_holds(&view, &candidate, &none, NULL, 0));
+    assert_false(expect_evaluate(&view, &candidate, &none, NULL, 0) == TRUTH_MET);
 }
 
 #define WITH_FAKE(test) cmocka_unit_test_setup(test, reset_fake)

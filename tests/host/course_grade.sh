@@ -91,6 +91,7 @@ $a func (p *persistent) get() *persistent { return p }'
         -e 's/^func (rf \*Raft) persist.*/& if rf.last() > 70 { rf.state = struct{ *persistent }{rf.state.get()} }/'
     passes plan
     expect '^unchecked: .*log-matching'
+    expect 'warning: not checked: line .*expect log < 100'
     expect 'stopped fitting'
 
     # After the calibration, First no longer is the first index.

@@ -57,10 +57,10 @@ static void verdict_matches_the_reports(void **state)
     const struct row *row = *state;
     char node[128], plan[128];
     snprintf(node, sizeof(node), "tests/host/programs/omits.py %s", row->omitted);
-    snprintf(plan, sizeof(plan), "cluster 3\nwait 3s\nput a 1\nwait 1s\nexpect %s\n",
+    snprintf(plan, sizeof(plan), "cluster 3\nwait 3s\nput a 1\nget a\nwait 1s\nexpect %s\n",
              row->expectation);
 
-    struct output output = RUN("sim", "--no-shrink", "--node", node, sandbox_file("plan", plan));
+    struct output output = RUN("sim", "--strict", "--node", node, sandbox_file("plan", plan));
     assert_contains(output.out, row->text);
     assert_int_equal(output.code, row->code);
 }

@@ -12,13 +12,13 @@
 enum { WRITERS = 4, KINDS = 20 };
 
 static struct node_warnings *warnings;
-static struct warning_list list;
+static struct caveat_list list;
 
 static int open_warnings(void **state)
 {
     UNUSED(state);
     warnings = node_warnings_new();
-    list = (struct warning_list){ 0 };
+    list = (struct caveat_list){ 0 };
     return 0;
 }
 
@@ -53,7 +53,7 @@ static void racing_writers_share_each_record(void **state)
     for (uint32_t peer = 1; peer <= WRITERS; peer++) start_writer(peer, 500);
     while (wait(NULL) > 0) continue;
 
-    node_warnings_read_counted(warnings, 1, &list);
+    node_warnings_read_counted(warnings, &list);
     assert_int_equal(list.count, KINDS);
     for (int i = 0; i < KINDS; i++) {
         char expected[64];
@@ -92,7 +92,7 @@ static void hints_of_nodes_leave_room_for_ringside(void **state)
         snprintf(text, sizeof(text), "hint %d", i);
         node_warnings_quote(warnings, true, text);
     }
-    node_warnings_add(warnings, "our own");
+    node_warnings_add(warnings, CAVEAT_PROGRAM_WARNING, "our own");
 
     node_warnings_read(warnings, false, &list);
     assert_int_equal(list.count, 1);

@@ -116,6 +116,7 @@ static void signal_does_not_hide_a_lost_write(void **state)
 {
     UNUSED(state);
     assert_contains(interrupt("loses", LOSS, NULL, EXIT_UNSAFE).out, "not linearizable");
+    assert_null(strstr(interrupt("loses", LOSS, "--json=-", EXIT_UNSAFE).out, "\"complete\":true"));
 
     const char *out = interrupt("loses", LOSS, "--seeds=1", EXIT_UNSAFE).out;
     assert_contains(out, "not linearizable");

@@ -80,6 +80,11 @@ void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet 
         receiver->clock[id] = MAX_OF(receiver->clock[id], clock[id]);
 }
 
+bool knowledge_has_late_reports(const struct knowledge *knowledge)
+{
+    return knowledge != NULL && knowledge->has_late_reports;
+}
+
 peer_set knowledge_holders(const struct knowledge *knowledge, uint32_t id, struct entry_id entry)
 {
     /* nodes that elect a leader without messages have a channel that Ringside does not see */

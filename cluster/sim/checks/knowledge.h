@@ -46,6 +46,8 @@ struct encoded_packet *knowledge_send(struct knowledge *knowledge, struct encode
 /* Record that the receiver reads this packet. */
 void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet *encoded);
 
+/* Return true if the check is off (KN2). `knowledge` may be NULL. */
+bool knowledge_has_late_reports(const struct knowledge *knowledge);
 /* Return node `id`, and the nodes of which it can know that they have stored the entry. */
 peer_set knowledge_holders(const struct knowledge *knowledge, uint32_t id, struct entry_id entry);
 

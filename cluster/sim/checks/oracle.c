@@ -86,7 +86,7 @@ void oracle_report(struct oracle *oracle, const struct violation *violation)
     bool is_harmless = oracle->reports_only_harm && !is_harm(violation_kind(violation));
     if (oracle->violated || is_harmless || safety_tolerates(oracle->safety, violation)) return;
 
-    if (!ignore_list_passes(oracle->ignored, violation)) halt(oracle, violation);
+    halt(oracle, violation);
 }
 
 /* ---- the entries that violations name ---- */

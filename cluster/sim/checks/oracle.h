@@ -86,7 +86,6 @@ struct oracle {
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
      * client. */
     bool reports_only_harm;
-    struct ignore_list *ignored; /* see safety_ignore(); may be NULL */
     /* without SHOWS_ALL_STATE, all knowledge comes from reports (cluster/sim/machine_node.c) */
     enum program_kind program;
     bool violated;

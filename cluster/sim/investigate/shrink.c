@@ -894,6 +894,24 @@ static bool correct_raft_passes_smallest(const struct shrink *shrink, int seeds)
     return has_passed;
 }
 
+/* Remove the options of a random plan that its smallest form does not need. */
+static void remove_leniency(struct shrink *shrink)
+{
+    struct plan plan;
+    if (!shrink->original.has_optional_faults || !parse_plan(shrink->text, &plan)) return;
+
+    plan.has_optional_faults = false; /* this never changes a run */
+    free(shrink->text);
+    shrink->text = print_plan(&plan);
+
+    /* the plan of a stall stays patient, so that a slow but correct program passes it */
+    if (plan.renews_deadlines && shrink->failed->end != PLAN_UNMET) {
+        plan.renews_deadlines = false;
+        try_plan(shrink, print_plan(&plan));
+    }
+    plan_free(&plan);
+}
+
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
                   const char *text, const struct run_result *failed, uint32_t runs_max)
 {
@@ -921,6 +939,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
         if (shrink.original.steps[i].line == failed->line)
             shrink.failed_step = &shrink.original.steps[i];
     shrink.non_faults = print_non_faults(&shrink.original, failed->line);
+    remove_leniency(&shrink);
     shrink_all(&shrink);
     free(shrink.tried);
     free(shrink.non_faults);

@@ -49,10 +49,10 @@ static err_t run_job(void *context, const struct job *job, struct job_outcome *o
 static void loop_ends_with_the_right_verdict(void **state)
 {
     struct row row = *(const struct row *)*state;
-    const struct test tests[] = { { "a", NULL, 1, 1, SEEDS },
-                                  { "b", NULL, 1, 1, SEEDS },
-                                  { "c", NULL, 1, 1, SEEDS },
-                                  { "d", NULL, 1, 1, SEEDS } };
+    const struct test tests[] = { { "a", NULL, 1, 1, SEEDS, false },
+                                  { "b", NULL, 1, 1, SEEDS, false },
+                                  { "c", NULL, 1, 1, SEEDS, false },
+                                  { "d", NULL, 1, 1, SEEDS, false } };
     const uint64_t all_seeds = (2ull << SEEDS) - 2;
 
     for (enum job_order order = ORDER_BY_TEST; order <= ORDER_SIDE_BY_SIDE; order++) {

@@ -221,6 +221,27 @@ static void only_starved_peers_may_miss_a_deadline(void **state)
     assert_null(strstr(output.out, "--jobs"));
 }
 
+static void busy_machine_does_not_explain_a_lost_majority(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nkill 1 2\nexpect value a 1 within 1s");
+    const char *node = NODE " stops-child drops-read";
+    assert_int_equal(RUN("run", "--node", node, "--seeds", "1", plan).code, EXIT_UNMET);
+}
+
+static void failed_start_is_repeated_with_a_warning(void **state)
+{
+    UNUSED(state);
+    char node[512];
+    snprintf(node, sizeof(node),
+             "env STARTS=%s tests/host/programs/variant.py flawed elections_only=true",
+             sandbox_path("starts"));
+
+    struct output output = RUN("run", "--node", node, "--seeds", "1", "--json=-");
+    assert_contains(output.out, "\"id\":\"repeated-start\"");
+    assert_contains(output.out, "\"failures\":[]");
+}
+
 static void peers_cannot_starve_themselves(void **state)
 {
     UNUSED(state);
@@ -285,8 +306,10 @@ int main(void)
         IN_SANDBOX(plans_follow_the_declarations),
         IN_SANDBOX(node_that_cannot_start_ends_the_range),
         KEEPING_FILES(only_starved_peers_may_miss_a_deadline),
+        KEEPING_FILES(busy_machine_does_not_explain_a_lost_majority),
     };
     const struct CMUnitTest long_tests[] = {
+        KEEPING_FILES(failed_start_is_repeated_with_a_warning),
         KEEPING_FILES(peers_cannot_starve_themselves),
         KEEPING_FILES(prompt_answers_show_that_time_was_not_lacking),
         KEEPING_FILES(standstill_extends_only_its_own_wait),

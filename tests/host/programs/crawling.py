@@ -1,5 +1,8 @@
 #!/usr/bin/python3 -BS
-"""The template, but as slow as Figure 2 allows: each heartbeat carries one entry, and each rejection goes back by one."""
+"""The template, but as slow as Figure 2 allows: each heartbeat carries one entry, and each rejection goes back by one.
+
+With `starts-over` or `resigns`, it loses its way back after 40 rejections, which is a livelock.
+"""
 import os
 import sys
 
@@ -22,6 +25,14 @@ class Raft(raft.Raft):
             self.next_index[src] = self.match_index[src] + 1
         else:
             self.next_index[src] = max(self.next_index[src] - 1, self.match_index[src] + 1)
+            if len(self.log) - self.next_index[src] > 40:
+                self.lose_way(src)
+
+    def lose_way(self, node):
+        if "starts-over" in sys.argv:
+            self.next_index[node] = len(self.log)
+        if "resigns" in sys.argv:
+            self.start_election()
 
 
 raft.Raft = Raft

@@ -42,6 +42,15 @@ class Raft(raft.Raft):
     def become_leader(self):
         super().become_leader()
         self.elected = self.now
+        if "withdraws-log" in sys.argv:
+            self.send("ringside", "withdraw_log")
+        if "notes" in sys.argv:
+            self.send("ringside", "warning", text="a note", counted=True, note=True)
+        if "prints" in sys.argv:
+            print("I lead")
+        if "syncs-outside" in sys.argv:
+            with open(__file__) as file:
+                os.fsync(file)
 
     def start_election(self):
         self.restart_timer() if "never-elects" in sys.argv else super().start_election()
@@ -50,6 +59,8 @@ class Raft(raft.Raft):
         before = self.commit_index
         if "never-commits" not in sys.argv:
             super().commit_majority()
+        if "commits-alone" in sys.argv and self.role == raft.LEADER:
+            self.commit_index = len(self.log) - 1
         if "commits-in-steps" in sys.argv:  # this is legal
             self.commit_index = min(self.commit_index, before + 1)
 
@@ -111,6 +122,13 @@ if "persists-in-memory" in sys.argv:  # this survives `reset`, but not a new pro
 
 
 def write_message(src, dest, body, write=raft.write_message):
+    if body["type"] == "init_ok" and src == "n1" and "STARTS" in os.environ:  # the first two starts are probes
+        with open(os.environ["STARTS"], "a") as starts:
+            starts.write(".")
+            if starts.tell() == 3:
+                sys.exit("the port is in use")
+    if body["type"] == "state" and "reports-late" in sys.argv:
+        write(src, "n2" if src == "n1" else "n1", {"type": "timeout_now", "term": -1})
     if body["type"] == "state" and "claims-empty-log" in sys.argv:
         body = {**body, "commit": 0, "applied": 0, "last": 0, "entries": []}
     if body["type"] != "state" or "hides-state" not in sys.argv:

@@ -1,0 +1,123 @@
+/* base/events/caveat_kind.h - the table of caveats: each reason for which Ringside tolerates a
+ * failure, or cannot check something.
+ *
+ * To add a reason, add a row here, and call caveat_add() in the code that knows the fact. That code
+ * decides nothing. The row says what follows, and judge() in ctl/runner/summary.c applies it.
+ * `make rewrite` copies this table to docs/verdicts.md, and tests/ctl/runner/caveat_test.c demands
+ * a correct and a broken program for each row. */
+#ifndef BASE_EVENTS_CAVEAT_KIND_H
+#define BASE_EVENTS_CAVEAT_KIND_H
+
+enum verdict_mode { MODE_SIM, MODE_RUN, MODE_GRADE, VERDICT_MODE_COUNT };
+
+/* Later consequences are worse. */
+enum consequence {
+    CONSEQUENCE_NOTE,         /* the test passes */
+    CONSEQUENCE_WARNING,      /* it passes, but not with --strict */
+    CONSEQUENCE_INCONCLUSIVE, /* the run neither passes nor fails */
+    CONSEQUENCE_FAILURE,      /* the mode does not tolerate it */
+    CONSEQUENCE_NEVER,        /* it cannot occur in the mode; if it does, it is a failure */
+};
+
+enum caveat_trait {
+    /* It may be the cause of the run's failure, so that failure does not count. */
+    EXCUSES_FAILURE = 1 << 0,
+    /* As a note, it is routine, or other output says the same. Only JSON lists it. */
+    ONLY_IN_JSON = 1 << 1,
+    /* As a note, a terminal shows it only with -v. */
+    ONLY_IF_VERBOSE = 1 << 2,
+    /* Only the logs can explain it, and a run with servers cannot be repeated, so it keeps them. */
+    NEEDS_LOGS = 1 << 3,
+};
+
+/* X(NAME, ID, the consequences in `sim`, `run` and `grade`, traits, text) */
+#define CAVEAT_LIST(X)                                                                             \
+    /* what Ringside cannot see */                                                                 \
+    X(UNKNOWN_STEP, "unknown-step", WARNING, WARNING, INCONCLUSIVE, 0,                             \
+      "Ringside cannot tell whether an expectation is met")                                        \
+    X(UNKNOWN_LAB_STEP, "unknown-lab-step", WARNING, WARNING, WARNING, 0,                          \
+      "the same for a lab, whose author does not choose what Ringside can read")                   \
+    X(UNKNOWN_ROLE, "unknown-role", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,     \
+      "a step failed after the plan had relied on roles that the nodes do not report")             \
+    X(UNREPORTED_STATE, "unreported-state", NOTE, NOTE, INCONCLUSIVE, ONLY_IN_JSON,                \
+      "the nodes do not report, or have withdrawn, state that a safety rule needs")                \
+    X(UNCHECKED_RULES, "unchecked-rules", NOTE, NOTE, NOTE, ONLY_IN_JSON,                          \
+      "some rules are not checked for this program")                                               \
+    X(LATE_REPORTS, "late-reports", NOTE, NEVER, NOTE, ONLY_IN_JSON,                               \
+      "a node sends before it reports, so what its leader can know is not checked")                \
+    X(MISSED_EVENTS, "incomplete", NEVER, NOTE, NOTE, 0, "the safety checker missed events")       \
+    X(MISSED_STATE, "missed-state", NOTE, NEVER, NEVER, ONLY_IN_JSON,                              \
+      "the course's tester killed a peer while its state could not be read")                       \
+    X(DROPPED_LINE, "dropped-line", FAILURE, WARNING, WARNING, NEEDS_LOGS,                         \
+      "a node wrote an invalid line, which only a run in real time drops")                         \
+    X(UNCHECKED_HISTORY, "unchecked-history", WARNING, WARNING, WARNING, 0,                        \
+      "no read or no write succeeded, or the history was too large")                               \
+    /* what a plan asks for, but does not get */                                                   \
+    X(NO_EFFECT, "no-effect", WARNING, WARNING, WARNING, 0,                                        \
+      "a line of the plan, or a kind of fault, request or operation, never worked")                \
+    X(NEEDLESS_LINE, "needless-line", NOTE, NOTE, NOTE, ONLY_IN_JSON,                              \
+      "a line had no effect and needed none, such as `heal` without a fault")                      \
+    X(FEW_ATTEMPTS, "few-attempts", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                \
+      "something never worked, but was tried only a few times, and under faults")                  \
+    X(FAILED_REPETITION, "failed-repetition", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
+      "a command of `every` could not always be executed")                                         \
+    X(INVISIBLE_REQUEST, "invisible-request", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
+      "the peers do not report the effect of a transfer, a snapshot or a change")                  \
+    X(DISTURBED_REQUEST, "disturbed-request", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
+      "a fault or the end of the run overtook a transfer, a snapshot or a change")                 \
+    X(HOST_LIMIT, "host-limit", WARNING, WARNING, WARNING, 0,                                      \
+      "the host prevents something, such as disk faults")                                          \
+    X(UNSEEN_WRITES, "unseen-writes", WARNING, WARNING, WARNING, NEEDS_LOGS,                       \
+      "disk faults do not reach a node's writes")                                                  \
+    X(SPARED_DISK, "spared-disk", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                  \
+      "a disk fault does not apply, such as a power cut without `syncs`")                          \
+    /* failures that a correct program can have */                                                 \
+    X(EXCUSED_ATTEMPTS, "excused-attempts", NOTE, NOTE, NOTE, ONLY_IN_JSON,                        \
+      "something never worked, but the plan expects that, or ended too soon")                      \
+    X(UNRECOVERED, "unrecovered", WARNING, WARNING, WARNING, NEEDS_LOGS,                           \
+      "every operation failed in the end, although a majority could work")                         \
+    X(SLOW_CATCH_UP, "slow-catch-up", WARNING, WARNING, WARNING, 0,                                \
+      "a step needed more time, because a follower was still catching up")                         \
+    X(GROWING_LOGS, "growing-logs", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                \
+      "the logs kept growing, so `logs equal` only required that all members keep up")             \
+    X(REPEATED_OPERATION, "repeated-operation", NOTE, NOTE, NOTE, ONLY_IN_JSON,                    \
+      "an operation succeeded only when it was sent again")                                        \
+    X(EXIT_AFTER_DISK_ERROR, "exit-after-disk-error", NOTE, NOTE, NOTE, ONLY_IN_JSON,              \
+      "a node stopped after an injected disk error")                                               \
+    X(DAMAGED_FILES, "damaged-files", NOTE, NOTE, NOTE, ONLY_IF_VERBOSE,                           \
+      "the plan damaged a node's files, so the node may refuse to run")                            \
+    X(PANIC_IN_CHANGE, "panic-in-change", NEVER, WARNING, NEVER, NEEDS_LOGS,                       \
+      "a server panicked while it joined or left")                                                 \
+    /* the machine */                                                                              \
+    X(BUSY_MACHINE, "inconclusive", NEVER, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,            \
+      "a step failed while the machine was too busy")                                              \
+    X(FAILED_STORAGE, "failed-storage", NEVER, NEVER, INCONCLUSIVE, EXCUSES_FAILURE,               \
+      "the machine's own storage failed; `sim` and `run` end with an error instead")               \
+    X(REPEATED_START, "repeated-start", NEVER, WARNING, NEVER, 0,                                  \
+      "the nodes of a seed started only when Ringside tried again")                                \
+    X(KEPT_LOGS, "logs", NEVER, NOTE, NEVER, 0, "a warning has kept the logs")                     \
+    /* what the user, the tester or the program has chosen */                                      \
+    X(IGNORED, "ignored", NOTE, NOTE, NEVER, ONLY_IN_JSON,                                         \
+      "`--ignore` names a failure that occurred")                                                  \
+    X(BROKEN_RULE, "broken-rule", WARNING, NEVER, NEVER, 0,                                        \
+      "one of the course's tests passed, but a safety rule was broken")                            \
+    X(SKIPPED, "skipped", NOTE, NEVER, INCONCLUSIVE, ONLY_IN_JSON,                                 \
+      "one of the course's tests skipped itself, or graded seeds lack virtual time")               \
+    X(PROGRAM_WARNING, "program", WARNING, WARNING, WARNING, NEEDS_LOGS,                           \
+      "a node, adapter or script sent a warning, or did something doubtful")                       \
+    X(PROGRAM_NOTE, "program-note", NOTE, NOTE, NOTE, ONLY_IF_VERBOSE,                             \
+      "it sent a note, for example about the exit of a removed server")
+#define CAVEAT_ENUM(name, ...) CAVEAT_##name,
+enum caveat_kind { CAVEAT_LIST(CAVEAT_ENUM) CAVEAT_KIND_COUNT };
+#undef CAVEAT_ENUM
+
+struct caveat_row {
+    const char *id;
+    enum consequence in[VERDICT_MODE_COUNT];
+    unsigned traits; /* bits of enum caveat_trait */
+    const char *text;
+};
+extern const struct caveat_row caveat_rows[CAVEAT_KIND_COUNT];
+extern const char *const consequence_names[CONSEQUENCE_NEVER + 1];
+
+#endif

@@ -1,0 +1,73 @@
+/* fault/plan/catch_up.c - compares each follower's position with its records. */
+#include "fault/plan/catch_up.h"
+
+struct position {
+    uint64_t term; /* 0 if the position is unknown */
+    uint64_t index;
+    bool is_accepted; /* a leader can also run ahead of its follower */
+    bool lags;
+};
+
+/* Return the exchange in which the peer has been sent its newest AppendEntries, or NULL. */
+static const struct rpc_exchange *newest_appends(const struct evidence *evidence, uint32_t id)
+{
+    const struct rpc_exchange *newest = NULL;
+    for (uint32_t sender = 1; sender <= evidence->slots; sender++) {
+        const struct rpc_exchange *exchange =
+            exchanges_get(evidence->exchanges, EXCHANGE_OTHER, sender, id);
+        if (exchange->append.term > (newest != NULL ? newest->append.term : 0)) newest = exchange;
+    }
+    return newest;
+}
+
+static struct position position_of(const struct catch_up *watch, const struct expect_view *view,
+                                   const struct evidence *evidence, uint32_t id)
+{
+    const struct rpc_exchange *exchange = newest_appends(evidence, id);
+    const struct peer_facts *peer = &view->peer[id];
+    if (exchange == NULL)
+        return (struct position){ peer->term, peer->last_index, true,
+                                  peer->last_index < watch->leader_index };
+
+    /* without reports, a backlog shows in that the leader always has entries to send */
+    const struct message_event *append = &exchange->append, *reply = &exchange->replies.last;
+    bool lags = watch->leader_index != 0 ? append->prev_index < watch->leader_index
+                                         : exchange->heartbeat_ns < watch->sampled_ns;
+    bool is_rejected = reply->kind == MESSAGE_APPEND_REPLY && !reply->granted;
+    bool can_answer = peer_in(view->reaches[append->from], id);
+    return (struct position){ append->term, append->prev_index, can_answer && !is_rejected, lags };
+}
+
+/* Update the records, and return true if that is progress. */
+static bool sets_record(struct follower_records *records, struct position now, bool is_overdue)
+{
+    bool is_new = records->term == 0 || (now.term > records->term && !is_overdue); /* (CP3) */
+    if (is_new || now.index < records->lowest) {                                   /* (CP1) */
+        *records = (struct follower_records){ now.term, now.index, now.index };
+        return !is_new;
+    }
+
+    if (!now.is_accepted || now.index <= records->highest) return false;
+    records->highest = now.index;
+    return now.lags; /* (CP2) */
+}
+
+bool catch_up_sample(struct catch_up *watch, const struct expect_view *view,
+                     const struct evidence *evidence, uint64_t now_ns, bool is_overdue)
+{
+    bool has_progress = false;
+    uint64_t leader_index = 0;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        if (!peer_in(view->live, id)) continue;
+
+        if (peer->role == LEADER && peer->term >= view->counts.term)
+            leader_index = peer->last_index;
+        has_progress |=
+            sets_record(&watch->follower[id], position_of(watch, view, evidence, id), is_overdue);
+    }
+
+    watch->sampled_ns = now_ns;
+    watch->leader_index = leader_index;
+    return has_progress;
+}

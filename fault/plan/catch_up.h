@@ -1,0 +1,36 @@
+/* fault/plan/catch_up.h - notices that a follower is catching up, which renews a step's deadline.
+ *
+ * Figure 2 lets a leader go back through a follower's log, and then forward, by one entry for each
+ * heartbeat. That can miss any fixed deadline. But mere activity must not renew one, or a livelock
+ * would never fail. So each follower has a position: the prevLogIndex of the last AppendEntries
+ * that it was sent, or else the end of the log that it reports. Only a new record is progress.
+ *
+ * Owns   the positions during one step.
+ * Leaves the deadline to fault/plan/interpreter.h.
+ * Always (CP1) going back counts only below all earlier positions
+ *        (CP2) going forward counts only above all positions since then, and only while the
+ *              follower lags behind. A follower that keeps up with a load is not catching up
+ *        (CP3) a new leader may start again from the end of its log, but not after the step's
+ *              first deadline. Otherwise, endless elections would count as progress. */
+#ifndef FAULT_PLAN_CATCH_UP_H
+#define FAULT_PLAN_CATCH_UP_H
+
+#include "check/stall/evidence.h"
+#include "fault/plan/expect.h"
+
+/* A zeroed watch has no sample. */
+struct catch_up {
+    uint64_t sampled_ns;   /* on the cluster clock */
+    uint64_t leader_index; /* the end of the leader's log at that time, or 0 if it is unknown */
+    struct follower_records {
+        uint64_t term; /* in which they began, or 0 */
+        uint64_t lowest, highest;
+    } follower[PEER_MAX + 1];
+};
+
+/* Take a sample, and return true if a follower has made progress since the previous one. Samples
+ * must be several heartbeats apart. `is_overdue` says that the first deadline has passed. */
+bool catch_up_sample(struct catch_up *watch, const struct expect_view *view,
+                     const struct evidence *evidence, uint64_t now_ns, bool is_overdue);
+
+#endif

@@ -1,0 +1,275 @@
+/* tests/ctl/runner/caveat_test.c - each row of the table of caveats has a correct program that
+ * needs it, and a broken program that still fails in the same situation. */
+#include "base/events/caveat.h"
+#include "base/exit_code.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/seccomp.h"
+#include "tests/harness/sizes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PROGRAMS "tests/host/programs/"
+#define RAFT PROGRAMS "variant.py flawed "
+#define CRAWLING PROGRAMS "variant.py crawling "
+
+#define WORKS "cluster 3\nput x 1\nget x\n"
+/* A leader that answers reads from its memory fails this ending. */
+#define STALE_READ "isolate actor\nput x 2\nget x on actor expect any result\n"
+#define LED "cluster 3\nawait election within 5s\nput x 1\nget x\n"
+#define POWER_CUT "cluster 1\nput x 1\npower-cut 1\nrestart 1\nget x\n"
+#define LONG_LAG "kill 3\nload put 50/s\nwait 2s\nload off\nwait 5s\nkill 1 2\nrestart 2 3\n"
+#define PATIENT "cluster 3 deadlines renewed\n" LONG_LAG
+
+static const struct row {
+    const char *name;
+    enum caveat_kind kind;
+    const char *node, *bug; /* the bug is another argument of the node */
+    const char *plan;
+    const char *option;
+    enum verdict_mode mode;
+    bool needs_disk_faults, lacks_disk_faults;
+} rows[] = {
+    { "an unreported commit index", CAVEAT_UNKNOWN_STEP, RAFT "commit applied", "reads-memory",
+      .plan = LED "expect commit 1000000\n" STALE_READ },
+    { "a withdrawn log", CAVEAT_UNKNOWN_STEP, RAFT "withdraws-log", "reads-memory",
+      .plan = LED "expect commit 1000000 for 1s\nwait snapshots 50 within 1s\n" STALE_READ },
+    { "a graded step is unknown", CAVEAT_UNKNOWN_STEP, RAFT, "never-commits",
+      "cluster 3\nexpect snapshots 1\nput x 1\nget x\n", "--no-sandbox", .mode = MODE_GRADE },
+    { "no leader can be isolated", CAVEAT_UNKNOWN_ROLE, RAFT "role leader", "never-saves",
+      .plan = WORKS
+      "wait leader within 1s\nisolate leader\nkill 1\nrestart 1\nput x 2 expect no answer\n" },
+    { "votes are not reported", CAVEAT_UNREPORTED_STATE, RAFT "voted_for", "reads-memory",
+      .plan = LED STALE_READ },
+    { "graded votes are not reported", CAVEAT_UNREPORTED_STATE, RAFT "voted_for", "never-commits",
+      WORKS, "--no-sandbox", .mode = MODE_GRADE },
+    { "reads are judged by their answers", CAVEAT_UNCHECKED_RULES, RAFT, "reads-memory",
+      .plan = LED STALE_READ },
+    { "reports follow the messages", CAVEAT_LATE_REPORTS, RAFT "reports-late", "commits-alone",
+      .plan = WORKS },
+    { "a line is not JSON", CAVEAT_DROPPED_LINE, RAFT "prints", "commits-alone", WORKS,
+      .mode = MODE_RUN },
+    { "no write succeeds in time", CAVEAT_UNCHECKED_HISTORY, RAFT, "never-elects",
+      .plan = "cluster 3\nwait 5s\nevery 1s put x 1\n" },
+
+    { "a kill hits no peer", CAVEAT_NO_EFFECT, RAFT, "reads-memory",
+      .plan = LED "kill candidate\n" STALE_READ },
+    { "a disk error meets no write", CAVEAT_NO_EFFECT, RAFT, "reads-memory",
+      LED "wait 1s\nfail-disk eio\nwait 1s\nfail-disk off\n" STALE_READ,
+      .needs_disk_faults = true },
+    { "nothing needs healing", CAVEAT_NEEDLESS_LINE, RAFT, "reads-memory",
+      .plan = LED "heal\n" STALE_READ },
+    { "an optional fault misses", CAVEAT_FEW_ATTEMPTS, RAFT, "never-commits",
+      .plan = "cluster 3 faults optional\nkill leader\nput x 1\nget x\n" },
+    { "a dead peer is killed again", CAVEAT_FAILED_REPETITION, RAFT, "never-commits",
+      .plan = "cluster 3\nevery 10ms kill 3\nput x 1\nget x\n" },
+    { "a snapshot without a log", CAVEAT_INVISIBLE_REQUEST, RAFT "snapshots=true entries last",
+      "reads-memory", .plan = LED "snapshot all\n" STALE_READ },
+    { "a fault overtakes a transfer", CAVEAT_DISTURBED_REQUEST, RAFT "transfers=true",
+      "reads-memory", .plan = LED "transfer follower nowait\n" STALE_READ },
+    { "the host prevents a power cut", CAVEAT_HOST_LIMIT, RAFT, "never-saves", POWER_CUT,
+      .lacks_disk_faults = true },
+    { "a file is outside the directory", CAVEAT_UNSEEN_WRITES, RAFT "syncs-outside", "never-saves",
+      POWER_CUT, .needs_disk_faults = true },
+    { "syncs are not declared", CAVEAT_SPARED_DISK, RAFT "syncs", "never-saves", POWER_CUT,
+      .needs_disk_faults = true },
+
+    { "a stall is expected", CAVEAT_EXCUSED_ATTEMPTS, RAFT, "answers-alone",
+      .plan = "cluster 3\nwait leader\nkill followers\nput x 1 expect no answer for 1s\n" },
+    { "the plan ends during a recovery", CAVEAT_UNRECOVERED, RAFT, "never-saves",
+      .plan = WORKS "kill all\nrestart all\nevery 10ms put x 2\nwait 50ms\n" },
+    { "a leader crawls", CAVEAT_SLOW_CATCH_UP, CRAWLING, "starts-over",
+      .plan = PATIENT "every 1s put x 1\nexpect caught up within 3s\n" },
+    { "it crawls without reports", CAVEAT_SLOW_CATCH_UP, CRAWLING "state", "starts-over",
+      .plan = PATIENT "wait value 1 within 3s\n" },
+    { "endless elections are no progress", CAVEAT_SLOW_CATCH_UP, CRAWLING, "resigns",
+      .plan = PATIENT "wait value 1 within 3s\n" },
+    { "a write waits for it", CAVEAT_REPEATED_OPERATION, CRAWLING, "starts-over",
+      .plan = PATIENT "put x 1\nget x\n" },
+    { "a load keeps followers behind", CAVEAT_GROWING_LOGS, RAFT, "never-commits",
+      .plan = "cluster 3\nload put+get 50/s\nwait 2s\nexpect logs equal\n" },
+    { "a write to the disk fails", CAVEAT_EXIT_AFTER_DISK_ERROR, RAFT, "reads-memory",
+      LED "fail-disk eio on follower\nput y 1\nwait 1s\nfail-disk off\nrestart all\n" STALE_READ,
+      .needs_disk_faults = true },
+    { "a journal is corrupted", CAVEAT_DAMAGED_FILES, RAFT, "never-commits",
+      .plan = "cluster 3\nwait 2s\nkill 3\ncorrupt-disk 3\nput x 1\nget x\n" },
+
+    { "a step is ignored", CAVEAT_IGNORED, RAFT, "reads-memory", LED STALE_READ "expect dead 1\n",
+      .option = "--ignore=unmet-expectation" },
+    { "a member is misspelled", CAVEAT_PROGRAM_WARNING, RAFT "sync=true", "reads-memory",
+      .plan = LED STALE_READ },
+    { "a node sends a note", CAVEAT_PROGRAM_NOTE, RAFT "notes", "commits-alone", WORKS,
+      .mode = MODE_RUN },
+};
+
+/* These situations need Go, a server or another machine. Their tests are named here. */
+static const struct {
+    enum caveat_kind kind;
+    const char *path, *correct, *broken;
+} elsewhere[] = {
+    { CAVEAT_UNKNOWN_LAB_STEP, "tests/host/course_grade.sh", "not checked: line",
+      "Snapshot does not discard the log" },
+    { CAVEAT_MISSED_EVENTS, "tests/check/safety_correct_peers_test.c",
+      "missed_events_cause_no_violation", "one-vote" },
+    { CAVEAT_MISSED_STATE, "tests/check/safety_correct_peers_test.c",
+      "missed_events_cause_no_violation", "one-vote" },
+    { CAVEAT_PANIC_IN_CHANGE, "tests/host/server_plans_test.c",
+      "a panic of a leaving server is a warning", "so is a failed assertion" },
+    { CAVEAT_KEPT_LOGS, "tests/host/server_plans_test.c", "a term that decreases is a warning",
+      "the signal of a fault is a crash" },
+    { CAVEAT_BUSY_MACHINE, "tests/ctl/runner/run_seeds_test.c",
+      "only_starved_peers_may_miss_a_deadline", "peers_cannot_starve_themselves" },
+    { CAVEAT_FAILED_STORAGE, "tests/host/virtual_nodes_test.c",
+      "full_folder_is_no_failure_of_the_node", "broken.py" },
+    { CAVEAT_REPEATED_START, "tests/ctl/runner/run_seeds_test.c",
+      "failed_start_is_repeated_with_a_warning", "node_that_cannot_start_ends_the_range" },
+    { CAVEAT_BROKEN_RULE, "tests/host/course_tests.sh", "passes, but breaks a safety rule",
+      "first broken rule: .* election-safety" },
+    { CAVEAT_SKIPPED, "tests/host/course_tests.sh", "skipped: 3", "Skip: .*wrong value" },
+};
+
+static struct output run_row(const struct row *row, const char *bug, const char *option)
+{
+    static const char *const subcommands[] = { "sim", "run", "grade" };
+    char node[256];
+    snprintf(node, sizeof(node), "--node=%s %s", row->node, bug);
+
+    const char *words[WORDS_MAX] = { subcommands[row->mode], node, sandbox_file("plan", row->plan),
+                                     row->mode == MODE_GRADE ? "--json" : "--json=-" };
+    size_t count = 4;
+    if (row->mode == MODE_SIM) words[count++] = "--no-shrink";
+    if (row->option != NULL) words[count++] = row->option;
+    words[count] = option;
+
+    if (row->lacks_disk_faults) setenv("RINGSIDE_DISK_FAULTS", "off", 1);
+    struct output output = program_run(words);
+    unsetenv("RINGSIDE_DISK_FAULTS");
+    return output;
+}
+
+static void assert_verdict(struct output output, const char *verdict)
+{
+    const char *found = value_after(output.out, "\"verdict\":\"");
+    if (strncmp(found, verdict, strlen(verdict)) != 0)
+        fail_msg("expected %s: %s%s", verdict, output.out, output.err);
+}
+
+static void correct_program_needs_it_and_broken_one_fails(void **state)
+{
+    const struct row *row = *state;
+    if (row->needs_disk_faults) skip_without_seccomp();
+
+    char id[64];
+    snprintf(id, sizeof(id), "{\"id\":\"%s", caveat_rows[row->kind].id);
+    struct output correct = run_row(row, "", NULL);
+    assert_contains(correct.out, id);
+
+    enum consequence consequence = caveat_rows[row->kind].in[row->mode];
+    if (consequence != CONSEQUENCE_INCONCLUSIVE) assert_verdict(correct, "passed");
+    else assert_verdict(correct, row->mode == MODE_GRADE ? "not checked" : "inconclusive");
+    if (consequence == CONSEQUENCE_WARNING) assert_verdict(run_row(row, "", "--strict"), "warning");
+
+    struct output broken = run_row(row, row->bug, NULL);
+    assert_in_range(broken.code, EXIT_UNMET, EXIT_UNSAFE);
+    if (row->mode != MODE_SIM) assert_verdict(broken, "failed");
+    if (row->mode == MODE_RUN) sandbox_delete_node_logs();
+}
+
+static void every_caveat_has_its_tests(void **state)
+{
+    UNUSED(state);
+    bool is_tested[CAVEAT_KIND_COUNT] = { 0 };
+    for (size_t i = 0; i < COUNT(rows); i++) is_tested[rows[i].kind] = true;
+    for (size_t i = 0; i < COUNT(elsewhere); i++) {
+        char *source = file_read_text(elsewhere[i].path);
+        assert_contains(source, elsewhere[i].correct);
+        assert_contains(source, elsewhere[i].broken);
+        is_tested[elsewhere[i].kind] = true;
+        free(source);
+    }
+
+    for (enum caveat_kind kind = 0; kind < CAVEAT_KIND_COUNT; kind++)
+        if (!is_tested[kind]) fail_msg("%s has no tests", caveat_rows[kind].id);
+}
+
+static void notes_do_not_displace_a_warning(void **state)
+{
+    UNUSED(state);
+    struct caveat_list list = { 0 };
+    for (int i = 0; i < 3 * CAVEATS_MAX; i++) {
+        char key[16];
+        snprintf(key, sizeof(key), "%d", i);
+        caveat_add(&list, i == 2 * CAVEATS_MAX ? CAVEAT_HOST_LIMIT : CAVEAT_PROGRAM_NOTE, key,
+                   NULL);
+    }
+    assert_non_null(caveat_list_worst(&list, MODE_SIM));
+}
+
+static void unknown_step_is_skipped_with_its_reason(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", WORKS "expect commit 1000000\n");
+    assert_contains(RUN("sim", "--node=" RAFT "withdraws-log", plan).out,
+                    "expect commit 1000000 # SKIP `withdraw_log` hides `commit`");
+    assert_contains(RUN("sim", "--node=" RAFT "commit applied", plan).out,
+                    "expect commit 1000000 # SKIP the nodes have not reported `commit`");
+}
+
+static void disk_error_that_meets_a_write_is_no_warning(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", WORKS "fail-disk eio on follower\nput x 2\nwait 1s\n");
+    assert_int_equal(RUN("sim", "--strict", plan).code, EXIT_OK);
+}
+
+static void written_plan_keeps_its_deadline(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\n" LONG_LAG
+                                            "every 1s put x 1\nexpect caught up within 3s\n");
+    assert_int_equal(RUN("sim", "--no-shrink", "--node=" CRAWLING, plan).code, EXIT_UNMET);
+}
+
+static void assert_seeds_equal_their_plans(const char *node, int seeds)
+{
+    for (int seed = 1; seed <= seeds; seed++) {
+        char option[32], hash[32];
+        snprintf(option, sizeof(option), "--seeds=%d", seed);
+        const char *plan = sandbox_file("plan", RUN("sim", option, "--show", node).out);
+
+        struct output of_seed = RUN("sim", option, "--strict", "--no-shrink", node);
+        struct output of_plan = RUN("sim", plan, "--strict", "--no-shrink", node);
+        assert_int_equal(of_seed.code, of_plan.code);
+        snprintf(hash, sizeof(hash), "%s", value_after(of_seed.out, " hash: "));
+        assert_string_equal(hash, value_after(of_plan.out, " hash: "));
+    }
+}
+
+static void seed_and_its_plan_get_the_same_verdict(void **state)
+{
+    UNUSED(state);
+    assert_seeds_equal_their_plans(NULL, 10);
+    assert_seeds_equal_their_plans("--node=" CRAWLING, 2);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_caveat_has_its_tests),
+        cmocka_unit_test(notes_do_not_displace_a_warning),
+        IN_SANDBOX(unknown_step_is_skipped_with_its_reason),
+        IN_SANDBOX(disk_error_that_meets_a_write_is_no_warning),
+        IN_SANDBOX_FAILED(written_plan_keeps_its_deadline),
+        IN_SANDBOX(seed_and_its_plan_get_the_same_verdict),
+    };
+    GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(rows, name, correct_program_needs_it_and_broken_one_fails, sandbox_setup,
+                    sandbox_teardown_failed);
+
+    TESTS_IN(SHORT_RUN, "every_caveat_*", "notes_*", "unknown_step_*", "disk_error_*");
+    TESTS_IN(MEDIUM_RUN, "*");
+    return group_run("caveat");
+}
