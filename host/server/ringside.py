@@ -29,6 +29,7 @@ class Refused(Exception):
 
 
 _POLL_S, _HANG_S, _SLOW_S = 0.2, 1, 2
+_RETRY_S = 2  # for the boot of a server that did not listen after its last restart
 _REQUESTS_MAX = 256
 _PROBE_KEY, _ABSENT_KEY = "ringside-probe", "ringside-absent"
 _UNSUPPORTED, _REFUSED, _UNKNOWN, _DIFFERS = 10, 11, 13, 22
@@ -239,6 +240,7 @@ class _Node:
         self.read, self.write, self.cas = read, write, cas
         self.name = self.obstacle = None
         self.members = None
+        self.timeout_mark = None  # a file that tells the next start that the server never listened
         self.warnings, self.working = set(), set()
         self.lock, self.slots = threading.Lock(), threading.Semaphore(_REQUESTS_MAX)
 
@@ -345,10 +347,11 @@ class _Node:
 
         Any answer will do, because the server may lack a quorum. For the same reason, it may accept
         a read and never answer. Some servers do not even listen without a quorum, so the peer also
-        starts when the time is over.
+        starts when the time is over. Its next restarts then wait only briefly, until it has
+        listened again. Otherwise, a server that never recovers would take minutes to fail.
         """
         def knock():
-            while not is_over.is_set():
+            while not has_exited():
                 could_answer = _is_anything_listening()
                 try:
                     self.read(_PROBE_KEY)
@@ -357,26 +360,37 @@ class _Node:
                     is_own_error = not could_answer and not isinstance(error, Refused)
                     if is_own_error or _finds_no_listener(error):
                         is_refused.set()
-                        time.sleep(_POLL_S / 4)
+                        time.sleep(_HANG_S / 2 if self.timeout_mark else _POLL_S / 4)
                         continue
                 return
 
-        is_over, is_refused = threading.Event(), threading.Event()
-        knocker, unanswered_s = _spawn(knock), 0
+        def wait(limit_s):
+            # Count short waits, so that the time in `pause` is left out.
+            waited_s = unanswered_s = 0
+            while waited_s < limit_s:
+                knocker.join(_POLL_S)
+                waited_s += _POLL_S
+                unanswered_s = 0 if is_refused.is_set() else unanswered_s + _POLL_S
+                is_refused.clear()
 
-        # Count short waits, so that the time in `pause` is left out.
-        for _ in range(math.ceil(timeout_s / _POLL_S)):
-            knocker.join(_POLL_S)
-            unanswered_s = 0 if is_refused.is_set() else unanswered_s + _POLL_S
-            is_refused.clear()
+                is_accepted = unanswered_s >= _HANG_S and _has_local_connection()
+                if is_accepted or not knocker.is_alive() or has_exited():
+                    mark.unlink(missing_ok=True)
+                    return True
+            return False
 
-            is_accepted = unanswered_s >= _HANG_S and _has_local_connection()
-            if is_accepted or not knocker.is_alive() or has_exited():
-                break
-        else:
+        mark = pathlib.Path(os.environ["RINGSIDE_SERVED"]).with_name(f"not-listening-{self.name}")
+        has_timed_out, is_refused = mark.exists(), threading.Event()
+        knocker = _spawn(knock)
+        if wait(min(timeout_s, _RETRY_S) if has_timed_out else timeout_s):
+            return
+
+        if not has_timed_out:
             self.count(f"a restarted server accepts no connection within {timeout_s} s "
                        "(start_timeout_s)", is_note=True)
-        is_over.set()
+        mark.touch()
+        self.timeout_mark = mark
+        _spawn(wait, math.inf)
 
     def probe(self, served):
         self.write(_PROBE_KEY, "ready")
@@ -426,6 +440,8 @@ class _Node:
         if self.slots.acquire(blocking=False):
             try:
                 reply = self.execute(request)
+                if self.timeout_mark and reply["type"] != "error":
+                    self.timeout_mark.unlink(missing_ok=True)  # a kill may follow the reply at once
             except BaseException as error:
                 self.count_exception(request["type"], error)
                 is_harmless = _is_refusal(error) or request["type"] == "read"

@@ -59,6 +59,13 @@ static const struct row {
       "accepts no connection within 1 s" },
     { "a server that never listens again fails", "dead", RESTART "expect value k 1 within 2s\n",
       EXIT_UNMET, "accepts no connection within 1 s" },
+    { "the whole wait is not repeated for a server that does not listen", "dead",
+      RESTART "kill 1\nrestart 1\nexpect value k 1 within 1s\n", EXIT_UNMET,
+      "(start_timeout_s) (1 time)" },
+    { "a server that has listened again gets the whole wait", "late",
+      RESTART "put go 1 expect any result\nexpect value k 1 within 60s\nkill 1\nrestart 1\nexpect "
+              "value k 1 within 1s\n",
+      EXIT_UNMET, "(start_timeout_s) (2 times)" },
     { "corrupt-disk skips only the files that the server has not written", "",
       "cluster 1\nput k 1\nkill 1\nrestart 1\nkill 1\ncorrupt-disk 1\n", EXIT_OK, "DIR/index" },
 };

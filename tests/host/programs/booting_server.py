@@ -5,6 +5,7 @@ All peers share the values through the directory. A server listens once it has b
   hungry    a restart needs much CPU time on the first CPU, at the lowest priority
   dead      a restarted server never listens
   quorum    a restarted server listens only when two servers have restarted
+  late      a restarted server listens only after a client has tried to write the key `go`, and only once
   silent    a restarted server accepts connections, but never answers
   wrapped   the client library wraps its errors
   hidden    the client's errors do not show their cause, like those of a command-line client
@@ -25,6 +26,10 @@ def boot(is_restart):
         time.sleep(2)
     if is_restart and "dead" in OPTIONS:
         time.sleep(1000)
+    if is_restart and "late" in OPTIONS:
+        while not (SHARED / "go").exists():
+            time.sleep(0.1)
+        (SHARED / "go").rename(SHARED / "gone")
     if is_restart and "hungry" in OPTIONS:
         os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
         os.nice(19)
@@ -75,7 +80,11 @@ def read(key):
 
 
 def write(key, value):
+    if key == "go" and not (SHARED / "gone").exists():
+        (SHARED / key).touch()
     call()
+    if key == "go":
+        return
     if value != "lost" or "loses" not in OPTIONS:
         new = SHARED / f"new-{time.monotonic_ns()}"
         new.write_text(value)
@@ -89,6 +98,6 @@ else:
     import ringside
 
     # Only a restart may run out of time, because a busy machine can delay the first start.
-    gives_up = {"dead", "hungry", "quorum"} & {*OPTIONS} and (SHARED / "k").exists()
+    gives_up = {"dead", "late", "hungry", "quorum"} & {*OPTIONS} and (SHARED / "k").exists()
     ringside.serve(start, read, write, election_timeout_ms=300,
                    start_timeout_s=1 if gives_up else 500)
