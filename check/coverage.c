@@ -132,6 +132,17 @@ void coverage_name_members(struct out *out, state_set members)
     }
 }
 
+/* Return why Ringside does not know these members of a lab, as words that their names can
+ * follow. */
+static const char *lab_reason(struct coverage coverage, state_set missing)
+{
+    const state_set election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
+    if (coverage.problems >> PROBLEM_UNWATCHED & 1) return "Ringside has stopped watching";
+    if (missing & coverage_withdrawn(coverage)) return "Ringside can no longer read";
+    if (coverage.only_elects && !(missing & election)) return "in part A, Ringside does not read";
+    return "Ringside has not found";
+}
+
 void coverage_explain_missing(struct out *out, struct coverage coverage, state_set missing)
 {
     if (!program_has(coverage.program, REPORTS_EACH_CHANGE)) {
@@ -145,12 +156,8 @@ void coverage_explain_missing(struct out *out, struct coverage coverage, state_s
 
     bool is_course = program_has(coverage.program, HAS_PARTS);
     bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
-    if (is_withdrawn)
-        out_add(out,
-                is_course ? "Ringside has lost track of your Raft's " : "`withdraw_log` hides ");
-    else
-        out_add(out,
-                is_course ? "Ringside has not found your Raft's " : "the nodes have not reported ");
+    if (is_course) out_add(out, "%s your Raft's ", lab_reason(coverage, missing));
+    else out_add(out, is_withdrawn ? "`withdraw_log` hides " : "the nodes have not reported ");
     coverage_name_members(out, missing);
     out_add(out, is_course ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
 }
@@ -179,8 +186,11 @@ static void name_missing_state(struct out *out, struct coverage coverage)
 {
     bool is_course = program_has(coverage.program, HAS_PARTS);
     if (name_rules(out, coverage, LACKS_MEMBERS)) {
-        out_add(out, is_course ? ": Ringside has not found " : ": the nodes must report ");
-        coverage_name_members(out, coverage_missing_for_all_rules(coverage));
+        state_set missing = coverage_missing_for_all_rules(coverage);
+        bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
+        if (is_course) out_add(out, ": %s ", lab_reason(coverage, missing));
+        else out_add(out, is_withdrawn ? ": `withdraw_log` hides " : ": the nodes must report ");
+        coverage_name_members(out, missing);
     }
     if (name_rules(out, coverage, NOT_DECLARED))
         out_add(out, is_course ? ": not visible in this run" : ": not declared by the nodes");
@@ -205,13 +215,17 @@ static const char *describe(struct coverage coverage, bool names_impossible,
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
         if (!((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)) continue;
         begin_clause(&out);
-        out_add(&out, "dropped lines: a node %s", node_problem_text(problem));
+        if (problem == PROBLEM_UNWATCHED)
+            out_add(&out, "all rules, once Ringside has stopped watching");
+        else out_add(&out, "dropped lines: a node %s", node_problem_text(problem));
     }
 
+    if (coverage.problems >> PROBLEM_UNWATCHED & 1 && coverage.reported == 0) return text;
     if (coverage.only_elects) {
         begin_clause(&out);
         if (!coverage_has(coverage, STATE_BIT(VOTED_FOR)))
-            out_add(&out, "the rules for votes: Ringside has not found `voted_for`; ");
+            out_add(&out, "the rules for votes: %s `voted_for`; ",
+                    lab_reason(coverage, STATE_BIT(VOTED_FOR)));
         out_add(&out, "the rules for logs and restarts: part A has neither");
         return text;
     }

@@ -18,7 +18,8 @@
     X(TOO_EARLY, "writes a message before init_ok")                                                \
     X(TOO_FAST, "writes faster than other nodes read")                                             \
     X(SILENT, "does not react to its input")                                                       \
-    X(LOG_WITHDRAWN, "no longer shows its log")
+    X(LOG_WITHDRAWN, "no longer shows its log")                                                    \
+    X(UNWATCHED, "is no longer watched")
 #define NODE_PROBLEM_ENUM(name, text) PROBLEM_##name,
 enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
 #undef NODE_PROBLEM_ENUM
@@ -35,7 +36,7 @@ static inline uint32_t node_problem_bit(const struct trace_event *event)
 #define PROBLEMS_HIDING_REPORTS                                                                    \
     (1u << PROBLEM_NOT_JSON | 1u << PROBLEM_TOO_LONG | 1u << PROBLEM_NOT_A_MESSAGE |               \
      1u << PROBLEM_NO_SUCH_DEST | 1u << PROBLEM_BAD_REPORT | 1u << PROBLEM_TOO_EARLY |             \
-     1u << PROBLEM_LOG_WITHDRAWN)
+     1u << PROBLEM_LOG_WITHDRAWN | 1u << PROBLEM_UNWATCHED)
 
 #define NODE_QUOTE_MAX 300u /* maximum number of bytes of a line that a message quotes */
 

@@ -228,6 +228,16 @@ static bool kill_peer(struct course_feed *feed, uint64_t id, bool was_busy)
     return true;
 }
 
+static bool stop_watching(struct course_feed *feed)
+{
+    feed->findings.coverage.program = PROGRAM_COURSE; /* even if no peer was ever seen */
+    feed->findings.coverage.problems |= 1u << PROBLEM_UNWATCHED;
+
+    struct trace_event event = { .kind = TRACE_NODE_PROBLEM, .extra = PROBLEM_UNWATCHED };
+    for (event.self = 1; event.self <= feed->findings.peers; event.self++) publish(feed, &event);
+    return true;
+}
+
 static bool change_links(struct course_feed *feed, char *line)
 {
     uint32_t peers = feed->findings.peers;
@@ -342,6 +352,7 @@ static bool take_own_line(struct course_feed *feed, char *line)
         feed->config.on_stop(feed->config.context);
         return true;
     }
+    if (strcmp(word, "unwatched") == 0) return stop_watching(feed);
     if (rest == NULL) return false;
 
     feed->now_ns += feed->is_looking ? STEP_NS : 0;
@@ -402,7 +413,7 @@ const struct course_findings *course_feed_finish(struct course_feed *feed)
 {
     if (feed->length > 0) take_line(feed);
     end_look(feed);
-    feed->findings.coverage.problems = safety_node_problems(feed->safety);
+    feed->findings.coverage.problems |= safety_node_problems(feed->safety);
 
     struct node_traits traits = { .members = (uint32_t)feed->findings.coverage.reported };
     if (feed->findings.peers > 0)
@@ -443,7 +454,8 @@ void course_feed_diagnose(struct course_feed *feed, struct violation *failure)
         .facts = { feed->findings.peers, feed->now_ns, .coverage = feed->findings.coverage,
                    .rule = link_table_rule, .links = &feed->links, .evidence = feed->evidence },
     };
-    if (feed->findings.peers == 0) return;
+    bool is_outdated = feed->findings.coverage.problems >> PROBLEM_UNWATCHED & 1;
+    if (feed->findings.peers == 0 || is_outdated) return;
 
     for (uint32_t id = 1; id <= feed->findings.peers; id++) {
         struct peer_status status = reported_state_status(&feed->peer[id].reported);

@@ -9,6 +9,7 @@
  *   do COMMAND       the tester changes links, as this line of a plan would
  *   node PEER LINE   a line of docs/node-protocol.md. Messages to peers are numbered from 1
  *   end NUMBER FATE  a message is `received`, `lost`, `cut`, or meets a `dead` peer
+ *   unwatched        the observer has stopped on purpose, such as at a second cluster
  *   stop             the test waits for a debugger
  * Owns   the events that follow from these lines, the first broken rule, and the timeline.
  * Leaves reports to host/report/reported_state.h, and the rules to check/safety/safety.h.
@@ -37,8 +38,8 @@ struct course_findings {
     struct violation broken; /* the first broken rule; its reason may be VIOLATION_NONE */
     uint64_t broken_ns;
     uint32_t peers;           /* 0 if no peer has started */
-    struct coverage coverage; /* zeroed in that case */
-    struct reach reach;       /* the same */
+    struct coverage coverage; /* zeroed if the test has no Raft */
+    struct reach reach;       /* zeroed if no peer has started */
     bool has_missed_state;    /* of a peer that was killed while it was busy */
     bool has_ignored_rule;
     struct panic_scanner scanner;

@@ -317,6 +317,7 @@ processes() {
     exits 0 tests Persist --seeds 1..4 --twice
     never_says warning
     says 'note: .* was not found in its usual form, so the safety rules are not checked'
+    says 'unchecked: "all rules, once Ringside has stopped watching'
 
     # A kill loses them.
     lab_of_2026 -e 's/rf.persister.Save(state.Bytes(), rf.snapshot)/disks[rf.me] = state.Bytes()/' \
@@ -399,6 +400,17 @@ part_a() {
     never_says 'has not found'
 }
 
+two_groups() {
+    echo 'func TestAtOnce(t *testing.T) { a, b := newCluster(t), newCluster(t); a.commit(1); b.commit(2) }
+func TestInTurn(t *testing.T) { newCluster(t).commit(1); newCluster(t).commit(2) }' >>lab/raft/test_test.go
+    for name in AtOnce InTurn; do
+        exits 0 tests $name --seeds 1
+        says 'unchecked: "all rules, once Ringside has stopped watching'
+        says 'note: .* it starts a second cluster'
+        never_says 'has not found'
+    done
+}
+
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
     never_says 'has not found\|note:'
@@ -478,5 +490,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures stall hang killed_server late_call long_message replay layout selection processes used_folder busy_loop hints part_a rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures stall hang killed_server late_call long_message replay layout selection processes used_folder busy_loop hints part_a two_groups rules recording late_links numbers errors
 run_tests new_lab "$@"

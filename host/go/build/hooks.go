@@ -170,7 +170,7 @@ func (p *program) observerSource() (imports, statements string) {
 	if raft == nil { // a lab without Raft
 		return "", ""
 	} else if p.Unwatched != "" {
-		return "", fmt.Sprintf("testing.Observer.Notes = []string{%q};", p.Unwatched)
+		return "", fmt.Sprintf("testing.Observer.StopWatching(%q);", p.Unwatched)
 	}
 
 	imports = fmt.Sprintf(`"ringside/course"; raft %q;`, p.Raft)

@@ -82,8 +82,15 @@ func (o *Observer) CalibrationEnd(end any) *labrpc.ClientEnd { return o.calibrat
 
 // giveUp ends the reports for this run.
 func (o *Observer) giveUp(reason string) {
+	o.StopWatching("the safety rules and the recording do not cover the whole test, because " + reason)
+}
+
+// StopWatching tells Ringside that no more reports follow, so that it neither vouches for the rest of the test nor
+// takes Raft's state for unreadable. The note gives the user the reason.
+func (o *Observer) StopWatching(note string) {
 	o.isActive = false
-	o.Notes = append(o.Notes, "the safety rules and the recording do not cover the whole test, because "+reason)
+	o.Notes = append(o.Notes, note)
+	o.pending = append(o.pending, func() { o.write("unwatched") })
 }
 
 // contain keeps a panic of Ringside, or of RingsideState, from failing the test.
