@@ -150,7 +150,8 @@
     X(NEXT_NOT_ABOVE_MATCH, MATCH_INDEX)                                                           \
     X(TOO_FEW_HEARD, COMMIT_QUORUM)                                                                \
     X(WINS_WITHOUT_OWN_VOTE, ELECTION_SAFETY)                                                      \
-    X(DATA_RACE, DATA_RACE)
+    X(DATA_RACE, DATA_RACE)                                                                        \
+    X(ENDLESS_APPENDS, MESSAGE_STORM)
 #define VIOLATION_ENUM(reason, kind) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

@@ -278,6 +278,8 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_BETWEEN_NODES] =
         "n{peer} and n{other} exchanged {count} messages in {total} ms without progress",
     [VIOLATION_WITHIN_NODE] = "n{peer} sent itself {count} messages in {total} ms without progress",
+    [VIOLATION_ENDLESS_APPENDS] = "n{peer} appends without end: the log grew by {count} entries in "
+                                  "{total} ms, far more than clients have asked for",
     [VIOLATION_RUNS_DIFFER] = "two runs with the same seed differ: {detail}",
     [VIOLATION_CHECK_FAILED] = "{detail}",
     [VIOLATION_COMPACTED_UNAPPLIED] = "the peer deleted an entry that it has not applied",

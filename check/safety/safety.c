@@ -151,9 +151,38 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
                   .vote = vote_of(&vote->event), .other_vote = voted_for, .term = event->term);
 }
 
+bool safety_has_stepped_down(const struct safety *safety, uint32_t id)
+{
+    return safety->peers[id].has_stepped_down;
+}
+
+/* Return true if a former leader deletes only entries that a crash could lose (Y11). */
+static bool is_like_crash(const struct safety *safety, const struct trace_event *deletion)
+{
+    const struct observed_disk *disk = &safety->disks[deletion->self];
+    bool was_stored = disk->known && deletion->first_index <= disk->event.last_index;
+    return safety_has_stepped_down(safety, deletion->self) && !was_stored;
+}
+
+/* Return true if the peer's commit index and applied index may fall, as after a restart (Y11). */
+static bool may_roll_back(const struct observed_peer *peer, const struct trace_event *event)
+{
+    return peer->has_stepped_down && peer->rollback_term != 0 && peer->rollback_term == event->term;
+}
+
 static bool check_append_only(struct safety *safety, const struct trace_event *event)
 {
+    struct observed_peer *peer = &safety->peers[event->self];
+    if (event->kind == TRACE_STEPPED_DOWN) peer->has_stepped_down = true;
+    if (event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STARTED)
+        peer->has_stepped_down = false;
     if (event->kind != TRACE_TRUNCATED) return false;
+
+    if (is_like_crash(safety, event)) {
+        if (event->first_index <= peer->commit.index) peer->rollback_term = event->term;
+        return false;
+    }
+
     struct leadership *leadership = NULL;
     HASH_FIND(hh, safety->leaderships, &event->term, sizeof(event->term), leadership);
     if (leadership == NULL || leadership->leader.self != event->self) return false;
@@ -191,7 +220,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
     if (event->index > peer->committed.index && !(event->extra & COMMIT_NOT_DURABLE))
         peer->committed = *event;
 
-    if (!known || event->index >= before.index) return false;
+    if (!known || event->index >= before.index || may_roll_back(peer, event)) return false;
     return REPORT(safety, &before, COMMIT_DECREASED, .peer = event->self, .index = before.index,
                   .other_index = event->index);
 }
@@ -202,7 +231,7 @@ static bool check_apply_order(struct safety *safety, const struct trace_event *b
 {
     const struct observed_peer *peer = &safety->peers[event->self];
     if (!peer->has_all_events) return false;
-    if (event->applied_index <= before->applied_index)
+    if (event->applied_index <= before->applied_index && !may_roll_back(peer, event))
         return REPORT(safety, before, APPLIES_AGAIN, .peer = event->self,
                       .index = event->applied_index, .other_index = before->applied_index);
     uint64_t committed = peer->is_commit_known ? peer->commit.index : 0;
@@ -266,6 +295,7 @@ void safety_events_missed(struct safety *safety, uint32_t self)
     save_durable_state(safety, self);
     safety->peers[self].has_all_events = safety->durable[self].has_all_events = false;
     safety->peers[self].is_commit_known = safety->durable[self].is_commit_known = false;
+    safety->peers[self].has_stepped_down = true;
     safety->disks[self].known = false;
     safety->quorums[self].is_known = false;
     if (safety->storms != NULL) storms_reset_peer(safety->storms, self);
@@ -334,13 +364,16 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
     remember_power_cuts(safety, event);
     if (event->self == 0 || event->self > PEER_MAX) return false;
 
-    if (event->kind == TRACE_TRAFFIC && safety->storms == NULL) safety->storms = storms_new();
+    /* the events of the course's own tests don't show the requests that explain a log's growth */
+    bool shows_traffic = event->kind == TRACE_TRAFFIC ||
+                         (safety->program == PROGRAM_NODE && !safety->rules.are_fixed);
+    if (shows_traffic && safety->storms == NULL) safety->storms = storms_new();
     bool is_storm = safety->storms != NULL && storms_check_event(safety->storms, event, violation);
     if (event->kind == TRACE_TRAFFIC) return is_storm;
 
     safety->event = event;
     safety->violation = violation;
-    safety->is_violated = false;
+    safety->is_violated = is_storm;
     if (event->kind == TRACE_STARTED && event->log_hash == UNREPORTED) {
         safety_events_missed(safety, event->self);
         return false;

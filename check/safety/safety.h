@@ -72,7 +72,10 @@
  *             elect a rival in the same term. A sole voter has no rival, and a peer that is not a
  *             voter does not count its own vote [T §4.2.2], so these two need none
  *        (Y10) an election is judged once, by the configuration of its time. A peer that resumes
- *             its candidacy or its leadership after a restart has not begun another. */
+ *             its candidacy or its leadership after a restart has not begun another
+ *        (Y11) a leader that has stepped down may lose whatever a crash could lose: the entries
+ *             that it has not stored, and its knowledge that they are committed. The other peers
+ *             cannot tell this from a restart. Some libraries do so after a failed write. */
 #ifndef CHECK_SAFETY_SAFETY_H
 #define CHECK_SAFETY_SAFETY_H
 
@@ -117,6 +120,9 @@ void safety_blame_clock(const struct safety *safety, struct violation *violation
 /* If a declaration or a further report of a user's node can make the behavior legal, say so in the
  * violation's detail. safety_check_event() does this for its own violations. */
 void safety_name_declaration(const struct safety *safety, struct violation *violation);
+/* Return true if peer `id` (1..PEER_MAX) has led since its start and no longer does, or if it may
+ * have stepped down in a missed event (Y11). */
+bool safety_has_stepped_down(const struct safety *safety, uint32_t id);
 /* Return true if a user's node has started with the declaration `half_commits`. */
 bool safety_has_half_commits(const struct safety *safety);
 

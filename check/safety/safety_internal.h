@@ -51,6 +51,9 @@ struct observed_peer {
     struct trace_event committed;
     /* the last applied index of this incarnation, or 0 if it has applied nothing */
     struct trace_event applied;
+    bool has_stepped_down; /* see safety_has_stepped_down */
+    /* a term in which it was allowed to lose an entry that it knew to be committed, or 0 (Y11) */
+    uint64_t rollback_term;
     struct vote *new_votes; /* list of the votes that are not in `durable` yet */
 };
 
@@ -117,7 +120,7 @@ struct safety {
     uint64_t loss_term[PEER_MAX + 1];
     uint64_t highest_commit;
     uint32_t node_problems;          /* a bit for each enum node_problem so far */
-    struct storms *storms;           /* NULL until the first TRAFFIC event */
+    struct storms *storms;           /* NULL if the peers are not nodes */
     struct ignore_list *ignored;     /* may be NULL */
     const struct trace_event *event; /* the current event */
     struct violation *violation;     /* the first violation of the current event */

@@ -100,6 +100,10 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
     case VIOLATION_LOG_NOT_RESTORED:
     case VIOLATION_COMMIT_NOT_ON_DISK:
     case VIOLATION_FORGETS_HELD_ENTRY: explain_shorter_log(safety, violation); break;
+    case VIOLATION_LEADER_DELETES:
+        if (safety_has_stepped_down(safety, violation->peer))
+            explain_shorter_log(safety, violation);
+        break;
     case VIOLATION_TERM_FORGOTTEN:
     case VIOLATION_VOTE_FORGOTTEN:
     case VIOLATION_VOTE_NOT_RESTORED:

@@ -12,6 +12,17 @@ enum {
     CATCH_UP_MESSAGES = 4 /* two round trips for each late message, or for each entry */
 };
 
+enum { /* (MS6) */
+       ENTRIES_PER_S = 200,
+       ENTRIES_PER_REQUEST = 4,
+       ENTRIES_MAX = 2000,
+       BATCH_MAX = 500 /* a single batch is no flood, however large it is */
+};
+
+struct growth {
+    uint64_t last_index;        /* the highest so far */
+    uint64_t begin_ns, entries; /* since the bucket was empty */
+};
 struct flood {
     uint64_t level, repeat_level; /* the buckets */
     uint64_t begin_ns, messages;  /* since `level` was 0 */
@@ -25,6 +36,7 @@ struct pair {
 };
 struct storms {
     uint64_t requests; /* to all nodes */
+    struct growth growth;
     struct pair pairs[PEER_MAX + 1][PEER_MAX + 1];
 };
 
@@ -109,6 +121,31 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
     return true;
 }
 
+/* (MS6) */
+static bool add_entries(struct storms *storms, const struct trace_event *event,
+                        struct violation *violation)
+{
+    struct growth *growth = &storms->growth;
+    if (event->last_index <= growth->last_index) return false;
+
+    uint64_t elapsed_ns = event->time_ns - MIN_OF(event->time_ns, growth->begin_ns); /* (Y3) */
+    uint64_t drained = elapsed_ns / (NS_PER_S / ENTRIES_PER_S);
+    if (drained >= growth->entries) {
+        growth->begin_ns = event->time_ns;
+        growth->entries = 0;
+    }
+    growth->entries += MIN_OF(event->last_index - growth->last_index, (uint64_t)BATCH_MAX);
+    growth->last_index = event->last_index;
+
+    uint64_t limit = ENTRIES_MAX + drained + ENTRIES_PER_REQUEST * storms->requests;
+    if (growth->entries <= limit) return false;
+
+    *violation = VIOLATION(ENDLESS_APPENDS, .peer = event->self, .count = growth->entries,
+                           .total = elapsed_ns / NS_PER_MS);
+    growth->entries = 0;
+    return true;
+}
+
 bool storms_check_event(struct storms *storms, const struct trace_event *event,
                         struct violation *violation)
 {
@@ -118,7 +155,10 @@ bool storms_check_event(struct storms *storms, const struct trace_event *event,
         if (event->other != PEER_NONE) return add_messages(storms, event, violation);
         storms->requests += event->messages;
         break;
+    case TRACE_PROPOSED: return add_entries(storms, event, violation);
     case TRACE_APPENDED:
+        storms_reset_peer(storms, event->self);       /* (MS2) */
+        return add_entries(storms, event, violation); /* a leader need not report its role */
     case TRACE_COMMIT_LEARNED:
     case TRACE_SNAPSHOT_INSTALLED: storms_reset_peer(storms, event->self); break; /* (MS2) */
     case TRACE_APPLIED:

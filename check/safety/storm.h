@@ -18,7 +18,10 @@
  *        (MS4) the limit for repeated messages applies to the sum over all pairs, so a storm in a
  *              large cluster is found as early as in a small one
  *        (MS5) if a sender's term keeps changing, its messages count as repeats, although their
- *              contents differ. */
+ *              contents differ
+ *        (MS6) entries that no client has asked for look like progress, and would keep a run busy
+ *              for minutes. So the growth of the longest log fills one more bucket. It drains fast
+ *              enough for an empty entry with each heartbeat, and each request raises its limit. */
 #ifndef CHECK_SAFETY_STORM_H
 #define CHECK_SAFETY_STORM_H
 

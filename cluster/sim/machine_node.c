@@ -72,6 +72,21 @@ static uint64_t find_durable_index(const struct oracle *oracle, uint32_t id,
     return index;
 }
 
+/* A restart may lose unsynced entries, and with them the commit index. So may a leader that has
+ * stepped down (Y11). */
+static void accept_loss(struct machine *machine, const struct node_log *log,
+                        const struct report_effect *effect)
+{
+    struct oracle *oracle = &machine->world->oracle;
+    uint64_t from = effect->is_new_log ? log->base + 1 : effect->log.deleted_from;
+    bool is_like_crash = safety_has_stepped_down(oracle->safety, machine->id) &&
+                         from >= oracle->disks[machine->id].unsynced_from;
+    if (!effect->is_new_log && !is_like_crash) return;
+
+    oracle_lose_unsynced(oracle, machine->id, from);
+    if (from <= machine->commit_seen) machine->commit_seen = 0;
+}
+
 static bool shows_voters(const struct reported_state *reported)
 {
     state_set members = reporter_members(&reported->reporter);
@@ -109,7 +124,7 @@ static void check_report(void *context, const struct reported_state *reported,
 
     struct peer_status status = reported_state_status(reported);
     uint64_t durable = find_durable_index(oracle, machine->id, &reported->reporter.now);
-    if (effect->is_new_log) oracle_forget_unsynced(oracle, machine->id);
+    accept_loss(machine, log, effect);
     bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
     if (is_replaced && log->base > 0)
         oracle_write_node_snapshot(oracle, &status,

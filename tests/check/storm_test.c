@@ -67,8 +67,44 @@ static void only_storms_are_reported(void **state)
     assert_int_equal(violation.reason, row->is_storm ? VIOLATION_BETWEEN_NODES : VIOLATION_NONE);
 }
 
+/* In each round, node 1 appends entries, and node 2 copies them. */
+static const struct growth_row {
+    const char *name;
+    bool is_endless;
+    uint32_t rounds, round_ms, entries;
+    uint32_t requests; /* before the first round */
+} growth_rows[] = {
+    { "an entry for each reply", true, 8000, 1, .entries = 1 },
+    { "entries while no time passes", true, 6000, 0, .entries = 1 },
+    { "huge batches", true, 10, 100, .entries = 10000 },
+    { "far more entries than requests", true, 3000, 1, 10, .requests = 1000 },
+    { "an entry for each fast heartbeat", false, 100000, 5, .entries = 1 },
+    { "one huge batch", false, 1, 0, .entries = 100000 },
+    { "two entries for each waiting request", false, 50000, 0, 2, .requests = 50000 },
+};
+
+static void only_endless_growth_is_reported(void **state)
+{
+    const struct growth_row *row = *state;
+    storms = storms_new();
+    violation = VIOLATION(NONE, .peer = 0);
+    now_ns += 3600 * NS_PER_S; /* a calm past excuses nothing */
+    add_traffic(1, PEER_NONE, row->requests, 0);
+
+    for (uint64_t i = 1; i <= row->rounds; i++, now_ns += row->round_ms * NS_PER_MS) {
+        struct trace_event own = { now_ns, TRACE_PROPOSED, 1, .last_index = i * row->entries };
+        struct trace_event copy = { now_ns, TRACE_APPENDED, 2, .last_index = own.last_index };
+        storms_check_event(storms, &own, &violation);
+        storms_check_event(storms, &copy, &violation);
+    }
+    free(storms);
+    assert_int_equal(violation.reason,
+                     row->is_endless ? VIOLATION_ENDLESS_APPENDS : VIOLATION_NONE);
+}
+
 int main(void)
 {
     GROUP_ROWS(rows, name, only_storms_are_reported);
+    GROUP_ROWS(growth_rows, name, only_endless_growth_is_reported);
     return group_run("storm");
 }

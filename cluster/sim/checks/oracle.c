@@ -167,11 +167,11 @@ static uint32_t find_other_holder(const struct oracle *oracle, uint32_t id, stru
     return PEER_NONE;
 }
 
-void oracle_forget_unsynced(struct oracle *oracle, uint32_t id)
+void oracle_lose_unsynced(struct oracle *oracle, uint32_t id, uint64_t from)
 {
-    const struct disk_contents *disk = &oracle->disks[id];
-    for (uint64_t index = disk->unsynced_from; index <= disk->count; index++) {
-        struct entry_id at = { stored_term(disk, index), index };
+    struct disk_contents *disk = &oracle->disks[id];
+    for (; disk->count >= MAX_OF(from, disk->unsynced_from); disk->count--) {
+        struct entry_id at = { stored_term(disk, disk->count), disk->count };
         struct known_entry *known = NULL;
         HASH_FIND(hh, oracle->known_entries, &at, sizeof(at), known);
         if (known == NULL || known->peer != id) continue;

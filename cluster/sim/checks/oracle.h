@@ -101,9 +101,10 @@ void oracle_report(struct oracle *oracle, const struct violation *violation);
 #define ORACLE_REPORT(oracle, ...) oracle_report(oracle, &VIOLATION(__VA_ARGS__))
 /* Record a write by peer `id`, and check it. */
 void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *save);
-/* Peer `id` restarts, and may have lost its unsynced entries. Forget those that no other peer has.
- * For example, a sole voter that resumes its term may put another entry at the same index. */
-void oracle_forget_unsynced(struct oracle *oracle, uint32_t id);
+/* Peer `id` has lost its unsynced entries from index `from` on, as a crash allows. Forget those
+ * that no other peer has. For example, a sole voter that resumes its term may put another entry at
+ * the same index. */
+void oracle_lose_unsynced(struct oracle *oracle, uint32_t id, uint64_t from);
 /* Record that a peer's current snapshot includes all entries up to snapshot->last, even if its
  * log does not contain them. `content` is a hash of its records. */
 void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snapshot_id *snapshot,
