@@ -43,6 +43,8 @@ enum caveat_trait {
       "the nodes do not report, or have withdrawn, state that a safety rule needs")                \
     X(UNCHECKED_RULES, "unchecked-rules", NOTE, NOTE, NOTE, ONLY_IN_JSON,                          \
       "some rules are not checked for this program")                                               \
+    X(AMBIGUOUS_REPORT, "ambiguous-report", WARNING, WARNING, WARNING, 0,                          \
+      "a snapshot conflicts with a node's log, and its reports lack `last`")                       \
     X(LATE_REPORTS, "late-reports", NOTE, NEVER, NOTE, ONLY_IN_JSON,                               \
       "a node sends before it reports, so what its leader can know is not checked")                \
     X(MISSED_EVENTS, "incomplete", NEVER, NOTE, NOTE, 0, "the safety checker missed events")       \

@@ -513,9 +513,9 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
     bool is_ok = run_plan_exit_code(config, result) == EXIT_OK;
     tap_point(tap, is_ok, "%s", path);
     tap_yaml_begin(tap);
-    result_print_fields(
-        &(struct result_report){ plan, config->shared.bug, result, &outcome->artifacts, is_ok },
-        tap);
+    result_print_fields(&(struct result_report){ plan, config->shared.bug, result,
+                                                 &outcome->artifacts, is_ok, &result->caveats },
+                        tap);
     tap_yaml_end(tap);
 
     result_print_limits(result, plan, tap);

@@ -147,6 +147,7 @@ void report_fields(const struct test_point *point, const char *reason, struct ta
         result_print_fields(&(struct result_report){ .plan = point->test->plan,
                                                      .bug = point->options->shared.bug,
                                                      .result = &point->outcome->result,
+                                                     .caveats = &point->totals->caveats,
                                                      .artifacts = &point->outcome->artifacts },
                             tap);
     tap_yaml_end(tap);

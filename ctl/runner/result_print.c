@@ -8,12 +8,15 @@
 
 /* ---- fields ---- */
 
-static const char *safety_verdict(const struct run_result *result)
+static const char *safety_verdict(const struct run_result *result,
+                                  const struct caveat_list *caveats)
 {
     if (result->end == PLAN_UNSAFE) return "no";
     if (ignore_list_total(&result->ignored).runs > 0)
         return "unknown, because a failure was ignored";
     if (result->events_missed > 0) return "no violation found, but some events were missed";
+    if (caveat_list_find(caveats, CAVEAT_AMBIGUOUS_REPORT) != NULL)
+        return "no violation found, but some reports were ambiguous";
     return run_summary_safe(result->coverage);
 }
 
@@ -59,7 +62,7 @@ void result_print_fields(const struct result_report *report, struct tap *tap)
     tap_yaml_number(tap, "peers", report->plan->peers);
     tap_yaml_number(tap, "duration_ms", result->end_ns / NS_PER_MS);
 
-    tap_yaml_text(tap, "safe", safety_verdict(result));
+    tap_yaml_text(tap, "safe", safety_verdict(result, report->caveats));
     run_summary_unchecked(result->coverage, tap);
     tap_yaml_text(tap, "linearizable", history_verdict(result));
     if (result->comeback.lacks_success)

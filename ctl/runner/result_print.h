@@ -16,7 +16,8 @@ struct result_report {
     const struct bug *bug; /* may be NULL */
     const struct run_result *result;
     const struct artifacts *artifacts;
-    bool is_expected; /* a lesson can expect a failure */
+    bool is_expected;                  /* a lesson can expect a failure */
+    const struct caveat_list *caveats; /* of the whole test, which include those of the nodes */
 };
 
 /* Print the fields into an open YAML block. */

@@ -820,17 +820,17 @@ static void report_changes(const struct rs_state *state)
             rs_append(&kit.hashes, &hash, sizeof(hash));
             json_array_append_new(rows, row);
         }
-        json_object_set_new(report, "entries", rows);
+
+        /* even an empty list would claim that the log is known */
+        if (state->last != RS_UNKNOWN) json_object_set(report, "entries", rows);
+        json_decref(rows);
         post(&kit.output, json_string("ringside"), report);
     }
     kit.state = *state;
 }
 
-static void warn_of_hidden_entry(void)
+static void warn(const char *text)
 {
-    static const char text[] =
-        "a snapshot may have lost a command: it replaces an entry that its "
-        "store has skipped. For an entry without a command, pass NULL to rs_apply";
     post(&kit.output, json_string("ringside"),
          json_pack("{ss ss}", "type", "warning", "text", text));
 }
@@ -838,6 +838,13 @@ static void warn_of_hidden_entry(void)
 /* Only the log can tell whether a skipped entry was a command or one of the library's own. */
 static void check_skipped_entries(void)
 {
+    static const char hidden_text[] =
+        "a snapshot may have lost a command: it replaces an entry that its "
+        "store has skipped. For an entry without a command, pass NULL to rs_apply";
+    static const char unknown_text[] =
+        "the store has skipped an entry, and the state needs `last` to show whether that was a "
+        "command. For an entry without a command, pass NULL to rs_apply";
+
     const int64_t *skipped = (const int64_t *)(void *)kit.skipped.data;
     for (size_t i = 0; i < kit.skipped.size / sizeof(*skipped); i++) {
         bool is_in_log = skipped[i] > kit.state.snapshot_index && skipped[i] <= kit.state.last;
@@ -845,7 +852,8 @@ static void check_skipped_entries(void)
             rs_fail("state-machine-safety: the library has skipped entry %" PRId64, skipped[i]);
 
         bool is_hidden = skipped[i] <= kit.state.snapshot_index && skipped[i] >= kit.next_command;
-        if (is_hidden) warn_of_hidden_entry();
+        if (is_hidden) warn(hidden_text);
+        else if (kit.state.last == RS_UNKNOWN && skipped[i] >= kit.next_command) warn(unknown_text);
     }
     kit.skipped.size = 0;
 }
@@ -857,9 +865,10 @@ static void add_report(void)
         struct rs_state state;
         memset(&state, RS_UNKNOWN, sizeof(state));
         kit.adapter.state(&state);
-        require((state.last == RS_UNKNOWN) == (kit.adapter.entry == NULL),
-                "the state needs `last` if the adapter has `entry`, and only then");
-        require(state.snapshot_index <= 0 || state.snapshot_term >= 0, "snapshot_term is not set");
+
+        bool lacks_snapshot_term = state.snapshot_index > 0 && state.snapshot_term < 0;
+        if (kit.adapter.entry == NULL) state.last = RS_UNKNOWN;
+        require(state.last == RS_UNKNOWN || !lacks_snapshot_term, "snapshot_term is not set");
 
         if (state.snapshot_index == RS_UNKNOWN) state.snapshot_index = 0;
         if (state.last != RS_UNKNOWN && state.last < state.snapshot_index)

@@ -47,7 +47,7 @@ struct rs_state {
     int64_t term, voted_for; /* as they are stored; no vote is 0, not -1 */
     int64_t role, leader;    /* an enum rs_role, and an ID or 0 */
     int64_t commit, applied;
-    int64_t last;                          /* the index of the last entry; needs `entry` below */
+    int64_t last;                          /* the last index; without `entry`, it is ignored */
     int64_t snapshot_index, snapshot_term; /* of the last entry that the snapshot replaces, or 0 */
 
     /* Only with deferred work: */

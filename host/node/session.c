@@ -278,6 +278,19 @@ static void process_report(struct session *session, const struct state_report *r
     if (reported->has_stored) block_after_report(session);
 }
 
+/* The node acts on the state that it has reported. If a stale tail is still in doubt (NL4), later
+ * reports can prove that the node has kept it, but no longer that it has deleted it in time. */
+static void settle_reports(struct session *session)
+{
+    struct reporter *reporter = &session->reported.reporter;
+    reporter_settle(reporter);
+    if (!reporter_needs_last(reporter)) return;
+
+    node_warnings_add(session->config.files->warnings, CAVEAT_AMBIGUOUS_REPORT,
+                      "report `last` with each new snapshot: without it, Ringside cannot tell "
+                      "whether a node has deleted the entries that conflict with a snapshot");
+}
+
 static void process_init_ok(struct session *session, const struct protocol_message *message)
 {
     if (!session->config.is_virtual)
@@ -395,7 +408,7 @@ static enum node_problem process_message(struct session *session,
     /* in real time, nothing else marks the end of the first reports */
     bool is_sent = kind == PROTOCOL_FORWARD || kind == PROTOCOL_REPLY;
     if (is_sent && !session->config.is_virtual) reported_state_start(&session->reported);
-    if (is_sent || kind == PROTOCOL_IDLE) reporter_settle(&session->reported.reporter);
+    if (is_sent || kind == PROTOCOL_IDLE) settle_reports(session);
 
     if (kind == PROTOCOL_FORWARD || kind == PROTOCOL_LOOPBACK)
         traffic_meter_add_message(&session->traffic, message->to, message->text,

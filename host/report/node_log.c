@@ -205,11 +205,33 @@ static uint64_t term_after_conflict(const struct node_log *log, struct entry_id 
     return conflicts ? node_log_term(log, snapshot.index + 1) : 0;
 }
 
+/* Call this before the report changes the log. */
+static void find_stale_tail(struct node_log *log, const struct state_report *report)
+{
+    uint64_t term = term_after_conflict(log, report->snapshot);
+    uint64_t old_index = log->doubtful.snapshot.index;
+    if (report->snapshot.index > old_index || report->first > old_index + 1)
+        log->doubtful = (struct stale_tail){ report->snapshot, term };
+}
+
+/* Return the stale tail if the report, whose log ends at `last`, still has it (NL4). */
+static struct stale_tail judge_stale_tail(struct node_log *log, const struct state_report *report,
+                                          uint64_t last)
+{
+    struct stale_tail tail = log->doubtful;
+    bool has_next = last > tail.snapshot.index;
+    if (has_next || state_has(report, STATE_LAST)) log->doubtful = (struct stale_tail){ 0 };
+
+    uint64_t next_term = node_log_term(log, tail.snapshot.index + 1);
+    bool is_next_replaced = next_term != 0 && next_term != tail.term;
+    return has_next && !is_next_replaced ? tail : (struct stale_tail){ 0 };
+}
+
 struct node_log_change node_log_apply_report(struct node_log *log,
                                              const struct state_report *report)
 {
     struct node_log_change change = { 0 };
-    uint64_t stale_term = term_after_conflict(log, report->snapshot);
+    find_stale_tail(log, report);
     if (installs_snapshot(log, report)) replace_with_snapshot(log, report->snapshot, &change);
 
     uint64_t last = log->last;
@@ -220,10 +242,7 @@ struct node_log_change node_log_apply_report(struct node_log *log,
     store_runs(log, report, last, &change);
     if (report->first == last + 1) skip_to(log, report->first, &change);
     truncate_log(log, MAX_OF(last, log->base) + 1, &change);
-
-    uint64_t next_term = node_log_term(log, report->snapshot.index + 1);
-    bool is_next_replaced = next_term != 0 && next_term != stale_term;
-    if (last > report->snapshot.index && !is_next_replaced) change.kept_term = stale_term;
+    change.kept = judge_stale_tail(log, report, last);
 
     if (state_has(report, STATE_FIRST)) log->first = MAX_OF(report->first, log->base + 1);
     log->first = MIN_OF(log->first, log->last + 1);

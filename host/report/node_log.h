@@ -3,7 +3,11 @@
  * Leaves events to host/report/reporter.h.
  * Always (NL1) memory is bounded: one run for each term, and NODE_LOG_HASHES hashes
  *        (NL2) a hash is 0 if neither this node nor another has reported the entries that it covers
- *        (NL3) base < first <= last + 1, whatever the node reports. */
+ *        (NL3) base < first <= last + 1, whatever the node reports
+ *        (NL4) a snapshot that conflicts with the log replaces all of it. But if the report omits
+ *              `last`, that may also mean that `last` is unchanged, and that the node has wrongly
+ *              kept the entries after the snapshot. They count as deleted until a report shows
+ *              them again. */
 #ifndef HOST_REPORT_NODE_LOG_H
 #define HOST_REPORT_NODE_LOG_H
 
@@ -13,6 +17,11 @@
 #define NODE_LOG_HASHES 65536u
 #define NODE_LOG_RUNS 65536u
 
+/* The entries after a snapshot that conflicts with the log. A node must delete them [R Fig.13]. */
+struct stale_tail {
+    struct entry_id snapshot;
+    uint64_t term; /* of the first of these entries, or 0 if there are none */
+};
 struct node_log {
     uint64_t first, last; /* `last` is first - 1 if the log is empty */
     uint64_t base; /* the last index that this incarnation knows only from a snapshot, or 0 */
@@ -24,14 +33,14 @@ struct node_log {
     uint64_t *sums;
     uint64_t hashed, hashed_from;
     struct log_hashes *shared;
+    struct stale_tail doubtful; /* no report has shown yet whether the node still has it (NL4) */
 };
 /* how a report changed the log; members are 0 if nothing was deleted or added */
 struct node_log_change {
     uint64_t deleted_from, deleted_to, added_from;
     /* a snapshot that has replaced the whole log; its term is 0 if it is unknown */
     struct entry_id snapshot;
-    /* the term of the entry after the snapshot, if the node has kept it despite a conflict */
-    uint64_t kept_term;
+    struct stale_tail kept; /* this report shows that the node still has it */
 };
 
 void node_log_open(struct node_log *log, struct log_hashes *shared);

@@ -43,6 +43,12 @@ bool reporter_has_log(const struct reporter *reporter)
     return knows_any(reporter, STATE_BIT(ENTRIES)) || (reporter->members & runs) == runs;
 }
 
+bool reporter_needs_last(const struct reporter *reporter)
+{
+    return reporter->has_lost_track ||
+           (reporter->log.doubtful.term != 0 && reporter_has_log(reporter));
+}
+
 state_set reporter_members(const struct reporter *reporter)
 {
     if (!reporter->has_state) return reporter->members & STATE_DECLARATIONS;
@@ -121,23 +127,45 @@ static void emit_violation(struct reporter *reporter, const struct violation *vi
 }
 #define EMIT_VIOLATION(reporter, ...) emit_violation(reporter, &VIOLATION(__VA_ARGS__))
 
+/* Check that the log continues where the snapshot ends. */
+static void check_gap(struct reporter *reporter)
+{
+    const struct node_log *log = &reporter->log;
+    uint64_t index = reporter->now.snapshot;
+    if (index > 0 && index < log->base && node_log_term(log, log->base) == 0)
+        EMIT_VIOLATION(reporter, GAP_AFTER_SNAPSHOT, .index = index, .other_index = log->base + 1);
+}
+
+/* Check the members that a change of the log can make wrong, whether or not the last report has
+ * repeated them (RT7). */
+static void check_lasting_members(struct reporter *reporter)
+{
+    const struct node_state *now = &reporter->now;
+    uint64_t last = now->end.index;
+    if (!reporter_has_log(reporter)) return;
+
+    /* `first` may stand in for a newer snapshot whose term the node does not know */
+    if (now->first <= reporter->log.base) check_gap(reporter);
+    if (now->written > last)
+        EMIT_VIOLATION(reporter, DURABLE_PAST_END, .index = now->written, .other_index = last);
+}
+
 /* Check that the parts of the log fit together. Call this before the report's other events, in
  * which the safety checker would find only the symptoms. */
 static void check_log_parts(struct reporter *reporter, const struct state_report *report,
-                            const struct report_effect *effect)
+                            const struct node_state *before, const struct report_effect *effect)
 {
     const struct node_log *log = &reporter->log;
-    struct entry_id snapshot = report->snapshot;
-    if (effect->log.kept_term != 0) {
-        EMIT_VIOLATION(reporter, KEEPS_CONFLICTING_TAIL, .index = snapshot.index,
-                       .term = snapshot.term, .other_index = snapshot.index + 1,
-                       .other_term = effect->log.kept_term);
+    struct stale_tail kept = effect->log.kept;
+    if (kept.term != 0) {
+        EMIT_VIOLATION(reporter, KEEPS_CONFLICTING_TAIL, .index = kept.snapshot.index,
+                       .term = kept.snapshot.term, .other_index = kept.snapshot.index + 1,
+                       .other_term = kept.term);
         return;
     }
 
-    if (snapshot.index > 0 && snapshot.index < log->base && node_log_term(log, log->base) == 0)
-        EMIT_VIOLATION(reporter, GAP_AFTER_SNAPSHOT, .index = snapshot.index,
-                       .other_index = log->base + 1);
+    bool is_new_snapshot = effect->is_new_log || reporter->now.snapshot != before->snapshot;
+    if (is_new_snapshot) check_gap(reporter);
     if (reporter_has_log(reporter) && report->last > log->last && report->entry_count == 0)
         EMIT_VIOLATION(reporter, ENTRIES_UNREPORTED, .index = report->last,
                        .other_index = log->last);
@@ -168,12 +196,10 @@ static void check_log_end(struct reporter *reporter, const struct state_report *
     uint64_t last_run = report->run_count > 0 ? report->runs[report->run_count - 1].first_index : 0;
     if (now->commit > last)
         EMIT_VIOLATION(reporter, COMMITS_PAST_END, .index = now->commit, .other_index = last);
-    if (report->first > last + 1)
-        EMIT_VIOLATION(reporter, COMPACTS_PAST_END, .index = report->first, .other_index = last);
+    if (now->first > last + 1)
+        EMIT_VIOLATION(reporter, COMPACTS_PAST_END, .index = now->first, .other_index = last);
     if (last_run > last + 1)
         EMIT_VIOLATION(reporter, RUN_PAST_END, .index = last_run, .other_index = last);
-    if (report->durable > last)
-        EMIT_VIOLATION(reporter, DURABLE_PAST_END, .index = report->durable, .other_index = last);
 }
 
 static void check_role(struct reporter *reporter, const struct node_state *before)
@@ -493,7 +519,10 @@ static void settle_follower(struct reporter *reporter, uint32_t id, struct follo
 void reporter_settle(struct reporter *reporter)
 {
     struct node_followers *followers = &reporter->followers;
-    if (followers->is_settled || !reporter->has_state || reporter->now.role != LEADER) return;
+    if (!reporter->has_state) return;
+
+    check_lasting_members(reporter);
+    if (followers->is_settled || reporter->now.role != LEADER) return;
 
     /* an array may have slots for the leader and for nodes that are not members */
     peer_set others =
@@ -533,6 +562,7 @@ static void copy_members(struct reporter *reporter, const struct state_report *r
     if (state_has(report, STATE_ROLE)) reporter->now.role = report->role;
     if (state_has(report, STATE_VOTED_FOR)) reporter->now.voted_for = report->voted_for;
     if (state_has(report, STATE_LEADER)) reporter->now.leader = report->leader;
+    if (state_has(report, STATE_FIRST)) reporter->now.first = report->first;
     if (state_has(report, STATE_COMMIT)) reporter->now.commit = report->commit;
     if (state_has(report, STATE_APPLIED)) reporter->now.applied = report->applied;
     if (!knows_any(reporter, STATE_BIT(COMMIT))) reporter->now.commit = reporter->now.applied;
@@ -543,12 +573,36 @@ static void copy_members(struct reporter *reporter, const struct state_report *r
 }
 
 /* Return true if the node may have installed a snapshot without saying so: it discards entries that
- * it did not know to be committed, and reports all that remain. */
+ * it did not know to be committed. */
+static bool may_hide_snapshot(const struct reporter *reporter, const struct state_report *report)
+{
+    return !knows_any(reporter, STATE_BIT(SNAPSHOT)) &&
+           report->first > MAX_OF(reporter->now.first, reporter->now.commit + 1);
+}
+
+/* Return true if nothing shows whether such a snapshot has also replaced the rest of the log. That
+ * needs a conflict, which an entry of the current term rules out. */
+static bool hides_log_end(const struct reporter *reporter, const struct state_report *report)
+{
+    const struct node_state *now = &reporter->now;
+    bool shows_end = knows_any(reporter, STATE_BIT(LAST)) || report->entry_count > 0;
+    bool may_conflict =
+        report->first <= now->end.index && now->end.term < MAX_OF(now->term, report->term);
+    return reporter_has_log(reporter) && may_hide_snapshot(reporter, report) && may_conflict &&
+           !shows_end;
+}
+
+/* Return true if such a snapshot can be assumed, because the report has all entries that remain. */
 static bool hides_snapshot(const struct reporter *reporter, const struct state_report *report)
 {
-    if (knows_any(reporter, STATE_BIT(SNAPSHOT)) || report->first <= reporter->now.commit + 1)
-        return false;
-    return report->first == (report->entry_count > 0 ? report->entries[0].index : report->last + 1);
+    const struct node_state *now = &reporter->now;
+    if (!may_hide_snapshot(reporter, report)) return false;
+    if (report->entry_count > 0) return report->first == report->entries[0].index;
+    if (state_has(report, STATE_LAST)) return report->first == report->last + 1;
+
+    /* if the node never reports `last`, only `first` shows how far the log has jumped */
+    if (!knows_any(reporter, STATE_BIT(LAST))) return report->first > now->end.index;
+    return report->first == now->end.index + 1;
 }
 
 static struct node_log_change copy_log(struct reporter *reporter, const struct state_report *report)
@@ -557,13 +611,25 @@ static struct node_log_change copy_log(struct reporter *reporter, const struct s
     struct node_log *log = &reporter->log;
     struct state_report completed = *report;
     if (hides_snapshot(reporter, report)) completed.snapshot.index = report->first - 1;
+    if (hides_log_end(reporter, report)) {
+        reporter->has_lost_track = true;
+        reporter_withdraw_log(reporter);
+    }
 
     /* if `log` has not changed, a higher `last` extends its last run */
     struct term_run run = { log->last + 1, now->end.term };
-    if (knows_any(reporter, STATE_BIT(LOG)) && !(report->members & STATE_ANY_LOG) &&
-        report->last > log->last) {
+    bool has_terms = state_has(report, STATE_LOG) || report->entry_count > 0;
+    if (knows_any(reporter, STATE_BIT(LOG)) && !has_terms && report->last > log->last) {
         completed.runs = &run;
         completed.run_count = 1;
+    }
+
+    /* `log` does not say where its last run ends, so an omitted `last` has not changed */
+    uint64_t last_run = report->run_count > 0 ? report->runs[report->run_count - 1].first_index : 0;
+    bool has_end = state_has(report, STATE_LAST) || report->entry_count > 0;
+    if (!has_end && last_run > report->snapshot.index) {
+        completed.members |= STATE_BIT(LAST);
+        completed.last = MAX_OF(log->last, last_run);
     }
 
     struct node_log_change change = node_log_apply_report(log, &completed);
@@ -577,10 +643,9 @@ static void copy_disk(struct reporter *reporter, const struct state_report *repo
     struct node_state *now = &reporter->now;
     const struct node_log *log = &reporter->log;
 
+    if (log->doubtful.term != 0) now->written = MIN_OF(now->written, log->last); /* (NL4) */
     if (state_has(report, STATE_DURABLE)) now->written = report->durable;
-    now->written = MAX_OF(now->written, log->base);
-    if (!knows_any(reporter, STATE_BIT(DURABLE)) || now->written > log->last)
-        now->written = log->last;
+    if (!knows_any(reporter, STATE_BIT(DURABLE))) now->written = log->last;
 
     if (state_has(report, STATE_STORING_SNAPSHOT))
         now->is_storing_snapshot = report->is_storing_snapshot;
@@ -590,7 +655,8 @@ static void copy_disk(struct reporter *reporter, const struct state_report *repo
         return;
     }
 
-    now->durable = now->written;
+    bool lacks_end = knows_any(reporter, STATE_BIT(LOG)) && !reporter_has_log(reporter);
+    now->durable = lacks_end ? 0 : MIN_OF(MAX_OF(now->written, log->base), log->last);
     now->disk_end = (struct entry_id){ node_log_term(log, now->durable), now->durable };
     now->disk_hash = node_log_hash(log, now->durable);
 }
@@ -659,7 +725,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
 
     reporter->has_state = true;
     effect.has_counted = !is_first && has_counted(reporter, &before);
-    check_log_parts(reporter, report, &effect);
+    check_log_parts(reporter, report, &before, &effect);
     if (is_first) emit_first_report(reporter, report, cause);
     else emit_later_report(reporter, report, &before, &effect.log, cause);
 
@@ -671,7 +737,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
         emit(reporter, (struct trace_event){ .kind = TRACE_REPORTS_MORE,
                                              .unreported = (uint32_t)~members,
                                              .reported = members });
-    if (effect.log.kept_term == 0) check_state(reporter, report, &before);
+    if (effect.log.kept.term == 0) check_state(reporter, report, &before);
     return effect;
 }
 

@@ -26,7 +26,10 @@
  *              its turn, because an earlier report may show one updated without the other
  *        (RT6) a follower's match index is compared with its previous value only if all reports in
  *              between have had the same term, role and configuration, and have included that
- *              index. Otherwise, the leader may rightly have reset it. */
+ *              index. Otherwise, the leader may rightly have reset it
+ *        (RT7) a member that a report omits keeps its value, and is checked like one that the
+ *              report repeats. That check waits until the node acts, because the next line may
+ *              update the member. */
 #ifndef HOST_REPORT_REPORTER_H
 #define HOST_REPORT_REPORTER_H
 
@@ -38,7 +41,8 @@
 struct node_state { /* a node's state according to its reports */
     uint32_t role, voted_for, leader;
     uint64_t term, commit, applied, snapshot;
-    uint64_t written; /* the member `durable`, limited to the log */
+    uint64_t written; /* the member `durable` */
+    uint64_t first;   /* the member `first` */
     uint64_t durable; /* the last index of the log that counts as stored */
     bool is_storing_snapshot;
     bool is_installing;       /* true while the disk has an old log (RT4) */
@@ -67,9 +71,10 @@ struct reporter_config {
 };
 struct reporter { /* other modules only read the members */
     struct reporter_config config;
-    bool has_started;  /* true if STARTED was emitted, with or without a state */
-    bool has_state;    /* true once the node has reported its term, and all of its log if any */
-    state_set members; /* the STATE_BIT of each member that was reported */
+    bool has_started;    /* true if STARTED was emitted, with or without a state */
+    bool has_state;      /* true once the node has reported its term, and all of its log if any */
+    state_set members;   /* the STATE_BIT of each member that was reported */
+    bool has_lost_track; /* a report did not show where the log ends, so the log was withdrawn */
     bool has_emitted[VIOLATION_REASON_COUNT]; /* a wrong state lasts, but has only one event */
     struct node_state now;
     struct node_followers followers;
@@ -92,7 +97,7 @@ void reporter_start(struct reporter *reporter);
 /* Process a report. `cause` is the sender of the last message the node read, or 0. */
 struct report_effect reporter_process(struct reporter *reporter, const struct state_report *report,
                                       uint32_t cause);
-/* Call this when the node acts on the state that it has reported (RT5). */
+/* Call this when the node acts on the state that it has reported (RT5) (RT7). */
 void reporter_settle(struct reporter *reporter);
 /* Tell the checkers that the reported log may be wrong from now on. */
 void reporter_withdraw_log(struct reporter *reporter);
@@ -100,6 +105,9 @@ void reporter_withdraw_log(struct reporter *reporter);
 state_set reporter_members(const struct reporter *reporter);
 /* Return true if the terms of the log are known. */
 bool reporter_has_log(const struct reporter *reporter);
+/* Return true if a rule cannot be checked, because the node has installed a snapshot, or may have,
+ * without reporting `last`. */
+bool reporter_needs_last(const struct reporter *reporter);
 /* Fill in the status page members that come from a node's reports. */
 void reporter_fill_page(const struct reporter *reporter, struct status_page *page);
 

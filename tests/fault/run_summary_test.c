@@ -44,7 +44,8 @@ static void summary_without_replies_has_no_latency(void **state)
     UNUSED(state);
     struct tap tap = { .file = open_memstream(&text, &bytes) };
     assert_non_null(tap.file);
-    result_print_fields(&(struct result_report){ &plan, NULL, &result, &no_files, false }, &tap);
+    result_print_fields(
+        &(struct result_report){ &plan, NULL, &result, &no_files, false, &result.caveats }, &tap);
     fclose(tap.file);
     assert_non_null(strstr(text, "  latency_p50_us: null\n  latency_p99_us: null\n"
                                  "  latency_max_us: null\n  longest_leaderless_ms: 0\n"

@@ -119,7 +119,6 @@ static void mistakes_are_named(void **state)
         { "no-cancel", "the timer has fired" },
         { "exits", "exited with code 7" },
         { "null-write", "was killed by signal 11" },
-        { "no-last", "the state needs `last`" },
         { "no-request", "the adapter needs start, receive and request" },
         { "thread", "rs_now_ms is called before rs_main, or from another thread" },
         { "bad-node", "unknown node 2 (expected 1-1)" },
@@ -134,6 +133,48 @@ static void mistakes_are_named(void **state)
         assert_contains(output.code == 1 ? output.err : output.out, rows[i].text);
     }
     shell("rm -f $TMPDIR/ringside-*");
+}
+
+/* It waits for each write, so it needs no reports, and the power cut loses nothing. */
+static const char calm_plan[] =
+    "cluster 1\nput x 1\nsnapshot 1\nput x 2\npower-cut 1\nrestart 1\nput y 3\nget x\n";
+
+static void unknown_members_never_fail_a_correct_library(void **state)
+{
+    UNUSED(state);
+    static const char *const parts[] = { "term",    "role", "voted_for", "leader", "commit",
+                                         "applied", "last", "voters",    "entry" };
+    build_as_c();
+
+    for (size_t a = 0; a < COUNT(parts); a++)
+        for (size_t b = a; b < COUNT(parts); b++) {
+            char mode[64];
+            snprintf(mode, sizeof(mode), "hides:%s:%s:", parts[a], parts[b]);
+            struct output output = run_node("sim", mode, calm_plan);
+            if (output.code != EXIT_OK) fail_msg("%s\n%s%s", mode, output.out, output.err);
+        }
+
+    assert_contains(run_node("sim", "hides:entry:", calm_plan).out, "must report `entries`");
+    assert_contains(run_node("sim", "hides:last:", calm_plan).out, "the state needs `last`");
+}
+
+static void unchanged_members_do_not_affect_the_verdict(void **state)
+{
+    UNUSED(state);
+    static const char *const styles[] = { "full", "short" };
+    build_as_c();
+
+    for (size_t i = 0; i < 2 * COUNT(styles); i++) {
+        bool is_broken = i % 2 == 1;
+        char node[PATH_MAX];
+        snprintf(node, sizeof(node), "%s %s | tests/host/programs/restyled.py %s",
+                 sandbox_path("node"), is_broken ? "no-sync" : "", styles[i / 2]);
+
+        const char *path = sandbox_file("calm.plan", calm_plan);
+        struct output output = RUN("sim", "--no-shrink", "--node", node, path);
+        if (is_broken) assert_contains(output.out, "<<COMMIT_NOT_ON_DISK>>");
+        assert_int_equal(output.code, is_broken ? EXIT_UNSAFE : EXIT_OK);
+    }
 }
 
 static void disk_error_explains_an_exit_but_no_bug(void **state)
@@ -239,6 +280,8 @@ int main(void)
         IN_SANDBOX(c_node_passes_in_virtual_and_real_time),
         IN_SANDBOX(cpp_node_passes_with_the_kit_in_either_language),
         IN_SANDBOX(mistakes_are_named),
+        IN_SANDBOX(unknown_members_never_fail_a_correct_library),
+        IN_SANDBOX_FAILED(unchanged_members_do_not_affect_the_verdict),
         IN_SANDBOX_FAILED(disk_error_explains_an_exit_but_no_bug),
         IN_SANDBOX_FAILED(start_is_forked_unless_a_thread_would_be_lost),
         IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),

@@ -1,4 +1,6 @@
 /* tests/host/node_reports_test.c - nodes that are unlike examples/raft.py get the right verdict. */
+#include "base/rng.h"
+#include "base/text.h"
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -8,6 +10,8 @@
 #include <string.h>
 
 #define SCRIPTED "tests/host/programs/scripted.py "
+#define RESTYLED "tests/host/programs/restyled.py "
+#define ASKS_FOR_LAST "warning: report `last`"
 #define RULE(name) "invariant: \"" name
 #define VARIANT "tests/host/programs/variant.py "
 
@@ -93,6 +97,22 @@ static const struct script {
       "<<KEEPS_CONFLICTING_TAIL peer=1 index=1 term=2 other_index=2 other_term=1>>" },
     { SCRIPTED "repeats-tail", "<<KEEPS_CONFLICTING_TAIL>>" },
     { SCRIPTED "replaces-tail", NULL },
+    { SCRIPTED "extends-hidden-tail", "<<KEEPS_CONFLICTING_TAIL index=1 term=2 other_term=1>>" },
+    { SCRIPTED "shows-hidden-tail", "<<KEEPS_CONFLICTING_TAIL>>" },
+    { SCRIPTED "keeps-old-durable", "<<DURABLE_PAST_END index=2>>" },
+    { SCRIPTED "lowers-durable-in-next-line", NULL },
+    { SCRIPTED "skips-entry-after-snapshot", "<<GAP_AFTER_SNAPSHOT index=1 other_index=3>>" },
+    { SCRIPTED "compacts-whole-conflict", NULL },
+    { SCRIPTED "drops-unwritten", NULL },
+    { SCRIPTED "drops-unwritten-later", NULL },
+    { SCRIPTED "drops-unwritten-commit", NULL },
+    { SCRIPTED "drops-entry-but-not-commit", "<<COMMITS_PAST_END>>" },
+    { SCRIPTED "drops-commit-but-not-entry", "<<COMMIT_DECREASED>>" },
+    { SCRIPTED "drops-written", "<<LEADER_DELETES>>" },
+    { SCRIPTED "drops-without-durable", "report `durable`" },
+    { SCRIPTED "drops-while-leading", "<<LEADER_DELETES>>" },
+    { SCRIPTED "reuses-dropped-index", NULL },
+    { SCRIPTED "reuses-dropped-copy", RULE("log-matching") },
     { SCRIPTED "restarts-with-tail", "<<ENTRY_TERMS_DECREASE index=2>>" },
     { SCRIPTED "overwrites-one-entry", "<<ENTRY_TERMS_DECREASE index=2>>" },
     { SCRIPTED "restarts-with-gap", "<<GAP_AFTER_SNAPSHOT index=1 other_index=3>>" },
@@ -139,11 +159,58 @@ static const struct script {
     { SCRIPTED "stale-leader-commits", RULE("") },
 };
 
+static struct output run_script(const char *node)
+{
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    return RUN("sim", "--no-shrink", "--node", node, plan);
+}
+
+/* Members depend on each other mostly in these scripts. Restyling all would take minutes. */
+static bool is_restyled(const struct script *script)
+{
+    static const char *const words[] = { "snapshot", "tail", "durable", "compact", "last", "back" };
+    for (size_t i = 0; i < COUNT(words); i++)
+        if (strstr(script->node, words[i]) != NULL) return true;
+    return false;
+}
+
+/* It must not matter whether reports repeat the members that have not changed. */
 static void script_gets_its_verdict(void **state)
 {
+    static const char *const styles[] = { "full", "short" };
     const struct script *script = *state;
-    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
-    assert_verdict(RUN("sim", "--no-shrink", "--node", script->node, plan), script->failure);
+    assert_verdict(run_script(script->node), script->failure);
+    if (!is_restyled(script)) return;
+
+    for (size_t i = 0; i < COUNT(styles); i++) {
+        char node[200];
+        snprintf(node, sizeof(node), RESTYLED "%s %s", styles[i], script->node);
+        struct output output = run_script(node);
+
+        bool is_undecided = output.code == EXIT_OK && strstr(output.out, ASKS_FOR_LAST) != NULL;
+        if (is_undecided) assert_contains(script->node, "-tail");
+        else assert_verdict(output, script->failure);
+    }
+}
+
+static const struct tail {
+    const char *node;
+    bool warns;
+} tails[] = {
+    { SCRIPTED "hides-tail", true },
+    { SCRIPTED "hides-durable-tail", true },
+    { SCRIPTED "overwrites-hidden-tail", true },
+    { SCRIPTED "drops-tail-in-next-line", false },
+    { SCRIPTED "replaces-tail-in-next-line", false },
+};
+
+static void only_an_undecided_tail_warns(void **state)
+{
+    const struct tail *tail = *state;
+    struct output output = run_script(tail->node);
+    assert_verdict(output, NULL);
+    assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, tail->warns);
+    if (tail->warns) assert_contains(output.out, "but some reports were ambiguous");
 }
 
 static void removed_leader_must_step_down(void **state)
@@ -206,6 +273,7 @@ static const struct script real_scripts[] = {
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG>>" },
     { SCRIPTED "wins-without-own-vote", "<<WINS_WITHOUT_OWN_VOTE>>" },
+    { SCRIPTED "drops-unwritten", NULL },
     { SCRIPTED "starts-too-far-back", "<<NEXT_NOT_ABOVE_MATCH>>" },
 };
 
@@ -279,6 +347,38 @@ static void variant_passes(void **state)
     assert_verdict(RUN("sim", "--no-shrink", "--node", variant->node, "--seeds",
                        SHORT_OR_LONG("3..3", "1..6")),
                    NULL);
+}
+
+/* Try each subset of the members about the log, with changing subsets of the others. */
+static void omitted_members_never_fail_a_correct_node(void **state)
+{
+    UNUSED(state);
+    static const char *const styles[] = { "first",     "snapshot", "last",        "entries",
+                                          "log",       "commit",   "applied",     "role",
+                                          "voted_for", "leader",   "match_index", "next_index",
+                                          "short" };
+    enum { FIRST = 1, SNAPSHOT = 2, LAST = 4, ENTRIES = 8, LOG = 16, SUBSETS = 32 };
+    struct rng rng;
+    rng_seed(&rng, 1, 0, 0);
+
+    for (uint64_t subset = 0; subset < SUBSETS; subset++) {
+        /* the protocol demands one of these two from a node that reports its log */
+        bool hides_log = (subset & ENTRIES) && (subset & (LOG | LAST));
+        if ((subset & FIRST) && (subset & SNAPSHOT) && !hides_log) continue;
+
+        char node[300];
+        struct out out = { node, sizeof(node), 0 };
+        uint64_t chosen = subset + SUBSETS * rng_next(&rng);
+        out_add(&out, RESTYLED "runs");
+        for (size_t i = 0; i < COUNT(styles); i++)
+            if (chosen >> i & 1) out_add(&out, ",%s", styles[i]);
+        out_add(&out, " tests/host/programs/snapshots.py");
+
+        struct output output =
+            RUN("sim", "--no-shrink", "--node", node, "tests/host/stale-tail.plan");
+        if (output.code != EXIT_OK) fail_msg("%s\n%s%s", node, output.out, output.err);
+        assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, (subset & LAST) && !hides_log);
+    }
 }
 
 static void random_plans_respect_the_needs_of_a_node(void **state)
@@ -398,6 +498,7 @@ int main(void)
         IN_SANDBOX_FAILED(leader_of_half_meets_expectations_if_declared),
         IN_SANDBOX_FAILED(evidence_has_no_invented_numbers),
         IN_SANDBOX_FAILED(timeout_now_counts_without_pre_vote),
+        IN_SANDBOX(omitted_members_never_fail_a_correct_node),
         IN_SANDBOX(election_in_term_0_is_an_election),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
@@ -412,6 +513,8 @@ int main(void)
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(tails, node, only_an_undecided_tail_warns, sandbox_setup,
+                    sandbox_teardown_failed);
     GROUP_ROWS_WITH(real_scripts, node, script_gets_its_verdict_in_real_time, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
@@ -422,7 +525,7 @@ int main(void)
              "* reuses-lost-index", "* reuses-sent-index", "* changes-overlap thesis_membership",
              "* has-pre-votes *", "* one-half *", "* wins-without-own-vote", "* learns-old-commit",
              "* all-have-old-index", "removed_leader_*", "own_messages_*", "evidence_*",
-             "log_does_not_*");
+             "log_does_not_*", "* hides-tail", "* drops-unwritten-commit");
     TESTS_IN(LONG_RUN, "*");
     return group_run("node_reports");
 }

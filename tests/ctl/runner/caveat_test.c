@@ -105,13 +105,16 @@ static const struct row {
       .mode = MODE_RUN },
 };
 
-/* These situations need Go, a server or another machine. Their tests are named here. */
+/* These situations need Go, a server, scripted events or a special machine. Their tests are named
+ * here. */
 static const struct {
     enum caveat_kind kind;
     const char *path, *correct, *broken;
 } elsewhere[] = {
     { CAVEAT_UNKNOWN_LAB_STEP, "tests/host/course_grade.sh", "not checked: line",
       "Snapshot does not discard the log" },
+    { CAVEAT_AMBIGUOUS_REPORT, "tests/host/node_reports_test.c", "only_an_undecided_tail_warns",
+      "shows-hidden-tail" },
     { CAVEAT_MISSED_EVENTS, "tests/check/safety_correct_peers_test.c",
       "missed_events_cause_no_violation", "one-vote" },
     { CAVEAT_MISSED_STATE, "tests/check/safety_correct_peers_test.c",

@@ -24,6 +24,26 @@ static bool is(const char *name)
     return strcmp(mode, name) == 0;
 }
 
+/* A mode such as "hides:role:last:" leaves these parts of the state unknown. */
+static bool hides(const char *name)
+{
+    char part[32];
+    snprintf(part, sizeof(part), ":%s:", name);
+    return strstr(mode, part) != NULL;
+}
+
+static void hide_members(struct rs_state *state)
+{
+    if (hides("term")) state->term = RS_UNKNOWN;
+    if (hides("role")) state->role = RS_UNKNOWN;
+    if (hides("voted_for")) state->voted_for = RS_UNKNOWN;
+    if (hides("leader")) state->leader = RS_UNKNOWN;
+    if (hides("commit")) state->commit = RS_UNKNOWN;
+    if (hides("applied")) state->applied = RS_UNKNOWN;
+    if (hides("last")) state->last = RS_UNKNOWN;
+    if (hides("voters")) state->voters = RS_UNKNOWN;
+}
+
 static void describe_entry(int64_t index, struct rs_entry *entry)
 {
     entry->term = *(const int64_t *)rs_get("term", index, NULL);
@@ -37,10 +57,11 @@ static void describe_state(struct rs_state *state)
     state->voted_for = state->leader = 1;
     state->commit = state->durable = durable;
     state->applied = applied;
-    state->last = is("no-last") ? RS_UNKNOWN : disk.last;
+    state->last = disk.last;
     state->snapshot_index = disk.snapshot_index;
     state->snapshot_term = disk.snapshot_term;
     state->voters = RS_NODE(1);
+    hide_members(state);
     if (!is("all-members")) return;
 
     state->old_voters = state->pre_votes = RS_NODE(1) + RS_NODE(2);
@@ -66,6 +87,7 @@ static void apply(void *unused)
     while (applied < durable) {
         const char *command = (const char *)rs_get("command", ++applied, NULL);
         bool is_skipped = command == NULL || (is("skips") && applied == 2);
+        if (is_skipped && hides("entry")) rs_apply(applied, NULL);
         if (is_skipped) continue;
 
         if (is("early-snapshot")) snapshot();
@@ -226,7 +248,7 @@ int main(int argc, char **argv)
     adapter.receive = receive;
     adapter.request = is("no-request") ? NULL : request;
     adapter.state = describe_state;
-    adapter.entry = describe_entry;
+    adapter.entry = hides("entry") ? NULL : describe_entry;
     adapter.snapshot = snapshot;
     adapter.change = is("no-change") ? NULL : change;
     rs_main(argv, &adapter);

@@ -137,6 +137,38 @@ SCRIPTS |= {
     "half-after-change": REMOVING + [(6, 2, log(Y)), (7, 1, BOTH), (8, 1, log(SECOND) | dict(commit=3))],
 }
 
+# n1 does not say what has become of Y, which conflicts with the snapshot
+VAGUE = DIVERGED + [(5, 1, dict(snapshot=[1, 2]))]
+SCRIPTS |= {
+    "hides-tail": VAGUE,
+    "overwrites-hidden-tail": VAGUE + [(6, 1, log(W))],
+    "drops-tail-in-next-line": VAGUE + [(5, 1, dict(last=1))],
+    "replaces-tail-in-next-line": VAGUE + [(5, 1, log(W))],
+    "extends-hidden-tail": VAGUE + [(6, 1, log((3, 2, "")))],
+    "shows-hidden-tail": VAGUE + [(6, 1, dict(last=2))],
+    "hides-durable-tail": VAGUE + [(4, 1, dict(durable=2))],
+    "keeps-old-durable": DIVERGED + [(4, 1, dict(durable=2)), (5, 1, log(Z))],
+    "lowers-durable-in-next-line": DIVERGED + [(4, 1, dict(durable=2)), (5, 1, log(Z)), (5, 1, dict(durable=1))],
+    "skips-entry-after-snapshot": INSTALLED + [(6, 2, log(Y)), (7, 1, BOTH | log(SECOND)), (8, 3, log(SECOND))],
+    "compacts-whole-conflict": DIVERGED + [(5, 1, dict(first=3, last=2) | BOTH)],
+}
+
+# n1 steps down, because it could not write X
+DROP, REWRITE = VOTE | log(), [(6, 1, LEAD), (7, 1, log((1, 1, "put x 2")) | dict(durable=1))]
+COMMITTED_BY_OTHERS = UNSYNCED + [(3, 3, log(X)), (4, 1, COMMIT)]
+SCRIPTS |= {
+    "drops-unwritten": UNSYNCED + [(6, 1, DROP)],
+    "drops-unwritten-later": UNSYNCED + [(4, 1, VOTE), (5, 1, log())],
+    "drops-unwritten-commit": COMMITTED_BY_OTHERS + [(6, 1, DROP | dict(commit=0, applied=0))],
+    "drops-entry-but-not-commit": COMMITTED_BY_OTHERS + [(5, 1, DROP)],
+    "drops-commit-but-not-entry": COMMITTED_BY_OTHERS + [(5, 1, VOTE | dict(commit=0, applied=0))],
+    "drops-written": UNSYNCED + [(4, 1, dict(durable=1)), (5, 1, DROP | dict(durable=0))],
+    "drops-without-durable": ELECTED + COPIED + [(5, 1, DROP)],
+    "drops-while-leading": UNSYNCED + [(5, 1, log())],
+    "reuses-dropped-index": UNSYNCED[:-1] + [(5, 1, DROP)] + REWRITE,
+    "reuses-dropped-copy": UNSYNCED + [(5, 1, DROP)] + REWRITE,
+}
+
 UNVOTED, LEAD_2, VOTE_2 = LEAD | dict(voted_for=None), LEAD | dict(term=2), VOTE | dict(term=2)
 UNDER_N1 = dict(leader="n1")
 REMOVED = SETTLED + [(5, 1, log(Y) | uses("23", at=Y)), (5, 2, log(Y) | UNDER_N1), (5, 3, log(X, Y) | UNDER_N1)]
