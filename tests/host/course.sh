@@ -11,7 +11,7 @@ cd "$work"
 run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
-is_fully_checked() { never_says 'has not found\|in your Raft\|warning\|not checked'; }
+is_fully_checked() { never_says 'has not found\|no longer read\|in your Raft\|warning\|not checked'; }
 slow_disks_are_checked() {
     printf 'cluster 3\nslow-disk 20ms\nput 0 0\n' >slow.plan
     passes sim slow.plan
@@ -123,7 +123,7 @@ parts() {
     variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
     passes sim --part A --seeds 1..8
     says 'part A has neither'
-    never_says 'has not found'
+    never_says 'has not found\|no longer read'
     variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
     passes sim --part B --seeds 1..5
     seeds_are_fully_checked
@@ -140,7 +140,7 @@ habits() {
     passes sim --part C --lanes - "$root/examples/3-restart.plan"
     says 'Start returns index -1'
     for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
-    never_says 'has not found'
+    never_says 'has not found\|no longer read'
 
     # the first index is stored in a way that Ringside cannot guess
     variant 's/rf.First, rf.snapshot = index,/rf.Minus, rf.snapshot = -index,/; s/rf\.First/(-rf.Minus)/g; s/First int/Minus int/'
@@ -170,7 +170,7 @@ idle_followers() {
         variant "$change"
         fails sim --seeds 1 --no-shrink --no-blame
         says 'expect logs equal\|expect caught up'
-        never_says 'RingsideState\|has not found'
+        never_says 'RingsideState\|has not found\|no longer read'
     done
 }
 
@@ -210,7 +210,7 @@ flaws() {
         variant -f "$script"
         passes sim --no-shrink --no-blame --lanes - plan
         for message in 'vote? term' ' ack, term'; do says "$message"; done
-        never_says 'has not found\|RingsideState\|not checked\|holds the lock'
+        never_says 'has not found\|no longer read\|RingsideState\|not checked\|holds the lock'
     done
 }
 
@@ -220,7 +220,7 @@ unfinished() {
         's/rf.First\].Command/rf.First]/'; do
         variant -e "$change" -e 's/commitIndex/committed_idx/g; s/VotedFor/Vote_for/g; s/\bLog\b/Logs/g'
         fails sim --no-shrink --no-blame plan
-        never_says 'has not found\|RingsideState'
+        never_says 'has not found\|no longer read\|RingsideState'
     done
 }
 
@@ -236,7 +236,7 @@ stale_tail() {
     overwrite='rf.Log = append(rf.Log, args.Entries[i+copy(rf.Log[index:], args.Entries[i:]):]...)'
     variant "s/rf.Log = append(rf.Log\[:index.*/$overwrite/"
     fails sim --part B --seeds 1..20 --no-shrink --no-blame
-    never_says 'has not found'
+    never_says 'has not found\|no longer read'
 
     variant -e 's/First int/First, Used int/; s/Log: \[\]Entry{{}}/Used: 1, &/; s/len(rf.Log)/rf.Used/' \
         -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log = append(rf.Log[:rf.Used], \1); rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \

@@ -90,8 +90,7 @@ $a func (p *persistent) get() *persistent { return p }'
     variant -e "$behind_interface" \
         -e 's/^func (rf \*Raft) persist.*/& if rf.last() > 70 { rf.state = struct{ *persistent }{rf.state.get()} }/'
     passes plan
-    expect '^unchecked: .*log-matching'
-    expect 'warning: not checked: line .*expect log < 100'
+    expect '^unchecked: .*log-matching.*Ringside can no longer read'
     expect 'stopped fitting'
 
     # After the calibration, First no longer is the first index.
@@ -108,6 +107,7 @@ hidden() {
     variant "$hide"
     passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan" "$plans/d4-short-logs.plan"
     expect '^unchecked: .*log-matching'
+    expect 'warning: not checked: line .*expect log < 100'
     [ "$(grep -c RingsideState table)" = 1 ]
     expect '^the score is provisional'
 

@@ -33,7 +33,7 @@ variant() {
 check_seed() {
     variant "$1"
     sim --seeds "$1..$(($1 + 1))" || fail 'a correct variant fails'
-    never_says 'has not found\|in your Raft\|warning' # a plan may leave a fault unchecked, but a style must not
+    never_says 'has not found\|no longer read\|in your Raft\|warning' # a plan may leave a fault unchecked, but a style must not
 
     bug=$root/tests/course/bugs/$(echo $bugs | cut -d ' ' -f $((($1 - 1) % $(echo $bugs | wc -w) + 1))).sed
     variant "$1" "$bug"

@@ -397,7 +397,7 @@ part_a() {
     sed -i 's/"testing"/&; "time"/' lab/raft/test_test.go
     exits 0 tests 3A --seeds 1
     says 'part A has neither'
-    never_says 'has not found'
+    never_says 'has not found\|no longer read'
 }
 
 two_groups() {
@@ -407,13 +407,13 @@ func TestInTurn(t *testing.T) { newCluster(t).commit(1); newCluster(t).commit(2)
         exits 0 tests $name --seeds 1
         says 'unchecked: "all rules, once Ringside has stopped watching'
         says 'note: .* it starts a second cluster'
-        never_says 'has not found'
+        never_says 'has not found\|no longer read'
     done
 }
 
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
-    never_says 'has not found\|note:'
+    never_says 'has not found\|no longer read\|note:'
     [ "$(sed -n '/not_applicable:/,$p' out | grep -c 'disk-error\|paused-leader')" = 2 ] ||
         fail 'a tester has neither disks nor pauses'
 
