@@ -65,21 +65,17 @@ static uint64_t array_job_index(void)
 static err_t find_shard(struct test_options *options, size_t tests)
 {
     const char *text = options->shard_text, *rest = text;
+    if (text == NULL) return ERR_OK; /* even in an array job, whose tasks may test other programs */
+
     uint64_t index = array_job_index(), shards = 1;
-    if (text == NULL) {
-        if (index == 0 || !options->has_seeds) return ERR_OK;
-        if (!read_environment("SLURM_ARRAY_TASK_COUNT", &shards))
-            return err_set(ERR_INPUT, "the size of this array job is unknown; add --shard /N");
-    } else {
-        if (text[0] != '/' && !parse_leading_number(text, &index, &rest)) index = 0;
-        if (*rest != '/' || !parse_leading_number(rest + 1, &shards, &rest) || *rest != '\0')
-            shards = 0;
-    }
+    if (text[0] != '/' && !parse_leading_number(text, &index, &rest)) index = 0;
+    if (*rest != '/' || !parse_leading_number(rest + 1, &shards, &rest) || *rest != '\0')
+        shards = 0;
     if (index < 1 || index > shards || shards > UINT32_MAX)
         return err_set(ERR_INPUT,
                        "invalid --shard '%.64s' (expected I/N such as 3/16, or /N in an array "
                        "job whose index is at most N)",
-                       text != NULL ? text : "");
+                       text);
     options->shard = (uint32_t)index;
     options->shards = (uint32_t)shards;
     uint64_t count = options->has_seeds ? options->to - options->from + 1 : tests;

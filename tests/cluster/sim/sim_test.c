@@ -442,7 +442,8 @@ static void array_job_finds_its_shard(void **state)
     setenv("SLURM_ARRAY_TASK_ID", "11", 1);
     setenv("SLURM_ARRAY_TASK_MIN", "10", 1);
     setenv("SLURM_ARRAY_TASK_COUNT", "4", 1);
-    output = RUN("sim", "--seeds", "1..8");
+    assert_int_equal(summary_number(RUN("sim", "--seeds", "1..8").out, "seeds"), 8);
+    output = RUN("sim", "--seeds", "1..8", "--shard", "/4");
     assert_string_equal(value_after(output.out, "  hash: "), one);
     unsetenv("SLURM_ARRAY_TASK_ID");
     unsetenv("SLURM_ARRAY_TASK_COUNT");
@@ -450,8 +451,7 @@ static void array_job_finds_its_shard(void **state)
     output = RUN("sim", "--seeds", "1..8", "--shard", "/4");
     assert_string_equal(value_after(output.out, "  hash: "), one);
     output = RUN("sim", "--seeds", "1..8");
-    assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.err, "--shard /N");
+    assert_int_equal(summary_number(output.out, "seeds"), 8);
     unsetenv("JOB_COMPLETION_INDEX");
 }
 
