@@ -98,6 +98,11 @@ enum caveat_trait {
     X(REPEATED_START, "repeated-start", NEVER, WARNING, NEVER, 0,                                  \
       "the nodes of a seed started only when Ringside tried again")                                \
     X(KEPT_LOGS, "logs", NEVER, NOTE, NEVER, 0, "a warning has kept the logs")                     \
+    /* --merge */                                                                                  \
+    X(CHANGED_FILES, "changed-files", WARNING, WARNING, NEVER, 0,                                  \
+      "the program or a plan has changed since the merged shards ran")                             \
+    X(NO_FINGERPRINT, "no-fingerprint", WARNING, WARNING, NEVER, 0,                                \
+      "a merged shard is from an older Ringside, and does not say which code it has tested")       \
     /* what the user, the tester or the program has chosen */                                      \
     X(IGNORED, "ignored", NOTE, NOTE, NEVER, ONLY_IN_JSON,                                         \
       "`--ignore` names a failure that occurred")                                                  \

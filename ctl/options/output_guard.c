@@ -4,6 +4,7 @@
 #include "base/base.h"
 #include "cluster/live/data_marks.h"
 #include "cluster/temporary_files.h"
+#include "ctl/options/shell_command.h"
 #include "host/node/node_files.h"
 
 #include <fnmatch.h>
@@ -15,7 +16,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <wordexp.h>
 
 struct place {
     char path[2 * PATH_MAX]; /* without symbolic links */
@@ -57,24 +57,24 @@ static bool is_at(const struct place *place, const char *path)
     return other.exists ? is_file(place, &other.status) : strcmp(place->path, other.path) == 0;
 }
 
+struct word_search {
+    const struct place *place;
+    bool is_found;
+};
+
+static void compare_word(void *context, const char *word, bool is_redirection)
+{
+    UNUSED(is_redirection);
+    struct word_search *search = context;
+    search->is_found |= is_at(search->place, word);
+}
+
 /* Return true if one of the words of a shell command names the file. */
 static bool is_in_command(const struct place *place, const char *command)
 {
-    bool is_named = false;
-    wordexp_t words;
-    if (wordexp(command, &words, WRDE_NOCMD) == 0) {
-        for (size_t i = 0; i < words.we_wordc; i++) is_named |= is_at(place, words.we_wordv[i]);
-        wordfree(&words);
-    }
-
-    /* wordexp refuses operators such as &&, and does not split --config=FILE */
-    static const char separators[] = " \t\n;&|<>()'\"=";
-    char *copy = xstrdup(command), *save = NULL;
-    for (char *word = strtok_r(copy, separators, &save); word != NULL;
-         word = strtok_r(NULL, separators, &save))
-        is_named |= is_at(place, word);
-    free(copy);
-    return is_named;
+    struct word_search search = { place, false };
+    shell_command_each_word(command, compare_word, &search);
+    return search.is_found;
 }
 
 static bool is_peer_data(const struct place *place, const char *directory)

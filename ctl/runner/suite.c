@@ -4,6 +4,7 @@
 #include "base/process/interrupt.h"
 #include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
+#include "ctl/runner/merge.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
@@ -11,6 +12,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <xxhash.h>
 
 /* A seed of Ringside's Raft takes milliseconds. A worker itself notices a program that hangs. */
@@ -287,6 +289,13 @@ static void open_summary(struct suite_run *run, size_t count)
     if (program.bug != NULL) snprintf(summary->bug, sizeof(summary->bug), "%s", program.bug->name);
     if (summary->is_foreign || run->tests->plan != NULL)
         hash_tests(run, count, summary->plan, sizeof(summary->plan));
+    if (options->json_path == NULL) return;
+
+    summary->started_s = (uint64_t)time(NULL);
+    summary->fingerprint = fingerprint_of(&program.program);
+    for (const struct test *test = run->tests; test < run->tests + count; test++)
+        if (test->plan != NULL && output_can_be_rewritten(test->name))
+            fingerprint_add_file(&summary->fingerprint, test->name);
 }
 
 static struct job_loop make_loop(struct suite_run *run)
@@ -364,22 +373,27 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files)
 
 int suite_merge(const struct test_options *options, char *const *paths, size_t count)
 {
-    struct summary summary = { 0 };
+    struct merge merge = { 0 };
     struct tap tap = tap_open(stdout, options->is_verbose);
     tap_begin(&tap, 1);
-    if (summary_merge_files(paths, count, &summary) != ERR_OK) {
-        summary_free(&summary);
+    if (merge_files(&merge, paths, count) != ERR_OK) {
+        merge_free(&merge);
         tap_bail_out(&tap, err_context());
         return subcommand_fail("sim");
     }
 
     char title[32];
-    snprintf(title, sizeof(title), "%zu shard%s", count, count == 1 ? "" : "s");
-    summary.is_strict |= options->is_strict;
+    snprintf(title, sizeof(title), "%u shard%s", merge.count, merge.count == 1 ? "" : "s");
+    merge.sum.is_strict |= options->is_strict;
 
-    struct totals *total = summary_total(&summary);
-    printer_of(&tap)->test(&(struct test_point){ title, &summary, total, .options = options },
+    struct totals *total = summary_total(&merge.sum);
+    printer_of(&tap)->test(&(struct test_point){ title, &merge.sum, total, .options = options },
                            &tap);
+    merge_print_remarks(&merge, &tap);
     totals_delete(total);
-    return finish("sim", options, &summary, ERR_OK, &tap);
+
+    err_t err = merge.error[0] != '\0' ? err_set(ERR_INPUT, "%s", merge.error) : ERR_OK;
+    int code = finish("sim", options, &merge.sum, err, &tap);
+    merge_free(&merge);
+    return code;
 }

@@ -37,6 +37,8 @@ void summary_free(struct summary *summary)
 {
     for (size_t i = 0; i < summary->test_count; i++) free_members(&summary->tests[i]);
     free(summary->tests);
+    free(summary->missing_shards);
+    fingerprint_free(&summary->fingerprint);
     *summary = (struct summary){ 0 };
 }
 

@@ -21,6 +21,7 @@
 #define CTL_RUNNER_SUMMARY_H
 
 #include "ctl/runner/failure_list.h"
+#include "ctl/runner/fingerprint.h"
 #include "ctl/runner/job.h"
 
 /* X(NAME, its name in JSON, whether it makes the result incomplete, whether tests that did not
@@ -30,6 +31,7 @@
     X(NONE, "", false, false, "")                                                                  \
     X(FAILURE, "failure", false, true, "another test has failed")                                  \
     X(TIME_LIMIT, "time-limit", false, false, "the --for limit was reached")                       \
+    X(MISSING_SHARD, "missing-shard", true, false, "the results end")                              \
     X(ERROR, "error", true, false, "an error has occurred")                                        \
     X(SIGNAL, "signal", true, false, "a signal has arrived")
 #define STOP_ENUM(name, ...) STOP_##name,
@@ -73,9 +75,12 @@ struct summary {
     bool is_volatile;       /* the program stores nothing, so random plans do not restart it */
     bool is_real_time;
     bool is_graded;
-    bool is_foreign; /* the tests are the course's own, which count only their virtual time */
-    bool is_strict;  /* a warning is a failure */
-    bool is_merged;  /* it is the sum of files */
+    bool is_foreign;      /* the tests are the course's own, which count only their virtual time */
+    bool is_strict;       /* a warning is a failure */
+    bool is_merged;       /* it is the sum of files */
+    char *missing_shards; /* of such a sum, as in "2,4-6"; otherwise NULL */
+    struct fingerprint fingerprint;
+    uint64_t started_s, ended_s; /* since the Epoch, or 0 if unknown */
     enum stop_reason stop;
     double seconds; /* real time of the whole command, or of the slowest shard */
     struct totals *tests;

@@ -1,4 +1,4 @@
-/* ctl/runner/summary_json.c - packs and unpacks summaries with jansson, and merges shards. */
+/* ctl/runner/summary_json.c - packs and unpacks summaries with jansson. */
 #include "ctl/runner/summary_json.h"
 
 #include <stdlib.h>
@@ -143,6 +143,18 @@ static json_t *pack_head(const struct summary *summary, uint64_t runs)
     return object;
 }
 
+static void pack_origin(const struct summary *summary, json_t *object)
+{
+    fingerprint_to_json(&summary->fingerprint, object);
+    if (summary->missing_shards != NULL)
+        json_object_set_new(object, "missing_shards", json_string(summary->missing_shards));
+    if (summary->started_s == 0) return;
+
+    set_number(object, "started_at", summary->started_s);
+    set_number(object, "ended_at",
+               MAX_OF(summary->ended_s, summary->started_s + (uint64_t)summary->seconds));
+}
+
 char *summary_json(const struct summary *summary)
 {
     struct totals *total = summary_total(summary);
@@ -155,6 +167,7 @@ char *summary_json(const struct summary *summary)
         pack_totals(summary, &summary->tests[i], result);
         json_array_append_new(results, result);
     }
+    pack_origin(summary, object);
     json_object_set_new(object, "results", results);
 
     char *text = json_dumps(object, JSON_COMPACT), *line;
@@ -316,7 +329,10 @@ static bool unpack_head(struct summary *summary, json_t *object)
 
 static bool unpack(struct summary *summary, json_t *object)
 {
-    if (!unpack_head(summary, object)) return false;
+    if (!unpack_head(summary, object) || !fingerprint_from_json(&summary->fingerprint, object))
+        return false;
+    summary->started_s = get_number(object, "started_at", 0);
+    summary->ended_s = get_number(object, "ended_at", 0);
 
     json_t *results = json_object_get(object, "results");
     summary->test_count = MAX_OF(json_array_size(results), 1u);
@@ -333,7 +349,7 @@ static bool unpack(struct summary *summary, json_t *object)
     return true;
 }
 
-static err_t read_shard(const char *path, struct summary *shard)
+err_t summary_read(const char *path, struct summary *shard)
 {
     json_error_t error;
     json_t *object = json_load_file(path, 0, &error);
@@ -354,89 +370,7 @@ static err_t read_shard(const char *path, struct summary *shard)
 uint32_t summary_file_shards(const char *path)
 {
     struct summary shard = { 0 };
-    uint32_t shards = read_shard(path, &shard) == ERR_OK ? shard.shards : 0;
+    uint32_t shards = summary_read(path, &shard) == ERR_OK ? shard.shards : 0;
     summary_free(&shard);
     return shards;
-}
-
-/* ---- merging ---- */
-
-static void add_range(struct out *out, const struct summary *summary)
-{
-    if (summary->has_seeds) out_add(out, "seeds %llu..%llu", U(summary->from), U(summary->to));
-    else out_add(out, "plans");
-    out_add(out, " in %u shards", summary->shards);
-    if (summary->bug[0] != '\0') out_add(out, " with %s", summary->bug);
-}
-
-static err_t check_shard(const struct summary *first, const struct summary *shard)
-{
-    bool has_same_seeds = shard->has_seeds == first->has_seeds && shard->from == first->from &&
-                          shard->to == first->to && shard->shards == first->shards;
-    if (!has_same_seeds || strcmp(shard->bug, first->bug) != 0) {
-        char text[512];
-        struct out out = { text, sizeof(text), 0 };
-        add_range(&out, shard);
-        out_add(&out, ", but the first file has ");
-        add_range(&out, first);
-        return err_set(ERR_INPUT, "%s", text);
-    }
-
-    if (shard->is_real_time != first->is_real_time)
-        return err_set(ERR_INPUT, "results of `run` and `sim` cannot be merged");
-    if (strcmp(shard->plan, first->plan) != 0 || shard->test_count != first->test_count)
-        return err_set(ERR_INPUT, "its seeds ran %s than the first file's",
-                       shard->is_foreign ? "other tests" : "a different plan");
-    if (!ignore_list_has_same_names(&shard->tests->ignored, &first->tests->ignored))
-        return err_set(ERR_INPUT,
-                       "its seeds ran with other --ignore options than the first file's");
-    return ERR_OK;
-}
-
-static void add_shard(struct summary *sum, const struct summary *shard)
-{
-    /* This is no error, because one program can have another path on each machine. */
-    if (sum->program == 0) sum->program = shard->program;
-    if (shard->program != 0 && shard->program != sum->program)
-        caveat_quote(&sum->tests->caveats, CAVEAT_PROGRAM_WARNING,
-                     "the shards differ in --node, --server, --go or --course");
-
-    sum->is_strict |= shard->is_strict;
-    sum->stop = MAX_OF(sum->stop, shard->stop);
-    sum->seconds = MAX_OF(sum->seconds, shard->seconds);
-    for (size_t i = 0; i < sum->test_count; i++) totals_add(&sum->tests[i], &shard->tests[i]);
-}
-
-static err_t merge_file(const char *path, struct summary *sum, bool *seen)
-{
-    struct summary shard = { 0 };
-    err_t err = read_shard(path, &shard);
-    if (err == ERR_OK && check_shard(sum, &shard) != ERR_OK)
-        err = err_prefix(ERR_INPUT, "%s", path);
-    if (err == ERR_OK && seen[shard.shard])
-        err = err_set(ERR_INPUT, "%s: shard %u of %u occurs twice", path, shard.shard, sum->shards);
-
-    if (err == ERR_OK) {
-        seen[shard.shard] = true;
-        add_shard(sum, &shard);
-    }
-    summary_free(&shard);
-    return err;
-}
-
-err_t summary_merge_files(char *const *paths, size_t count, struct summary *sum)
-{
-    err_t err = read_shard(paths[0], sum);
-    if (err != ERR_OK) return err;
-
-    bool *seen = xcalloc(sum->shards + 1u, sizeof(*seen));
-    seen[sum->shard] = true;
-    for (size_t i = 1; err == ERR_OK && i < count; i++) err = merge_file(paths[i], sum, seen);
-    for (uint32_t shard = 1; err == ERR_OK && shard <= sum->shards; shard++)
-        if (!seen[shard]) err = err_set(ERR_INPUT, "shard %u of %u is missing", shard, sum->shards);
-
-    free(seen);
-    sum->shard = sum->shards = 1;
-    sum->is_merged = true;
-    return err;
 }

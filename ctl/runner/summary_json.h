@@ -1,4 +1,4 @@
-/* ctl/runner/summary_json.h - writes a summary as JSON, and adds up the JSON files of all shards.
+/* ctl/runner/summary_json.h - writes a summary as JSON, and reads it again.
  * Owns   the format (docs/verdicts.md). The top level has the total, and `results` has an object
  *        with the same members for each test. Files of version 1.0 have only the total. */
 #ifndef CTL_RUNNER_SUMMARY_JSON_H
@@ -13,9 +13,9 @@
 char *summary_json(const struct summary *summary);
 /* Return the number of shards that the result in this file belongs to, or 0 if it is no result. */
 uint32_t summary_file_shards(const char *path);
-/* Fill `sum` from the files of all shards. Return ERR_INPUT if a file is invalid or pending, if the
- * shards do not belong together, or if one is missing. Call summary_free() in either case. */
-err_t summary_merge_files(char *const *paths, size_t count, struct summary *sum);
+/* Fill a zeroed summary from a file. Return ERR_INPUT if that is invalid or pending. Call
+ * summary_free() in either case. */
+err_t summary_read(const char *path, struct summary *shard);
 
 struct json_t;
 /* Return a new object with the ID, the text, the consequence and the runs of a caveat. */

@@ -134,7 +134,7 @@ def essence(output, command, mark):
         output = " ".join(output.split()[:1] + output.splitlines()[-1:])
     if is_real_time(command):
         return re.sub(r"(operation|election|kill)s", r"\1", re.sub(r"\d[\d.,]*", "0", output)).split()
-    return re.sub(r" in [\d.]+ s$", "", output, flags=re.M)
+    return re.sub(r" in [\d.]+ s$|\d{4}-\d\d-\d\d \d\d:\d\d", "", output, flags=re.M)
 
 
 def renew_block(terminal, block):

@@ -256,6 +256,11 @@ replay() {
     for shard in 1 2; do tests 'Commit$|Flaky' --seeds 1..12 --all --shard $shard/2 --json $shard.json >out || true; done
     exits 2 ringside sim --merge 1.json 2.json
     for member in hash runs failed command; do says "$(grep " $member:" whole)"; done
+    never_says 'has changed'
+    echo '// an edit' >>lab/raft/raft.go
+    exits 2 ringside sim --merge 1.json 2.json
+    says 'lab has changed since the shards ran'
+    sed -i '$d' lab/raft/raft.go
     exits 0 tests Speed --seeds 1..12 --shard 2/2 --json 2.json
     exits 1 ringside sim --merge 1.json 2.json
     says 'other tests'

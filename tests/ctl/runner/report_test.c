@@ -153,14 +153,14 @@ static void refused_command_leaves_no_old_result(void **state)
     assert_contains(RUN("sim", "--merge", json).out, "incomplete: an error");
 }
 
-static void shard_of_another_program_fails_a_strict_merge(void **state)
+static void shard_with_other_arguments_fails_a_strict_merge(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", PASSES);
     RUN("sim", plan, "--seeds=1..2", "--shard=1/2", "--ignore=crash", "--node=examples/raft.py",
         "--json", sandbox_path("1"));
-    RUN("sim", plan, "--seeds=1..2", "--shard=2/2", "--ignore=crash", "--node=false", "--json",
-        sandbox_path("2"));
+    RUN("sim", plan, "--seeds=1..2", "--shard=2/2", "--ignore=crash",
+        "--node=examples/raft.py other", "--json", sandbox_path("2"));
     assert_int_equal(RUN("sim", "--merge", "--strict", sandbox_path("1"), sandbox_path("2")).code,
                      EXIT_UNMET);
     assert_contains(RUN("sim", "--merge", "--json", sandbox_path("1"), sandbox_path("2")).err,
@@ -284,7 +284,7 @@ int main(void)
         IN_SANDBOX_FAILED(shards_divide_plans_without_seeds),
         IN_SANDBOX(time_limit_is_shared_by_all_plans),
         IN_SANDBOX(refused_command_leaves_no_old_result),
-        IN_SANDBOX(shard_of_another_program_fails_a_strict_merge),
+        IN_SANDBOX(shard_with_other_arguments_fails_a_strict_merge),
         IN_SANDBOX_FAILED(strict_fails_only_what_the_author_can_repair),
         IN_SANDBOX(real_seeds_have_warnings_and_times),
         IN_SANDBOX(repair_without_later_operations_is_no_warning),

@@ -175,8 +175,8 @@ static void shards_merge_only_with_real_ones(void **state)
 
     RUN("run", "--node", NODE, "--seeds", "1..3", "--shard", "2/2", "--json", sandbox_path("b"),
         sandbox_path("plan"));
-    assert_contains(RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b")).out,
-                    "shards differ");
+    assert_contains(RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b")).err,
+                    "another version of");
 
     run_shard("sim", "2/2", "b");
     assert_contains(RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b")).err,
