@@ -157,7 +157,9 @@ void coverage_explain_missing(struct out *out, struct coverage coverage, state_s
     bool is_course = program_has(coverage.program, HAS_PARTS);
     bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
     if (is_course) out_add(out, "%s your Raft's ", lab_reason(coverage, missing));
-    else out_add(out, is_withdrawn ? "`withdraw_log` hides " : "the nodes have not reported ");
+    else
+        out_add(out, is_withdrawn ? "a withdrawn or ambiguous log hides "
+                                  : "the nodes have not reported ");
     coverage_name_members(out, missing);
     out_add(out, is_course ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
 }
@@ -189,7 +191,9 @@ static void name_missing_state(struct out *out, struct coverage coverage)
         state_set missing = coverage_missing_for_all_rules(coverage);
         bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
         if (is_course) out_add(out, ": %s ", lab_reason(coverage, missing));
-        else out_add(out, is_withdrawn ? ": `withdraw_log` hides " : ": the nodes must report ");
+        else
+            out_add(out, is_withdrawn ? ": a withdrawn or ambiguous log hides "
+                                      : ": the nodes must report ");
         coverage_name_members(out, missing);
     }
     if (name_rules(out, coverage, NOT_DECLARED))

@@ -32,6 +32,8 @@ struct sightings {
     peer_set followed; /* the leaders that have also committed, so a quorum has followed them */
 };
 
+enum tally { TALLY_SNAPSHOTS, TALLY_DISK_ERRORS, TALLY_COUNT };
+
 struct event_watch {
     bool is_waiting; /* true until the plan continues */
     enum awaited awaited;
@@ -43,15 +45,18 @@ struct event_watch {
     void *context;
     struct sightings seen;
 
-    /* These show whether a `fail-disk` has met a write. */
-    uint64_t disk_errors[PEER_MAX + 1];
+    /* What each peer has done in the whole run, for the checks that must not miss anything. */
+    uint64_t tallies[TALLY_COUNT][PEER_MAX + 1];
+    uint64_t won_term[PEER_MAX + 1]; /* the last one */
     peer_set failing_disks;
+    peer_set reporters; /* the nodes that have ever reported their term */
+    peer_set silent;    /* those of them that have not done so since their last start */
 };
 
 /* Call this for each event of the cluster. */
 void event_watch_see(struct event_watch *watch, const struct trace_event *event);
 /* This part of it suffices for a backend that calls `after_turn`, while no `await` is waiting. */
-void event_watch_see_disk(struct event_watch *watch, const struct trace_event *event);
+void event_watch_tally(struct event_watch *watch, const struct trace_event *event);
 /* Return true if the event has occurred, and the plan has not continued yet. */
 static inline bool event_watch_has_fired(const struct event_watch *watch)
 {

@@ -158,7 +158,9 @@ const struct caveat *caveat_list_worst(const struct caveat_list *list, enum verd
     const struct caveat *worst = NULL;
     for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
         enum consequence known = worst != NULL ? caveat_consequence(worst, mode) : CONSEQUENCE_NOTE;
-        if (caveat_consequence(item, mode) > known) worst = item;
+        enum consequence consequence = caveat_consequence(item, mode);
+        bool is_earlier = worst != NULL && consequence == known && item->kind < worst->kind;
+        if (consequence > known || is_earlier) worst = item;
     }
     return worst;
 }

@@ -53,7 +53,8 @@ bool caveat_list_has_id(const struct caveat_list *list, const char *id);
 const struct caveat *caveat_list_find(const struct caveat_list *list, enum caveat_kind kind);
 /* Return the first caveat with this trait, or NULL. */
 const struct caveat *caveat_list_with(const struct caveat_list *list, enum caveat_trait trait);
-/* Return the first of the caveats with the worst consequence, or NULL if all are notes. */
+/* Return the caveat with the worst consequence and then the earliest row, or NULL if all are
+ * notes. */
 const struct caveat *caveat_list_worst(const struct caveat_list *list, enum verdict_mode mode);
 
 #endif

@@ -28,13 +28,16 @@ enum caveat_trait {
     ONLY_IF_VERBOSE = 1 << 2,
     /* Only the logs can explain it, and a run with servers cannot be repeated, so it keeps them. */
     NEEDS_LOGS = 1 << 3,
+    /* It can hide a broken safety rule, although the nodes report all that the rules need. */
+    HIDES_VIOLATIONS = 1 << 4,
 };
 
-/* X(NAME, ID, the consequences in `sim`, `run` and `grade`, traits, text) */
+/* X(NAME, ID, the consequences in `sim`, `run` and `grade`, traits, text). A cause comes before
+ * its symptoms, because a verdict names the first of its worst caveats. */
 #define CAVEAT_LIST(X)                                                                             \
     /* what Ringside cannot see */                                                                 \
     X(UNKNOWN_STEP, "unknown-step", WARNING, WARNING, INCONCLUSIVE, 0,                             \
-      "Ringside cannot tell whether an expectation is met")                                        \
+      "Ringside cannot tell whether an expectation is met, or which peer has a role")              \
     X(UNKNOWN_LAB_STEP, "unknown-lab-step", WARNING, WARNING, WARNING, 0,                          \
       "the same for a lab, whose author does not choose what Ringside can read")                   \
     X(UNKNOWN_ROLE, "unknown-role", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,     \
@@ -43,7 +46,9 @@ enum caveat_trait {
       "the nodes do not report, or have withdrawn, state that a safety rule needs")                \
     X(UNCHECKED_RULES, "unchecked-rules", NOTE, NOTE, NOTE, ONLY_IN_JSON,                          \
       "some rules are not checked for this program")                                               \
-    X(AMBIGUOUS_REPORT, "ambiguous-report", WARNING, WARNING, WARNING, 0,                          \
+    X(SILENT_NODE, "silent-node", WARNING, WARNING, INCONCLUSIVE, HIDES_VIOLATIONS,                \
+      "a node has not reported its state since its restart")                                       \
+    X(AMBIGUOUS_REPORT, "ambiguous-report", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,           \
       "a snapshot conflicts with a node's log, and its reports lack `last`")                       \
     X(LATE_REPORTS, "late-reports", NOTE, NEVER, NOTE, ONLY_IN_JSON,                               \
       "a node sends before it reports, so what its leader can know is not checked")                \
@@ -55,6 +60,10 @@ enum caveat_trait {
     X(UNCHECKED_HISTORY, "unchecked-history", WARNING, WARNING, WARNING, 0,                        \
       "no read or no write succeeded, or the history was too large")                               \
     /* what a plan asks for, but does not get */                                                   \
+    X(HOST_LIMIT, "host-limit", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,                       \
+      "the host prevents something, such as disk faults")                                          \
+    X(UNSEEN_WRITES, "unseen-writes", WARNING, WARNING, WARNING, NEEDS_LOGS | HIDES_VIOLATIONS,    \
+      "disk faults do not reach a node's writes")                                                  \
     X(NO_EFFECT, "no-effect", WARNING, WARNING, WARNING, 0,                                        \
       "a line of the plan, or a kind of fault, request or operation, never worked")                \
     X(NEEDLESS_LINE, "needless-line", NOTE, NOTE, NOTE, ONLY_IN_JSON,                              \
@@ -67,10 +76,6 @@ enum caveat_trait {
       "the peers do not report the effect of a transfer, a snapshot or a change")                  \
     X(DISTURBED_REQUEST, "disturbed-request", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
       "a fault or the end of the run overtook a transfer, a snapshot or a change")                 \
-    X(HOST_LIMIT, "host-limit", WARNING, WARNING, WARNING, 0,                                      \
-      "the host prevents something, such as disk faults")                                          \
-    X(UNSEEN_WRITES, "unseen-writes", WARNING, WARNING, WARNING, NEEDS_LOGS,                       \
-      "disk faults do not reach a node's writes")                                                  \
     X(SPARED_DISK, "spared-disk", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                  \
       "a disk fault does not apply, such as a power cut without `syncs`")                          \
     /* failures that a correct program can have */                                                 \

@@ -368,6 +368,7 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
         raise_gauge(&peer->last, event->last_index, event->time_ns);
         break;
     case TRACE_APPENDED: raise_gauge(&peer->last, event->last_index, event->time_ns); break;
+    case TRACE_FOLLOWER_INDEXES: evidence->peer[event->other].next_index = event->next_index; break;
     case TRACE_SNAPSHOT_SENDING:
         repeat(evidence, &evidence->peer[event->other].snapshots, event->time_ns);
         break;

@@ -47,6 +47,7 @@ struct peer_evidence {
     uint64_t disk_ns; /* the delay of its writes */
     struct gauge last, commit; /* from its reports, and from the appends that it sends */
     uint64_t inherited_index;  /* its last index when it last won, or 0 if that is unknown */
+    uint64_t next_index;       /* that a node has last reported for it as its leader, or 0 */
     uint64_t append_ns;        /* when it last sent an append */
     uint64_t term, term_ns;    /* its term, and when that last rose */
     struct repetition candidacies;

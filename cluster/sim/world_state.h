@@ -66,7 +66,7 @@ static inline void world_publish_event(struct world *world, struct trace_event *
 {
     event->time_ns = world->now_ns;
     if (world->watch.is_waiting) event_watch_see(&world->watch, event);
-    else event_watch_see_disk(&world->watch, event);
+    else event_watch_tally(&world->watch, event);
     if (world->evidence != NULL) evidence_add(world->evidence, event);
     situation_watch_see(&world->situations, event);
     count_events(world->counts, event->kind, trace_weight(event));

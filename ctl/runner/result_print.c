@@ -15,8 +15,8 @@ static const char *safety_verdict(const struct run_result *result,
     if (ignore_list_total(&result->ignored).runs > 0)
         return "unknown, because a failure was ignored";
     if (result->events_missed > 0) return "no violation found, but some events were missed";
-    if (caveat_list_find(caveats, CAVEAT_AMBIGUOUS_REPORT) != NULL)
-        return "no violation found, but some reports were ambiguous";
+    if (caveat_list_with(caveats, HIDES_VIOLATIONS) != NULL)
+        return "no violation found, but see the warning";
     return run_summary_safe(result->coverage);
 }
 

@@ -20,14 +20,22 @@ static const struct rpc_exchange *newest_appends(const struct evidence *evidence
     return newest;
 }
 
+static struct position reported_position(const struct catch_up *watch,
+                                         const struct peer_facts *peer,
+                                         const struct peer_evidence *past)
+{
+    uint64_t index = past->next_index != 0 ? past->next_index - 1 : peer->last_index;
+    bool is_accepted =
+        index <= peer->last_index || past->last.readings[0].time_ns > watch->sampled_ns;
+    bool lags = MIN_OF(index, peer->last_index) < watch->leader_index;
+    return (struct position){ peer->term, index, is_accepted, lags };
+}
+
 static struct position position_of(const struct catch_up *watch, const struct expect_view *view,
                                    const struct evidence *evidence, uint32_t id)
 {
     const struct rpc_exchange *exchange = newest_appends(evidence, id);
-    const struct peer_facts *peer = &view->peer[id];
-    if (exchange == NULL)
-        return (struct position){ peer->term, peer->last_index, true,
-                                  peer->last_index < watch->leader_index };
+    if (exchange == NULL) return reported_position(watch, &view->peer[id], &evidence->peer[id]);
 
     /* without reports, a backlog shows in that the leader always has entries to send */
     const struct message_event *append = &exchange->append, *reply = &exchange->replies.last;

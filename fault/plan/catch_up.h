@@ -3,7 +3,8 @@
  * Figure 2 lets a leader go back through a follower's log, and then forward, by one entry for each
  * heartbeat. That can miss any fixed deadline. But mere activity must not renew one, or a livelock
  * would never fail. So each follower has a position: the prevLogIndex of the last AppendEntries
- * that it was sent, or else the end of the log that it reports. Only a new record is progress.
+ * that it was sent, or else its reported nextIndex or the end of its log. Only a new record is
+ * progress.
  *
  * Owns   the positions during one step.
  * Leaves the deadline to fault/plan/interpreter.h.

@@ -608,6 +608,20 @@ bool expect_lacks_majority(const struct expect_view *view)
     return view->starting == 0 && connected_peers(view) == 0;
 }
 
+bool expect_has_compacted_log(const struct expect_view *view)
+{
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id) && view->peer[id].first_index > 1) return true;
+    return false;
+}
+
+/* Return true if the nodes can lack `snapshot` only because they have taken none. */
+static bool shows_each_snapshot(const struct expect_view *view)
+{
+    if (program_has(view->coverage.program, HAS_PARTS)) return true;
+    return coverage_has(view->coverage, STATE_BIT(FIRST)) && !expect_has_compacted_log(view);
+}
+
 /* Return the members that an expectation can do without, because others stand in for them. See
  * expect_view_infer(). */
 static state_set inferred_members(const struct expect_view *view, enum expectation expect)
@@ -627,8 +641,7 @@ static state_set inferred_members(const struct expect_view *view, enum expectati
     if (is_about_progress && has_applied && shows_only_applies(view))
         inferred |= STATE_BIT(LOG) | STATE_BIT(COMMIT);
 
-    /* a lab's adapter reports each snapshot, so no report means that there was none */
-    if (program_has(coverage.program, HAS_PARTS)) inferred |= STATE_BIT(SNAPSHOT);
+    if (shows_each_snapshot(view)) inferred |= STATE_BIT(SNAPSHOT);
     return inferred;
 }
 
@@ -684,7 +697,12 @@ enum truth expect_evaluate(const struct expect_view *view, const struct step *st
     }
 
     state_set missing = missing_members(view, step);
-    if (missing == 0) return holds(view, step, since, observed, size) ? TRUTH_MET : TRUTH_UNMET;
+    if (missing == 0 && holds(view, step, since, observed, size)) return TRUTH_MET;
+
+    /* without roles, terms count as elections, but an isolated candidate begins them in vain */
+    if (step->expect == EXPECT_ELECTIONS && (view->live & ~connected_peers(view)) != 0)
+        missing |= coverage_missing(view->coverage, STATE_BIT(ROLE));
+    if (missing == 0) return TRUTH_UNMET;
 
     if (size > 0)
         coverage_explain_missing(&(struct out){ observed, size, 0 }, view->coverage, missing);

@@ -77,6 +77,8 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);
+/* Return true if a live peer has discarded the beginning of its log. */
+bool expect_has_compacted_log(const struct expect_view *view);
 /* Return true if no peer reaches a majority, and none is about to start. */
 bool expect_lacks_majority(const struct expect_view *view);
 

@@ -183,17 +183,12 @@ static bool run_await(struct interpreter *run, const struct step *step)
     return true;
 }
 
-/* Return true if the command chooses peers by their roles, but these are unknown. */
-static bool is_blind(const struct interpreter *run, const struct command *command)
+static bool chooses_by_role(const struct command *command)
 {
-    uint32_t words = 0;
-    for (uint32_t i = 0; command != NULL && i < command->groups; i++)
-        words |= command->group[i].words;
+    for (uint32_t i = 0; i < command->groups; i++)
+        if (command->group[i].words & SELECT_BY_ROLE) return true;
 
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    return (words & SELECT_BY_ROLE) != 0 &&
-           !coverage_has(view.coverage, coverage_leader_members(view.coverage));
+    return verb_is_change(command->verb) && command->groups <= 1; /* it goes to the leader */
 }
 
 static void begin_step(struct interpreter *run, const struct step *step)
@@ -213,7 +208,8 @@ static void begin_step(struct interpreter *run, const struct step *step)
 
     if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP || step->expect == EXPECT_LOGS_EQUAL)
         run->step_start_counts = interpreter_counts_now(run);
-    if (run->has_skipped_step && is_blind(run, step->command)) run->blind_line = step->line;
+    if (run->step_by_role == NULL && step->command != NULL && chooses_by_role(step->command))
+        run->step_by_role = step;
 }
 
 /* Execute a step. Return false if it has to wait. */
@@ -339,16 +335,35 @@ static void run_last_check(struct interpreter *run)
     interpreter_wake_at(run, run->now_ns);
 }
 
-/* If `isolate leader` has hit no peer, a correct program answers a write that should get no
- * answer. */
-static void doubt_failure(struct interpreter *run)
+/* Without roles, `isolate leader` hits no peer, and `kill followers` also hits the leader. Neither
+ * a pass nor a failed step then means what the plan's author thinks. */
+static void note_unknown_roles(struct interpreter *run, const struct expect_view *view)
 {
     struct run_result *result = &run->result;
-    if (run->blind_line == 0 || result->violation.reason != VIOLATION_STEP_FAILED) return;
+    state_set missing = coverage_missing(view->coverage, coverage_leader_members(view->coverage));
+    if (run->step_by_role == NULL || missing == 0) return;
 
-    caveat_add_formatted(&result->caveats, CAVEAT_UNKNOWN_ROLE, NULL,
-                         "line %u has failed, but line %u names a role, and the roles are unknown",
-                         result->line, run->blind_line);
+    char text[CAVEAT_TEXT_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "line %u needs the peers' roles, but ", run->step_by_role->line);
+    coverage_explain_missing(&out, view->coverage, missing);
+
+    if (result->violation.reason == VIOLATION_STEP_FAILED)
+        caveat_add_formatted(&result->caveats, CAVEAT_UNKNOWN_ROLE, NULL, "line %u has failed; %s",
+                             result->line, text);
+    else caveat_add(&result->caveats, CAVEAT_UNKNOWN_STEP, "role", text);
+}
+
+/* Only the end of the run shows which state the nodes will not report. */
+static void note_unknown_state(struct interpreter *run)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    note_unknown_roles(run, &view);
+
+    char text[CAVEAT_TEXT_SIZE];
+    if (run->result.end == PLAN_DONE && interpreter_find_silent_peer(run, text, sizeof(text)))
+        caveat_add(&run->result.caveats, CAVEAT_SILENT_NODE, NULL, text);
 }
 
 /* End a plan in which no step has failed, and count what it has shown (IN4). */
@@ -410,7 +425,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     if (run->phase == PHASE_HISTORY) run_last_check(run);
     if (run->phase != PHASE_END) return PLAN_RUNNING;
     decide_result(run);
-    doubt_failure(run);
+    note_unknown_state(run);
     interpreter_list_ineffective(run);
     return run->result.end;
 }

@@ -52,6 +52,15 @@ static void check_outcome(struct interpreter *run, const struct step *step,
     }
 }
 
+static bool is_faultless(const struct interpreter *run)
+{
+    uint64_t since_ns = conditions_healthy_since_ns(&run->conditions, HEALTH_FAULTLESS);
+    if (since_ns == TIME_NEVER) return false;
+
+    return !run->result.tolerance.is_disturbed ||
+           interpreter_history_now(run) >= since_ns + interpreter_patience_ns(run, SETTLING_NS);
+}
+
 /* A node may report the effect some time after its reply. Return true when the step is done. */
 static bool await_effect(struct interpreter *run, const struct step *step)
 {
@@ -96,7 +105,8 @@ bool interpreter_run_change(struct interpreter *run, const struct step *step)
                                  is_done ? answer.peers : 0,
                                  .now_ns = run->backend->cluster_now(run->backend->state),
                                  .idle_ns = TIME_NEVER,
-                                 .is_claimed = true };
+                                 .is_claimed = true,
+                                 .is_faultless = is_faultless(run) };
     request_watch_add(&run->requests, &sent);
     if (!is_done) {
         check_outcome(run, step, answer.outcome);

@@ -163,6 +163,28 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
     interpreter_fail_stalled(run, step, question, seen);
 }
 
+bool interpreter_find_silent_peer(const struct interpreter *run, char *text, size_t size)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    peer_set silent = run->backend->watch->silent & view.live;
+    if (silent == 0 || !program_has(view.coverage.program, REPORTS_EACH_CHANGE)) return false;
+
+    snprintf(text, size, "node n%d has not reported its state since its restart",
+             __builtin_ctzll(silent));
+    return true;
+}
+
+/* A silent peer looks like an idle follower, so it may hide what should not happen. */
+static void pass_expectation(struct interpreter *run, const struct step *step)
+{
+    char reason[MESSAGE_SIZE];
+    bool can_be_hidden = expect_rows[step->expect].reads != 0 && expects_absence(step);
+    if (can_be_hidden && interpreter_find_silent_peer(run, reason, sizeof(reason)))
+        interpreter_skip_step(run, step, reason);
+    else interpreter_pass_step(run, step);
+}
+
 /* Check the current expectation between two polls. The plan goes on at the next poll. */
 static void check_after_turn(void *context)
 {
@@ -241,7 +263,7 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
     }
 
     if (run->unknown[0] != '\0') interpreter_skip_step(run, step, run->unknown);
-    else interpreter_pass_step(run, step);
+    else pass_expectation(run, step);
     return true;
 }
 
@@ -279,7 +301,7 @@ bool interpreter_run_expect(struct interpreter *run, const struct step *step)
     uint64_t until_ns = run->step_start_ns + within_ns;
     enum truth truth = check(run, step, run->now_ns >= until_ns);
     if (truth == TRUTH_MET || has_held(run, step)) {
-        interpreter_pass_step(run, step);
+        pass_expectation(run, step);
         return true;
     }
     /* Without `within`, wait for the answer to a single get, until its client gives up. */

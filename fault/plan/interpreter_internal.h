@@ -89,8 +89,8 @@ struct interpreter {
     bool expects_no_election, has_asked_question;
     bool has_load; /* true from `load` until `load off` or a check of the history */
     uint64_t command_ns, command_commits; /* the time and the commits at the last command's end */
-    bool has_skipped_step;
-    uint32_t blind_line; /* a later command that names a role, although roles are unknown; or 0 */
+    const struct step
+        *step_by_role; /* the first one that has chosen peers by their roles, or NULL */
     struct fault_log faults;
     struct request_watch requests;
     struct conditions conditions;
@@ -167,6 +167,8 @@ void interpreter_run_backgrounds(struct interpreter *run);
 
 /* Return true if a step compares logs to which `load` or `every` keeps adding entries. */
 bool interpreter_compares_growing_logs(const struct interpreter *run, const struct step *step);
+/* Return true if a running node has stopped reporting at its last restart, and say so in `text`. */
+bool interpreter_find_silent_peer(const struct interpreter *run, char *text, size_t size);
 /* Note what a finished expectation says about the cluster's ability to serve. */
 void interpreter_end_expectation(struct interpreter *run, const struct step *step);
 /* Check an expectation. Return true when the step is done, whether it passed or failed. */

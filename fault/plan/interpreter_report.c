@@ -319,7 +319,6 @@ void interpreter_skip_step(struct interpreter *run, const struct step *step, con
                          is_lab ? CAVEAT_UNKNOWN_LAB_STEP : CAVEAT_UNKNOWN_STEP, key,
                          "not checked: %s: %s", name, reason);
 
-    run->has_skipped_step = true;
     interpreter_trace_step(run, step, "unknown");
     if (run->tap != NULL) tap_skip(run->tap, name, reason);
 }
@@ -344,7 +343,7 @@ static const char *ineffective_reason(const struct step_effect *effect, peer_set
     if (!effect->has_effect) return effect->no_effect_text;
     bool is_still_pending =
         effect->kill_pending != 0 && (effect->kill_pending & ~kill_pending) == 0;
-    return is_still_pending ? "no peer has reached that point" : NULL;
+    return is_still_pending ? "no peer was seen at that point" : NULL;
 }
 
 /* Return true if the command should make something happen. Others, such as `heal` and `rate 1`,

@@ -8,7 +8,6 @@
 
 /* These times are for the usual election timeout. */
 #define REACTION_NS (200 * NS_PER_MS) /* a correct peer may need this long to act on a request */
-#define SETTLING_NS (3 * NS_PER_S)    /* after this, no old message or request is still under way */
 #define HEALTHY_TRANSFER_NS NS_PER_S
 #define SNAPSHOT_NS (2 * NS_PER_S)
 
@@ -30,12 +29,26 @@ struct watched_request {
     const char *lack;                    /* see request_watch_lack() */
 
     /* the open request */
-    struct expect_counts before;
+    uint64_t term;              /* of the newest leader before it */
     peer_set witnesses;         /* the peers that were running before it */
     uint64_t due_ns, expiry_ns; /* (RW1) and (RW2); the second can be TIME_NEVER */
-    bool is_overdue, is_claimed, is_healthy;
-    uint64_t disk_errors; /* of its peers, before it */
+    bool is_overdue, is_claimed, is_healthy, is_faultless;
+    uint64_t tallies[TALLY_COUNT]; /* of its peers, before it */
 };
+
+static uint64_t sum_tallies(const struct request_watch *watch, enum tally tally, peer_set peers)
+{
+    uint64_t sum = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (peer_in(peers, id)) sum += watch->events->tallies[tally][id];
+    return sum;
+}
+
+static bool has_grown(const struct request_watch *watch, const struct watched_request *request,
+                      enum tally tally)
+{
+    return sum_tallies(watch, tally, request->peers) > request->tallies[tally];
+}
 
 /* ---- transfers ---- */
 
@@ -84,20 +97,21 @@ static enum request_outcome look_for_transfer(const struct request_watch *watch,
                                               const struct watched_request *request,
                                               const struct expect_view *view)
 {
-    UNUSED(watch);
-    bool has_new_term = view->counts.term > request->before.term;
+    bool has_new_term = view->counts.term > request->term;
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct peer_facts *target = &view->peer[id];
         if (!peer_in(request->peers, id)) continue;
+        if (watch->events->won_term[id] > request->term) return REQUEST_SEEN;
         if (!peer_in(view->live, id)) return REQUEST_DISTURBED;
 
-        has_new_term |= target->term > request->before.term;
+        has_new_term |= target->term > request->term;
         if (target->role == LEADER) return REQUEST_SEEN;
         if (target->role == CANDIDATE && has_new_term && !request->is_healthy) return REQUEST_SEEN;
     }
 
-    /* the target may have led between two views */
-    return has_new_term && !request->is_healthy ? REQUEST_DISTURBED : REQUEST_OPEN;
+    /* without faults, nothing but the transfer itself can have made another peer the leader */
+    bool is_undisturbed = request->is_faultless && view->counts.missed == 0;
+    return has_new_term && !is_undisturbed ? REQUEST_DISTURBED : REQUEST_OPEN;
 }
 
 /* ---- snapshots ---- */
@@ -131,19 +145,15 @@ static peer_set delayed_peers(const struct expect_view *view)
 static bool hides_snapshots(const struct expect_view *view)
 {
     if (view->counts.missed > 0) return true;
-    if (coverage_has(view->coverage, STATE_BIT(SNAPSHOT))) return false;
-
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->live, id) && view->peer[id].first_index > 1) return true;
-    return false;
+    return !coverage_has(view->coverage, STATE_BIT(SNAPSHOT)) && expect_has_compacted_log(view);
 }
 
 static enum request_outcome look_for_snapshot(const struct request_watch *watch,
                                               const struct watched_request *request,
                                               const struct expect_view *view)
 {
-    UNUSED(watch);
-    return view->counts.snapshots > request->before.snapshots ? REQUEST_SEEN : REQUEST_OPEN;
+    UNUSED(view);
+    return has_grown(watch, request, TALLY_SNAPSHOTS) ? REQUEST_SEEN : REQUEST_OPEN;
 }
 
 /* ---- changes of the members ---- */
@@ -193,21 +203,13 @@ static enum request_outcome look_for_change(const struct request_watch *watch,
 
 /* ---- disk errors ---- */
 
-static uint64_t count_disk_errors(const struct request_watch *watch, peer_set peers)
-{
-    uint64_t errors = 0;
-    for (uint32_t id = 1; id <= PEER_MAX; id++)
-        if (peer_in(peers, id)) errors += watch->events->disk_errors[id];
-    return errors;
-}
-
 static enum request_outcome look_for_disk_error(const struct request_watch *watch,
                                                 const struct watched_request *request,
                                                 const struct expect_view *view)
 {
     /* a disk that is still failing has no new event */
     bool has_failed = (request->peers & watch->events->failing_disks & view->live) != 0 ||
-                      count_disk_errors(watch, request->peers) > request->disk_errors;
+                      has_grown(watch, request, TALLY_DISK_ERRORS);
     if (has_failed) return REQUEST_SEEN;
     return view->counts.missed > 0 ? REQUEST_INVISIBLE : REQUEST_OPEN;
 }
@@ -232,7 +234,7 @@ static const struct effect {
     [EFFECT_CHANGE] = { "changes", STATE_BIT(VOTERS), false, look_for_change,
                         .lack = "no peer has reported such members" },
     [EFFECT_DISK_ERROR] = { "disk-errors", 0, false, look_for_disk_error,
-                            .lack = "no write has met the error" },
+                            .lack = "no write has failed" },
 };
 
 static enum effect_kind effect_of(const struct command *command)
@@ -285,6 +287,7 @@ static void renew(struct watched_request *request, const struct expect_view *vie
 static void disturb(struct watched_request *request, const struct sent_command *sent)
 {
     const struct command *command = sent->step->command;
+    request->is_faultless &= !conditions_is_disturbance(command);
     if (request->is_claimed) return;
 
     if (request->kind == EFFECT_TRANSFER) {
@@ -324,12 +327,14 @@ static void open_request(struct request_watch *watch, const struct sent_command 
     }
 
     if (request->outcomes[REQUEST_OPEN]++ == 0) {
-        request->before = view->counts;
+        request->term = view->counts.term;
         request->witnesses = view->live | view->starting;
-        request->disk_errors = count_disk_errors(watch, sent->peers);
+        for (enum tally tally = 0; tally < TALLY_COUNT; tally++)
+            request->tallies[tally] = sum_tallies(watch, tally, sent->peers);
         request->due_ns = sent->now_ns + time_scale_wait(REACTION_NS, view->coverage.election_ms);
         request->is_overdue = false;
         request->is_healthy = request->kind == EFFECT_TRANSFER && is_healthy(watch, sent);
+        request->is_faultless = request->is_healthy || sent->is_faultless;
     }
     renew(request, view, sent->now_ns);
 }
@@ -401,7 +406,9 @@ static void close_request(struct watched_request *request, const struct expect_v
     } else if (request->outcomes[REQUEST_MISSED] > 0) {
         request->lack = lack;
     } else if (is_cut_off && lack != NULL) {
-        request->lack = "the plan ends before the peers can react; add a `wait`";
+        bool needs_time = request->kind != EFFECT_DISK_ERROR; /* that needs a write instead */
+        request->lack =
+            needs_time ? "the plan ends before the peers can react; add a `wait`" : lack;
     }
 }
 

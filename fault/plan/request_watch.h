@@ -19,6 +19,9 @@
 #include "fault/plan/expect.h"
 #include "fault/plan/run_result.h"
 
+/* With the usual election timeout, no old message or request is under way after this time. */
+#define SETTLING_NS (3 * NS_PER_S)
+
 enum request_outcome {
     REQUEST_SEEN,
     REQUEST_MISSED,
@@ -34,8 +37,9 @@ struct sent_command {
     peer_set peers;                   /* that it names, or 0 if it was refused */
     uint32_t receiver;                /* of a transfer */
     uint64_t now_ns;
-    uint64_t idle_ns; /* since when there has been no fault and no load, or TIME_NEVER */
-    bool is_claimed;  /* a peer has answered that it is done */
+    uint64_t idle_ns;  /* since when there has been no fault and no load, or TIME_NEVER */
+    bool is_claimed;   /* a peer has answered that it is done */
+    bool is_faultless; /* for such a claim: there is no fault, and there was none recently */
 };
 
 struct watched_request;

@@ -210,7 +210,7 @@ static void only_an_undecided_tail_warns(void **state)
     struct output output = run_script(tail->node);
     assert_verdict(output, NULL);
     assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, tail->warns);
-    if (tail->warns) assert_contains(output.out, "but some reports were ambiguous");
+    if (tail->warns) assert_contains(output.out, "no violation found, but see the warning");
 }
 
 static void removed_leader_must_step_down(void **state)

@@ -40,8 +40,16 @@ static const struct row {
     { "a graded step is unknown", CAVEAT_UNKNOWN_STEP, RAFT, "never-commits",
       "cluster 3\nexpect snapshots 1\nput x 1\nget x\n", "--no-sandbox", .mode = MODE_GRADE },
     { "no leader can be isolated", CAVEAT_UNKNOWN_ROLE, RAFT "role leader", "never-saves",
-      .plan = WORKS
-      "wait leader within 1s\nisolate leader\nkill 1\nrestart 1\nput x 2 expect no answer\n" },
+      .plan = WORKS "isolate leader\nkill 1\nrestart 1\nput x 2 expect no answer\n" },
+    { "any peer may be a follower", CAVEAT_UNKNOWN_STEP, RAFT "role leader", "never-saves",
+      .plan = WORKS "kill followers\nrestart all\nwait value x 1\n" },
+    { "an isolated candidate is no leader", CAVEAT_UNKNOWN_STEP, RAFT "role leader",
+      "never-commits",
+      .plan = "cluster 3\nisolate 3\nput x 1\nget x\nexpect elections < 1 for 2s\n" },
+    { "a restarted node is silent", CAVEAT_SILENT_NODE, RAFT "falls-silent", "never-commits",
+      .plan = "cluster 3\nwait 2s\nkill all\nrestart all\nput x 1\nget x\n" },
+    { "it may be the leader", CAVEAT_UNKNOWN_STEP, RAFT "falls-silent", "never-saves",
+      .plan = WORKS "kill all\nrestart all\nexpect no leader for 2s\n" },
     { "votes are not reported", CAVEAT_UNREPORTED_STATE, RAFT "voted_for", "reads-memory",
       .plan = LED STALE_READ },
     { "graded votes are not reported", CAVEAT_UNREPORTED_STATE, RAFT "voted_for", "never-commits",
@@ -84,6 +92,8 @@ static const struct row {
     { "a leader crawls", CAVEAT_SLOW_CATCH_UP, CRAWLING, "starts-over",
       .plan = PATIENT "every 1s put x 1\nexpect caught up within 3s\n" },
     { "it crawls without reports", CAVEAT_SLOW_CATCH_UP, CRAWLING "state", "starts-over",
+      .plan = PATIENT "wait value 1 within 3s\n" },
+    { "it crawls with unknown RPCs", CAVEAT_SLOW_CATCH_UP, CRAWLING "own-names", "starts-over",
       .plan = PATIENT "wait value 1 within 3s\n" },
     { "endless elections are no progress", CAVEAT_SLOW_CATCH_UP, CRAWLING, "resigns",
       .plan = PATIENT "wait value 1 within 3s\n" },
@@ -220,7 +230,7 @@ static void unknown_step_is_skipped_with_its_reason(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", WORKS "expect commit 1000000\n");
     assert_contains(RUN("sim", "--node=" RAFT "withdraws-log", plan).out,
-                    "expect commit 1000000 # SKIP `withdraw_log` hides `commit`");
+                    "expect commit 1000000 # SKIP a withdrawn or ambiguous log hides `commit`");
     assert_contains(RUN("sim", "--node=" RAFT "commit applied", plan).out,
                     "expect commit 1000000 # SKIP the nodes have not reported `commit`");
 }

@@ -9,13 +9,19 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
 import raft
 
+PREVIOUS = "before" if "own-names" in sys.argv else "prev_log_index"
+
 
 class Raft(raft.Raft):
     def send_batch(self, node):
         first = self.next_index[node]
-        self.send(node, "append_entries", term=self.current_term, prev_log_index=first - 1,
+        self.send(node, "append_entries", term=self.current_term, **{PREVIOUS: first - 1},
                   prev_log_term=self.log[first - 1][0], leader_commit=self.commit_index,
                   entries=self.log[first:first + 1])
+
+    def on_append_entries(self, *arguments, **more):
+        more["prev_log_index"] = more.pop(PREVIOUS)
+        super().on_append_entries(*arguments, **more)
 
     def on_appended(self, src, term, success, index):
         if self.role != raft.LEADER or term < self.current_term:

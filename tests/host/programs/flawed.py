@@ -22,6 +22,9 @@ class Raft(raft.Raft):
             pass
         elif type == "change" and "claims-transfers" in sys.argv:
             self.send(src, type="change_ok", in_reply_to=arguments["msg_id"])
+            if "to-another-peer" in sys.argv:
+                other, = {"n1", "n2", "n3"} - {self.name, *arguments["nodes"]}
+                self.send(other, type="timeout_now", term=self.current_term)
         elif type == "change":
             self.requests += 1
             if self.requests > 1 or "drops-first-transfer" not in sys.argv:
@@ -108,6 +111,13 @@ class Raft(raft.Raft):
             self.timeout = timeout
 
 
+def report_only_first_start(node, reported, report=raft.report):
+    is_restarted = reported is None and node.current_term > 0
+    return None if is_restarted else report(node, reported)
+
+
+if "falls-silent" in sys.argv:
+    raft.report = report_only_first_start
 if "is-slow" in sys.argv:
     raft.HEARTBEAT_MS, raft.ELECTION_MS = 5000, (15000, 30000)
 if "lacks-heartbeats" in sys.argv:
@@ -127,6 +137,8 @@ def write_message(src, dest, body, write=raft.write_message):
             starts.write(".")
             if starts.tell() == 3:
                 sys.exit("the port is in use")
+    if body["type"] == "state" and "reports-first" in sys.argv:
+        body = {**body, "first": 1}
     if body["type"] == "state" and "reports-late" in sys.argv:
         write(src, "n2" if src == "n1" else "n1", {"type": "timeout_now", "term": -1})
     if body["type"] == "state" and "claims-empty-log" in sys.argv:
