@@ -39,6 +39,8 @@ void help_plans(FILE *file)
                   "after 8s)\n");
     print_left_column(file, "put|get|del|append|cas ...", "expect any result");
     fprintf(file, "continue when the operation has ended, even if it has failed\n");
+    print_left_column(file, "put|get|del|append|cas ...", "nowait");
+    fprintf(file, "continue at once, while the client keeps trying\n");
     print_left_column(file, "add|promote|demote|remove|voters|transfer ...",
                       "expect refusal [REASON] | failure [REASON] | no answer [for TIME]");
     fprintf(file, "fail unless the change ends in this way\n");

@@ -200,7 +200,7 @@ struct command {
     bool only_cuts;         /* for heal: true to remove only cuts and keep other link faults */
     bool as_learner;        /* for add: true if the peers are not promoted */
     bool is_forced;         /* for changes: true to skip the check that the new voters reply */
-    bool is_nowait;         /* for changes: true to send the request once and ignore its outcome */
+    bool is_nowait;         /* for changes and operations: true to ignore the outcome */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */

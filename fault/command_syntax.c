@@ -552,11 +552,16 @@ static void parse_operation(struct line_parser *line, uint32_t peers, struct com
         command->expected = line_text(line, "the old value", 0, TEXT_MAX);
     if (command->verb != VERB_GET && command->verb != VERB_DEL)
         command->value = line_text(line, "a value", 0, TEXT_MAX);
-    if (!line_accept(line, "on")) return;
-    /* if another word follows `on PEER`, the error must not suggest missing quotes */
-    line->has_parsed_text = false;
-    selector_parse_one(line, peers, &command->group[0]);
-    command->groups = 1;
+
+    if (line_accept(line, "on")) {
+        /* if another word follows `on PEER`, the error must not suggest missing quotes */
+        line->has_parsed_text = false;
+        selector_parse_one(line, peers, &command->group[0]);
+        command->groups = 1;
+    }
+
+    command->is_nowait = line_accept(line, "nowait");
+    if (command->is_nowait) line->has_parsed_text = false;
 }
 
 static void print_operation(struct out *out, const struct command *command)
@@ -568,6 +573,7 @@ static void print_operation(struct out *out, const struct command *command)
         out_word(out, texts[i]);
     }
     print_on_peers(out, command);
+    if (command->is_nowait) out_add(out, " nowait");
 }
 
 static void parse_load_options(struct line_parser *line, struct command *command)

@@ -266,7 +266,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
 static bool expects_answers(const struct plan *plan)
 {
     for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
-        if (step->command == NULL || step->no_answer) continue;
+        if (step->command == NULL || step->no_answer || step->command->is_nowait) continue;
         if (step->command->verb == VERB_LOAD || verb_is_operation(step->command->verb)) return true;
     }
     return false;

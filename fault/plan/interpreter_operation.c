@@ -105,8 +105,31 @@ static bool may_try_again(struct interpreter *run, const struct step *step,
     return has_time || run->failed_attempts + 1 < peer_count(view.live);
 }
 
+/* Start an operation with `nowait`. Its client keeps trying in the background, and the history gets
+ * its outcome. As for a change, the step has no effect if there is no peer to ask. */
+static void start_unawaited(struct interpreter *run, const struct step *step)
+{
+    struct pending_operation *pending;
+    interpreter_trace_step(run, step, NULL);
+
+    err_t err = interpreter_submit(run, step->command, &pending);
+    if (err == ERR_OK) {
+        run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
+        interpreter_comment_step(run, step, "sent");
+    } else if (err == ERR_DOWN || err == ERR_FULL) {
+        interpreter_comment_step(run, step, "not sent");
+    } else {
+        interpreter_fail_step(run, step, err_context());
+    }
+}
+
 bool interpreter_run_operation(struct interpreter *run, const struct step *step)
 {
+    if (step->command->is_nowait) {
+        start_unawaited(run, step);
+        return true;
+    }
+
     char text[MESSAGE_SIZE];
     struct answer answer;
     if (run->pending == NULL) {

@@ -429,7 +429,8 @@ static void parse_command(struct parser *parser, struct step *step)
     struct command command;
     if (!command_parse(&parser->line, known_peers(parser), &command))
         report_expected_statement(&parser->line, "a verb or statement", STEP_AT);
-    else if (verb_is_operation(command.verb) && line_accept(&parser->line, "expect"))
+    else if (verb_is_operation(command.verb) && !command.is_nowait &&
+             line_accept(&parser->line, "expect"))
         parse_result(&parser->line, step);
     else if (command_awaits_change(&command) && line_accept(&parser->line, "expect"))
         parse_outcomes(&parser->line, step);

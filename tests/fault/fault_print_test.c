@@ -142,6 +142,7 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
     case VERB_GET:
     case VERB_DEL:
         command.key = text(rng, 1, space[0]);
+        command.is_nowait = below(rng, 2);
         command.groups = (uint32_t)below(rng, 2);
         if (command.groups > 0) command.group[0].peers = peer_bit((uint32_t)number(rng, 1, peers));
         break;
@@ -219,6 +220,8 @@ static struct settings random_settings(struct rng *rng, uint32_t peers)
 
 static void random_outcome(struct rng *rng, struct step *step)
 {
+    if (step->command->is_nowait) return;
+
     step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
     step->any_result = verb_is_operation(step->command->verb) && !step->no_answer && below(rng, 2);
     if (command_awaits_change(step->command))

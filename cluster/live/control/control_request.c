@@ -32,6 +32,8 @@ static void reply(struct control_request *request, json_t *object)
         request->reply = xstrdup("{\"ok\":false,\"error\":\"the reply is not valid text\"}");
     json_decref(object);
     request->reply_bytes = strlen(request->reply);
+    if (request->sent) return; /* the command points into the line, and its result is still due */
+
     free(request->line);
     request->line = NULL;
     request->line_bytes = 0;
@@ -239,7 +241,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     request->sent = false;
     live_record_result(request->peer_request.context, &request->command, peer_request,
                        request->history_number, result);
-    if (request->reply != NULL) return; /* already answered when the peer died */
+    if (request->reply != NULL) return; /* the peer has died, or the command has `nowait` */
     if (verb_is_change(request->command.verb)) reply_to_change(request, result);
     else if (request->peer == 0) reply_to_operation(request, result);
     else if (result->status != RESULT_OK)
@@ -257,7 +259,9 @@ static void send_operation(struct supervisor *supervisor, struct control_request
     err_t err = live_submit_operation(supervisor, &request->command, &request->peer_request,
                                       &request->history_number);
     request->sent = err == ERR_OK;
-    if (err == ERR_DOWN) reply_error(request, "fail", "%s", err_context());
+    if (request->sent && request->command.is_nowait)
+        reply(request, json_pack("{s:b,s:s}", "ok", 1, "done", "sent"));
+    else if (err == ERR_DOWN) reply_error(request, "fail", "%s", err_context());
     else if (err != ERR_OK && err != ERR_FULL) reply_error(request, NULL, "%s", err_context());
 }
 
