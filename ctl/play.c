@@ -3,13 +3,14 @@
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/recorder.h"
 #include "ctl/subcommands.h"
+#include "replay/plan/saved_plan.h"
 #include "viz/view/past.h"
 
 #include <stdio.h>
 
 struct play {
     struct dashboard_options dashboard;
-    const char *path, *at;
+    const char *path, *at, *plan_path;
     struct export_options exports;
 };
 
@@ -32,6 +33,15 @@ static err_t load_recording(struct play *play)
     return err;
 }
 
+static err_t write_plan(const struct play *play)
+{
+    struct saved_plan saved;
+    err_t err = saved_plan_write(play->dashboard.replay, play->plan_path, &saved);
+    for (size_t i = 0; err == ERR_OK && i < saved.caveat_count; i++)
+        fprintf(stderr, "note: %s\n", saved.caveats[i]);
+    return err;
+}
+
 /* Write the recording to other files instead of opening the dashboard. */
 static int write_exports(struct play *play)
 {
@@ -43,6 +53,7 @@ static int write_exports(struct play *play)
         err = chart_close(chart);
     }
     if (err == ERR_OK) err = export_write(&play->exports, &recording, 1);
+    if (err == ERR_OK && play->plan_path != NULL) err = write_plan(play);
     recording_free(recording);
     return err == ERR_OK ? EXIT_OK : subcommand_fail("play");
 }
@@ -50,7 +61,9 @@ static int write_exports(struct play *play)
 static int show(struct play *play)
 {
     err_t err = load_recording(play);
-    if (err == ERR_OK && export_option_name(&play->exports) != NULL) return write_exports(play);
+    bool has_exports = export_option_name(&play->exports) != NULL || play->plan_path != NULL;
+    if (err == ERR_OK && has_exports) return write_exports(play);
+
     int code =
         err == ERR_OK ? dashboard_run(&play->dashboard) : subcommand_fail(play->dashboard.command);
     if (play->dashboard.replay != NULL) recording_free(play->dashboard.replay);
@@ -69,6 +82,8 @@ static const struct option_row option_rows[] = {
       "the failure, or at the end if there was none)",
       SETS_TEXT(play, at) },
     { .heading = "Output" },
+    { "plan", 0, "FILE", "write a plan that repeats the run to FILE; - is standard output",
+      SETS_OUTPUT(play, plan_path, SAVED_PLAN_SIGNATURE) },
     { INCLUDES(play, exports, export_options, export_option_rows) },
     { .heading = "Dashboard" },
     { INCLUDES(play, dashboard, dashboard_options, dashboard_option_rows) },

@@ -310,6 +310,7 @@ static int run(struct up *up, char *plan_path)
     if (err == ERR_OK) err = shared_options_build_node(&up->shared);
     if (err == ERR_OK) err = open_log(up);
 
+    config->options = rerun_options_text(&up->shared);
     config->cluster.program = up->shared.program;
     config->cluster.adopts_size = !up->has_size;
     config->cluster.offers_clock =

@@ -30,11 +30,11 @@ uint64_t clock_when(const struct clock_state *state, uint64_t cluster_ns)
 static void expire_slow_motion(struct clock_state *state)
 {
     uint64_t end_ns = state->real_ns + CLOCK_SLOW_LEASE_NS;
-    if (!state->is_automatic || real_now_ns() < end_ns) return;
+    if (state->chosen_ppm == 0 || real_now_ns() < end_ns) return;
 
     *state = (struct clock_state){ .base_ns = clock_time_at(state, end_ns),
                                    .real_ns = end_ns,
-                                   .rate_ppm = PPM };
+                                   .rate_ppm = state->chosen_ppm };
 }
 
 bool clock_read(const struct latch *latch, struct clock_state *state)
@@ -80,16 +80,16 @@ void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm)
 {
     struct clock_state state = read_rebased(latch, real_ns);
     state.rate_ppm = rate_ppm;
-    state.is_automatic = false;
+    state.chosen_ppm = 0;
     publish(latch, &state);
 }
 
 void clock_slow_down(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm, uint64_t stop_ns)
 {
     struct clock_state state = read_rebased(latch, real_ns);
+    state.chosen_ppm = clock_chosen_rate(&state);
     state.rate_ppm = rate_ppm;
     state.stop_ns = stop_ns;
-    state.is_automatic = true;
     publish(latch, &state);
 }
 

@@ -20,8 +20,8 @@ struct clock_state {
     uint64_t rate_ppm;
     /* cluster time at which the clock stops automatically, or 0 for never */
     uint64_t stop_ns;
-    /* 1 if the rate and the stop come from clock_slow_down(), and the user's own rate is 1 */
-    uint64_t is_automatic;
+    /* the user's own rate if the rate and the stop come from clock_slow_down(), or else 0 */
+    uint64_t chosen_ppm;
 };
 #define CLOCK_WORDS (sizeof(struct clock_state) / sizeof(uint64_t))
 #define CLOCK_RATE_MAX (100 * PPM)
@@ -29,8 +29,8 @@ struct clock_state {
 
 /* Change the rate without making the clock jump (C1). Only the supervisor may call this. */
 void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm);
-/* Set the rate and the time of the next stop for automatic slow motion, in one step. With the rate
- * PPM, the clock runs at full speed, and waits at `stop_ns` for slow motion to begin. The next
+/* Set the rate and the time of the next stop for automatic slow motion, in one step. The user's own
+ * rate must not be 0. With that rate, the clock only waits at `stop_ns` for slow motion. The next
  * clock_set_rate() ends slow motion, but leaves the stop in place. */
 void clock_slow_down(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm, uint64_t stop_ns);
 /* Move a stopped clock forward to `cluster_ns`, for example to the next deadline. Does nothing if
@@ -57,7 +57,7 @@ bool clock_read(const struct latch *latch, struct clock_state *state);
 /* Return the rate that the user has chosen, to which the clock returns after slow motion. */
 static inline uint64_t clock_chosen_rate(const struct clock_state *state)
 {
-    return state->is_automatic ? PPM : state->rate_ppm;
+    return state->chosen_ppm != 0 ? state->chosen_ppm : state->rate_ppm;
 }
 /* Return true if the clock is slower than the user has chosen. */
 static inline bool clock_is_slow_motion(const struct clock_state *state)

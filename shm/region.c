@@ -47,6 +47,7 @@ struct area {
 struct layout {
     /* pages that the supervisor writes; link rules are indexed as [to][from] */
     uint64_t clock, cluster_page, lesson_page, link_rules, process_pages, control_pages;
+    uint64_t command_log;
     uint64_t doorbells, size; /* offset of the doorbells, which are on the last pages */
     struct area area[ENDPOINT_MAX];
 };
@@ -98,6 +99,7 @@ static void reserve_supervisor(const struct region_config *config, struct layout
     layout->process_pages = reserve(cursor, ids * latch_stride(PROCESS_PAGE_WORDS), CACHE_LINE);
     layout->control_pages = reserve(cursor, ids * latch_stride(CONTROL_PAGE_WORDS), CACHE_LINE);
     layout->link_rules = reserve(cursor, ids * ids * latch_stride(LINK_RULE_WORDS), CACHE_LINE);
+    layout->command_log = reserve(cursor, sizeof(struct command_log), CACHE_LINE);
 }
 
 static void reserve_area(const struct region_config *config, struct layout *layout,
@@ -161,6 +163,7 @@ static uint64_t layout_hash(const struct layout *layout)
         HELD_MESSAGE_WORDS,
         LINK_RULE_WORDS,
         LESSON_PAGE_WORDS,
+        sizeof(struct command_log),
         HELD_SLOTS,
         TERM_RUNS_MAX,
         PREVIEW_ENTRIES,
@@ -451,6 +454,11 @@ struct latch *region_cluster_page(const struct region *region)
 struct latch *region_lesson_page(const struct region *region)
 {
     return address(region, region->layout.lesson_page);
+}
+
+struct command_log *region_command_log(const struct region *region)
+{
+    return address(region, region->layout.command_log);
 }
 
 struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to)

@@ -18,6 +18,7 @@
 #include "base/raft/settings.h"
 #include "shm/clock.h"
 #include "shm/cluster_page.h"
+#include "shm/command_log.h"
 #include "shm/control_page.h"
 #include "shm/doorbell.h"
 #include "shm/held_message.h"
@@ -94,6 +95,7 @@ struct latch *region_process_page(const struct region *region, uint32_t peer);
 struct latch *region_control_page(const struct region *region, uint32_t peer);
 struct latch *region_cluster_page(const struct region *region);
 struct latch *region_lesson_page(const struct region *region);
+struct command_log *region_command_log(const struct region *region);
 
 /* Message counters for the link between two peers. The receiver `to` writes these counters. */
 struct link_counts {

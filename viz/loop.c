@@ -489,6 +489,8 @@ static void close_view(struct view *view, struct scene *scene, const struct viz_
         end->at = view->at;
     }
     if (end != NULL && view->saved[0] != '\0') memcpy(end->saved, view->saved, sizeof(view->saved));
+    if (end != NULL && view->plan_command[0] != '\0')
+        memcpy(end->plan_command, view->plan_command, sizeof(view->plan_command));
     close_scene(scene);
     free(view);
 }

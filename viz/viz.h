@@ -65,9 +65,10 @@ struct viz_options {
 };
 /* What to tell the user after the dashboard has closed. */
 struct viz_end {
-    char replay[4096]; /* the recording shown last, or "" if the user has not moved in it */
-    uint64_t at;       /* the last event shown from that recording */
-    char saved[4096];  /* the file that the user saved last, or "" */
+    char replay[4096];       /* the recording shown last, or "" if the user has not moved in it */
+    uint64_t at;             /* the last event shown from that recording */
+    char saved[4096];        /* the file that the user saved last, or "" */
+    char plan_command[4096]; /* runs the plan that the user saved last, or "" */
 };
 /* Run until the user quits, a signal arrives, or the cluster ends. Blocks. Return ERR_INPUT if
  * there is no terminal or if it is smaller than 40x10; err_context() is the message for the

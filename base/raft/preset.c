@@ -56,3 +56,15 @@ struct settings preset_settings(const char *name)
     snprintf(settings.preset, sizeof(settings.preset), "%s", preset->name);
     return settings;
 }
+
+void preset_apply_seed(struct settings *settings, uint64_t seed)
+{
+    /* a timeout_seed of 0 would select random timeouts */
+    if (strcmp(settings->preset, "watch") == 0)
+        settings->timeout_seed = seed != 0 ? seed : UINT64_MAX;
+}
+
+bool preset_repeats_elections(const struct settings *settings)
+{
+    return settings->timeout_seed != 0 || settings->election_min_ns >= PRESET_HOUR_MS * NS_PER_MS;
+}

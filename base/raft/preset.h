@@ -15,5 +15,11 @@ extern const struct preset presets[PRESET_COUNT];
 const struct preset *preset_find(const char *name);
 /* Return the settings of a preset, which must exist. */
 struct settings preset_settings(const char *name);
+/* With the preset `watch`, derive the election timeouts from `seed`, so that real and simulated
+ * clusters elect the same peers. The other presets are for tests, which need more variety. */
+void preset_apply_seed(struct settings *settings, uint64_t seed);
+/* Return true if each run of Ringside's Raft with these settings and one seed elects the same
+ * peers, because the timeouts either follow the seed or never happen. */
+bool preset_repeats_elections(const struct settings *settings);
 
 #endif

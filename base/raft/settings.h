@@ -18,7 +18,7 @@ struct settings {
     uint64_t election_min_ns, election_max_ns, heartbeat_ns;
     uint64_t notify_ns;                      /* see struct raft_config */
     uint64_t latency_min_ns, latency_max_ns; /* of messages between peers */
-    uint64_t timeout_seed;                   /* see struct raft_config; only lessons set it */
+    uint64_t timeout_seed;                   /* see raft_config, and preset_apply_seed() */
 };
 
 extern const char *const read_mode_names[READ_MODE_COUNT];

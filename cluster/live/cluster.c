@@ -6,6 +6,7 @@
 #include "base/process/interrupt.h"
 #include "base/process/spawn.h"
 #include "base/progress_line.h"
+#include "base/raft/preset.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/live/forced_cluster.h"
 #include "cluster/sim/given_disk.h"
@@ -417,6 +418,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     struct cluster *cluster = calloc(1, sizeof(*cluster));
     if (cluster == NULL) return err_set(ERR_SYSTEM, "out of memory");
     cluster->config = *config;
+    preset_apply_seed(&cluster->config.settings, config->seed);
     cluster->config.durable |= config->data_dir != NULL;
     cluster->started_ns = real_now_ns();
     rng_seed(&cluster->rng, config->seed, 0, 0);

@@ -4,6 +4,7 @@
 
 #include "base/events/trace_text.h"
 #include "check/history/history_event.h"
+#include "cluster/live/command_logger.h"
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/load/load_generator.h"
 #include "fault/command_event.h"
@@ -332,8 +333,16 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     live.loses_writes = !program_has(cluster->config.program.kind, USES_STORE);
     struct execute_target target = { &live, supervisor, &cluster->links, &cluster->rng };
     err_t err = node_restrictions_check(command, status_coverage(cluster), false);
-    if (err == ERR_OK) err = execute_command(&target, command, effect);
+    if (err != ERR_OK) return err;
+
+    struct command_moment moment = command_logger_moment(cluster);
+    err = execute_command(&target, command, effect);
     effect->holding = cluster->page.holding != 0;
+
+    /* a command can fail at one peer after it has acted on others */
+    bool is_on_peers = (verb_rows[command->verb].flags & ON_PEERS) != 0;
+    if (is_on_peers ? effect->peers != 0 : err == ERR_OK)
+        command_logger_add(cluster, moment, command, effect->peers);
     return err;
 }
 
@@ -342,9 +351,14 @@ err_t live_submit_change(struct supervisor *supervisor, const struct command *co
 {
     struct cluster *cluster = supervisor->cluster;
     struct execute_target target = { &driver, supervisor, &cluster->links, &cluster->rng };
-    struct change_order order;
+    struct command_moment moment = command_logger_moment(cluster);
+    struct change_order order = { 0 };
     err_t err = node_restrictions_check(command, status_coverage(cluster), false);
     if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
+
+    bool has_started_peers = cluster->peers > moment.view.slots;
+    if (err == ERR_OK || has_started_peers)
+        command_logger_add(cluster, moment, command, order.request.peers);
     if (err != ERR_OK) return err;
     if (!cluster_peer_has_started(cluster, order.peer))
         return err_set(ERR_FULL, "peer %u is still starting", order.peer);
@@ -379,17 +393,19 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
     if (kv_encoded_bytes(&kv) > ENTRY_BYTES_MAX)
         return err_set(ERR_TOO_LARGE, "the entry has %zu bytes; 1 MiB is the limit",
                        kv_encoded_bytes(&kv));
-    struct cluster_view view;
-    uint32_t peer;
-    cluster_get_view(supervisor->cluster, &view);
-    err_t err = command_target_peer(command, &view, &supervisor->cluster->rng, &peer);
+
+    struct command_moment moment = command_logger_moment(supervisor->cluster);
+    uint32_t peer, leader = moment.view.leader;
+    err_t err = command_target_peer(command, &moment.view, &supervisor->cluster->rng, &peer);
     if (err != ERR_OK) return err;
-    if (view.leader != 0) live_client_set_leader(supervisor->client, view.leader);
+    if (leader != 0) live_client_set_leader(supervisor->client, leader);
     if (!live_client_submit(supervisor->client, &kv, peer, peer_request))
         return err_set(ERR_FULL, "too many operations are outstanding; wait for some replies");
+
+    command_logger_add(supervisor->cluster, moment, command, 0);
     peer_request->operation_number = ++supervisor->operation_count;
     *number = history_file_add_call(&supervisor->history, &operation);
-    operation.peer = (uint8_t)(peer != 0 ? peer : view.leader); /* the client tries it first */
+    operation.peer = (uint8_t)(peer != 0 ? peer : leader); /* the client tries it first */
     trace_operation(supervisor, &operation, TRACE_CALLED, peer_request);
     return ERR_OK;
 }

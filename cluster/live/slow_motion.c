@@ -335,7 +335,7 @@ void slow_motion_poll(struct slow_motion *slow)
     /* A stopped clock only suspends slow motion. Any other rate that the user sets ends it. */
     uint64_t chosen_ppm = clock_chosen_rate(&clock);
     bool is_overruled =
-        slow->has_slowed && !slow->is_suspended && !clock.is_automatic && chosen_ppm != 0;
+        slow->has_slowed && !slow->is_suspended && clock.chosen_ppm == 0 && chosen_ppm != 0;
     bool is_allowed = atomic_load(&slow->wishes->is_on) && cluster->page.load_on == 0 &&
                       cluster->page.holding == 0 && (chosen_ppm == PPM || chosen_ppm == 0);
     slow->is_suspended = chosen_ppm == 0;

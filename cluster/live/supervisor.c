@@ -3,6 +3,7 @@
 #include "cluster/live/supervisor.h"
 
 #include "base/process/interrupt.h"
+#include "cluster/live/command_logger.h"
 #include "cluster/live/control/control_server.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
@@ -85,6 +86,8 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
         if (supervisor->control != NULL) control_server_close(supervisor->control);
         return err;
     }
+    command_logger_begin(supervisor->cluster, config->options);
+
     struct trace_monitor_config monitor = { .log = config->log,
                                             .trace = config->trace,
                                             .topics = config->topics,

@@ -34,6 +34,7 @@ struct supervisor_config {
     FILE *trace;           /* file for events of all topics, or NULL */
     uint32_t topics;
     struct ignore_list *ignored; /* counts the failures of --ignore; may be NULL */
+    const char *options;         /* for a saved plan's command line (shm/command_log.h), or NULL */
 };
 
 struct supervisor {

@@ -97,9 +97,11 @@ static void prepare_disks(const struct plan *plan)
 
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
 {
-    const struct settings *settings = &plan->settings;
+    struct settings settings = plan->settings;
+    preset_apply_seed(&settings, plan->seed);
+
     struct peer_config peers;
-    peer_config_from_settings(settings, plan->peers, &peers);
+    peer_config_from_settings(&settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
     enum program_kind program = runner_program(config);
     uint32_t spares = program_has(program, STARTS_SPARES) ? plan->spares : 0;
@@ -107,7 +109,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
 
     world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
     run.world.network.latency =
-        (struct link_latency){ settings->latency_min_ns, settings->latency_max_ns };
+        (struct link_latency){ settings.latency_min_ns, settings.latency_max_ns };
     run.world.spares = spares;
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
@@ -131,7 +133,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
     run.backend.backend.ignored = &run.ignored;
-    run.backend.settings = *settings;
+    run.backend.settings = settings;
     run.backend.workload.whole_values = config->whole_values;
     run.interpreter = interpreter_open(&run.backend.backend, plan, tap);
     run.is_measured = tap != NULL || config->times != NULL;

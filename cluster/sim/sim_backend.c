@@ -260,8 +260,12 @@ static err_t submit_operation(struct sim_backend *backend, const struct command 
     uint32_t peer;
     view(backend, &cluster);
     err_t err = command_target_peer(command, &cluster, &backend->rng, &peer);
-    if (!program_has(backend->world->program, SERVES_SESSIONS) &&
-        cluster.leader != 0) /* a write may get only one try */
+
+    /* Without sessions, a write may get only one try. With seeded timeouts, the run should match
+     * a live one, whose client also starts at the newest leader. */
+    bool knows_leader = !program_has(backend->world->program, SERVES_SESSIONS) ||
+                        backend->settings.timeout_seed != 0;
+    if (knows_leader && cluster.leader != 0)
         client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
     return err == ERR_OK ? workload_submit(&backend->workload, command, peer, client) : err;
 }

@@ -197,6 +197,7 @@ static void print_end(const struct viz_end *end)
     if (end->saved[0] != '\0') dashboard_print_recording(end->saved);
     else if (end->replay[0] != '\0')
         printf("to return to this event: ringside play %s --at %llu\n", end->replay, U(end->at));
+    if (end->plan_command[0] != '\0') printf("to repeat the run: %s\n", end->plan_command);
 }
 
 static err_t draw(const struct dashboard_options *options, struct viz_options *viz)

@@ -440,6 +440,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .given = plan->given,
                      .log_limit = plan->log_limit },
         .listen = has_name,
+        .options = rerun_options_text(&config->shared),
         .log = config->shared.log,
         .topics = config->shared.topics,
     };

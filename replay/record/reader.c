@@ -165,6 +165,7 @@ uint64_t reader_finish(struct reader *reader, struct recording *recording)
     if (recording == NULL) return missed;
 
     if (missed > 0) recording_resume(recording, reader->state, reader->now_ns);
+    recording_read_commands(recording, region_command_log(reader->region));
     recording_add_page(recording, &reader->lesson);
     return missed;
 }

@@ -179,6 +179,19 @@ void recording_set_reproducer(struct recording *recording, enum reproducer_part 
     recording->reproducer[part] = xstrndup(text, length);
 }
 
+void recording_read_commands(struct recording *recording, const struct command_log *log)
+{
+    if (log->is_full) recording->header.traits |= RECORDS_FULL_LOG;
+    if (log->lacks_roles) recording->header.traits |= RECORDS_NO_ROLES;
+
+    uint64_t length = log->length;
+    if (length > sizeof(log->text)) return;
+    if (length == strlen(recording_reproducer(recording, REPRODUCER_LOG))) return;
+
+    recording_set_reproducer(recording, REPRODUCER_LOG, log->text, length);
+    recording_set_reproducer(recording, REPRODUCER_OPTIONS, log->options, sizeof(log->options));
+}
+
 const char *recording_reproducer(const struct recording *recording, enum reproducer_part part)
 {
     return recording->reproducer[part] != NULL ? recording->reproducer[part] : "";

@@ -30,8 +30,10 @@
 #define RECORDING_MIB 64u
 
 enum recording_trait {
-    RECORDS_PACKETS = 1, /* the peers have SENDS_PACKETS */
-    RECORDS_COURSE = 2   /* they are a lab, whose code counts them from 0 */
+    RECORDS_PACKETS = 1,  /* the peers have SENDS_PACKETS */
+    RECORDS_COURSE = 2,   /* they are a lab, whose code counts them from 0 */
+    RECORDS_FULL_LOG = 4, /* the command log had `is_full` */
+    RECORDS_NO_ROLES = 8  /* it had `lacks_roles` */
 };
 struct recording_header {
     uint32_t slots; /* at the end; earlier states have fewer if peers were added */
@@ -61,6 +63,8 @@ enum reproducer_part {
     REPRODUCER_COMMAND,   /* for a shell */
     REPRODUCER_FILE_NAME, /* of the plan that the command runs */
     REPRODUCER_PLAN,      /* the contents of that file */
+    REPRODUCER_LOG,       /* the text of a live cluster's command log (shm/command_log.h) */
+    REPRODUCER_OPTIONS,   /* that log's options */
     REPRODUCER_PART_COUNT
 };
 struct recording;
@@ -84,6 +88,8 @@ enum failure_kind recording_failure(const struct recording *recording);
 /* Replace a part of the reproducer with a copy of `length` bytes. */
 void recording_set_reproducer(struct recording *recording, enum reproducer_part part,
                               const char *text, size_t length);
+/* Copy what is new in a live cluster's command log, which is untrusted. */
+void recording_read_commands(struct recording *recording, const struct command_log *log);
 /* Note that the plan was shrunk from the random plan of this seed. */
 void recording_set_shrunk(struct recording *recording, uint64_t seed);
 /* Note the name of the file that continues to the harm. */

@@ -26,6 +26,8 @@ static const struct row {
     { "a recording", "$R play notes --html notes", "an input" },
     { "a symbolic link", "$R play notes --cast soft", "an input" },
     { "a hard link", "$R play soft --phases hard", "an input" },
+    { "a plan that a person wrote", "$R play notes --plan my.plan", FOREIGN },
+    { "an earlier saved plan", TWICE("$R sim $D/my.plan --record r && $R play r --plan p"), NULL },
     { "a shard", "$R sim --merge notes --json notes", "an input" },
     { "a word of a command", "$R sim my.plan --node 'true && x notes' --log hard",
       "used by --node" },

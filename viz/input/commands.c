@@ -6,52 +6,13 @@
 #include "replay/model/summary/summary.h"
 #include "replay/record/recording.h"
 #include "viz/input/prompt_keys.h"
+#include "viz/input/save.h"
 #include "viz/view/lesson_strip.h"
 
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 enum { WAITING_MAX = 64 };
-
-/* Execute `save` or `save FILE`. Replace no file except the recording that was saved last. */
-static void save(struct view *view, const struct model *model, const char *line)
-{
-    char path[LINE_MAX_BYTES], text[LINE_MAX_BYTES + 96];
-    const char *name = line + strlen("save");
-    while (*name == ' ') name++;
-    if (*name != '\0') snprintf(path, sizeof(path), "%s", name);
-    else
-        snprintf(path, sizeof(path), "ringside-%s-%llu.rec", model->cluster.name,
-                 (unsigned long long)time(NULL));
-
-    const char *suffix = strrchr(path, '.');
-    if (model->recording == NULL || recording_end(model->recording) == 0)
-        view_show_message(view, false, "nothing has been recorded yet");
-    else if (suffix != NULL && strcmp(suffix, ".plan") == 0)
-        view_show_message(view, false, "cannot save a plan (expected FILE.rec or FILE.html)");
-    else if (access(path, F_OK) == 0 && strcmp(path, view->saved) != 0) {
-        snprintf(text, sizeof(text), "%s already exists; choose another name", path);
-        view_show_message(view, false, text);
-    } else if (suffix != NULL && strcmp(suffix, ".html") == 0) {
-        snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", path);
-        snprintf(text, sizeof(text), "writing %s ...", path);
-        view_show_message(view, true, text);
-    } else if (recording_save(model->recording, path) != ERR_OK)
-        view_show_message(view, false, err_context());
-    else {
-        if (recording_first(model->recording) > 0)
-            snprintf(text, sizeof(text),
-                     "saved only the last part of the run; open it with: ringside play %s", path);
-        else
-            snprintf(text, sizeof(text),
-                     "saved; open it with: ringside play %s (:save run.html writes a web page)",
-                     path);
-        view_show_message(view, true, text);
-        snprintf(view->saved, sizeof(view->saved), "%s", path);
-    }
-}
 
 /* Return true if the status row shows the result of a write. The header shows the clock, so clock
  * commands leave such a result in place. */
@@ -113,7 +74,7 @@ void commands_send(struct view *view, const struct model *model, const struct vi
     bool is_jump = !view->replay && (text_begins_with_word(view->outgoing, "lesson") ||
                                      text_begins_with_word(view->outgoing, "page"));
 
-    if (text_begins_with_word(view->outgoing, "save")) save(view, model, view->outgoing);
+    if (text_begins_with_word(view->outgoing, "save")) save_execute(view, model, view->outgoing);
     else if (!is_jump && view_refuse_command(view)) view->next_command[0] = '\0';
     else if (view->replies_pending >= WAITING_MAX)
         view_show_message(view, false, "too many commands are waiting for a reply");

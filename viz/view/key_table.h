@@ -59,7 +59,7 @@
     X(FIRST, "", "home", NULL, NULL, "show the first recorded event")                              \
     X(LIVE, "", "end", "live", NULL,                                                               \
       "return to the live cluster and to the newest log entry (also :live)")                       \
-    X(SAVE, "R", "R", "save", NULL, "save the recording; to choose the name, type :save FILE")     \
+    X(SAVE, "R", "R", "save", NULL, "save a recording and a plan; :save FILE chooses a name")      \
     X(PANE, "\t", "tab", "pane", "Panes",                                                          \
       "show the next pane; to choose a pane, press F2-F10 or click on its name")                   \
     X(PANE_BACK, "", "shift+tab", NULL, NULL, "show the previous pane")                            \

@@ -127,6 +127,7 @@ struct view {
     struct writes writes;     /* writes waiting to be committed */
     char page_to_save[LINE_MAX_BYTES]; /* a web page for viz/page_saver.h to write, or "" */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
+    char plan_command[LINE_MAX_BYTES]; /* runs the plan that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
     bool message_is_error;
     enum message_topic message_topic;

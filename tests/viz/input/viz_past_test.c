@@ -95,9 +95,9 @@ static void web_page_is_saved_in_the_background(void **state)
     save_page(view, live, "missing/a.html");
     assert_true(view->message_is_error);
     assert_non_null(wcsstr(view->message, L"No such file"));
-    /* no existing file is replaced, and a recording never gets the name of a plan */
+    /* no existing file is replaced */
     const char *refused[] = { sandbox_file("notes", "x"), sandbox_file("c.html", "x"),
-                              sandbox_path("a.plan") };
+                              sandbox_file("a.plan", "x") };
     for (size_t i = 0; i < COUNT(refused); i++) {
         snprintf(view->outgoing, sizeof(view->outgoing), "save %s", refused[i]);
         commands_send(view, live, &(struct viz_options){ 0 });

@@ -1,0 +1,29 @@
+/* cluster/live/command_logger.h - notes each command of a live cluster, so that a plan can repeat it.
+ *
+ * The words that the user typed may mean other peers in the next run. If the seed decides the
+ * elections, `kill follower` is therefore noted as `kill 3`. If it does not, as with a user's node,
+ * `kill 3` is noted as `kill leader` or `kill follower`.
+ *
+ * Owns   the contents of the region's command log (shm/command_log.h).
+ * Leaves making a readable test of it to replay/plan/saved_plan.h. */
+#ifndef CLUSTER_LIVE_COMMAND_LOGGER_H
+#define CLUSTER_LIVE_COMMAND_LOGGER_H
+
+#include "cluster/live/cluster.h"
+
+/* What decides the meaning of a command's words. Take it just before the command is executed. */
+struct command_moment {
+    uint64_t time_ns;
+    struct cluster_view view;
+    struct rng rng;
+};
+
+/* Write the cluster's settings and given logs. `options` is as in struct command_log, or NULL. */
+void command_logger_begin(const struct cluster *cluster, const char *options);
+struct command_moment command_logger_moment(const struct cluster *cluster);
+/* Note an executed command. `peers` are those that its first group has turned out to name, or 0 if
+ * they follow from `moment`. Commands that only move the clock or ask a question are omitted. */
+void command_logger_add(const struct cluster *cluster, struct command_moment moment,
+                        const struct command *command, peer_set peers);
+
+#endif

@@ -1,0 +1,316 @@
+/* replay/plan/plan_writer.c - finds each command's outcome in the events, and prints the lines. */
+#include "replay/plan/plan_writer.h"
+
+#include "base/events/operation_event.h"
+#include "fault/node_restrictions.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The supervisor sends a change again within this time if the leader was not ready for it. */
+#define RESEND_NS (20 * NS_PER_MS)
+enum { VALUES_MAX = 10 }; /* only the newest values are expected, to keep the plan readable */
+
+struct action {
+    const struct command *command;
+    uint64_t time_ns;
+    bool is_held;          /* messages were held for manual delivery */
+    bool follows_election; /* a peer has become the leader since the previous action */
+    enum answer_kind answer;
+    uint64_t answered_ns; /* TIME_NEVER without an answer */
+};
+
+struct writer {
+    FILE *file;
+    struct plan_style style;
+    uint64_t end_ns;
+    struct action *actions;
+    size_t count;
+    size_t *operations; /* for each operation in the order of the calls, its index in `actions` */
+    size_t operation_count;
+    bool has_load;
+};
+
+bool plan_writer_keeps(const struct command *command)
+{
+    return node_restrictions_check(command, (struct coverage){ 0 }, true) == ERR_OK;
+}
+
+uint64_t plan_writer_end_ns(const struct recording *recording)
+{
+    struct trace_event unsafe;
+    uint64_t at = recording_find(recording, recording_first(recording), false, FIND_UNSAFE);
+    return recording_event(recording, at, &unsafe) ? unsafe.time_ns
+                                                   : recording_end_state(recording)->time_ns;
+}
+
+/* ---- the actions and their outcomes ---- */
+
+static void collect_actions(struct writer *writer, const struct plan *commands)
+{
+    struct action action = { .answered_ns = TIME_NEVER };
+    for (const struct step *step = commands->steps; step < commands->steps + commands->count;
+         step++) {
+        if (step->kind == STEP_AT) action.time_ns = step->time_ns;
+        if (step->kind != STEP_COMMAND || action.time_ns > writer->end_ns) continue;
+
+        action.command = step->command;
+        enum verb verb = step->command->verb;
+        if (verb == VERB_HOLD) action.is_held = step->command->is_on;
+        if (!plan_writer_keeps(step->command)) continue;
+
+        writer->has_load |= verb == VERB_LOAD;
+        if (verb_is_operation(verb)) writer->operations[writer->operation_count++] = writer->count;
+        writer->actions[writer->count++] = action;
+    }
+}
+
+static void find_outcomes(struct writer *writer, const struct recording *recording)
+{
+    /* only a command log has all operations, so that their numbers match those of the events */
+    bool has_numbers = recording_reproducer(recording, REPRODUCER_LOG)[0] != '\0';
+    struct trace_event event;
+    size_t next = 0;
+
+    for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++) {
+        while (next < writer->count && writer->actions[next].time_ns < event.time_ns) next++;
+        if (event.kind == TRACE_BECAME_LEADER && next < writer->count)
+            writer->actions[next].follows_election = true;
+
+        bool is_known = has_numbers && event.extra >= 1 && event.extra <= writer->operation_count;
+        if (event.kind != TRACE_ANSWERED || !is_known) continue;
+
+        struct action *action = &writer->actions[writer->operations[event.extra - 1]];
+        action->answer = operation_event_decode(&event).answer;
+        action->answered_ns = event.time_ns;
+    }
+}
+
+/* ---- lines ---- */
+
+static void print_step(const struct writer *writer, struct step step, const char *after)
+{
+    size_t size = step_print(&step, NULL, 0) + 1;
+    char *text = xmalloc(size);
+    step_print(&step, text, size);
+    fprintf(writer->file, "%s%s", text, after);
+    free(text);
+}
+
+static void print_time(const struct writer *writer, uint64_t time_ns, const char *after)
+{
+    uint64_t grain_ns = writer->style.grain_ns;
+    uint64_t rounded_ns = (time_ns + grain_ns / 2) / grain_ns * grain_ns;
+    print_step(writer, (struct step){ .kind = STEP_AT, .time_ns = rounded_ns }, after);
+}
+
+static void print_start(const struct writer *writer, const struct plan *commands)
+{
+    struct plan start = *commands;
+    start.count = 0;
+    while (start.count < commands->count && start.steps[start.count].kind == STEP_LOG)
+        start.count++;
+
+    char *text = plan_print(&start);
+    CHECK_ALLOCATED(text);
+    fputs(text, writer->file);
+    free(text);
+}
+
+static bool is_sent_again(const struct action *action, const struct action *next)
+{
+    const struct command *first = action->command, *second = next->command;
+    bool is_same = first->verb == second->verb && first->group[0].peers == second->group[0].peers;
+    return verb_is_change(first->verb) && is_same && next->time_ns < action->time_ns + RESEND_NS;
+}
+
+/* Return true if the plan can wait for the action's answer without delaying the next one. `next` is NULL
+ * after the last action. */
+static bool is_awaited(const struct action *action, const struct action *next)
+{
+    if (action->answer == ANSWER_NONE || action->answer == ANSWER_ERROR) return false;
+    return next == NULL || action->answered_ns <= next->time_ns;
+}
+
+static bool names_roles(const struct command *command)
+{
+    const uint32_t roles = SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(FOLLOWERS);
+    for (uint32_t i = 0; i < command->groups; i++)
+        if (command->group[i].words & roles) return true;
+    return false;
+}
+
+static void print_action(const struct writer *writer, size_t index)
+{
+    const struct action *action = &writer->actions[index];
+    bool is_last = index + 1 == writer->count;
+    if (!is_last && is_sent_again(action, action + 1)) return;
+
+    struct command command = *action->command;
+    command.is_nowait = !is_awaited(action, is_last ? NULL : action + 1);
+
+    bool is_split = command.verb == VERB_TIMEOUT_NOW && action->is_held &&
+                    peer_count(command.group[0].peers) > 1;
+    if (is_split && writer->style.splits_votes)
+        command.group[0] = (struct selector){ .words = SELECT_BIT(ALL) };
+
+    /* the same election may take longer in the next run */
+    if (action->follows_election && names_roles(&command)) fprintf(writer->file, "wait leader\n");
+
+    print_time(writer, action->time_ns, " ");
+    print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &command }, "\n");
+}
+
+/* ---- expectations ---- */
+
+static void print_expectation(const struct writer *writer, struct step step)
+{
+    step.kind = STEP_EXPECT;
+    step.within_ns =
+        writer->style.is_exact && step.expect != EXPECT_VALUE ? NS_PER_S : 10 * NS_PER_S;
+    print_step(writer, step, "\n");
+}
+
+/* Return true if the action has written its value, and no other can have replaced that. */
+static bool is_final_write(const struct writer *writer, const struct action *write)
+{
+    enum verb verb = write->command->verb;
+    bool has_written = (verb == VERB_PUT && write->answer == ANSWER_OK) ||
+                       (verb == VERB_CAS && write->answer == ANSWER_TRUE);
+    if (!has_written || (writer->has_load && !writer->style.guesses_values)) return false;
+
+    for (size_t i = writer->operation_count; i-- > 0;) {
+        const struct action *other = &writer->actions[writer->operations[i]];
+        if (other == write || strcmp(other->command->key, write->command->key) != 0) continue;
+
+        bool has_no_effect = other->command->verb == VERB_GET || other->answer == ANSWER_ERROR ||
+                             other->answer == ANSWER_FALSE;
+        bool is_earlier = other < write && other->answered_ns <= write->time_ns;
+        bool seems_lost = other->answer == ANSWER_NONE && writer->style.guesses_values;
+        if (!has_no_effect && !is_earlier && !seems_lost) return false;
+    }
+    return true;
+}
+
+static void print_values(const struct writer *writer)
+{
+    const struct command *writes[VALUES_MAX];
+    size_t count = 0;
+    for (size_t i = writer->count; i-- > 0 && count < VALUES_MAX;)
+        if (is_final_write(writer, &writer->actions[i]))
+            writes[count++] = writer->actions[i].command;
+
+    for (; count > 0; count--) {
+        const struct command *write = writes[count - 1];
+        print_expectation(
+            writer,
+            (struct step){ .expect = EXPECT_VALUE, .key = write->key, .value = write->value });
+    }
+}
+
+/* Return the running peers with working disks that follow the leader and reach it, and itself. */
+static peer_set find_supporters(const struct cluster_state *state)
+{
+    uint32_t leader = state->leader;
+    if (!peer_in(state_running(state), leader) || state_has_failed_disk(&state->peer[leader]))
+        return 0;
+
+    peer_set supporters = peer_bit(leader);
+    for (uint32_t id = 1; id <= state->slots; id++) {
+        const struct model_peer *peer = &state->peer[id];
+        bool follows = peer->page.leader == leader || !state_peer_knows(peer, STATE_LEADER);
+        bool is_in_term = peer->page.term == state->peer[leader].page.term;
+        if (follows && is_in_term && !state_has_failed_disk(peer)) supporters |= peer_bit(id);
+    }
+    return supporters & state_running(state) & state_linked(state, leader);
+}
+
+static bool has_equal_logs(const struct cluster_state *state)
+{
+    peer_set members = state_members(state, state->leader) & state_running(state);
+    bool all_follow = (members & ~find_supporters(state)) == 0;
+    if (!state_shows_commits(state) || peer_count(members) < 2 || !all_follow) return false;
+
+    uint64_t last = state->peer[state->leader].page.last_index;
+    for (uint32_t id = 1; id <= state->slots; id++) {
+        const struct status_page *page = &state->peer[id].page;
+        if (peer_in(members, id) && (page->last_index != last || page->commit_index != last))
+            return false;
+    }
+    return last > 0;
+}
+
+static bool has_reachable_leader(const struct cluster_state *state)
+{
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (peer_in(state_running_as(state, LEADER), id) &&
+            state_has_quorum(state, id, state_running(state) & state_linked(state, id)))
+            return true;
+    return false;
+}
+
+static void print_expectations(const struct writer *writer, const struct cluster_state *state)
+{
+    if (state_running(state) == 0) return; /* an expectation fails if there is nothing to check */
+
+    if (!state_knows(state, STATE_ROLE)) {
+        bool is_healthy =
+            state_is_faultless(state) && state_has_quorum(state, PEER_NONE, state_running(state));
+        if (is_healthy) print_values(writer);
+        return;
+    }
+
+    bool is_exact = writer->style.is_exact;
+    if (!state_has_quorum(state, state->leader, find_supporters(state))) {
+        /* in a run with other timeouts, an election that was still due may be over */
+        bool can_elect = state_has_quorum(state, PEER_NONE, state_running(state));
+        if (!has_reachable_leader(state) && (is_exact || !can_elect))
+            print_expectation(writer, (struct step){ .expect = EXPECT_NO_LEADER });
+        return;
+    }
+
+    const struct status_page *leader = &state->peer[state->leader].page;
+    print_expectation(
+        writer, (struct step){ .expect = EXPECT_LEADER, .number = is_exact ? state->leader : 0 });
+    if (is_exact)
+        print_expectation(writer, (struct step){ .expect = EXPECT_TERM, .number = leader->term });
+    if (has_equal_logs(state))
+        print_expectation(writer, (struct step){ .expect = EXPECT_LOGS_EQUAL });
+    print_values(writer);
+}
+
+char *plan_writer_print(const struct recording *recording, const struct plan *commands,
+                        struct plan_style style)
+{
+    char *text;
+    size_t length;
+    struct writer writer = { .file = open_memstream(&text, &length),
+                             .style = style,
+                             .end_ns = plan_writer_end_ns(recording),
+                             .actions = xcalloc(commands->count + 1, sizeof(struct action)),
+                             .operations = xcalloc(commands->count + 1, sizeof(size_t)) };
+    CHECK_ALLOCATED(writer.file);
+    collect_actions(&writer, commands);
+    find_outcomes(&writer, recording);
+
+    print_start(&writer, commands);
+    for (size_t i = 0; i < writer.count; i++) print_action(&writer, i);
+
+    /* round up, so that the plan contains the recording's last event */
+    uint64_t end_ns = MIN_OF(writer.end_ns, TIME_MAX_NS / 2) + style.grain_ns / 2;
+    enum failure_kind failure = recording_failure(recording);
+    if (failure_is_rule(failure)) {
+        fprintf(writer.file, "\n# The run then broke the rule %s, which every plan checks.\n",
+                failure_name(failure));
+        print_time(&writer, end_ns + 5 * NS_PER_S, "\n");
+    } else if ((recording_get_header(recording)->traits & RECORDS_FULL_LOG) == 0) {
+        fprintf(writer.file, "\n# This was true when the recording ended.\n");
+        print_time(&writer, end_ns, "\n");
+        print_expectations(&writer, recording_end_state(recording));
+    }
+
+    CHECK(fclose(writer.file) == 0);
+    free(writer.actions);
+    free(writer.operations);
+    return text;
+}

@@ -1,0 +1,29 @@
+/* replay/plan/plan_writer.h - prints a recording's commands as a plan that ends in expectations.
+ * Owns   the form of that plan. It uses no files, processes or clocks.
+ * Leaves the choice of a style, and the comments at the top, to replay/plan/saved_plan.h. */
+#ifndef REPLAY_PLAN_PLAN_WRITER_H
+#define REPLAY_PLAN_PLAN_WRITER_H
+
+#include "fault/plan/plan.h"
+#include "replay/record/recording.h"
+
+struct plan_style {
+    uint64_t grain_ns; /* times are rounded to multiples of this; at least 1 */
+    /* Expect this very leader and term, and not only some leader. */
+    bool is_exact;
+    /* Also expect the values that an unanswered write may have replaced. The caller must then check
+     * that the plan passes. */
+    bool guesses_values;
+    /* Turn a vote that was split by holding messages into `timeout all`, which needs no holding. */
+    bool splits_votes;
+};
+
+/* Return false for a command that is left out, because the simulator would refuse it. */
+bool plan_writer_keeps(const struct command *command);
+/* Return the cluster time at which a rule was broken, or else at which the recording ends. */
+uint64_t plan_writer_end_ns(const struct recording *recording);
+/* Return the plan's text, which the caller frees. `commands` is the recording's command log. */
+char *plan_writer_print(const struct recording *recording, const struct plan *commands,
+                        struct plan_style style);
+
+#endif

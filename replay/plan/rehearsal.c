@@ -1,0 +1,82 @@
+/* replay/plan/rehearsal.c - sums up the events of both runs in the same way. */
+#include "replay/plan/rehearsal.h"
+
+#include "cluster/sim/runner.h"
+
+#include <string.h>
+#include <xxhash.h>
+
+struct outline {
+    uint64_t from_ns, until_ns; /* other events are ignored */
+    uint64_t leaders_hash;
+    struct log_end {
+        uint64_t term, index;
+    } last[PEER_MAX + 1];
+};
+
+static uint64_t stop_ns; /* static, because the simulator's callback has no argument */
+
+static bool is_overdue(void)
+{
+    return cpu_now_ns() >= stop_ns;
+}
+
+static void add_event(void *context, const struct trace_event *event)
+{
+    struct outline *outline = context;
+    bool is_compared = event->time_ns >= outline->from_ns && event->time_ns < outline->until_ns;
+    if (!is_compared || event->self > PEER_MAX) return;
+
+    if (event->kind == TRACE_BECAME_LEADER)
+        outline->leaders_hash +=
+            XXH3_64bits_withSeed(&event->term, sizeof(event->term), event->self);
+    if (event->kind == TRACE_STORED)
+        outline->last[event->self] =
+            (struct log_end){ .term = event->last_term, .index = event->last_index };
+}
+
+static bool is_same_run(const struct recording *recording, const struct outline *simulated,
+                        bool has_load)
+{
+    struct outline recorded = { .until_ns = TIME_NEVER };
+    struct trace_event event;
+    for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++)
+        add_event(&recorded, &event);
+
+    /* a load chooses other operations in each run */
+    bool has_same_logs = memcmp(recorded.last, simulated->last, sizeof(recorded.last)) == 0;
+    return recorded.leaders_hash == simulated->leaders_hash && (has_same_logs || has_load);
+}
+
+enum rehearsal rehearsal_run(const struct recording *recording, const char *text,
+                             uint64_t deadline_ns)
+{
+    struct plan plan;
+    struct parse_error error;
+    if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK) return REHEARSAL_UNMET;
+
+    /* compare up to the last `at`, because the expectations after it add reads to the logs */
+    struct outline simulated = { .from_ns = recording_missing_ns(recording) };
+    for (size_t i = 0; i < plan.count; i++)
+        if (plan.steps[i].kind == STEP_AT) simulated.until_ns = plan.steps[i].time_ns;
+
+    const char *bug = recording_get_header(recording)->bug;
+    struct runner_config config = { .bug = bug[0] != '\0' ? bug_find(bug) : NULL,
+                                    .observer = { .each_event = add_event, .context = &simulated },
+                                    .stopped = is_overdue };
+    struct run_result result;
+    stop_ns = deadline_ns;
+    runner_run(&config, &plan, NULL, &result);
+
+    bool has_load = plan_clients(&plan) > 0;
+    plan_free(&plan);
+
+    enum failure_kind failure = recording_failure(recording);
+    if (result.end == PLAN_RUNNING) return REHEARSAL_UNFINISHED;
+    if (result.end == PLAN_UNSAFE)
+        return violation_kind(&result.violation) == failure ? REHEARSAL_SAME : REHEARSAL_UNSAFE;
+    if (result.end != PLAN_DONE) return REHEARSAL_UNMET;
+
+    bool is_same = !failure_is_rule(failure) && is_same_run(recording, &simulated, has_load);
+    return is_same ? REHEARSAL_SAME : REHEARSAL_DIFFERS;
+}

@@ -1,0 +1,219 @@
+/* replay/plan/saved_plan.c - chooses the style of a plan, and lists what it cannot repeat. */
+#include "replay/plan/saved_plan.h"
+
+#include "base/raft/preset.h"
+#include "replay/plan/event_commands.h"
+#include "replay/plan/plan_writer.h"
+#include "replay/plan/rehearsal.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SEARCH_CPU_NS (3 * NS_PER_S) /* the dashboard stands still meanwhile */
+enum { SEEDS_MAX = 200 };
+
+/* For a run that the simulator cannot or does not repeat exactly. */
+static const struct plan_style loose_style = { .grain_ns = 10 * NS_PER_MS };
+
+/* ---- caveats ---- */
+
+static void add_caveat(struct saved_plan *saved, bool applies, const char *text)
+{
+    CHECK(saved->caveat_count < COUNT(saved->caveats));
+    if (applies) saved->caveats[saved->caveat_count++] = text;
+}
+
+static bool starts_with_data(const struct recording *recording)
+{
+    struct trace_event event;
+    for (uint64_t at = recording_first(recording);
+         recording_event(recording, at, &event) && event.time_ns == 0; at++)
+        if (event.kind == TRACE_STARTED && event.last_index > 0) return true;
+    return false;
+}
+
+static void list_omissions(const struct recording *recording, const struct plan *commands,
+                           struct saved_plan *saved)
+{
+    bool omits_holding = false, omits_burst = false;
+    for (size_t i = 0; i < commands->count; i++) {
+        const struct command *command = commands->steps[i].command;
+        if (command == NULL || plan_writer_keeps(command)) continue;
+
+        if (command->verb == VERB_LOAD) omits_burst = true;
+        else omits_holding = true;
+    }
+
+    uint16_t traits = recording_get_header(recording)->traits;
+    add_caveat(saved, traits & RECORDS_FULL_LOG,
+               "the last commands are missing, because there were too many");
+    add_caveat(saved, recording_missing_ns(recording) > 0, "the recording has lost its beginning");
+    add_caveat(saved, recording_reproducer(recording, REPRODUCER_LOG)[0] == '\0',
+               "the commands were rebuilt from events, so some may be missing");
+    add_caveat(saved, commands->given == NULL && starts_with_data(recording),
+               "the peers had data from an earlier run, but the plan starts without");
+    add_caveat(saved, omits_holding,
+               "messages that were held or delivered by hand are not repeated");
+    add_caveat(saved, omits_burst, "bursts of operations are not repeated");
+    add_caveat(saved, traits & RECORDS_NO_ROLES,
+               "no role fits some peers, so their lines may hit others");
+    add_caveat(saved, plan_clients(commands) > 0, "the load chooses other operations in each run");
+}
+
+/* ---- the search ---- */
+
+/* Return the plan if it repeats the run, or else NULL. */
+static char *try_style(const struct recording *recording, const struct plan *commands,
+                       struct plan_style style, uint64_t deadline_ns)
+{
+    if (cpu_now_ns() >= deadline_ns) return NULL;
+
+    char *text = plan_writer_print(recording, commands, style);
+    if (rehearsal_run(recording, text, deadline_ns) == REHEARSAL_SAME) return text;
+
+    free(text);
+    return NULL;
+}
+
+static char *find_exact_plan(const struct recording *recording, const struct plan *commands,
+                             uint64_t deadline_ns)
+{
+    static const struct plan_style styles[] = {
+        { .is_exact = true, .guesses_values = true },
+        { .is_exact = true, .guesses_values = true, .splits_votes = true },
+        { .is_exact = true },
+        { .is_exact = true, .splits_votes = true },
+    };
+    static const uint64_t grains_ms[] = { 100, 50, 10, 5, 1 };
+
+    for (size_t i = 0; i < COUNT(styles); i++)
+        for (size_t k = 0; k < COUNT(grains_ms); k++) {
+            struct plan_style style = styles[i];
+            style.grain_ns = grains_ms[k] * NS_PER_MS;
+
+            char *text = try_style(recording, commands, style, deadline_ns);
+            if (text != NULL) return text;
+        }
+    return NULL;
+}
+
+/* A test of a bug must fail, even if that takes other timeouts than those of the recording. */
+static char *find_failing_seed(const struct recording *recording, const struct plan *commands,
+                               uint64_t deadline_ns)
+{
+    struct plan reseeded = *commands; /* it shares the steps */
+    char *text = NULL;
+    for (reseeded.seed = 1; reseeded.seed <= SEEDS_MAX && text == NULL; reseeded.seed++)
+        text = try_style(recording, &reseeded, loose_style, deadline_ns);
+    return text;
+}
+
+/* Return the best plan for Ringside's own Raft. */
+static char *search(const struct recording *recording, const struct plan *commands,
+                    struct saved_plan *saved)
+{
+    static const char *const outcomes[] = {
+        [REHEARSAL_DIFFERS] = "in sim, the leaders or the logs differ from the recording",
+        [REHEARSAL_UNMET] = "in sim, the run takes another course, and a line fails",
+        [REHEARSAL_UNSAFE] =
+            "sim checks more, and finds a broken rule that the recording does not name",
+        [REHEARSAL_UNFINISHED] = "the run was too long to check that sim repeats it",
+    };
+    uint64_t deadline_ns = cpu_now_ns() + SEARCH_CPU_NS;
+    bool is_unsafe = failure_is_rule(recording_failure(recording));
+    char *loose = plan_writer_print(recording, commands, loose_style), *better = NULL;
+    enum rehearsal outcome = rehearsal_run(recording, loose, deadline_ns);
+
+    struct settings settings = commands->settings;
+    preset_apply_seed(&settings, commands->seed);
+    if (preset_repeats_elections(&settings))
+        better = find_exact_plan(recording, commands, deadline_ns);
+
+    bool misses_bug = is_unsafe && (outcome == REHEARSAL_DIFFERS || outcome == REHEARSAL_UNMET);
+    if (better == NULL && misses_bug) {
+        better = find_failing_seed(recording, commands, deadline_ns);
+        add_caveat(saved, true,
+                   better != NULL ? "sim needs another seed to break the same rule"
+                                  : "in sim, the rule is not broken; try ringside run");
+    } else if (better == NULL) {
+        add_caveat(saved, outcome != REHEARSAL_SAME, outcomes[outcome]);
+    }
+    if (better == NULL) return loose;
+
+    free(loose);
+    return better;
+}
+
+/* ---- the text ---- */
+
+/* Make the plan of a cluster that was controlled by commands, and begin its command line. */
+static err_t make_plan(const struct recording *recording, struct saved_plan *saved, char **text)
+{
+    const char *log = recording_reproducer(recording, REPRODUCER_LOG);
+    char *source = log[0] != '\0' ? xstrdup(log) : event_commands_print(recording);
+    struct plan commands;
+    struct parse_error error;
+    err_t err = plan_parse(source, strlen(source), &commands, &error);
+    free(source);
+    if (err != ERR_OK)
+        return err_set(ERR_CORRUPT, "the recording's commands are invalid: %s", error.text);
+
+    const struct cluster_state *state = recording_end_state(recording);
+    bool is_own = program_has(state_coverage(state).program, OBEYS_SETTINGS);
+    *text = is_own ? search(recording, &commands, saved)
+                   : plan_writer_print(recording, &commands, loose_style);
+    list_omissions(recording, &commands, saved);
+    add_caveat(saved, !is_own, "your program chooses its own timeouts, so other peers may lead");
+    plan_free(&commands);
+
+    const char *options = recording_reproducer(recording, REPRODUCER_OPTIONS);
+    struct out command = { saved->command, sizeof(saved->command), 0 };
+    out_add(&command, "ringside %s%s ", state->sends_packets ? "run" : "sim", options);
+    if (options[0] == '\0' && state->bug[0] != '\0') out_add(&command, "--bug %s ", state->bug);
+    add_caveat(saved, options[0] == '\0' && !is_own,
+               "the command lacks the option that names your program");
+    return ERR_OK;
+}
+
+/* Copy the plan that the recorded cluster has run, and its command line without the file name. */
+static char *copy_plan(const struct recording *recording, struct saved_plan *saved)
+{
+    const char *command = recording_reproducer(recording, REPRODUCER_COMMAND);
+    size_t name_length = strlen(recording_reproducer(recording, REPRODUCER_FILE_NAME));
+    int length = (int)(strlen(command) - MIN_OF(name_length, strlen(command)));
+    out_add(&(struct out){ saved->command, sizeof(saved->command), 0 }, "%.*s", length, command);
+    return xstrdup(recording_reproducer(recording, REPRODUCER_PLAN));
+}
+
+static err_t write_file(const char *path, const struct saved_plan *saved, const char *text)
+{
+    FILE *file = strcmp(path, "-") == 0 ? stdout : fopen(path, "we");
+    if (file == NULL) return err_set(ERR_SYSTEM, "%s: %s", path, strerror(errno));
+
+    fprintf(file, SAVED_PLAN_SIGNATURE ". To run it:\n#   %s\n", saved->command);
+    for (size_t i = 0; i < saved->caveat_count; i++)
+        fprintf(file, "# Note: %s.\n", saved->caveats[i]);
+
+    bool is_written = fputs(text, file) >= 0;
+    is_written &= (file == stdout ? fflush(file) : fclose(file)) == 0;
+    return is_written ? ERR_OK : err_set(ERR_SYSTEM, "%s: %s", path, strerror(errno));
+}
+
+err_t saved_plan_write(const struct recording *recording, const char *path,
+                       struct saved_plan *saved)
+{
+    char *text = NULL;
+    *saved = (struct saved_plan){ 0 };
+    if (recording_reproducer(recording, REPRODUCER_PLAN)[0] != '\0')
+        text = copy_plan(recording, saved);
+    else if (make_plan(recording, saved, &text) != ERR_OK) return ERR_CORRUPT;
+
+    struct out command = { saved->command, sizeof(saved->command), strlen(saved->command) };
+    out_shell_word(&command, path);
+    text_sanitize(saved->command, sizeof(saved->command)); /* a line break would end the comment */
+
+    err_t err = write_file(path, saved, text);
+    free(text);
+    return err;
+}

@@ -1,0 +1,282 @@
+/* tests/replay/plan/saved_plan_test.c - what a user did to a live cluster becomes a test. */
+#include "replay/plan/saved_plan.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sizes.h"
+#include "tests/harness/viz/terminal.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+static struct terminal terminal = { .name = "main" };
+static char recording_path[PATH_MAX];
+
+#define UP(...) up((const char *const[]){ "up", "--record", recording_path, __VA_ARGS__, NULL })
+#define LONG_VALUE "\"a value that is longer than the forty bytes of an event\""
+
+static void up(const char *const *words)
+{
+    json_t *status;
+    snprintf(recording_path, sizeof(recording_path), "%s", sandbox_path("run.rec"));
+    terminal_open(&terminal, 200, 30, words);
+    WAIT_UNTIL((status = terminal_ask(&terminal, "status\n")) != NULL);
+    json_decref(status);
+}
+
+static bool has_flag(const char *line, const char *flag)
+{
+    char request[256];
+    snprintf(request, sizeof(request), "%s\n", line);
+
+    json_t *reply = terminal_ask(&terminal, request);
+    bool is_set = json_flag(reply, flag);
+    json_decref(reply);
+    return is_set;
+}
+
+static double cluster_ms(void)
+{
+    json_t *status = terminal_ask(&terminal, "status\n");
+    double now_ms = json_number_value(json_object_get(json_object_get(status, "clock"), "now_ms"));
+    json_decref(status);
+    return now_ms;
+}
+
+/* Execute a command, and take a moment before the next one, as a person does. */
+static void act(const char *line)
+{
+    if (!has_flag(line, "ok")) fail_msg("%s has failed", line);
+
+    double until_ms = cluster_ms() + 200;
+    WAIT_UNTIL(cluster_ms() > until_ms);
+}
+
+static bool has_number(uint32_t id, const char *key, long long number)
+{
+    json_t *status = terminal_ask(&terminal, "status\n");
+    bool has = json_number(status_peer(status, id), key) == number;
+    json_decref(status);
+    return has;
+}
+
+static struct output stop_and_save(int code)
+{
+    assert_true(has_flag("down", "ok"));
+    assert_int_equal(terminal_close(&terminal), code);
+
+    struct output saved = RUN("play", recording_path, "--plan", "-");
+    assert_int_equal(saved.code, 0);
+    return saved;
+}
+
+static void assert_lacks(const char *text, const char *part)
+{
+    if (strstr(text, part) != NULL) fail_msg("'%s' is in:\n%s", part, text);
+}
+
+static void assert_passes(struct output output)
+{
+    if (output.code != 0) fail_msg("%s%s", output.out, output.err);
+}
+
+/* ---- live clusters; the preset `hand` has no timers that a busy machine could upset ---- */
+
+static void lost_write_is_repeated(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--preset", "hand", "--log-limit", "1M");
+    act("timeout 1");
+    WAIT_UNTIL(has_number(2, "leader", 1) && has_number(3, "leader", 1));
+    act("isolate leader");
+    act("put x lost on leader nowait");
+    WAIT_UNTIL(has_number(1, "last_index", 1));
+
+    act("rate 2");
+    assert_false(has_flag("restart 3", "ok"));
+    act("timeout 2");
+    WAIT_UNTIL(has_number(3, "leader", 2) && has_flag("state 2", "isLeader"));
+    act("put x " LONG_VALUE " on 2");
+    act("heal");
+    WAIT_UNTIL((act("heartbeat 2"), has_number(1, "commit_index", 1)));
+
+    struct output saved = stop_and_save(0);
+    assert_string_equal(saved.err, "");
+    assert_contains(saved.out, "preset hand log-limit 1048576\n");
+    assert_contains(saved.out, "s isolate 1\n");
+    assert_contains(saved.out, "s put x lost on 1 nowait\n");
+    assert_contains(saved.out, "s put x " LONG_VALUE " on 2\n");
+    assert_contains(saved.out, "\nexpect leader 2 ");
+    assert_contains(saved.out, "\nexpect value x " LONG_VALUE);
+    assert_lacks(saved.out, "rate");
+    assert_lacks(saved.out, "restart");
+    assert_passes(RUN("sim", sandbox_file("a.plan", saved.out)));
+}
+
+static void broken_rule_fails_the_plan(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n4", "--preset", "hand", "--bug", "half-is-enough");
+    act("partition 1 2 | rest");
+    act("timeout 1 3");
+    WAIT_UNTIL(strstr(RUN("status").out, "paused") != NULL);
+
+    struct output saved = stop_and_save(3);
+    assert_contains(saved.out, "#   ringside sim --bug half-is-enough ");
+    assert_contains(saved.out, "broke the rule");
+    assert_lacks(saved.out, "pause");
+
+    const char *path = sandbox_file("a.plan", saved.out);
+    assert_int_equal(RUN("sim", "--no-shrink", "--bug", "half-is-enough", path).code, 3);
+}
+
+static void held_messages_are_admitted(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--preset", "hand");
+    act("hold on");
+    act("timeout 1");
+    WAIT_UNTIL(has_number(1, "term", 1));
+    act("heal");
+
+    struct output saved = stop_and_save(0);
+    assert_contains(saved.out, "# Note: messages that were held");
+    assert_contains(saved.out, "# Note: in sim, the leaders or the logs differ");
+    assert_contains(saved.err, "note: messages that were held");
+    assert_passes(RUN("sim", sandbox_file("a.plan", saved.out)));
+}
+
+static void plan_of_a_node_names_roles(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--node", "examples/raft.py");
+
+    /* with a stopped clock, the leader cannot change between the question and the kill */
+    uint32_t id = 0;
+    char line[32];
+    WAIT_UNTIL((id = id % 3 + 1, snprintf(line, sizeof(line), "state %u", id), act("rate 1"),
+                has_flag("rate 0", "ok") && has_flag(line, "isLeader")));
+    snprintf(line, sizeof(line), "kill %u", id);
+    assert_true(has_flag(line, "ok"));
+    act("rate 1");
+    snprintf(line, sizeof(line), "restart %u", id);
+    act(line);
+
+    struct output saved = stop_and_save(0);
+    assert_contains(saved.out, "#   ringside sim --node examples/raft.py ");
+    assert_contains(saved.out, "s kill leader\n");
+    assert_contains(saved.out, "s restart all\n");
+    assert_passes(RUN("sim", "--node", "examples/raft.py", sandbox_file("a.plan", saved.out)));
+}
+
+static void dashboard_keeps_an_existing_plan(void **state)
+{
+    UNUSED(state);
+    static const char given[] = "cluster 3 preset hand\nlog 1 terms 1\ntimeout 1\n";
+    char keys[PATH_MAX + 16];
+    UP(sandbox_file("mine.plan", given));
+    terminal_type(&terminal, "\f", "quit");
+    WAIT_UNTIL(has_flag("state 1", "isLeader"));
+
+    snprintf(keys, sizeof(keys), ":save %s\r", sandbox_path("mine.rec"));
+    terminal_type(&terminal, keys, "-2.plan");
+    assert_contains(stop_and_save(0).out, "\nlog 1 terms 1\nat ");
+    assert_contains(terminal.output, "to repeat the run: ringside sim ");
+    assert_passes(RUN("sim", sandbox_path("mine-2.plan")));
+
+    char *mine = file_read_text(sandbox_path("mine.plan"));
+    assert_string_equal(mine, given);
+    free(mine);
+}
+
+/* ---- simulated runs stand in for live ones, because their times are exact ---- */
+
+#define WATCH "cluster 5 seed 725 preset watch\n" /* peer 2 wins the first election */
+
+static const struct log_row {
+    const char *name, *run;
+    const char *log; /* the command log, or NULL if it is `run` */
+    const char *said, *unsaid;
+} log_rows[] = {
+    { "times are rounded", WATCH "at 3217ms kill 2\nat 8s\n", NULL, "\nat 3.2s kill 2\n", "Note" },
+    { "a race keeps finer times", WATCH "at 3001ms propose a on 2\nat 3031ms kill all\nat 4s\n",
+      NULL, "at 3s propose a on 2\n", "at 3s kill" },
+    { "a replaced value is not expected",
+      WATCH "at 3s put x 1\nat 4s del x\nat 5s put y 2\nat 6s\n", NULL, "\nexpect value y 2 ",
+      "value x" },
+    { "a value is not expected without a majority",
+      WATCH "at 3s put x 1\nat 4s kill 1 3 4\nat 5s\n", NULL, "\nexpect no leader", "value x" },
+    { "a write in flight may replace a value",
+      WATCH "at 3s put x 1\nat 4s cut all > clients\nput x 2 on 2 nowait\nat 5s heal\nat 5.1s\n",
+      NULL, "\nexpect leader 2 ", "value x 1" },
+    { "a change is not awaited", WATCH "at 3s add 6\nat 4s kill 6\nat 5s\n", NULL,
+      "at 3s add 6 nowait\n", "Note" },
+    { "another course is admitted", WATCH "at 3s kill 2\nat 8s\n", WATCH "at 3s kill 1\n",
+      "# Note: in sim, the leaders", "expect term" },
+    { "events stand in for a missing log", WATCH "at 3s isolate 1\nat 4s put x 1\nat 5s kill 3\n",
+      "", "at 3s isolate 1\nat 4s put x 1 nowait\nat 5s kill 3\n", "in sim" },
+};
+
+static void plan_follows_the_log(void **state)
+{
+    const struct log_row *row = *state;
+    assert_passes(RUN("sim", "--record", sandbox_path("a.rec"), sandbox_file("a.plan", row->run)));
+
+    struct recording *recording;
+    bool is_truncated;
+    const char *log = row->log != NULL ? row->log : row->run;
+    assert_int_equal(recording_load(sandbox_path("a.rec"), &recording, &is_truncated), ERR_OK);
+    recording_set_reproducer(recording, REPRODUCER_PLAN, "", 0);
+    recording_set_reproducer(recording, REPRODUCER_LOG, log, strlen(log));
+
+    struct saved_plan saved;
+    assert_int_equal(saved_plan_write(recording, sandbox_path("b.plan"), &saved), ERR_OK);
+    recording_free(recording);
+
+    char *text = file_read_text(sandbox_path("b.plan"));
+    assert_contains(text, row->said);
+    assert_lacks(text, row->unsaid);
+    free(text);
+    assert_passes(RUN("sim", sandbox_path("b.plan")));
+}
+
+static void recording_of_a_plan_yields_that_plan(void **state)
+{
+    UNUSED(state);
+    RUN("sim", "--seed", "9", "--record", sandbox_path("a.rec"),
+        sandbox_file("a.plan", "put x 1\nexpect value x 1\n"));
+
+    struct output saved = RUN("play", sandbox_path("a.rec"), "--plan", "-");
+    assert_contains(saved.out, "#   ringside sim --seed 9 -\nput x 1\nexpect value x 1\n");
+    assert_int_equal(RUN("play", sandbox_path("a.rec"), "--plan", "/dev/full").code, 1);
+}
+
+/* The clock only steps, so that a busy machine cannot change the order of the timeouts. */
+static void seed_gives_the_same_timeouts_in_both_worlds(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_file(
+        "a.plan", WATCH "rate 0\nstep\nexpect term 1 on 2 within 20s\nrate 1\nwait leader\n");
+    assert_passes(RUN("run", path));
+    assert_passes(RUN("sim", sandbox_file("b.plan", WATCH "at 1.8s expect leader 2\n")));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(lost_write_is_repeated),
+        IN_SANDBOX_FAILED(broken_rule_fails_the_plan),
+        IN_SANDBOX(held_messages_are_admitted),
+        IN_SANDBOX(plan_of_a_node_names_roles),
+        IN_SANDBOX(dashboard_keeps_an_existing_plan),
+        IN_SANDBOX(recording_of_a_plan_yields_that_plan),
+        IN_SANDBOX(seed_gives_the_same_timeouts_in_both_worlds),
+    };
+    GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(log_rows, name, plan_follows_the_log, sandbox_setup, sandbox_teardown);
+
+    TESTS_IN(MEDIUM_RUN, "plan_of_a_node_names_roles");
+    TESTS_IN(MEDIUM_RUN, "dashboard_keeps_an_existing_plan");
+    TESTS_IN(SHORT_RUN, "*");
+    return group_run("saved plan");
+}
