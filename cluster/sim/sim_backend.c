@@ -102,6 +102,16 @@ static bool get_candidacy(void *state, uint32_t id, struct candidacy *candidacy)
     return true;
 }
 
+/* A live peer draws the delays and losses of its incoming links, and starts over when it restarts.
+ * If a run should match a live one, do the same. */
+static void restart_links(const struct sim_backend *backend, uint32_t id)
+{
+    const struct network *network = &backend->world->network;
+    uint64_t seed = backend->settings.timeout_seed;
+    for (uint32_t from = 1; seed != 0 && from <= network->slots; from++)
+        rng_seed(&network_link(network, from, id)->state.rng, seed, from, id);
+}
+
 static err_t change_process(void *state, enum process_change change, uint32_t id)
 {
     struct sim_backend *backend = state;
@@ -111,6 +121,7 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
         if (world_peer(world, id) != NULL)
             return err_set(ERR_DOWN, "peer %u is running; kill it first", id);
         trace_kind(backend, TRACE_RESTARTED, id);
+        restart_links(backend, id);
         machine_start(&world->machines[id]);
         break;
     case PROCESS_PAUSE:

@@ -157,7 +157,7 @@ static void print_action(const struct writer *writer, size_t index)
     /* the same election may take longer in the next run */
     if (action->follows_election && names_roles(&command)) fprintf(writer->file, "wait leader\n");
 
-    print_time(writer, action->time_ns, " ");
+    print_time(writer, action->time_ns - MIN_OF(writer->style.early_ns, action->time_ns), " ");
     print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &command }, "\n");
 }
 

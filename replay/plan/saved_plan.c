@@ -85,12 +85,18 @@ static char *find_exact_plan(const struct recording *recording, const struct pla
         { .is_exact = true },
         { .is_exact = true, .splits_votes = true },
     };
-    static const uint64_t grains_ms[] = { 100, 50, 10, 5, 1 };
+    /* Real peers wake up a little late for each heartbeat. So a command that hit a certain moment of
+     * an election must come earlier in the simulator. */
+    static const struct {
+        uint64_t grain_ms, early_ms;
+    } times[] = { { 100, 0 }, { 50, 0 }, { 10, 0 }, { 5, 0 },  { 1, 0 },   { 1, 2 },
+                  { 1, 5 },   { 5, 10 }, { 5, 15 }, { 5, 20 }, { 10, 30 }, { 10, 50 } };
 
     for (size_t i = 0; i < COUNT(styles); i++)
-        for (size_t k = 0; k < COUNT(grains_ms); k++) {
+        for (size_t k = 0; k < COUNT(times); k++) {
             struct plan_style style = styles[i];
-            style.grain_ns = grains_ms[k] * NS_PER_MS;
+            style.grain_ns = times[k].grain_ms * NS_PER_MS;
+            style.early_ns = times[k].early_ms * NS_PER_MS;
 
             char *text = try_style(recording, commands, style, deadline_ns);
             if (text != NULL) return text;
