@@ -170,7 +170,13 @@ void cause_former_leader(struct diagnosis *diagnosis)
 
 void cause_changing_leaders(struct diagnosis *diagnosis)
 {
-    uint32_t count = facts_count_recent_reigns(&diagnosis->facts, diagnosis->question.wait.ns);
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint64_t wait_ns = MIN_OF(diagnosis->question.wait.ns, facts->now_ns);
+
+    /* a loss is repaired if a later leader has committed before the caller began to wait */
+    uint64_t repaired_ns = MIN_OF(facts->evidence->commit_ns, facts->now_ns - wait_ns);
+    uint32_t count = MIN_OF(facts_count_recent_reigns(facts, wait_ns),
+                            evidence_count_ended_reigns(facts->evidence, repaired_ns));
     if (count >= REIGNS_MIN) add_ends(diagnosis, count);
 }
 
@@ -350,31 +356,51 @@ void cause_timers_running(struct diagnosis *diagnosis)
     }
 }
 
-/* Without timers, one lost election is final. */
+/* Return why `voter` has refused the candidate's latest request, or FINDING_NONE. */
+static struct finding latest_refusal(const struct cluster_facts *facts, uint32_t voter,
+                                     uint32_t candidate)
+{
+    struct refusal refusal = evidence_refusal(facts->evidence, voter, candidate);
+    if (refusal.times.last_ns < facts->evidence->peer[candidate].campaign_ns)
+        return FINDING(NONE, voter);
+
+    if (refusal.reason == FINDING_REFUSES_VOTED)
+        return FINDING(HAD_VOTED, voter, .other = candidate, .count = refusal.term);
+    if (refusal.reason == FINDING_REFUSES_TERM)
+        return FINDING(HAD_LATER_TERM, voter, .other = candidate, .count = refusal.term);
+    if (refusal.reason == FINDING_REFUSES_LEADER)
+        return FINDING(HAD_LEADER, voter, .other = candidate);
+    if (refusal.reason == FINDING_REFUSES_LOG && facts_has_newer_log(facts, voter, candidate))
+        return FINDING(NEWER_LOG, voter, .other = candidate);
+    return FINDING(NONE, voter);
+}
+
+/* The latest election or pre-vote is lost. Name the peers that have refused, and their reasons. */
 void cause_lost_election(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     const struct peer_evidence *peers = facts->evidence->peer;
-    if (diagnosis->can_commit || facts_has_timers(facts) || !diagnosis->question.has_failed) return;
+    if (diagnosis->can_commit || !diagnosis->question.has_failed) return;
 
-    /* find the last candidate, and then the reasons for which it was refused */
     uint32_t last = 1;
-    for (uint32_t id = 2; id <= facts->slots; id++)
-        if (peers[id].campaign_term != 0 && peers[id].campaign_ns >= peers[last].campaign_ns)
-            last = id;
-
-    for (uint32_t id = 1; id <= facts->slots; id++) {
-        struct refusal refusal = evidence_refusal(facts->evidence, id, last);
-        bool has_refused =
-            refusal.times.count > 0 && refusal.times.last_ns >= peers[last].campaign_ns;
-        if (!has_refused) continue;
-
-        if (refusal.reason == FINDING_REFUSES_VOTED)
-            diagnosis_add(diagnosis, FINDING(HAD_VOTED, id, .other = last, .count = refusal.term));
-        if (refusal.reason == FINDING_REFUSES_TERM)
-            diagnosis_add(diagnosis,
-                          FINDING(HAD_LATER_TERM, id, .other = last, .count = refusal.term));
-        if (refusal.reason == FINDING_REFUSES_LOG && facts_has_newer_log(facts, id, last))
-            diagnosis_add(diagnosis, FINDING(NEWER_LOG, id, .other = last));
+    for (uint32_t id = 2; id <= facts->slots; id++) {
+        bool has_campaigned = peers[id].campaign_term != 0 || peers[id].campaign_ns != 0;
+        if (has_campaigned && peers[id].campaign_ns >= peers[last].campaign_ns) last = id;
     }
+
+    /* if another candidate has won that election, it is no reason for a stall */
+    const struct reign *reigns = facts->evidence->reigns;
+    for (size_t i = 0; i < REIGNS_MAX; i++)
+        if (reigns[i].begun_ns > peers[last].campaign_ns) return;
+
+    peer_set willing = diagnosis->working;
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        if (latest_refusal(facts, id, last).kind != FINDING_NONE) willing &= ~peer_bit(id);
+
+    /* without timers, no later election can make up for even one refusal */
+    if (facts_has_timers(facts) && configuration_has_quorum(&diagnosis->configuration, willing))
+        return;
+
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        diagnosis_add(diagnosis, latest_refusal(facts, id, last));
 }

@@ -104,6 +104,7 @@
     X(ONLY_COMMITTED, "stuck", 0)                                                                  \
     X(HAD_VOTED, "had-voted", 0)                                                                   \
     X(HAD_LATER_TERM, "had-later-term", 0)                                                         \
+    X(HAD_LEADER, "had-leader", 0)                                                                 \
     X(HAD_SLOW_DISK, "had-slow-disk", 0)                                                           \
     X(NO_MEMBER, "no-member", 0)                                                                   \
     X(SLOW_COMMITS, "slow-commits", 0)                                                             \

@@ -332,6 +332,9 @@ static const struct finding_words words[FINDING_NONE] = {
             "[one?was|were] already in term {count} when peer {other} asked for votes in an "
             "earlier one",
     },
+    [FINDING_HAD_LEADER] = {
+        .predicate = "refused peer {other}, because [one?it|they] had just heard from a leader",
+    },
     [FINDING_HAD_SLOW_DISK] = {
         .predicate = "had [one?a slow disk while it|slow disks while they] led",
         .details = " ({duration} per write)",

@@ -226,6 +226,22 @@ static const struct fault_row {
       "cluster 3 preset hand\nlog 1 term 3 vote 1 terms 1\nlog 2 term 2 terms 1\nlog 3 term 3 vote "
       "1 terms 1\ntimeout 2\nexpect leader 2 within 1s\n",
       "1s: peers 1 3 had already voted in term 3", "unknown" },
+    { "a split vote is not blamed on repaired kills",
+      "cluster 5 preset watch\nrepeat 3\nput a 1\nkill leader\nput a 2\nrestart all\nend\n"
+      "wait 500ms\ntimeout all\nwait 100ms\nexpect leader\n",
+      "had already voted in term", "died" },
+    { "a lost election is named although timers run",
+      OLD_LOG_ON_3("preset watch") "timeout 3\nexpect leader within 200ms\n",
+      "200ms: peers 1 2 have newer logs than peer 3", "timer" },
+    { "a refused pre-vote is named",
+      LED_BY_1("3 preset watch pre-vote on") "kill 1\nwait 50ms\ntimeout 2\nexpect leader within "
+                                             "200ms\n",
+      "200ms: peer 3 refused peer 2, because it had just heard from a leader", "timer" },
+    { "a refusal in an election that was won is not blamed",
+      "cluster 3 preset watch\nlog 1 terms 1\nlog 2 terms 1 1\nlog 3 terms 1\ntimeout 1\nwait "
+      "leader 1\n"
+      "put a 1\nwait logs equal\nkill 1\nexpect leader within 200ms\n",
+      "not run out yet", "newer" },
     { "the others are in a later term",
       "cluster 3 preset hand\nlog 1 term 5 terms 1\nlog 2 term 1 terms 1\nlog 3 term 5 terms "
       "1\ntimeout 2\nexpect leader 2 within 1s\n",
@@ -264,6 +280,8 @@ static const struct headline_row {
 } headline_rows[] = {
     { "the headline names the clients' loss", LED_BY_1("3") "drop 99% on clients\nwait 2s\n",
       "200x40", "", "Peer 1 has a lossy link to the clients." },
+    { "the headline names a refused vote", OLD_LOG_ON_3("preset watch") "timeout 3\nwait 200ms\n",
+      "120x40", "", "Peers 1 and 2 refuse to vote for 3. Its log is behind." },
     { "a small headline keeps its point", LED_BY_1("3") "drop 97%\nwait 12s\n", "40x10", "v",
       " No leader lasts." },
 };

@@ -455,7 +455,31 @@ static void put_votes(struct out *out, const struct cluster_state *state, peer_s
         }
 }
 
-/* Describe the leader and the candidates. A split vote comes first, so that it always fits. */
+/* Name the peers that have refused a candidate, and their reason if their state shows one. */
+static void describe_refusal(struct summary *summary, const struct cluster_state *state,
+                             uint32_t id)
+{
+    const struct status_page *own = &state->peer[id].page;
+    peer_set refusers = state_rejections(&state->peer[id]), newer = 0;
+    if (refusers == 0) return;
+
+    struct out out = begin_sentence(summary);
+    summary_name_peers(&out, refusers);
+    out_add(&out, " refuse%s to %s for %u.", peer_count(refusers) == 1 ? "s" : "",
+            own->role == PRE_CANDIDATE ? "pre-vote" : "vote", id);
+
+    for (uint32_t voter = 1; voter <= state->slots && state_knows(state, STATE_LOG); voter++) {
+        const struct status_page *page = &state->peer[voter].page;
+        bool is_longer = page->last_term == own->last_term && page->last_index > own->last_index;
+        if (page->last_term > own->last_term || is_longer) newer |= peer_bit(voter);
+    }
+    if ((refusers & ~newer) != 0) return;
+
+    out = begin_sentence(summary);
+    out_add(&out, "Its log is behind.");
+}
+
+/* Describe the leader and the candidates. A lost election comes first, so that it always fits. */
 static void describe_election(struct summary *summary, const struct cluster_state *state,
                               peer_set working, uint32_t waiting)
 {
@@ -471,12 +495,19 @@ static void describe_election(struct summary *summary, const struct cluster_stat
         return;
     }
 
+    peer_set askers = candidates;
+    if (askers == 0 && state->leader == PEER_NONE) askers = state_running_as(state, PRE_CANDIDATE);
+    uint32_t asker = peer_count(askers) == 1 ? (uint32_t)__builtin_ctzll(askers) : PEER_NONE;
+    bool has_lost = asker != PEER_NONE && !can_win(state, asker);
+    if (has_lost) describe_refusal(summary, state, asker);
+
     describe_leader(summary, state, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state_is_vote_blocked(&state->peer[id])) candidates &= ~peer_bit(id);
     describe(summary, candidates & working, one, several);
+    if (asker != PEER_NONE && !has_lost) describe_refusal(summary, state, asker);
 }
 
 /* Name both majorities of a joint configuration, or the target of a transfer. */
