@@ -1,6 +1,7 @@
 /* viz/input/mouse.c - turns a click into a selection or a key press. */
 #include "viz/input/mouse.h"
 
+#include "base/events/message_text.h"
 #include "viz/input/keys.h"
 #include "viz/input/menu_keys.h"
 #include "viz/paint/panes.h"
@@ -9,6 +10,26 @@
 #include "viz/view/past.h"
 #include "viz/view/pending_selection.h"
 #include "viz/view/sliders.h"
+
+/* Select a message's link, and show its fields. It may have arrived since the frame was drawn. */
+static void click_message(struct view *view, const struct model *model, const struct hit *hit)
+{
+    const struct in_flight *in_flight = &model->cluster.in_flight;
+    const struct hit link = { HIT_LINK, hit->a / HIT_SENDER, hit->a % HIT_SENDER };
+    mouse_click(view, model, &link, false);
+
+    uint32_t ended = (uint32_t)MIN_OF(in_flight->ended_count, IN_FLIGHT_ENDED);
+    for (uint32_t i = 0; i < ended + MIN_OF(in_flight->count, IN_FLIGHT_MAX); i++) {
+        const struct message_event *sent =
+            i < ended ? &in_flight->ended[i].sent : &in_flight->transit[i - ended].sent;
+        if (sent->from != link.a || sent->to != link.b || sent->sequence != hit->b) continue;
+
+        char text[MESSAGE_MAX];
+        int length = snprintf(text, sizeof(text), "%u > %u ", sent->from, sent->to);
+        message_event_full_text(sent, text + length, sizeof(text) - (size_t)length);
+        view_show_message(view, true, text);
+    }
+}
 
 void mouse_click(struct view *view, const struct model *model, const struct hit *hit,
                  bool is_double_click)
@@ -28,6 +49,7 @@ void mouse_click(struct view *view, const struct model *model, const struct hit 
             view->link_to = (uint32_t)hit->b;
         if (is_double_click) view_show_pane(view, PANE_LINKS);
         break;
+    case HIT_MESSAGE: click_message(view, model, hit); break;
     case HIT_PANE:
         if (hit->a < PANE_COUNT) view_show_pane(view, (enum pane)hit->a);
         if (is_double_click) view->zoom = !view->zoom;

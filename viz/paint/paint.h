@@ -21,6 +21,7 @@ enum hit_kind {
     HIT_FUNCTION_KEY,
     HIT_PEER,
     HIT_LINK,
+    HIT_MESSAGE,
     HIT_PANE,
     HIT_MOMENT,
     HIT_SLIDER,
@@ -33,9 +34,11 @@ struct hit {
     enum hit_kind kind;
     /* The meaning of these numbers depends on the kind of target: a key, a peer, the sender and
      * receiver of a link, a pane, an event of the recording, a slider and its step, a row of the
-     * pending pane, a log index, a choice in a lesson, or a lesson. */
+     * pending pane, a log index, a choice in a lesson, or a lesson. A message has its link in `a`, as
+     * sender * HIT_SENDER + receiver, and its sequence number in `b`. */
     uint64_t a, b;
 };
+enum { HIT_SENDER = PEER_MAX + 1 };
 enum { HITS_MAX = 1024 };
 struct hits {
     uint32_t count; /* if targets overlap, a click selects the last one */

@@ -225,6 +225,41 @@ static void keys_mean_the_same_in_all_panes(void **state)
     }
 }
 
+static void click_on_a_message_shows_its_fields(void **state)
+{
+    UNUSED(state);
+    static struct hits hits;
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    model->cluster.in_flight = (struct in_flight){ .count = 1 };
+    model->cluster.in_flight.transit[0] = (struct transit){
+        .sent = { .event = TRACE_SENT,
+                  .from = 2,
+                  .to = 3,
+                  .kind = MESSAGE_VOTE_REQUEST,
+                  .sequence = 4,
+                  .term = 9,
+                  .prev_index = 7,
+                  .prev_term = 5 },
+        .deliver_at_ns = TIME_NEVER,
+    };
+
+    WINDOW *window = newpad(24, 80);
+    paint_frame(window, model, view, &hits);
+    for (int cell = 0; cell < 24 * 80; cell++) {
+        const struct hit *hit = hits_find(&hits, cell / 80, cell % 80);
+        if (hit != NULL && hit->kind == HIT_MESSAGE) mouse_click(view, model, hit, false);
+    }
+
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "term 9, candidateId 2, lastLogIndex 7, lastLogTerm 5"));
+    assert_true(view->selected == 2 && view->link_to == 3);
+    free(frame);
+    delwin(window);
+    free(view);
+    free(model);
+}
+
 /* A click selects what is drawn at that position: every peer, link, pane and key in a frame. */
 static void click_selects_the_item_under_the_pointer(void **state)
 {
@@ -603,6 +638,7 @@ int main(void)
         cmocka_unit_test(election_names_the_peer_that_deposed_the_leader),
         cmocka_unit_test(filter_hides_other_events),
         cmocka_unit_test(terminal_and_locale_decide_colors_and_characters),
+        cmocka_unit_test(click_on_a_message_shows_its_fields),
         cmocka_unit_test(click_selects_the_item_under_the_pointer),
     };
     GROUP_ROWS(key_cases, name, key_sends_its_command);

@@ -175,6 +175,12 @@ void diagram_add_messages(struct diagram *diagram)
             if (peer_in(diagram->wired[a], b)) merge_traffic(diagram, a, b);
 }
 
+static struct hit hit_of(const struct message_event *sent)
+{
+    return (struct hit){ HIT_MESSAGE, (uint64_t)sent->from * HIT_SENDER + sent->to,
+                         sent->sequence };
+}
+
 void diagram_paint_arrowheads(struct diagram *diagram, bool still)
 {
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -196,6 +202,7 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
                   message->is_lost ? GLYPH_LINK_CUT
                   : is_copy        ? GLYPH_COPY
                                    : route_arrow(&message->wire, step, is_held));
+        put_hit(diagram->area, p.y, p.x - 1, 1, 3, hit_of(&transit->sent));
     }
 }
 
@@ -259,7 +266,7 @@ static void paint_message_label(const struct diagram *diagram, struct message_la
     spans_either(&spans, SPAN_LONG, label->text,
                  label->brief[0] != '\0' ? label->brief : label->text);
     diagram_paint_label(diagram, at, message_ink(diagram, message), &spans, false,
-                        (struct hit){ HIT_LINK, transit->sent.from, transit->sent.to });
+                        hit_of(&transit->sent));
     label->is_drawn = true;
 }
 
