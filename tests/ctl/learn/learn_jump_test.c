@@ -156,22 +156,26 @@ static void replay_elects_the_same_leader(void **state)
     assert_int_equal(terminal_close(&terminal), 0);
 }
 
-/* Page 3 of lesson 1 shows the cluster exactly 4 ms after peer 2 has timed out. */
+/* Page 6 of lesson 1 shows the cluster exactly 4 ms after peer 2 has timed out. */
 static void speeding_up_does_not_overshoot_the_next_page(void **state)
 {
     UNUSED(state);
     static struct terminal terminal = { .name = "learn" };
     static const char *const words[] = { "learn", "1", NULL };
     terminal_open(&terminal, 80, 24, words);
-    WAIT_UNTIL(is_on_page(&terminal, "waits", "have just started"));
-    json_decref(terminal_ask(&terminal, "next\n"));
+    static const char *const pages[] = { "can die", "must agree", "must elect",
+                                         "have just started" };
+    for (size_t i = 0; i < COUNT(pages); i++) {
+        WAIT_UNTIL(is_on_page(&terminal, "waits", pages[i]));
+        json_decref(terminal_ask(&terminal, "next\n"));
+    }
     WAIT_UNTIL(is_on_page(&terminal, "waits", "running down"));
     json_decref(terminal_ask(&terminal, "next\n"));
     WAIT_UNTIL(!is_on_page(&terminal, "waits", "running down"));
     json_decref(terminal_ask(&terminal, "next\n"));
     WAIT_UNTIL(is_on_page(&terminal, "waits", ""));
     json_t *status = terminal_ask(&terminal, "status\n");
-    /* if this test was too slow, the second `next` has turned page 3 instead */
+    /* if this test was too slow, the second `next` has turned page 6 instead */
     if (strstr(json_text(json_object_get(status, "lesson"), "text"), "first timer") != NULL)
         assert_float_equal(
             json_number_value(json_object_get(json_object_get(status, "clock"), "now_ms")),

@@ -526,7 +526,7 @@ static void lesson_cluster_ends_with_its_program(void **state)
     static struct terminal terminal;
     open_lesson(&terminal, "1", "learn");
     WAIT_UNTIL(has_drawn(&terminal));
-    await_page(&terminal, "waits", 1, "just started");
+    await_page(&terminal, "waits", 1, "can die");
     kill(terminal.pid, SIGKILL);
     assert_int_equal(terminal_close(&terminal), -SIGKILL);
 }
@@ -538,7 +538,7 @@ static void second_lesson_picks_a_free_name(void **state)
     for (size_t i = 0; i < COUNT(terminals); i++) {
         terminal_open(&terminals[i], COLUMNS, 24, (const char *[]){ "learn", NULL });
         WAIT_UNTIL(has_drawn(&terminals[i]));
-        await_page(&terminals[i], "waits", 1, "just started");
+        await_page(&terminals[i], "waits", 1, "can die");
     }
     for (size_t i = 0; i < COUNT(terminals); i++) {
         kill(terminals[i].pid, SIGKILL);
@@ -555,7 +555,7 @@ static void lesson_avoids_the_name_of_a_starting_lesson(void **state)
     terminal_open(&terminal, COLUMNS, 24, (const char *[]){ "learn", NULL });
     WAIT_UNTIL(has_drawn(&terminal));
     assert_false(control_socket_reserve("learn-2"));
-    await_page(&terminal, "waits", 1, "just started");
+    await_page(&terminal, "waits", 1, "can die");
     kill(terminal.pid, SIGKILL);
     assert_int_equal(terminal_close(&terminal), -SIGKILL);
 }

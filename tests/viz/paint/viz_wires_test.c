@@ -162,7 +162,7 @@ static int count_wire_cells(void)
     return count;
 }
 
-/* As on page 5 of lesson 1, some heartbeats have no room for a label. */
+/* As on page 8 of lesson 1, some heartbeats have no room for a label. */
 static void labels_of_a_broadcast_cover_no_wire(void **state)
 {
     UNUSED(state);
