@@ -4,7 +4,7 @@
 #include "cluster/live/slow_motion.h"
 #include "cluster/live/supervisor.h"
 #include "ctl/client/dashboard.h"
-#include "ctl/learn/given_plan.h"
+#include "ctl/learn/page_runner.h"
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/subcommands.h"
@@ -16,7 +16,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,9 +27,11 @@ struct up {
     struct shared_options shared;
     uint64_t duration_ns;
     const char *overrides[SETTING_COUNT]; /* the values of --voters and so on, or NULL */
-    struct recorder recorder; /* records the run if a recording or a diagram was requested */
-    struct plan_files plans;  /* the plan that prepares the cluster, if there is one */
-    struct given_plan *given; /* runs that plan, or NULL */
+    struct recorder recorder;  /* records the run if a recording or a diagram was requested */
+    struct plan_files plans;   /* the plan that prepares the cluster, if there is one */
+    struct page_runner runner; /* runs that plan */
+    bool is_plan_over;
+    bool was_plan_unsafe; /* the supervisor had found a violation when the plan ended */
     bool is_headless, has_size, has_preset, has_seed;
 };
 
@@ -161,10 +162,10 @@ static err_t start_cluster(struct up *up, struct supervisor *supervisor)
     return err;
 }
 
-/* Only the preset `watch` is made for the eye. Users of the others want their real speed. */
+/* Only with the presets `watch` and `hand` do messages take time that can be stretched. */
 static bool wants_slow_motion(const struct up *up)
 {
-    return !up->is_headless && strcmp(up->config.cluster.settings.preset, "watch") == 0;
+    return !up->is_headless && up->config.cluster.settings.latency_max_ns != 0;
 }
 
 /* Switch slow motion on, unless the peers have their own clocks and would only time out. */
@@ -174,14 +175,8 @@ static void open_slow_motion(struct up *up, struct supervisor *supervisor)
     bool has_own_clock = program_has(coverage.program, RUNS_PROGRAM) && !coverage.follows_clock;
     if (!wants_slow_motion(up) || has_own_clock) return;
 
-    /* the mapping lasts until this process exits */
-    struct slow_motion_wishes *wishes =
-        mmap(NULL, sizeof(*wishes), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(wishes != MAP_FAILED);
-
-    atomic_store(&wishes->is_on, true);
-    up->dashboard.slow_motion = wishes;
-    supervisor->slow_motion = slow_motion_open(supervisor->cluster, wishes);
+    up->dashboard.slow_motion = slow_motion_open(supervisor);
+    atomic_store(&up->dashboard.slow_motion->is_on, true);
 }
 
 /* Save the recording. Return `code`, raised to at least EXIT_INPUT if there is an error. */
@@ -232,6 +227,50 @@ static void report_disk(void *context, const struct trace_event *event)
         fprintf(stderr, "ringside up: peer %u can write to its disk again\n", event->self);
 }
 
+static void open_plan(struct up *up, struct supervisor *supervisor)
+{
+    struct lesson_page first = { .state = LESSON_NONE };
+    snprintf(first.title, sizeof(first.title), "%s", basename(up->plans.paths[0]));
+    page_runner_open(&up->runner, supervisor, up->plans.plans, &first);
+    up->runner.skips_pages = up->is_headless;
+}
+
+/* Print why the plan has failed, if it has. supervise() reports a violation. */
+static void print_plan_failure(const struct up *up)
+{
+    const char *failure = interpreter_result(up->runner.interpreter)->failure;
+    if (failure[0] != '\0' && !up->was_plan_unsafe)
+        fprintf(stderr, "ringside up: %s: %s\n", up->plans.paths[0], failure);
+}
+
+/* Return the real time at which the plan needs the next call, or TIME_NEVER. */
+static uint64_t poll_plan(struct up *up, struct supervisor *supervisor)
+{
+    uint64_t until_ns = TIME_NEVER;
+    if (up->is_plan_over) {
+        page_runner_try_continue(&up->runner);
+    } else if (!page_runner_poll(&up->runner, &until_ns)) {
+        up->is_plan_over = true;
+        up->was_plan_unsafe = supervisor->violated;
+        page_runner_finish(&up->runner);
+
+        supervisor->each_event = up->is_headless ? report_disk : NULL;
+        if (up->is_headless) print_plan_failure(up);
+    }
+    return until_ns;
+}
+
+/* Return the plan's exit code, which is EXIT_OK if the user has quit before its end. */
+static int close_plan(struct up *up)
+{
+    const struct run_result *result = interpreter_result(up->runner.interpreter);
+    int code = result->failure[0] != '\0' ? interpreter_exit_code(result->end) : EXIT_OK;
+    if (!up->is_headless) print_plan_failure(up);
+
+    page_runner_close(&up->runner);
+    return code;
+}
+
 static int supervise(struct up *up, struct supervisor *supervisor)
 {
     int code = EXIT_OK;
@@ -243,12 +282,10 @@ static int supervise(struct up *up, struct supervisor *supervisor)
         return subcommand_fail("up");
     }
     if (up->is_headless) supervisor->each_event = report_disk;
-    if (up->plans.count > 0)
-        up->given =
-            given_plan_open(supervisor, up->plans.plans, up->plans.paths[0], !up->is_headless);
+    if (up->plans.count > 0) open_plan(up, supervisor);
 
     while (!supervisor->stop && real_now_ns() < end_ns) {
-        uint64_t plan_ns = up->given != NULL ? given_plan_poll(up->given) : TIME_NEVER;
+        uint64_t plan_ns = up->plans.count > 0 ? poll_plan(up, supervisor) : TIME_NEVER;
         supervisor_poll(supervisor, MIN_OF(end_ns, plan_ns));
         if (dashboard_has_exited(supervisor, &dashboard, &code)) break;
 
@@ -324,7 +361,7 @@ static int run(struct up *up, char *plan_path)
     print_warnings(supervisor.cluster);
     supervisor_close(&supervisor);
 
-    int plan_code = up->given != NULL ? given_plan_close(up->given) : EXIT_OK;
+    int plan_code = up->runner.interpreter != NULL ? close_plan(up) : EXIT_OK;
     code = MAX_OF(code, plan_code);
     return close_recorder(up, code);
 }

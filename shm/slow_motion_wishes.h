@@ -1,20 +1,32 @@
-/* shm/slow_motion_wishes.h - what the dashboard of `ringside up` asks of automatic slow motion
+/* shm/slow_motion_wishes.h - what the dashboard of `up` or `learn` asks of automatic slow motion
  * (cluster/live/slow_motion.h).
  *
  * The dashboard never writes to the cluster's region, and the control socket cannot tell it from a
  * script or from `ringside watch`, which must not slow anything down. So `up` shares this small
- * mapping with the one dashboard that it forks. Only the dashboard writes it while it runs. */
+ * mapping with the one dashboard that it forks. */
 #ifndef SHM_SLOW_MOTION_WISHES_H
 #define SHM_SLOW_MOTION_WISHES_H
+
+#include "base/events/trace_event.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>
 
 struct slow_motion_wishes {
     atomic_bool is_on;
-    /* The number of writes that the user has typed. The dashboard increases it before it sends a
-     * write, so that the clock is already slow when the leader appends the entry. */
-    atomic_uint writes;
+    atomic_int dashboard; /* its process ID; requests of other processes are not slowed */
+    /* The number of writes and other requests to the peers that the user has typed. The dashboard
+     * increases it before it sends one, so that the clock is already slow when the peer acts. */
+    atomic_uint requests;
 };
+
+/* Return true if the event is a change that slow motion shows. A commit is not, because no message
+ * follows it at once. */
+static inline bool slow_motion_shows(const struct trace_event *event)
+{
+    enum topic topic = trace_topic(event->kind);
+    return topic == TOPIC_VOTE || topic == TOPIC_TERM || topic == TOPIC_LEAD ||
+           topic == TOPIC_APPEND || topic == TOPIC_MEMBER || topic == TOPIC_SNAPSHOT;
+}
 
 #endif

@@ -282,6 +282,8 @@ pid_t dashboard_fork(const struct dashboard_options *options)
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     close_range(3, ~0u, 0);
+    if (options->slow_motion != NULL) atomic_store(&options->slow_motion->dashboard, getpid());
+
     int code = show(options);
     fflush(NULL);
     _exit(code);

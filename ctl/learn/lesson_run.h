@@ -1,9 +1,9 @@
 /* ctl/learn/lesson_run.h - shows one part of a lesson on a real cluster in the dashboard.
- * Owns   the cluster, its plan, the lesson's page in the region (shm/lesson_page.h), and the clock,
- *        which is stopped while you read. On the last page the clock runs, so that you can try
+ * Owns   the cluster, the dashboard and the last page, on which the clock runs, so that you can try
  *        things out. If you change the cluster on an earlier page, the lesson is put on hold. When
  *        you continue, it replays the plan on a new cluster up to your page.
- * Leaves the list of lessons to ctl/learn/lessons.h, and drawing to viz/. */
+ * Leaves running the plan to ctl/learn/page_runner.h, and the list of lessons to
+ *        ctl/learn/lessons.h. */
 #ifndef CTL_LEARN_LESSON_RUN_H
 #define CTL_LEARN_LESSON_RUN_H
 

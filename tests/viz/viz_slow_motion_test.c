@@ -104,6 +104,13 @@ static void see_election(long long term)
     WAIT_UNTIL(is_calm(look()));
 }
 
+/* curses would not draw "slow motion" again if the header still had it from the last time. */
+static void see_full_speed(void)
+{
+    WAIT_UNTIL(is_calm(look()));
+    WAIT_UNTIL((terminal_type(&terminal, "\f", "quit"), !strstr(terminal.output, "slow motion")));
+}
+
 /* ---- what is shown ---- */
 
 static void every_election_shows_its_requests_and_votes(void **state)
@@ -158,7 +165,7 @@ static void typed_write_is_shown_and_appended_once(void **state)
     /* a script's write must not wait for the viewer */
     command("put a 1");
     assert_true(look().rate == 1);
-    WAIT_UNTIL(is_calm(look()));
+    see_full_speed();
 
     long long last = look().last;
     terminal_type(&terminal, "wx=1\r", "slow motion");
@@ -168,11 +175,79 @@ static void typed_write_is_shown_and_appended_once(void **state)
     down();
 }
 
+/* Wait for slow motion, and return its rate. */
+static double slow_rate(void)
+{
+    double rate;
+    WAIT_UNTIL((rate = look().rate) < 0.1);
+    return rate;
+}
+
+static void speed_scales_slow_motion_with_the_preset_hand(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3", "--preset", "hand");
+    terminal_type(&terminal, "\f", "quit");
+    terminal_type(&terminal, "1T", "");
+    double usual = slow_rate();
+    WAIT_UNTIL(is_calm(look()));
+
+    terminal_type(&terminal, "-2T", "");
+    assert_float_equal(slow_rate(), usual / 2, 0.0001);
+    WAIT_UNTIL(look().rate == 0.5);
+    down();
+}
+
+static void repair_of_a_log_is_shown(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3", "--election", "500s..600s");
+    command("isolate 3");
+    command("timeout 1");
+    WAIT_UNTIL(look().leader == 1);
+    command("put x 1");
+    WAIT_UNTIL(look().rate == 1);
+
+    /* long trips leave the supervisor of a busy machine enough time to notice the rejection */
+    command("delay 400ms");
+    command("heal cuts");
+    WAIT_UNTIL(look().rate < 1);
+    WAIT_UNTIL(is_calm(look()));
+    down();
+}
+
+static void exercise_of_a_lesson_is_shown(void **state)
+{
+    UNUSED(state);
+    up((const char *const[]){ "learn", "1", "-N", "main", NULL });
+    terminal_type(&terminal, "\f", "quit");
+    terminal_type(&terminal, ":page 10\r", "Exercise");
+    terminal_type(&terminal, "1T", "slow motion");
+    terminal_type(&terminal, "q", "");
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
+/* Otherwise, repeated actions could delay the answer until the program blames the supervisor. */
+static void waiting_program_suspends_slow_motion(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3", "--preset", "hand");
+    command("timeout 1");
+    WAIT_UNTIL(is_calm(look()));
+    command("partition 1 | 2 | 3");
+
+    struct program put;
+    program_start(&put, (const char *const[]){ "put", "x", "1", NULL });
+    WAIT_UNTIL((command("timeout 2"), program_ended(&put)));
+    assert_int_equal(program_finish(&put).code, 2);
+    down();
+}
+
 static void split_vote_is_shown_before_the_clock_freezes(void **state)
 {
     UNUSED(state);
     UP("-n", "4");
-    WAIT_UNTIL(is_calm(look()));
+    see_full_speed();
 
     terminal_type(&terminal, "V", "no candidate can win");
     assert_contains(terminal.output, "vote?");
@@ -244,7 +319,6 @@ static const struct off_row {
     { "another preset runs at full speed", "--preset", "lab", .rate = 1 },
     { "a headless cluster runs at full speed", "--headless", "--ascii", .rate = 1 },
     { "a load runs at full speed", "--seed", "1", .line = "load 20/s", .rate = 1 },
-    { "the user's own speed wins", "--seed", "1", .line = "rate 2", .rate = 2 },
     { "e switches slow motion off", "--seed", "1", .keys = "ee", .answer = "full", .rate = 1 },
 };
 
@@ -279,7 +353,7 @@ static void node_with_its_own_clock_is_not_slowed(void **state)
 
 /* ---- how it ends ---- */
 
-static void isolated_peer_is_slowed_only_once(void **state)
+static void lasting_fault_does_not_keep_the_clock_slow(void **state)
 {
     UNUSED(state);
     UP("-n", "3");
@@ -287,11 +361,12 @@ static void isolated_peer_is_slowed_only_once(void **state)
 
     long long term = look().term;
     command("isolate follower");
-    WAIT_UNTIL(look().term > term);
-    WAIT_UNTIL(look().rate == 1);
+    command("rate 4");
+    WAIT_UNTIL(look().rate < 1);
 
+    /* the peer campaigns forever, but eventually three times in a row at full speed */
     struct snapshot seen;
-    for (term = look().term; (seen = look()).term < term + 2;) assert_true(seen.rate == 1);
+    WAIT_UNTIL((seen = look(), term = seen.rate < 4 ? seen.term : term, seen.term > term + 3));
     down();
 }
 
@@ -351,11 +426,15 @@ int main(void)
         IN_SANDBOX(every_election_shows_its_requests_and_votes),
         IN_SANDBOX(election_waits_for_a_starved_supervisor),
         IN_SANDBOX(typed_write_is_shown_and_appended_once),
+        IN_SANDBOX(speed_scales_slow_motion_with_the_preset_hand),
+        IN_SANDBOX(repair_of_a_log_is_shown),
+        IN_SANDBOX(exercise_of_a_lesson_is_shown),
+        IN_SANDBOX(waiting_program_suspends_slow_motion),
         IN_SANDBOX(split_vote_is_shown_before_the_clock_freezes),
         IN_SANDBOX(node_follows_the_cluster_clock),
         IN_SANDBOX(slow_start_does_not_count_on_the_clock_of_a_node),
         IN_SANDBOX(node_with_its_own_clock_is_not_slowed),
-        IN_SANDBOX(isolated_peer_is_slowed_only_once),
+        IN_SANDBOX(lasting_fault_does_not_keep_the_clock_slow),
         IN_SANDBOX(freezing_the_clock_does_not_keep_the_slow_rate),
         IN_SANDBOX(suspended_supervisor_leaves_the_clock_at_full_speed),
         IN_SANDBOX(killed_dashboard_leaves_the_clock_at_full_speed),

@@ -57,13 +57,16 @@ static bool is_verb(const struct model *model, const char *line)
     return command_parse_line(copy, model->cluster.slots, &command, &error) == ERR_OK;
 }
 
-/* Ask for slow motion if the outgoing command is a write, and send the command. */
+/* Ask for slow motion if the outgoing command makes a peer send messages, and send the command. */
 static bool send_outgoing(const struct view *view, const struct viz_options *options, char *reply,
                           size_t size)
 {
     enum verb verb = verb_of_line(view->outgoing);
     bool is_write = verb_is_operation(verb) && verb != VERB_GET;
-    if (is_write && view->slow_motion != NULL) atomic_fetch_add(&view->slow_motion->writes, 1);
+    bool is_request = is_write || verb_is_change(verb) || verb == VERB_TIMEOUT_NOW ||
+                      verb == VERB_HEARTBEAT || verb == VERB_PROPOSE;
+    if (is_request && view->slow_motion != NULL) atomic_fetch_add(&view->slow_motion->requests, 1);
+
     return options->send(options->context, view->outgoing, reply, size);
 }
 

@@ -21,7 +21,10 @@ void auto_stop_report_split_vote(struct view *view)
 
 void auto_stop_choose_next(struct view *view)
 {
-    bool can_slow = view->slow_motion != NULL, was_stopping = view->auto_stop.at_elections;
+    /* until its last page, a built-in lesson controls the clock itself */
+    bool is_staged = view->strip.lesson.number != 0 && view->strip.lesson.state != LESSON_OVER;
+    bool can_slow = view->slow_motion != NULL && !is_staged;
+    bool was_stopping = view->auto_stop.at_elections;
     bool slows = can_slow && !was_stopping && !view_wants_slow_motion(view);
     bool stops = !slows && !was_stopping;
 

@@ -160,7 +160,7 @@ void strip_update(struct view *view, const struct model *live)
     struct lesson_strip *strip = &view->strip;
     uint64_t say_count = strip->lesson.say_count;
     if (live->lesson.state == LESSON_NONE) {
-        /* the pages of `ringside up PLAN` disappear when the user continues */
+        /* the pages of `ringside up PLAN` disappear when the plan is over */
         if (strip->lesson.state != LESSON_NONE) memset(strip, 0, sizeof(*strip));
         return;
     }

@@ -27,6 +27,7 @@ static const uint64_t ACCEPT_RETRY_NS = 100 * NS_PER_MS;
 struct connection {
     int fd;                /* -1 if the slot is free */
     uint32_t pollfd_index; /* the connection's index in the array that control_server_fds filled */
+    pid_t pid;             /* of the client, or 0 if that is unknown */
     bool subscribed;
     bool input_ended; /* the client has shut down its sending side, but still gets replies (CS5) */
     bool hung_up;     /* the client has closed the connection and will not read any more data */
@@ -304,7 +305,10 @@ static void add_connection(struct control_server *server, int fd)
 {
     struct connection *connection = server->connections;
     while (connection->fd >= 0) connection++;
-    *connection = (struct connection){ .fd = fd };
+
+    struct ucred client = { 0 };
+    getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &client, &(socklen_t){ sizeof(client) });
+    *connection = (struct connection){ .fd = fd, .pid = client.pid };
     server->connection_count++;
 }
 
@@ -427,6 +431,18 @@ void control_server_poll(struct control_server *server, const struct pollfd *fds
     free_discarded(server, false);
     /* accept new connections last, so that they can use the slots that were just freed */
     if (count > 0 && fds[0].revents != 0) accept_connections(server);
+}
+
+bool control_server_has_waiting(const struct control_server *server, pid_t except)
+{
+    for (size_t i = 0; i < COUNT(server->connections); i++) {
+        const struct connection *connection = &server->connections[i];
+        if (connection->fd < 0 || connection->pid == except || connection->first == NULL) continue;
+
+        enum verb verb = connection->first->command.verb;
+        if (verb_is_operation(verb) || verb_is_change(verb)) return true;
+    }
+    return false;
 }
 
 bool control_server_is_busy(const struct control_server *server)

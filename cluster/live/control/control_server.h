@@ -41,6 +41,8 @@ void control_server_poll(struct control_server *server, const struct pollfd *fds
 /* Return true if control_server_poll has more work to do immediately, even if poll() reports
  * nothing. */
 bool control_server_is_busy(const struct control_server *server);
+/* Return true if a process other than `except` waits for the reply to an operation or a change. */
+bool control_server_has_waiting(const struct control_server *server, pid_t except);
 void control_server_send_event(struct control_server *server, const struct trace_event *event);
 void control_server_close(struct control_server *server);
 

@@ -20,7 +20,7 @@ static void type(const char *keys, const char *text)
 static void up(const char *plan, const char *text)
 {
     const char *path = sandbox_file("exam.plan", plan);
-    terminal_open(&terminal, 100, 30, (const char *const[]){ "up", "-N", "exam", path, NULL });
+    terminal_open(&terminal, 80, 24, (const char *const[]){ "up", "-N", "exam", path, NULL });
     terminal_type(&terminal, "", "quit");
     type("", text);
 }
@@ -75,6 +75,31 @@ static void page_waits_for_the_user(void **state)
     assert_int_equal(down(), 0);
 }
 
+#define QUESTION "with question \"Who?\"\nwith choice nobody\nwith right-choice somebody\n"
+
+static void quiz_works_as_in_a_lesson(void **state)
+{
+    UNUSED(state);
+    up("cluster 3 preset hand\nlog 1 term 2 terms 1 2\nlog 2 term 2 terms 1\n"
+       "log 3 term 2 terms 1 1 1 1 1\nsay Opening.\n" QUESTION
+       "wait 10ms\nelectable\nsay Second.\n",
+       "Opening.");
+    assert_null(strstr(terminal.output, "ends at"));
+
+    type("\r", "Answer: somebody");
+    type("", "could win");
+    type("\033OD", "Opening."); /* Left */
+    assert_int_equal(down(), 0);
+}
+
+static void last_question_gets_its_answer(void **state)
+{
+    UNUSED(state);
+    up("cluster 3 preset hand\nsay Opening.\n" QUESTION, "Opening.");
+    type("\r", "Answer: somebody");
+    assert_int_equal(down(), 0);
+}
+
 static void page_names_a_split_without_a_majority(void **state)
 {
     UNUSED(state);
@@ -126,6 +151,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(user_gets_the_given_logs_and_the_partition),
         IN_SANDBOX(page_waits_for_the_user),
+        IN_SANDBOX(quiz_works_as_in_a_lesson),
+        IN_SANDBOX(last_question_gets_its_answer),
         IN_SANDBOX(page_names_a_split_without_a_majority),
         IN_SANDBOX(failed_expectation_leaves_the_dashboard_open),
         IN_SANDBOX(load_outlasts_the_plan),

@@ -252,7 +252,13 @@ void paint_log_box(const struct area *box, const struct model *model, const stru
     bool lacks_commands =
         !program_has(model_live_program(model), SHOWS_ALL_STATE) && !entries_have_commands(model);
     bool is_narrow = inside.columns < WIDE_COLUMNS, has_bands = grid_wants_bands(model, view);
-    bool has_commands = model->texts != NULL && !lacks_commands && !has_bands;
+
+    /* Given logs are about their terms, and their commands are only the indexes. Narrow cells show
+     * twice as many entries. */
+    bool is_crowded =
+        is_narrow && !fits_all(&inside, SHORT_NAME, COMMAND_LENGTH + 1, cluster->log_end);
+    bool prefers_terms = is_crowded && entries_has_kind(model, 1, PREVIEW_QUOTED);
+    bool has_commands = model->texts != NULL && !lacks_commands && !has_bands && !prefers_terms;
     int pitch = choose_pitch(box, is_narrow, has_commands, cluster->slots);
     struct grid grid = { model, view, .has_commands = has_commands && pitch > 1,
                          .has_free_places = true };
