@@ -380,7 +380,8 @@ void cause_lost_election(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     const struct peer_evidence *peers = facts->evidence->peer;
-    if (diagnosis->can_commit || !diagnosis->question.has_failed) return;
+    bool ends_by_itself = facts_has_timers(facts) && !diagnosis->question.has_failed;
+    if (diagnosis->can_commit || ends_by_itself) return;
 
     uint32_t last = 1;
     for (uint32_t id = 2; id <= facts->slots; id++) {

@@ -14,6 +14,7 @@ enum { VALUES_MAX = 10 }; /* only the newest values are expected, to keep the pl
 struct action {
     const struct command *command;
     uint64_t time_ns;
+    uint64_t delay_ns;     /* the longest delay that any link has had so far */
     bool is_held;          /* messages were held for manual delivery */
     bool follows_election; /* a peer has become the leader since the previous action */
     enum answer_kind answer;
@@ -48,13 +49,15 @@ uint64_t plan_writer_end_ns(const struct recording *recording)
 
 static void collect_actions(struct writer *writer, const struct plan *commands)
 {
-    struct action action = { .answered_ns = TIME_NEVER };
+    struct action action = { .delay_ns = commands->settings.latency_max_ns,
+                             .answered_ns = TIME_NEVER };
     for (const struct step *step = commands->steps; step < commands->steps + commands->count;
          step++) {
         if (step->kind == STEP_AT) action.time_ns = step->time_ns;
         if (step->kind != STEP_COMMAND || action.time_ns > writer->end_ns) continue;
 
         action.command = step->command;
+        action.delay_ns = MAX_OF(action.delay_ns, step->command->rule.delay_max_ns);
         enum verb verb = step->command->verb;
         if (verb == VERB_HOLD) action.is_held = step->command->is_on;
         if (!plan_writer_keeps(step->command)) continue;
@@ -140,6 +143,25 @@ static bool names_roles(const struct command *command)
     return false;
 }
 
+/* Let the requests of a forced election arrive, but no reply. As after a split vote, all peers are
+ * then in the new term, which has no leader. */
+static void print_lost_votes(const struct writer *writer, const struct action *timeout)
+{
+    struct command drop = { .verb = VERB_DROP,
+                            .groups = 2,
+                            .group = { { .words = SELECT_BIT(ALL) }, timeout->command->group[0] },
+                            .rule_fields = RULE_FIELD(VERB_DROP),
+                            .rule.loss_ppm = PPM };
+    const struct step step = { .kind = STEP_COMMAND, .command = &drop };
+
+    print_step(writer, (struct step){ .kind = STEP_WAIT, .time_ns = 2 * NS_PER_MS }, "\n");
+    print_step(writer, step, "   # in place of the split vote\n");
+    print_step(writer, (struct step){ .kind = STEP_WAIT, .time_ns = MAX_OF(timeout->delay_ns, 1) },
+               "\n");
+    drop.rule.loss_ppm = 0;
+    print_step(writer, step, "\n");
+}
+
 static void print_action(const struct writer *writer, size_t index)
 {
     const struct action *action = &writer->actions[index];
@@ -149,16 +171,13 @@ static void print_action(const struct writer *writer, size_t index)
     struct command command = *action->command;
     command.is_nowait = !is_awaited(action, is_last ? NULL : action + 1);
 
-    bool is_split = command.verb == VERB_TIMEOUT_NOW && action->is_held &&
-                    peer_count(command.group[0].peers) > 1;
-    if (is_split && writer->style.splits_votes)
-        command.group[0] = (struct selector){ .words = SELECT_BIT(ALL) };
-
     /* the same election may take longer in the next run */
     if (action->follows_election && names_roles(&command)) fprintf(writer->file, "wait leader\n");
 
     print_time(writer, action->time_ns - MIN_OF(writer->style.early_ns, action->time_ns), " ");
     print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &command }, "\n");
+    if (command.verb == VERB_TIMEOUT_NOW && action->is_held && writer->style.splits_votes)
+        print_lost_votes(writer, action);
 }
 
 /* ---- expectations ---- */
@@ -304,7 +323,7 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
                 failure_name(failure));
         print_time(&writer, end_ns + 5 * NS_PER_S, "\n");
     } else if ((recording_get_header(recording)->traits & RECORDS_FULL_LOG) == 0) {
-        fprintf(writer.file, "\n# This was true when the recording ended.\n");
+        fprintf(writer.file, "\n# The end of the recording, and what was true then.\n");
         print_time(&writer, end_ns, "\n");
         print_expectations(&writer, recording_end_state(recording));
     }

@@ -15,7 +15,7 @@ struct plan_style {
     /* Also expect the values that an unanswered write may have replaced. The caller must then check
      * that the plan passes. */
     bool guesses_values;
-    /* Turn a vote that was split by holding messages into `timeout all`, which needs no holding. */
+    /* Take a timeout while messages were held for a split vote, and let no candidate win. */
     bool splits_votes;
 };
 

@@ -282,6 +282,9 @@ static const struct headline_row {
       "200x40", "", "Peer 1 has a lossy link to the clients." },
     { "the headline names a refused vote", OLD_LOG_ON_3("preset watch") "timeout 3\nwait 200ms\n",
       "120x40", "", "Peers 1 and 2 refuse to vote for 3. Its log is behind." },
+    { "without timers, the headline keeps the refusal",
+      OLD_LOG_ON_3("preset hand") "timeout 3\nwait 3s\nheal\n", "120x40", "",
+      "Peers 1 2 have newer logs than peer 3" },
     { "a small headline keeps its point", LED_BY_1("3") "drop 97%\nwait 12s\n", "40x10", "v",
       " No leader lasts." },
 };

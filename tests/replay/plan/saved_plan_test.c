@@ -137,11 +137,10 @@ static void held_messages_are_admitted(void **state)
     act("hold on");
     act("timeout 1");
     WAIT_UNTIL(has_number(1, "term", 1));
-    act("heal");
 
     struct output saved = stop_and_save(0);
     assert_contains(saved.out, "# Note: messages that were held");
-    assert_contains(saved.out, "# Note: in sim, the leaders or the logs differ");
+    assert_contains(saved.out, "\nexpect no leader");
     assert_contains(saved.err, "note: messages that were held");
     assert_passes(RUN("sim", sandbox_file("a.plan", saved.out)));
 }
@@ -211,6 +210,8 @@ static const struct log_row {
       NULL, "\nexpect leader 2 ", "value x 1" },
     { "a change is not awaited", WATCH "at 3s add 6\nat 4s kill 6\nat 5s\n", NULL,
       "at 3s add 6 nowait\n", "Note" },
+    { "a split vote needs no held messages", WATCH "at 3s timeout all\nat 8s\n",
+      WATCH "at 3s hold on\ntimeout 1\nhold off\n", "\ndrop 100% on all > 1 ", "in sim" },
     { "another course is admitted", WATCH "at 3s kill 2\nat 8s\n", WATCH "at 3s kill 1\n",
       "# Note: in sim, the leaders", "expect term" },
     { "events stand in for a missing log", WATCH "at 3s isolate 1\nat 4s put x 1\nat 5s kill 3\n",
