@@ -2,8 +2,8 @@
 #include "ctl/client/dashboard.h"
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/recorder.h"
+#include "ctl/save/saved_plan.h"
 #include "ctl/subcommands.h"
-#include "replay/plan/saved_plan.h"
 #include "viz/view/past.h"
 
 #include <stdio.h>

@@ -20,10 +20,12 @@ struct slow_motion_wishes {
     atomic_uint requests;
 };
 
-/* Return true if the event is a change that slow motion shows. A commit is not, because no message
- * follows it at once. */
+/* Return true if the event is a change that slow motion shows. A follower's append and a commit are
+ * not, because they end an exchange of messages. */
 static inline bool slow_motion_shows(const struct trace_event *event)
 {
+    if (event->kind == TRACE_APPENDED) return false;
+
     enum topic topic = trace_topic(event->kind);
     return topic == TOPIC_VOTE || topic == TOPIC_TERM || topic == TOPIC_LEAD ||
            topic == TOPIC_APPEND || topic == TOPIC_MEMBER || topic == TOPIC_SNAPSHOT;

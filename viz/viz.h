@@ -12,6 +12,7 @@
 
 struct command_reply;
 struct recording;
+struct saved_plan;
 
 /* VIZ_DARK and VIZ_LIGHT are like VIZ_AUTO, but do not ask the terminal for its background. */
 enum viz_scheme { VIZ_AUTO, VIZ_256, VIZ_8, VIZ_MONO, VIZ_DARK, VIZ_LIGHT };
@@ -61,6 +62,9 @@ struct viz_options {
     /* Return true if the cluster has ended. Called once per frame. */
     bool (*has_ended)(void *context);
     void *context;
+    /* Write the plan of a recording, which needs the simulator; see ctl/save/saved_plan.h. */
+    err_t (*write_plan)(const struct recording *recording, const char *path,
+                        struct saved_plan *saved);
     struct viz_end *end; /* filled in by viz_run when the user quits; may be NULL */
 };
 /* What to tell the user after the dashboard has closed. */

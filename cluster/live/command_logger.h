@@ -1,11 +1,11 @@
-/* cluster/live/command_logger.h - notes each command of a live cluster, so that a plan can repeat it.
+/* cluster/live/command_logger.h - notes a live cluster's commands, so that a plan can repeat them.
  *
  * The words that the user typed may mean other peers in the next run. If the seed decides the
  * elections, `kill follower` is therefore noted as `kill 3`. If it does not, as with a user's node,
  * `kill 3` is noted as `kill leader` or `kill follower`.
  *
  * Owns   the contents of the region's command log (shm/command_log.h).
- * Leaves making a readable test of it to replay/plan/saved_plan.h. */
+ * Leaves making a readable test of it to ctl/save/saved_plan.h. */
 #ifndef CLUSTER_LIVE_COMMAND_LOGGER_H
 #define CLUSTER_LIVE_COMMAND_LOGGER_H
 

@@ -7,11 +7,11 @@
 #include <sys/mman.h>
 
 /* These are real times. The first two hold at the speed 1. */
-#define SHOWN_TRIP_NS (900 * NS_PER_MS)
-#define BUDGET_NS (8 * SHOWN_TRIP_NS)
+#define SHOWN_TRIP_NS (750 * NS_PER_MS)
+#define BUDGET_NS (10 * SHOWN_TRIP_NS)
 #define POLL_GAP_NS (50 * NS_PER_MS) /* a slow clock waits for a poll that is later than this */
 
-#define MARGIN_NS NS_PER_MS /* cluster time that is also slow before a timeout and after a trip */
+#define MARGIN_NS NS_PER_MS       /* cluster time before a timeout that is already slow */
 enum { SLOWEST_PPM = PPM / 500 }; /* at this rate, a message already takes five seconds */
 
 struct slow_motion {
@@ -49,10 +49,7 @@ void slow_motion_see(struct slow_motion *slow, const struct trace_event *event)
     if (trace_has(event->kind, IS_ACTION) || event->kind == TRACE_TIMEOUT_FORCED)
         slow->spent_ns = 0;
 
-    /* the entries have already arrived, so there is nothing to begin with */
-    bool is_too_late = event->kind == TRACE_APPENDED && slow->changed_ns == 0;
-    if (slow_motion_shows(event) && !is_too_late)
-        slow->changed_ns = MAX_OF(slow->changed_ns, event->time_ns);
+    if (slow_motion_shows(event)) slow->changed_ns = MAX_OF(slow->changed_ns, event->time_ns);
 }
 
 /* Return the longest trip of a message on the fastest link, in cluster time. */
@@ -136,7 +133,7 @@ void slow_motion_poll(struct slow_motion *slow)
     bool is_awaited = cluster->page.load_on != 0 ||
                       control_server_has_waiting(slow->supervisor->control,
                                                  atomic_load(&slow->wishes->dashboard));
-    if (is_awaited || now_ns >= slow->changed_ns + trip_ns + MARGIN_NS) slow->changed_ns = 0;
+    if (is_awaited || now_ns >= slow->changed_ns + 2 * trip_ns) slow->changed_ns = 0;
 
     /* (SM1) */
     bool is_free = !is_awaited && cluster->page.holding == 0 && clock_chosen_rate(&clock) != 0;

@@ -6,15 +6,15 @@
  * does, because more timers run out while the votes travel. Slowing the one clock that drives both
  * timers and delays changes nothing that a peer can observe.
  *
- * There is one rule. After a peer has changed its term, vote, role or log, the clock is slow for one
- * trip of a message, which then takes 0.9 s at the speed 1. If that message changes another peer,
- * the clock stays slow. An isolated peer would change its term forever, so there is a budget of
- * eight trips, which each action of the user renews.
+ * There is one rule. After a peer has changed its term, vote, role or log, the clock is slow for a
+ * round trip, which then takes 1.5 s at the speed 1. If its messages change another peer, the clock
+ * stays slow. An isolated peer would change its term forever, so there is a budget of five round
+ * trips, which each action of the user renews.
  *
  * Owns   the choice of the moments to show, and the clock's rate while they last.
  * Leaves the choice of the user's own rate to the verb `rate`.
- * Always (SM1) the clock is not slowed while a load or another program waits for the peers, or while
- *              messages are held for manual delivery
+ * Always (SM1) the clock is not slowed while a load or another program waits for the peers, or
+ *              while messages are held for manual delivery
  *        (SM2) a lower speed never makes slow motion faster
  *        (SM3) slow motion writes no trace event, so it is no fault, and recordings lack it. */
 #ifndef CLUSTER_LIVE_SLOW_MOTION_H

@@ -7,6 +7,7 @@
 #include "base/suggestion.h"
 #include "base/text.h"
 #include "ctl/client/control_client.h"
+#include "ctl/save/saved_plan.h"
 #include "ctl/subcommands.h"
 #include "fault/command.h"
 #include "fault/plan/pane.h"
@@ -252,6 +253,7 @@ static int show(const struct dashboard_options *options)
 {
     struct viz_options viz = { .scheme = options->scheme,
                                .ascii = options->ascii,
+                               .write_plan = saved_plan_write,
                                .ends_cluster = options->ends_cluster,
                                .big_type = options->big_type,
                                .previous_part = options->previous_part,

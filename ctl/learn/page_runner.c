@@ -201,8 +201,8 @@ static uint64_t prepare_next_poll(struct page_runner *runner, uint64_t plan_ns)
     return live_backend_real_ns(&runner->live, plan_ns);
 }
 
-/* Execute one of a staged lesson's verbs. Clock rate changes only set the lesson's pace, so they are
- * not listed as events. */
+/* Execute one of a staged lesson's verbs. Clock rate changes only set the lesson's pace, so they
+ * are not listed as events. */
 static err_t execute_staged(struct page_runner *runner, const struct command *command,
                             struct command_effect *effect)
 {
@@ -238,8 +238,8 @@ static uint64_t record_failure(void *state, const struct violation *violation)
     return runner->plain.record_failure(state, violation);
 }
 
-/* Hide a violation from the interpreter until the last step, so that a staged lesson can go on and show
- * the harm. */
+/* Hide a violation from the interpreter until the last step, so that a staged lesson can go on and
+ * show the harm. */
 static const struct violation *get_violation(void *state)
 {
     const struct page_runner *runner = state;

@@ -35,12 +35,12 @@ struct page_runner {
     char prospects[400];    /* the answer to `electable` that the next page shows, or "" */
 };
 
-/* Prepare to run `plan`. `first` has the title and the numbers of the pages. `runner` must not move,
- * and `supervisor` and `plan` must outlive it. This sets supervisor->each_event. */
+/* Prepare to run `plan`. `first` has the title and the numbers of the pages. `runner` must not
+ * move, and `supervisor` and `plan` must outlive it. This sets supervisor->each_event. */
 void page_runner_open(struct page_runner *runner, struct supervisor *supervisor,
                       const struct plan *plan, const struct lesson_page *first);
-/* Run the steps that are due. Return false if the plan is over. Otherwise, set *until_ns to the real
- * time of the next call. Call supervisor_poll between the calls. */
+/* Run the steps that are due. Return false if the plan is over. Otherwise, set *until_ns to the
+ * real time of the next call. Call supervisor_poll between the calls. */
 bool page_runner_poll(struct page_runner *runner, uint64_t *until_ns);
 /* Call this once when a user's plan is over. If it has failed, or still owes the reader an answer,
  * show a last page. */

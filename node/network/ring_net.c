@@ -304,8 +304,9 @@ void ring_net_trace(const struct ring_net *net, struct trace_event event)
     event.time_ns = net->traffic.now_ns;
     trace_write_at(region_trace(net->region, net->self), &event, real_ns);
 
-    /* The supervisor reads traces only every 10 ms. By then, the peer's messages would have arrived,
-     * and it would be too late to show them in slow motion. Routine events are too many. */
+    /* The supervisor reads traces only every 10 ms. By then, the peer's messages would have
+     * arrived, and it would be too late to show them in slow motion. Routine events are too
+     * many. */
     if (slow_motion_shows(&event) && !trace_is_routine(event.kind))
         doorbell_ring(region_doorbell(net->region, SUPERVISOR), net->supervisor_eventfd);
 }

@@ -127,8 +127,8 @@ static bool is_sent_again(const struct action *action, const struct action *next
     return verb_is_change(first->verb) && is_same && next->time_ns < action->time_ns + RESEND_NS;
 }
 
-/* Return true if the plan can wait for the action's answer without delaying the next one. `next` is NULL
- * after the last action. */
+/* Return true if the plan can wait for the action's answer without delaying the next one. `next` is
+ * NULL after the last action. */
 static bool is_awaited(const struct action *action, const struct action *next)
 {
     if (action->answer == ANSWER_NONE || action->answer == ANSWER_ERROR) return false;

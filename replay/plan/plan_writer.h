@@ -1,11 +1,18 @@
 /* replay/plan/plan_writer.h - prints a recording's commands as a plan that ends in expectations.
  * Owns   the form of that plan. It uses no files, processes or clocks.
- * Leaves the choice of a style, and the comments at the top, to replay/plan/saved_plan.h. */
+ * Leaves the choice of a style, and the comments at the top, to ctl/save/saved_plan.h. */
 #ifndef REPLAY_PLAN_PLAN_WRITER_H
 #define REPLAY_PLAN_PLAN_WRITER_H
 
 #include "fault/plan/plan.h"
 #include "replay/record/recording.h"
+
+/* What to tell the user about a saved plan. Its comments say the same. */
+struct saved_plan {
+    char command[4096];      /* runs the plan, such as "ringside sim --bug two-terms a.plan" */
+    const char *caveats[16]; /* static clauses on what may not repeat; the gravest comes first */
+    size_t caveat_count;
+};
 
 struct plan_style {
     uint64_t grain_ns; /* times are rounded to multiples of this; at least 1 */

@@ -1,7 +1,7 @@
 /* viz/input/save.c - chooses the names of the files, and says what was saved. */
 #include "viz/input/save.h"
 
-#include "replay/plan/saved_plan.h"
+#include "replay/plan/plan_writer.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -19,11 +19,11 @@ static bool has_suffix(const char *path, const char *suffix)
     return dot != NULL && strcmp(dot, suffix) == 0;
 }
 
-static err_t save_plan(struct view *view, const struct recording *recording, const char *path,
-                       struct out *message)
+static err_t save_plan(struct view *view, const struct viz_options *options,
+                       const struct recording *recording, const char *path, struct out *message)
 {
     struct saved_plan saved;
-    err_t err = saved_plan_write(recording, path, &saved);
+    err_t err = options->write_plan(recording, path, &saved);
     if (err != ERR_OK) return err;
 
     snprintf(view->plan_command, sizeof(view->plan_command), "%s", saved.command);
@@ -33,7 +33,8 @@ static err_t save_plan(struct view *view, const struct recording *recording, con
     return ERR_OK;
 }
 
-static err_t save_with_plan(struct view *view, const struct recording *recording, const char *path,
+static err_t save_with_plan(struct view *view, const struct viz_options *options,
+                            const struct recording *recording, const char *path,
                             struct out *message)
 {
     err_t err = recording_save(recording, path);
@@ -46,14 +47,14 @@ static err_t save_with_plan(struct view *view, const struct recording *recording
     for (unsigned number = 2; exists(plan_path); number++)
         snprintf(plan_path, sizeof(plan_path), "%.*s-%u.plan", stem, path, number);
 
-    err = save_plan(view, recording, plan_path, message);
+    err = save_plan(view, options, recording, plan_path, message);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "saved the recording, but no plan");
 }
 
-void save_execute(struct view *view, const struct model *model, const char *line)
+void save_execute(struct view *view, const struct model *model, const struct viz_options *options)
 {
     char path[LINE_MAX_BYTES], text[MESSAGE_MAX] = "";
-    const char *name = line + strlen("save");
+    const char *name = view->outgoing + strlen("save");
     name += strspn(name, " ");
     if (*name != '\0') snprintf(path, sizeof(path), "%s", name);
     else snprintf(path, sizeof(path), "ringside-%s-%llu.rec", model->cluster.name, U(time(NULL)));
@@ -68,9 +69,9 @@ void save_execute(struct view *view, const struct model *model, const char *line
         snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", path);
         out_add(&message, "writing %s ...", path);
     } else if (has_suffix(path, ".plan")) {
-        err = save_plan(view, model->recording, path, &message);
+        err = save_plan(view, options, model->recording, path, &message);
     } else {
-        err = save_with_plan(view, model->recording, path, &message);
+        err = save_with_plan(view, options, model->recording, path, &message);
     }
     view_show_message(view, err == ERR_OK, err == ERR_OK ? text : err_context());
 }

@@ -4,9 +4,9 @@
 
 #include "viz/view/view.h"
 
-/* Execute the line `save` or `save FILE`, and show the result. FILE.html is a web page, FILE.plan a
- * plan, and any other name a recording with a plan beside it. No file is replaced, except the
- * recording that was saved last. */
-void save_execute(struct view *view, const struct model *model, const char *line);
+/* Execute the outgoing `save` or `save FILE`, and show the result. FILE.html is a web page,
+ * FILE.plan a plan, and any other name a recording with a plan beside it. No file is replaced,
+ * except the recording that was saved last. */
+void save_execute(struct view *view, const struct model *model, const struct viz_options *options);
 
 #endif

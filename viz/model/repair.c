@@ -5,8 +5,8 @@
 
 #include <stdio.h>
 
-/* Return the newest message of a kind on a link in the leader's term, or NULL. Its sequence number is
- * lower than `before`. */
+/* Return the newest message of a kind on a link in the leader's term, or NULL. Its sequence number
+ * is lower than `before`. */
 static const struct message_event *find_newest(const struct cluster_state *state, uint32_t kind,
                                                uint32_t from, uint32_t to, uint64_t before)
 {

@@ -34,8 +34,8 @@ struct hit {
     enum hit_kind kind;
     /* The meaning of these numbers depends on the kind of target: a key, a peer, the sender and
      * receiver of a link, a pane, an event of the recording, a slider and its step, a row of the
-     * pending pane, a log index, a choice in a lesson, or a lesson. A message has its link in `a`, as
-     * sender * HIT_SENDER + receiver, and its sequence number in `b`. */
+     * pending pane, a log index, a choice in a lesson, or a lesson. A message has its link in `a`,
+     * as sender * HIT_SENDER + receiver, and its sequence number in `b`. */
     uint64_t a, b;
 };
 enum { HIT_SENDER = PEER_MAX + 1 };

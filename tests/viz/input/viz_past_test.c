@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/events/trace_text.h"
+#include "ctl/save/saved_plan.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
 #include "tests/harness/event_lines.h"
@@ -60,7 +61,8 @@ static void keys_move_to_the_past(void **state)
     char line[512];
     snprintf(line, sizeof(line), ":save %s\n", sandbox_path("b.rec"));
     type_keys(view, live, line);
-    commands_send(view, live, &options);
+    commands_send(view, live, &(struct viz_options){ .write_plan = saved_plan_write });
+    assert_int_equal(access(sandbox_path("b.plan"), R_OK), 0);
     assert_false(view->message_is_error);
     assert_int_equal(access(sandbox_path("b.rec"), R_OK), 0);
     free(view);

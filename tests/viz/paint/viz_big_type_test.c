@@ -8,6 +8,7 @@
 #include "tests/harness/event_lines.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
+#include "viz/model/repair.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
@@ -178,6 +179,23 @@ static void repair_shows_the_rejection_and_the_next_probe(void **state)
         free(frame);
     }
     free(view);
+    free(model);
+}
+
+static void repair_joins_the_requests_of_several_terms(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_figure_7();
+    state_derive(&model->cluster);
+    for (uint64_t prev = 3; prev <= 7; prev += 2)
+        add_message(model, (struct message_event){ .from = 1,
+                                                   .to = 7,
+                                                   .kind = MESSAGE_APPEND_REQUEST,
+                                                   .sequence = prev,
+                                                   .prev_index = prev,
+                                                   .count = 2 });
+
+    assert_string_equal(repair_describe(&model->cluster, 7).line[0].text, "store entries 4 to 9");
     free(model);
 }
 
@@ -575,6 +593,7 @@ int main(void)
         cmocka_unit_test(next_index_has_a_labeled_mark),
         cmocka_unit_test(colors_depend_on_the_watched_peer),
         cmocka_unit_test(short_figure_shows_roles_votes_and_overwritten_entries),
+        cmocka_unit_test(repair_joins_the_requests_of_several_terms),
         cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
         cmocka_unit_test(small_lesson_screen_has_the_diagram_and_logs_instead_of_the_table),
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),

@@ -1,24 +1,17 @@
-/* replay/plan/saved_plan.h - turns a recording into a plan that repeats it.
+/* ctl/save/saved_plan.h - turns a recording into a plan that repeats it.
  *
  * A person would write `at 4.2s kill 3`, and not 4.2137s. But if the user killed the leader while
  * its entry was in flight, the rounded time tells another story. So the plan is tried in the
  * simulator, and gets the roundest times that repeat the run. If none do, the plan says so.
  *
  * Owns   that search, and the comments at the top of the plan.
- * Leaves the lines to replay/plan/plan_writer.h, and the comparison to replay/plan/rehearsal.h. */
-#ifndef REPLAY_PLAN_SAVED_PLAN_H
-#define REPLAY_PLAN_SAVED_PLAN_H
+ * Leaves the lines to replay/plan/plan_writer.h, and the comparison to ctl/save/rehearsal.h. */
+#ifndef CTL_SAVE_SAVED_PLAN_H
+#define CTL_SAVE_SAVED_PLAN_H
 
-#include "replay/record/recording.h"
+#include "replay/plan/plan_writer.h"
 
 #define SAVED_PLAN_SIGNATURE "# Saved from a recording" /* each saved plan begins with this */
-
-/* What to tell the user about a saved plan. Its comments say the same. */
-struct saved_plan {
-    char command[4096];      /* runs the plan, such as "ringside sim --bug two-terms a.plan" */
-    const char *caveats[12]; /* static clauses on what may not repeat; the gravest comes first */
-    size_t caveat_count;
-};
 
 /* Write the plan to the file `path`, which is replaced, or to standard output if `path` is "-". The
  * recording of a plan yields that plan. This can take three seconds of CPU time. Return ERR_SYSTEM

@@ -1,9 +1,9 @@
-/* replay/plan/rehearsal.h - simulates a plan, and compares the run with a recording.
+/* ctl/save/rehearsal.h - simulates a plan, and compares the run with a recording.
  * Owns   what "the same run" means: the same peers lead the same terms, and each peer's log ends
  *        with the same index and term. After a violation, only the broken rule must be the same.
- * Leaves the choice of plans to replay/plan/saved_plan.h. */
-#ifndef REPLAY_PLAN_REHEARSAL_H
-#define REPLAY_PLAN_REHEARSAL_H
+ * Leaves the choice of plans to ctl/save/saved_plan.h. */
+#ifndef CTL_SAVE_REHEARSAL_H
+#define CTL_SAVE_REHEARSAL_H
 
 #include "replay/record/recording.h"
 

@@ -1,5 +1,5 @@
-/* tests/replay/plan/saved_plan_test.c - what a user did to a live cluster becomes a test. */
-#include "replay/plan/saved_plan.h"
+/* tests/ctl/save/saved_plan_test.c - what a user did to a live cluster becomes a test. */
+#include "ctl/save/saved_plan.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sizes.h"
@@ -134,9 +134,10 @@ static void held_messages_are_admitted(void **state)
 {
     UNUSED(state);
     UP("--headless", "-n3", "--preset", "hand");
-    act("hold on");
     act("timeout 1");
-    WAIT_UNTIL(has_number(1, "term", 1));
+    WAIT_UNTIL(has_flag("state 1", "isLeader"));
+    act("hold on");
+    act("kill 1");
 
     struct output saved = stop_and_save(0);
     assert_contains(saved.out, "# Note: messages that were held");

@@ -1,5 +1,5 @@
-/* replay/plan/rehearsal.c - sums up the events of both runs in the same way. */
-#include "replay/plan/rehearsal.h"
+/* ctl/save/rehearsal.c - sums up the events of both runs in the same way. */
+#include "ctl/save/rehearsal.h"
 
 #include "cluster/sim/runner.h"
 

@@ -1,10 +1,10 @@
-/* replay/plan/saved_plan.c - chooses the style of a plan, and lists what it cannot repeat. */
-#include "replay/plan/saved_plan.h"
+/* ctl/save/saved_plan.c - chooses the style of a plan, and lists what it cannot repeat. */
+#include "ctl/save/saved_plan.h"
 
 #include "base/raft/preset.h"
+#include "ctl/save/rehearsal.h"
 #include "replay/plan/event_commands.h"
 #include "replay/plan/plan_writer.h"
-#include "replay/plan/rehearsal.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -33,6 +33,13 @@ static bool starts_with_data(const struct recording *recording)
     return false;
 }
 
+static bool is_before_election(const struct recording *recording)
+{
+    const struct cluster_state *state = recording_end_state(recording);
+    return state_knows(state, STATE_ROLE) && state->leader == PEER_NONE &&
+           state->last_leader_ns == 0;
+}
+
 static void list_omissions(const struct recording *recording, const struct plan *commands,
                            struct saved_plan *saved)
 {
@@ -53,6 +60,8 @@ static void list_omissions(const struct recording *recording, const struct plan 
                "the commands were rebuilt from events, so some may be missing");
     add_caveat(saved, commands->given == NULL && starts_with_data(recording),
                "the peers had data from an earlier run, but the plan starts without");
+    add_caveat(saved, is_before_election(recording),
+               "no peer has led yet, so there is little to test");
     add_caveat(saved, omits_holding,
                "messages that were held or delivered by hand are not repeated");
     add_caveat(saved, omits_burst, "bursts of operations are not repeated");
@@ -85,8 +94,8 @@ static char *find_exact_plan(const struct recording *recording, const struct pla
         { .is_exact = true },
         { .is_exact = true, .splits_votes = true },
     };
-    /* Real peers wake up a little late for each heartbeat. So a command that hit a certain moment of
-     * an election must come earlier in the simulator. */
+    /* Real peers wake up a little late for each heartbeat. So a command that hit a certain moment
+     * of an election must come earlier in the simulator. */
     static const struct {
         uint64_t grain_ms, early_ms;
     } times[] = { { 100, 0 }, { 50, 0 }, { 10, 0 }, { 5, 0 },  { 1, 0 },   { 1, 2 },
