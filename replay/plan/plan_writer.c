@@ -103,7 +103,8 @@ static void print_step(const struct writer *writer, struct step step, const char
 static void print_time(const struct writer *writer, uint64_t time_ns, const char *after)
 {
     uint64_t grain_ns = writer->style.grain_ns;
-    uint64_t rounded_ns = (time_ns + grain_ns / 2) / grain_ns * grain_ns;
+    uint64_t shifted_ns = time_ns - MIN_OF(writer->style.early_ns, time_ns);
+    uint64_t rounded_ns = (shifted_ns + grain_ns / 2) / grain_ns * grain_ns;
     print_step(writer, (struct step){ .kind = STEP_AT, .time_ns = rounded_ns }, after);
 }
 
@@ -174,7 +175,7 @@ static void print_action(const struct writer *writer, size_t index)
     /* the same election may take longer in the next run */
     if (action->follows_election && names_roles(&command)) fprintf(writer->file, "wait leader\n");
 
-    print_time(writer, action->time_ns - MIN_OF(writer->style.early_ns, action->time_ns), " ");
+    print_time(writer, action->time_ns, " ");
     print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &command }, "\n");
     if (command.verb == VERB_TIMEOUT_NOW && action->is_held && writer->style.splits_votes)
         print_lost_votes(writer, action);

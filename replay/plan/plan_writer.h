@@ -16,7 +16,7 @@ struct saved_plan {
 
 struct plan_style {
     uint64_t grain_ns; /* times are rounded to multiples of this; at least 1 */
-    uint64_t early_ns; /* commands come so much earlier than in the recording */
+    uint64_t early_ns; /* all lines come so much earlier than in the recording */
     /* Expect this very leader and term, and not only some leader. */
     bool is_exact;
     /* Also expect the values that an unanswered write may have replaced. The caller must then check

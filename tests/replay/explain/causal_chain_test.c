@@ -258,10 +258,10 @@ static void exports_mark_the_chain(void **state)
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", path,
         "plans/bugs/stale-vote-reply.plan");
-    const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
+    const char *text = RUN("play", path, "--lanes", "-", "--from", "2s").out;
     assert_contains(text, "▌2 <<VOTE_GRANTED other=1 term=3>>");
     assert_contains(text, "▌ marks the causal chain of election-safety: ");
-    text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out;
+    text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "2.5s").out;
     assert_contains(text, "<title>causal chain of the failure</title>");
     assert_contains(text, " --bug stale-vote-reply stale-vote-reply.plan</text>");
     assert_contains(text, ">UNSAFE: invalid leader (Election Safety: ");
@@ -362,7 +362,7 @@ static void steps_say_why_each_event_matters(void **state)
           { "Cause: peer 3 acknowledges index 185, but the request verified only up to 153",
             "Request: prevLogIndex 153, 0 entries. Reply: success, matchIndex 185. Raft "
             "requires" } },
-        { "two-terms", { "Cause: peer 3 is in term 4, but accepts entries" } },
+        { "two-terms", { "Cause: peer 3 is in term 2, but accepts entries" } },
         { "retry-executed-twice", { "In short: a client appended \"c2-94;\" once, but a read" } },
         { "conflict-by-leader-term", { "entry 3 (k3=c4-1;)" } },
         { "rollback-on-step-down",

@@ -304,7 +304,7 @@ static void commit_of_a_stale_leader_names_the_conflict(void **state)
     RUN("sim", "--no-shrink", "--bug", "two-terms", "--record", sandbox_path("a.rec"),
         "plans/bugs/two-terms.plan");
     assert_contains(check_steps(sandbox_path("a-harm.rec")),
-                    "But leader 2 already has a different entry 3, of term 4.");
+                    "But leader 2 already has a different entry 2, of term 2.");
 }
 
 static void steps_name_the_index_at_which_the_logs_diverge(void **state)
