@@ -203,10 +203,12 @@ static bool is_final_write(const struct writer *writer, const struct action *wri
         const struct action *other = &writer->actions[writer->operations[i]];
         if (other == write || strcmp(other->command->key, write->command->key) != 0) continue;
 
-        bool has_no_effect = other->command->verb == VERB_GET || other->answer == ANSWER_ERROR ||
-                             other->answer == ANSWER_FALSE;
+        bool has_no_effect = other->command->verb == VERB_GET || other->answer == ANSWER_FALSE;
         bool is_earlier = other < write && other->answered_ns <= write->time_ns;
-        bool seems_lost = other->answer == ANSWER_NONE && writer->style.guesses_values;
+
+        /* even a write that was refused may succeed in the next run */
+        bool has_failed = other->answer == ANSWER_NONE || other->answer == ANSWER_ERROR;
+        bool seems_lost = has_failed && writer->style.guesses_values;
         if (!has_no_effect && !is_earlier && !seems_lost) return false;
     }
     return true;

@@ -19,7 +19,7 @@ struct plan_style {
     uint64_t early_ns; /* all lines come so much earlier than in the recording */
     /* Expect this very leader and term, and not only some leader. */
     bool is_exact;
-    /* Also expect the values that an unanswered write may have replaced. The caller must then check
+    /* Also expect the values that a failed write may have replaced. The caller must then check
      * that the plan passes. */
     bool guesses_values;
     /* Take a timeout while messages were held for a split vote, and let no candidate win. */
