@@ -121,7 +121,7 @@ void machine_kill(struct machine *machine)
     bool by_command = !machine->has_crashed;
     bool has_unsynced_write =
         program_has(machine->world->program, RUNS_PROGRAM) &&
-        session_is_writing(virtual_nodes_session(machine->world->nodes, machine->id));
+        machine->world->node_driver->is_writing(machine->world->nodes, machine->id);
     interrupt_write(machine);
     peer_close(&machine->peer);
     /* roll back unfinished snapshots, which may depend on the interrupted write */
@@ -449,11 +449,27 @@ struct machine_driver {
     err_t (*damage)(struct machine *machine, enum disk_damage damage);
 };
 
+static bool is_node_writing(const struct virtual_nodes *nodes, uint32_t id)
+{
+    return session_is_writing(virtual_nodes_session(nodes, id));
+}
+
+const struct node_driver machine_node_driver = {
+    .machine = &(const struct machine_driver){ start_node, run_node_turn, damage_node },
+    .traits = virtual_nodes_traits,
+    .members = virtual_nodes_members,
+    .status = virtual_nodes_status,
+    .warnings = virtual_nodes_warnings,
+    .add_panic = virtual_nodes_add_panic,
+    .cut_power = virtual_nodes_cut_power,
+    .is_writing = is_node_writing,
+};
+
 static const struct machine_driver *driver_of(const struct machine *machine)
 {
-    static const struct machine_driver peer = { start_peer, run_peer_turn, damage_peer },
-                                       node = { start_node, run_node_turn, damage_node };
-    return program_has(machine->world->program, RUNS_PROGRAM) ? &node : &peer;
+    static const struct machine_driver peer = { start_peer, run_peer_turn, damage_peer };
+    const struct world *world = machine->world;
+    return program_has(world->program, RUNS_PROGRAM) ? world->node_driver->machine : &peer;
 }
 
 err_t machine_damage_disk(struct machine *machine, enum disk_damage damage)

@@ -93,7 +93,8 @@ static inline uint64_t machine_local_ns(const struct machine *machine, uint64_t 
 static inline struct peer_status machine_status(const struct machine *machine)
 {
     const struct virtual_nodes *nodes = machine->world->nodes;
-    return nodes != NULL ? virtual_nodes_status(nodes, machine->id) : peer_status(&machine->peer);
+    return nodes != NULL ? machine->world->node_driver->status(nodes, machine->id)
+                         : peer_status(&machine->peer);
 }
 
 #endif

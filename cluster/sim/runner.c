@@ -62,8 +62,9 @@ static void collect_result(struct run_result *result)
     result->end_ns = world->now_ns;
     result->coverage = sim_backend_coverage(world);
     result->ignored = run.ignored;
-    result->reach = reach_of(world->situations.reached,
-                             world->nodes != NULL ? virtual_nodes_traits(world->nodes) : NULL);
+    result->reach =
+        reach_of(world->situations.reached,
+                 world->nodes != NULL ? world->node_driver->traits(world->nodes) : NULL);
     if (knowledge_has_late_reports(world->oracle.knowledge))
         caveat_add(&result->caveats, CAVEAT_LATE_REPORTS, NULL, NULL);
 
@@ -95,7 +96,8 @@ static void prepare_disks(const struct plan *plan)
     }
 }
 
-static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
+static void open_world(const struct runner_config *config, const struct plan *plan,
+                       enum program_kind program)
 {
     struct settings settings = plan->settings;
     preset_apply_seed(&settings, plan->seed);
@@ -103,7 +105,6 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     struct peer_config peers;
     peer_config_from_settings(&settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
-    enum program_kind program = runner_program(config);
     uint32_t spares = program_has(program, STARTS_SPARES) ? plan->spares : 0;
     peers.raft.slots += spares;
 
@@ -114,8 +115,6 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.program = program;
-    run.world.nodes = config->nodes;
-    if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
     oracle_set_program(&run.world.oracle, program);
     run.world.evidence = evidence_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
@@ -123,17 +122,29 @@ static void open_run(const struct runner_config *config, const struct plan *plan
 
     run.ignored = config->ignored != NULL ? *config->ignored : (struct ignore_list){ 0 };
     safety_ignore(run.world.oracle.safety, &run.ignored);
+}
 
-    bool runs_journal =
-        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && program_has(program, USES_STORE);
+/* Add the parts that need processes or files: a user's nodes, and the real journal. */
+static void attach_system(const struct runner_config *config, const struct plan *plan)
+{
+    run.world.node_driver = &machine_node_driver;
+    run.world.nodes = config->nodes;
+    if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
+
+    bool runs_journal = plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL &&
+                        program_has(run.world.program, USES_STORE);
     for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
         run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
+}
 
+static void start_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
+{
     if (plan->given != NULL) prepare_disks(plan);
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
     run.backend.backend.ignored = &run.ignored;
-    run.backend.settings = settings;
+    run.backend.settings = plan->settings;
+    preset_apply_seed(&run.backend.settings, plan->seed);
     run.backend.workload.whole_values = config->whole_values;
     run.interpreter = interpreter_open(&run.backend.backend, plan, tap);
     run.is_measured = tap != NULL || config->times != NULL;
@@ -154,17 +165,20 @@ static bool run_all_steps(const struct runner_config *config)
 {
     while (interpreter_poll(run.interpreter) == PLAN_RUNNING) {
         if (config->stopped != NULL && config->stopped()) return false;
+        if (config->each_wait != NULL)
+            config->each_wait(config->observer.context, run.interpreter, run.world.now_ns);
+
         uint64_t slice_ns = run.backend.backend.now(&run.backend) + NS_PER_S;
         run_until(MIN_OF(interpreter_wake_ns(run.interpreter), slice_ns));
     }
     return true;
 }
 
-void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
-                struct run_result *outcome)
+static void run_world(const struct runner_config *config, const struct plan *plan, struct tap *tap,
+                      struct run_result *outcome)
 {
     memset(outcome, 0, sizeof(*outcome));
-    open_run(config, plan, tap);
+    start_run(config, plan, tap);
 
     if (setjmp(run.check_jump) == 0) {
         check_set_handler(handle_failed_check);
@@ -191,6 +205,22 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     interpreter_close(run.interpreter);
     sim_backend_close(&run.backend);
     world_close(&run.world);
+}
+
+void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
+                struct run_result *outcome)
+{
+    open_world(config, plan, runner_program(config));
+    attach_system(config, plan);
+    run_world(config, plan, tap, outcome);
+}
+
+void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,
+                          struct run_result *outcome)
+{
+    CHECK(config->nodes == NULL);
+    open_world(config, plan, PROGRAM_OWN);
+    run_world(config, plan, NULL, outcome);
 }
 
 bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,

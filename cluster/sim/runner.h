@@ -28,6 +28,9 @@ struct runner_config {
     /* Called at the end of the run with observer.context and the complete history, which is valid
      * only during the call. May be NULL. */
     void (*each_history)(void *context, const struct history *history);
+    /* Called with observer.context and the cluster time whenever the plan waits for the cluster,
+     * which it does at least once a second. May be NULL. */
+    void (*each_wait)(void *context, struct interpreter *interpreter, uint64_t now_ns);
     bool whole_values;       /* keep the padding of values in the history */
     struct run_times *times; /* the run adds its samples; may be NULL */
 };
@@ -40,6 +43,10 @@ static inline enum program_kind runner_program(const struct runner_config *confi
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
                 struct run_result *outcome);
+/* Run a plan on Ringside's own Raft, without any process or file. The hash is that of runner_run,
+ * but no seed also tests the real journal. */
+void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,
+                          struct run_result *outcome);
 /* Only start the plan's cluster, to learn what the nodes declare. Return false if they fail. */
 bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
                         struct coverage *coverage);

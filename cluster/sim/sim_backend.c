@@ -6,7 +6,6 @@
 #include "check/history/verdict.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
-#include "host/node/virtual_nodes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -362,13 +361,13 @@ struct coverage sim_backend_coverage(const struct world *world)
 {
     if (program_has(world->program, SHOWS_ALL_STATE)) return (struct coverage){ 0 };
 
-    const struct node_traits *traits = virtual_nodes_traits(world->nodes);
+    const struct node_traits *traits = world->node_driver->traits(world->nodes);
     bool is_course = program_has(world->program, HAS_PARTS);
     return (struct coverage){ .program = world->program,
                               .problems = safety_node_problems(world->oracle.safety),
                               .election_ms = traits->election_ms,
                               .only_elects = is_course && traits->only_elects,
-                              .reported = virtual_nodes_members(world->nodes) };
+                              .reported = world->node_driver->members(world->nodes) };
 }
 
 /* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
@@ -446,11 +445,11 @@ static void observe(void *state, struct expect_view *view)
 }
 
 /* Hints are the warnings that only a failure shows. */
-static bool has_hints(const struct virtual_nodes *nodes)
+static bool has_hints(const struct world *world)
 {
     struct caveat_list usual = { 0 }, all = { 0 };
-    virtual_nodes_warnings(nodes, false, &usual);
-    virtual_nodes_warnings(nodes, true, &all);
+    world->node_driver->warnings(world->nodes, false, &usual);
+    world->node_driver->warnings(world->nodes, true, &all);
     return all.count > usual.count;
 }
 
@@ -480,7 +479,7 @@ static void diagnose_world(void *state, struct question question, struct diagnos
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         diagnosis->facts.peer[id] = machine_facts(&world->machines[id]);
     diagnose(diagnosis);
-    diagnosis->has_hint = question.has_failed && world->nodes != NULL && has_hints(world->nodes);
+    diagnosis->has_hint = question.has_failed && world->nodes != NULL && has_hints(world);
 
     if (world->observer.each_diagnosis != NULL)
         world->observer.each_diagnosis(world->observer.context, diagnosis, world);
@@ -550,7 +549,7 @@ static void add_node_problems(void *state, struct out *out, struct last_words *w
 {
     const struct sim_backend *backend = state;
     struct virtual_nodes *nodes = backend->world->nodes;
-    if (nodes != NULL) virtual_nodes_add_panic(nodes, out, words);
+    if (nodes != NULL) backend->world->node_driver->add_panic(nodes, out, words);
 }
 
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)

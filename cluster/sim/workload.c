@@ -64,8 +64,8 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .retry_ns = retry_ns,
         .program = workload->world->program,
         .features = workload->world->config.raft.features,
-        .can_repeat = nodes != NULL && virtual_nodes_traits(nodes)->can_retry,
-        .election_ms = nodes != NULL ? virtual_nodes_traits(nodes)->election_ms : 0,
+        .can_repeat = nodes != NULL && workload->world->node_driver->traits(nodes)->can_retry,
+        .election_ms = nodes != NULL ? workload->world->node_driver->traits(nodes)->election_ms : 0,
     });
 }
 
@@ -91,7 +91,8 @@ static void schedule_wake(struct workload *workload)
 static struct client_roles find_roles(const struct world *world)
 {
     struct client_roles roles = { 0 };
-    if (world->nodes == NULL || !(virtual_nodes_traits(world->nodes)->members & STATE_BIT(ROLE)))
+    if (world->nodes == NULL ||
+        !(world->node_driver->traits(world->nodes)->members & STATE_BIT(ROLE)))
         return roles;
 
     for (uint32_t id = 1; id <= world->slots; id++) {

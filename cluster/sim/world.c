@@ -89,7 +89,7 @@ void world_power_cut(struct world *world, uint32_t id)
 {
     world_kill(world, id);
     world->counts[COUNT_POWER_CUTS]++;
-    if (!program_has(world->program, USES_STORE)) virtual_nodes_cut_power(world->nodes, id);
+    if (!program_has(world->program, USES_STORE)) world->node_driver->cut_power(world->nodes, id);
     disk_contents_power_cut(&world->oracle.disks[id], &world->rng);
     real_journal_cut_power(world->machines[id].journal);
 }

@@ -9,9 +9,9 @@
 #include "cluster/sim/checks/oracle.h"
 #include "cluster/sim/counts.h"
 #include "cluster/sim/network.h"
+#include "cluster/sim/node_driver.h"
 #include "fault/event_watch.h"
 #include "fault/random/situation_watch.h"
-#include "host/node/virtual_nodes.h"
 #include "node/bugs/bug.h"
 
 struct diagnosis;
@@ -38,6 +38,8 @@ struct world {
     const struct bug *bug;
     enum program_kind program;
     struct virtual_nodes *nodes; /* its programs, or NULL without RUNS_PROGRAM */
+    /* needed only if there are `nodes` */
+    const struct node_driver *node_driver;
     uint32_t slots;
     struct evidence *evidence; /* for a diagnosis, or NULL; world_close frees it */
     uint32_t spares;           /* the last so many peers have never been started */

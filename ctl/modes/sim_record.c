@@ -25,21 +25,6 @@ struct output {
     err_t err;
 };
 
-static struct recording_header recording_head_of(const struct plan *plan,
-                                                 const struct shared_options *options)
-{
-    const struct bug *bug = options->bug;
-    struct recording_header head = { .slots = plan->peers,
-                                     .seed = plan->seed,
-                                     .name = "simulated",
-                                     .is_simulated = true,
-                                     .traits = recording_traits_of(options->program.kind),
-                                     .settings = plan->settings };
-    head.settings.voters = settings_voters(&plan->settings, plan->peers);
-    if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
-    return head;
-}
-
 static void record_event(void *context, const struct trace_event *event)
 {
     struct output *output = context;
@@ -121,7 +106,8 @@ static err_t open_recorder(struct output *output, const struct sim_recording *re
                            const struct plan *plan, const char *path,
                            const struct export_options *exports)
 {
-    struct recording_header head = recording_head_of(plan, recording->options);
+    struct recording_header head =
+        recorder_simulated_header(plan, recording->options->program.kind, recording->options->bug);
     err_t err = recorder_open(&output->recorder, &head, exports);
     if (err != ERR_OK) return err;
 

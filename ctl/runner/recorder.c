@@ -33,6 +33,25 @@ err_t recorder_open(struct recorder *recorder, const struct recording_header *he
     return open_recorder(recorder, header, exports, false);
 }
 
+struct recording_header recorder_simulated_header(const struct plan *plan,
+                                                  enum program_kind program, const struct bug *bug)
+{
+    struct recording_header head = { .slots = plan->peers,
+                                     .seed = plan->seed,
+                                     .name = "simulated",
+                                     .is_simulated = true,
+                                     .traits = recording_traits_of(program),
+                                     .settings = plan->settings };
+    head.settings.voters = settings_voters(&plan->settings, plan->peers);
+    if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
+    return head;
+}
+
+void recorder_open_in_memory(struct recorder *recorder, const struct recording_header *header)
+{
+    *recorder = (struct recorder){ .recording = recording_new(header, 0, 0) };
+}
+
 static void flush_batch(struct recorder *recorder)
 {
     for (size_t i = 0; i < recorder->count; i++)
@@ -112,7 +131,9 @@ static void poll_live(void *state, uint64_t now_ns)
 
 static void end_live(void *state)
 {
-    recorder_end(state, NULL);
+    struct recorder *recorder = state;
+    recorder_read(recorder, real_now_ns());
+    recorder_end(recorder, &recorder->state->page.first_violation);
 }
 
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
@@ -242,10 +263,6 @@ static void insert_operations(struct recorder *recorder)
 void recorder_end(struct recorder *recorder, const struct violation *violation)
 {
     flush_batch(recorder);
-    if (recorder->reader != NULL) {
-        recorder_read(recorder, real_now_ns());
-        violation = &recorder->state->page.first_violation;
-    }
     if (violation != NULL) recording_set_violation(recorder->recording, violation);
     insert_operations(recorder);
 }

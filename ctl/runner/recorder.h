@@ -8,6 +8,7 @@
 #include "cluster/live/supervisor_state.h"
 #include "cluster/temporary_files.h"
 #include "fault/plan/plan.h"
+#include "node/bugs/bug.h"
 #include "node/recent_writes.h"
 #include "replay/record/reader.h"
 #include "viz/export/export.h"
@@ -36,6 +37,12 @@ struct recorder {
  * be written. */
 err_t recorder_open(struct recorder *recorder, const struct recording_header *header,
                     const struct export_options *exports);
+/* Open such a recorder without any exports. It keeps all events, so the caller must limit them. End
+ * it with recorder_take_recording. */
+void recorder_open_in_memory(struct recorder *recorder, const struct recording_header *header);
+/* Return the header for a simulated run of `plan`. `bug` may be NULL. */
+struct recording_header recorder_simulated_header(const struct plan *plan,
+                                                  enum program_kind program, const struct bug *bug);
 /* Open a recorder for a live cluster. The supervisor polls it from now on. */
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
                          const struct export_options *exports, bool is_streamed);
@@ -56,8 +63,7 @@ void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index
  * at most once, before recorder_end. */
 void recorder_add_history(struct recorder *recorder, const struct history *history);
 /* Finish the recording. For a live cluster, supervisor_close does this. `violation`
- * says why a simulated run failed. Pass NULL if the cluster is live, since it publishes its own
- * violation. */
+ * says why the run failed, and may be NULL. */
 void recorder_end(struct recorder *recorder, const struct violation *violation);
 /* Save the recording of a failed run to a new file, and store the file's name in `path`. If the
  * user has chosen a file, just copy `chosen` to `path`; recorder_close saves the recording there

@@ -149,6 +149,11 @@ static size_t run_end(struct interpreter *run, const struct step *step)
     return run->pc + 1;
 }
 
+uint64_t interpreter_round(const struct interpreter *run, uint32_t depth)
+{
+    return depth <= run->depth ? run->rounds[depth].number : 0;
+}
+
 /* ---- steps ---- */
 
 static bool run_say(struct interpreter *run, const struct step *step)

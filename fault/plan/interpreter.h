@@ -54,6 +54,9 @@ void interpreter_skip_steps(struct interpreter *run);
 bool interpreter_awaits_result(const struct interpreter *run);
 /* Write what the plan is doing, such as "line 12: wait leader". */
 void interpreter_name_activity(const struct interpreter *run, char *text, size_t size);
+/* Return the current round, from 1, of a `repeat` around the current step. The outermost one has
+ * the depth 1. Return 0 if the step is not nested so deeply. */
+uint64_t interpreter_round(const struct interpreter *run, uint32_t depth);
 /* Return the current step, or NULL after the last one. */
 const struct step *interpreter_current_step(const struct interpreter *run);
 const struct run_result *interpreter_result(const struct interpreter *run);
