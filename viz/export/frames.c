@@ -24,9 +24,8 @@
  * frame. */
 enum { EVENT_FRAMES = 1500, TIME_FRAMES = 600 };
 enum { HEARTBEATS_PER_EVENT = 4 }; /* the frames of heartbeats repeat, so they compress well */
-enum { FEW_ENTRIES = 40 };
-#define TICK_NS (NS_PER_S / 10) /* time between frames when nothing is happening */
-#define IDLE_MS 1000u           /* maximum display time of a frame */
+#define TICK_NS (NS_PER_S / 10)    /* time between frames when nothing is happening */
+#define IDLE_MS 1000u              /* maximum display time of a frame */
 
 struct painter {
     struct recording *recording;
@@ -95,15 +94,6 @@ static const struct space_time_row *newest_row(const struct painter *painter, ui
     return &painter->rows.row[(painter->rows.rows - 1 - back) % SPACE_TIME_ROWS];
 }
 
-/* Describe a row as "peer 2 votes for 1", "action: kill 1" or "peer 1 sends a vote to peer 2". */
-static void write_caption(const struct space_time_row *row, char *caption, size_t size)
-{
-    if (caption_of_message(&(struct out){ caption, size, 0 }, row)) return;
-    const char *start = row->event.self == 0 ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
-    snprintf(caption, size, "%s", start);
-    space_time_text(row, caption + strlen(start), size - strlen(start));
-}
-
 /* Describe a fault without its label, and an election without its reason. */
 static void write_brief(struct export_frame *frame)
 {
@@ -115,14 +105,6 @@ static void write_brief(struct export_frame *frame)
 
     if (is_election) out_add(&out, "peer %u ", frame->event.self);
     narrate_in_full(&out, &(struct narration){ &frame->event, .is_bare = is_election });
-}
-
-bool frames_have_few_entries(const struct recording *recording)
-{
-    const struct cluster_state *end = recording_end_state(recording);
-    for (uint32_t id = 1; id <= end->slots; id++)
-        if (end->peer[id].page.last_index > FEW_ENTRIES) return false;
-    return true;
 }
 
 /* Return true if, by the end of the run, an entry of another term is committed at the index. */
@@ -154,7 +136,7 @@ static void mark_write(struct painter *painter, struct trace_event event)
     struct export_frame *frame = &painter->frame;
     bool is_deletion = event.kind == TRACE_TRUNCATED;
     char writes[160] = "";
-    bool is_short = frames_have_few_entries(painter->recording);
+    bool is_short = selection_has_few_entries(painter->recording);
 
     if (!is_short) mark_call(frame, &event);
     if (!is_deletion && (event.kind != TRACE_PROPOSED || !is_short)) return;
@@ -190,7 +172,7 @@ static void paint_row(struct painter *painter, uint64_t back)
     painter->frame.event = row->event;
     painter->frame.mark = mark_of(&row->event);
     painter->frame.row = painter->rows.rows - back;
-    write_caption(row, painter->frame.caption, sizeof(painter->frame.caption));
+    caption_of_row(row, painter->frame.caption, sizeof(painter->frame.caption));
     write_brief(&painter->frame);
     mark_write(painter, row->event);
     if (painter->frame.mark == FRAME_MARK_FAILURE &&

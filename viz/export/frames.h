@@ -46,8 +46,6 @@ struct export_frame {
     const struct lesson_page *page; /* the current page of the lesson, or NULL */
 };
 
-/* Return true if a run has so few entries that each write is of interest. */
-bool frames_have_few_entries(const struct recording *recording);
 /* Paint the frames of a recording in order, and call `on_frame` for every frame. Curses must not be
  * in use, and the selection must contain an event. Return the same errors as offscreen_open.
  * `selection` is set to the events that were shown. */

@@ -12,6 +12,15 @@ bool selection_is_users_write(const struct trace_event *event)
     return event->kind == TRACE_CALLED && operation_event_is_users_write(event);
 }
 
+bool selection_has_few_entries(const struct recording *recording)
+{
+    enum { FEW_ENTRIES = 40 };
+    const struct cluster_state *end = recording_end_state(recording);
+    for (uint32_t id = 1; id <= end->slots; id++)
+        if (end->peer[id].page.last_index > FEW_ENTRIES) return false;
+    return true;
+}
+
 enum detail selection_detail_of(const struct trace_event *event)
 {
     struct message_event message;

@@ -16,6 +16,8 @@ struct selection {
 
 /* Return true if the event is the call of a write that does not belong to the load. */
 bool selection_is_users_write(const struct trace_event *event);
+/* Return true if a run has so few entries that each write is of interest. */
+bool selection_has_few_entries(const struct recording *recording);
 /* Return the lowest level of detail that includes an event. */
 enum detail selection_detail_of(const struct trace_event *event);
 /* Name the events that the level of detail leaves out, or return NULL if there are none. */

@@ -239,11 +239,6 @@ const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 /* Add the same to `spans`. Later faults are omitted first, and then the amount of the first. */
 void spans_add_rule(struct spans *spans, const struct link_rule *rule);
 
-enum { LABEL_MAX = 24 };
-/* Write a message's label. If `several` messages are on the link, omit the number of entries,
- * because it would change constantly. */
-void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX]);
-
 /* Return the color of a peer: by its state if it is dead or paused, otherwise by its role. */
 enum ink peer_ink(const struct model *model, uint32_t peer);
 /* Return the peer's color as a background color. */

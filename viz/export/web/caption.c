@@ -1,9 +1,12 @@
-/* viz/export/web/caption.c - describes a message in a sentence. */
+/* viz/export/web/caption.c - describes an event in a sentence. */
 #include "viz/export/web/caption.h"
 
 #include "base/events/message_text.h"
 #include "base/events/message_words.h"
 #include "replay/model/feed.h"
+
+#include <stdio.h>
+#include <string.h>
 
 static void add_message(struct out *out, const struct message_event *message, bool is_probe)
 {
@@ -73,4 +76,12 @@ bool caption_of_message(struct out *out, const struct space_time_row *row)
     if (message.kind != MESSAGE_NODE) out_add(out, " (term %llu)", U(message.term));
     out_add(out, "%s", loss_reason(message.event));
     return true;
+}
+
+void caption_of_row(const struct space_time_row *row, char *caption, size_t size)
+{
+    if (caption_of_message(&(struct out){ caption, size, 0 }, row)) return;
+    const char *start = row->event.self == 0 ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
+    snprintf(caption, size, "%s", start);
+    space_time_text(row, caption + strlen(start), size - strlen(start));
 }

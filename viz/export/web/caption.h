@@ -1,4 +1,4 @@
-/* viz/export/web/caption.h - describes a message in a sentence, for readers of the web page.
+/* viz/export/web/caption.h - describes an event in a sentence, for readers of the web page.
  * Leaves the brief descriptions in the lanes to replay/model/space_time.h. */
 #ifndef VIZ_EXPORT_WEB_CAPTION_H
 #define VIZ_EXPORT_WEB_CAPTION_H
@@ -8,5 +8,7 @@
 /* Describe a row, such as "peer 1 sends a heartbeat to peers 2-5 (term 3)". Return false if the row
  * does not show a message. */
 bool caption_of_message(struct out *out, const struct space_time_row *row);
+/* Describe a row as "peer 2 votes for 1", "action: kill 1" or "peer 1 sends a vote to peer 2". */
+void caption_of_row(const struct space_time_row *row, char *caption, size_t size);
 
 #endif

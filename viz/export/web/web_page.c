@@ -79,22 +79,9 @@ static const struct {
 
 /* ---- JSON ---- */
 
-/* Return a string, even if a damaged or shortened text is not valid UTF-8. */
-static json_t *text_json(const char *text)
-{
-    json_t *json = json_string(text);
-    if (json != NULL) return json;
-
-    char *printable = xstrdup(text);
-    text_make_printable(printable);
-    json = json_string(printable);
-    free(printable);
-    return json;
-}
-
 static void set_text(json_t *object, const char *name, const char *text)
 {
-    json_object_set_new(object, name, text_json(text));
+    json_object_set_new(object, name, web_text(text));
 }
 
 static void set_number(json_t *object, const char *name, uint64_t number)
@@ -154,7 +141,7 @@ static json_t *rows_json(struct page *page, WINDOW *window)
     for (int y = 0; y < FRAME_ROWS; y++) {
         char *row = row_text(page, window, y);
         bool is_same = page->row[y] != NULL && strcmp(page->row[y], row) == 0;
-        json_array_append_new(rows, text_json(is_same ? "" : row));
+        json_array_append_new(rows, web_text(is_same ? "" : row));
         free(page->row[y]);
         page->row[y] = row;
     }
@@ -179,7 +166,7 @@ static json_t *lesson_json(const struct lesson_page *page)
     }
 
     for (size_t i = 0; i < LESSON_CHOICES && page->choices[i][0] != '\0'; i++)
-        json_array_append_new(choices, text_json(page->choices[i]));
+        json_array_append_new(choices, web_text(page->choices[i]));
     json_object_set_new(json, "choices", choices);
     if (page->right_choice != 0) set_number(json, "right", page->right_choice - 1);
     return json;
@@ -267,7 +254,7 @@ static err_t add_diagram(struct page *page, const struct recording *recording,
     FILE *file = open_memstream(&text, &size);
     CHECK_ALLOCATED(file);
     err_t err = chart_draw(file, recording, selection);
-    if (err == ERR_OK) json_array_append_new(page->diagrams, text_json(text));
+    if (err == ERR_OK) json_array_append_new(page->diagrams, web_text(text));
     free(text);
     return err;
 }
@@ -418,6 +405,20 @@ static void put_failure(FILE *file, const struct recording *recording)
     fputs("</p>", file);
 }
 
+/* Write a message as HTML attributes, and free it. It may be NULL. */
+static void put_message(FILE *file, json_t *message)
+{
+    int from, to;
+    const char *text, *kind;
+    if (json_unpack(message, "{s:i,s:i,s:s,s:s}", "from", &from, "to", &to, "text", &text, "kind",
+                    &kind) == 0) {
+        fprintf(file, " data-from=%d data-to=%d data-text=\"", from, to);
+        put_escaped(file, text);
+        fprintf(file, "\" data-kind=\"%s\"", kind);
+    }
+    json_decref(message);
+}
+
 /* Write the title and the steps that explain a failure, or else a stuck entry or the last lost
  * write at `to_ns`, with the event, peers, index and message of each step. */
 static void put_explanation(FILE *file, const struct recording *recording, uint64_t to_ns)
@@ -450,7 +451,7 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
         for (uint32_t id = 1; id <= PEER_MAX; id++)
             if (peer_in(step->peers, id)) fprintf(file, "%u ", id);
         fputc('\'', file);
-        web_state_write_message(file, recording, step);
+        put_message(file, web_state_step_message(recording, step));
         fputc('>', file);
         put_escaped(file, step->text);
         fputs("</button></li>", file);

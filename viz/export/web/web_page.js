@@ -548,13 +548,6 @@ function followDiagram(frame) {
   box.scrollTop = y * zoom - box.clientHeight / 2;
 }
 
-/* Format a time as the dashboard does, which omits microseconds without rounding. */
-function clock(time) {
-  const ms = Math.floor(Math.round(time * 1e6) / 1000);
-  const digits = (number, count) => String(Math.floor(number)).padStart(count, "0");
-  return `${digits(ms / 60000, 2)}:${digits(ms / 1000 % 60, 2)}.${digits(ms % 1000, 3)}`;
-}
-
 const marks = kinds =>
     frames.flatMap((frame, i) => frame.mark && kinds.includes(frame.mark) ? [i] : []);
 

@@ -73,6 +73,13 @@ const roleClass = ({role, condition}) =>
     "role " + ({up: role, unknown: "follower"}[condition] ?? condition);
 const actsAs = (peer, role) => peer.condition === "up" && peer.role === role;
 
+/* Format a time as the dashboard does, which omits microseconds without rounding. */
+function clock(time) {
+  const ms = Math.floor(Math.round(time * 1e6) / 1000);
+  const digits = (number, count) => String(Math.floor(number)).padStart(count, "0");
+  return `${digits(ms / 60000, 2)}:${digits(ms / 1000 % 60, 2)}.${digits(ms % 1000, 3)}`;
+}
+
 /* ---- ring ---- */
 
 function placeOf(id, count, ring) {
@@ -226,7 +233,7 @@ function drawLabels(arrows, cards) {
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its
  * newest message. If a step of an explanation is about a message, only that message is shown. A
  * partition has regions instead of cut links. */
-function drawRing({peers, messages, named, groups, isLesson}, shape, isNarrow) {
+function drawRing({peers, messages, named, groups, isLesson, drawOverlay}, shape, isNarrow) {
   const count = peers.length, lines = [], marks = [], arrows = [],
         ring = {card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count)};
   const margin =
@@ -271,7 +278,8 @@ function drawRing({peers, messages, named, groups, isLesson}, shape, isNarrow) {
       at(0, margin, "", ...sides, ...lines,
          ...peers.map(
              (peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card, isLesson)),
-         ...outlines, ...marks, ...drawLabels(arrows, cards)));
+         ...outlines, ...marks, ...drawLabels(arrows, cards)),
+      ...drawOverlay ? [at(0, margin, "overlay", ...drawOverlay(ring))] : []);
 }
 
 /* ---- logs ---- */
@@ -512,7 +520,9 @@ const drawLegend = ({commands}, name, hasFaultyLink) => make(
 
 /* `state.named` has the peers, the index and the message that a step of an explanation names.
  * A lesson page has its own `state.headline`. All other frames have a summary of the cluster
- * instead. In a lesson, `columns` is the same on all pages, so that the cells stay in place. */
+ * instead. In a lesson, `columns` is the same on all pages, so that the cells stay in place.
+ * The playground brings its own `state.ring`, and `state.drawOverlay` returns shapes to put on it.
+ */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
@@ -540,7 +550,7 @@ function drawPicture(state, columns, isNarrow) {
         make("p", {}, ...sentences), badges),
     make(
         "div", {class: state.peers.length > RING.peers ? "figure tall" : "figure"},
-        hasRing ? drawRing(state, ring, isNarrow) : "",
+        hasRing ? drawRing(state, state.ring ?? ring, isNarrow) : "",
         state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
     state.repair ? drawDialog(state.repair.lines) : "",
     state.hidesLogs

@@ -4,19 +4,31 @@
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
-#include "viz/export/cells.h"
-#include "viz/export/frames.h"
+#include "viz/export/selection.h"
 #include "viz/model/repair.h"
 #include "viz/paint/diagram/message_position.h"
-#include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 
 #include "base/events/message_text.h"
 #include "base/events/message_words.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
-enum { TIMER_STEPS = 20 }; /* coarse timers compress well */
+
+json_t *web_text(const char *text)
+{
+    json_t *json = json_string(text);
+    if (json != NULL) return json;
+
+    char *printable = xstrdup(text);
+    text_make_printable(printable);
+    json = json_string(printable);
+    free(printable);
+    return json;
+}
 
 /* Return the terms of a peer's entries from index `first`. 0 stands for an entry in a snapshot, and
  * null for a missing or unknown one. */
@@ -132,7 +144,7 @@ static json_t *commands_json(const struct model *model, uint32_t id, uint64_t fi
 /* A lesson shows commands only in short logs, and not if it explains the repair of a log. */
 static bool has_commands(const struct model *model, const struct view *view)
 {
-    if (!strip_is_active(view)) return frames_have_few_entries(model->recording);
+    if (!strip_is_active(view)) return selection_has_few_entries(model->recording);
     return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
 }
 
@@ -190,7 +202,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (peer->process.alive && state_peer_fault(peer) != NULL)
         json_object_set_new(json, "fault", json_string(state_peer_fault(peer)));
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
-        json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
+        json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / WEB_TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0 &&
         !state_has_reconfigured(cluster, id))
         json_object_set_new(json, "votes", votes_json(cluster, id));
@@ -244,12 +256,19 @@ static json_t *repair_json(const struct cluster_state *cluster, uint32_t id, uin
                      column_of(repair.probed_index, first));
 }
 
+json_t *web_state_message(const struct message_event *message)
+{
+    char label[LABEL_MAX];
+    transit_text(&(struct transit){ .sent = *message }, false, label);
+    return json_pack("{s:i,s:i,s:o,s:s}", "from", message->from, "to", message->to, "text",
+                     web_text(label), "kind", message_class(message));
+}
+
 /* Return the messages that can still arrive. */
 static json_t *messages_json(const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
     json_t *messages = json_array();
-    char label[LABEL_MAX];
     double progress;
 
     for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, MESSAGES_MAX); i++) {
@@ -259,10 +278,7 @@ static json_t *messages_json(const struct model *model)
         bool can_arrive =
             is_link && !cluster->link[from][to].rule.cut && cluster->peer[to].process.alive;
         if (!can_arrive || !message_position(model, transit, &progress)) continue;
-        transit_text(transit, false, label);
-        json_array_append_new(messages,
-                              json_pack("{s:i,s:i,s:s,s:s}", "from", (int)from, "to", (int)to,
-                                        "text", label, "kind", message_class(&transit->sent)));
+        json_array_append_new(messages, web_state_message(&transit->sent));
     }
     return messages;
 }
@@ -286,14 +302,16 @@ static json_t *groups_json(const struct cluster_state *cluster)
 static json_t *colors_json(const struct model *model, bool is_figure)
 {
     const struct cluster_state *cluster = &model->cluster;
+    enum { FIGURE_COLORS = 8 };
     char digits[LED_TERMS_MAX + TERM_COLORS];
     uint64_t last = 0;
     for (uint32_t id = 1; id <= cluster->slots; id++)
         last = MAX_OF(last, MAX_OF(cluster->peer[id].page.term, cluster->peer[id].page.last_term));
     last = MIN_OF(last, sizeof(digits) - 1);
     for (uint64_t term = 0; term <= last; term++) {
-        enum ink ink = is_figure ? ink_of_figure_entry(term) : ink_of_committed(model, term);
-        digits[term] = (char)('0' + ink - INK_COMMITTED_0);
+        uint64_t color =
+            is_figure ? (term - 1) % FIGURE_COLORS : led_terms_color(&cluster->led_terms, term);
+        digits[term] = (char)('0' + color);
     }
     return json_stringn(digits, last + 1);
 }
@@ -331,7 +349,7 @@ json_t *web_state_json(const struct model *model, const struct view *view)
         json_object_set_new(state, "hidesLogs", json_true());
     if (model->numbers.phases.counts_answers && model->numbers.has_load_calls)
         json_object_set_new(state, "answers", json_integer((json_int_t)model->numbers.successes));
-    else if (!strip_is_active(view) && !frames_have_few_entries(model->recording))
+    else if (!strip_is_active(view) && !selection_has_few_entries(model->recording))
         json_object_set_new(state, "commits", json_integer((json_int_t)cluster->commit_index));
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
@@ -357,14 +375,9 @@ static bool find_message(const struct recording *recording, const struct explana
     return false;
 }
 
-void web_state_write_message(FILE *file, const struct recording *recording,
-                             const struct explanation_step *step)
+json_t *web_state_step_message(const struct recording *recording,
+                               const struct explanation_step *step)
 {
-    struct transit transit = { 0 };
-    char label[LABEL_MAX];
-    if (!find_message(recording, step, &transit.sent)) return;
-    transit_text(&transit, false, label);
-    fprintf(file, " data-from=%u data-to=%u data-text=\"", transit.sent.from, transit.sent.to);
-    put_escaped(file, label);
-    fprintf(file, "\" data-kind=\"%s\"", message_class(&transit.sent));
+    struct message_event message;
+    return find_message(recording, step, &message) ? web_state_message(&message) : NULL;
 }

@@ -6,13 +6,17 @@
 
 #include "viz/view/view.h"
 #include <jansson.h>
-#include <stdio.h>
+
+enum { WEB_TIMER_STEPS = 20 }; /* of a full election timer; coarse timers compress well */
 
 /* Return the state as a new object. */
 json_t *web_state_json(const struct model *model, const struct view *view);
-/* If a step of an explanation is about a message, write it as the HTML attributes data-from,
- * data-to, data-text and data-kind. They match the members of a message in the state. */
-void web_state_write_message(FILE *file, const struct recording *recording,
-                             const struct explanation_step *step);
+/* Return a message as a new object, with the members from, to, text and kind. */
+json_t *web_state_message(const struct message_event *message);
+/* Return the same for the message that a step of an explanation is about, or NULL. */
+json_t *web_state_step_message(const struct recording *recording,
+                               const struct explanation_step *step);
+/* Return a string, even if a damaged or shortened text is not valid UTF-8. */
+json_t *web_text(const char *text);
 
 #endif

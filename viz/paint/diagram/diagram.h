@@ -5,6 +5,7 @@
 #ifndef VIZ_PAINT_DIAGRAM_DIAGRAM_H
 #define VIZ_PAINT_DIAGRAM_DIAGRAM_H
 
+#include "viz/paint/diagram/message_position.h"
 #include "viz/paint/diagram/placement.h"
 
 /* A visible message. */

@@ -21,20 +21,6 @@ enum { FEW_MESSAGES = 4 };         /* a link that shows more messages than this 
 #define OVERDUE_NS (NS_PER_S / 10) /* a message that is this late is waiting for its receiver */
 #define STREAM_NS (4 * FLIGHT_NS)  /* the arrowhead of a busy link crosses it in this time */
 
-void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
-{
-    const struct message_event *sent = &transit->sent;
-    bool has_entries = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0;
-    struct out out = { text, LABEL_MAX, 0 };
-    text[0] = '\0';
-
-    if (sent->kind == MESSAGE_NODE)
-        out_characters(&out, (uint64_t[]){ sent->prev_index, sent->prev_term }, 2);
-    else if (!has_entries) out_add(&out, "%s", message_words_of(sent)->label);
-    else if (several) out_add(&out, "entries");
-    else out_add(&out, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");
-}
-
 static bool is_heartbeat(const struct message_event *sent)
 {
     return sent->kind == MESSAGE_APPEND_REQUEST && sent->count == 0;

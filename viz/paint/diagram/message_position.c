@@ -105,3 +105,17 @@ bool message_position(const struct model *model, const struct transit *transit, 
     if (lost) return now_ns - MIN_OF(transit->ended_ns, now_ns) < LOST_VISIBLE_NS;
     return !slow && transit->deliver_at_ns != TIME_NEVER && seen < 1;
 }
+
+void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
+{
+    const struct message_event *sent = &transit->sent;
+    bool has_entries = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0;
+    struct out out = { text, LABEL_MAX, 0 };
+    text[0] = '\0';
+
+    if (sent->kind == MESSAGE_NODE)
+        out_characters(&out, (uint64_t[]){ sent->prev_index, sent->prev_term }, 2);
+    else if (!has_entries) out_add(&out, "%s", message_words_of(sent)->label);
+    else if (several) out_add(&out, "entries");
+    else out_add(&out, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");
+}

@@ -1,5 +1,5 @@
 /* viz/paint/diagram/message_position.h - how far a message has traveled along its link at the
- * current moment.
+ * current moment, and its label.
  * Owns   the slowdown that makes fast messages visible.
  * Leaves matching the start and end of messages to replay/record/in_flight.h, and drawing to
  *        viz/paint/diagram/diagram_messages.c. */
@@ -8,6 +8,10 @@
 
 #include "replay/model/model.h"
 
+enum { LABEL_MAX = 24 };
+/* Write a message's label. If `several` messages are on the link, omit the number of entries,
+ * because it would change constantly. */
+void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX]);
 bool transit_is_reply(const struct transit *transit);
 /* Get the position of a message: 0 at its sender, 1 at its receiver. Fast messages are slowed down,
  * so that they take about FLIGHT_NS. Return false if the message is not visible. */
