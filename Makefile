@@ -8,6 +8,7 @@
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
 #   make explore  tries every order of events on the Raft core; ARGS="--peers 2" sets the bounds
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
+#   make playground  builds the simulator as one web page; needs Emscripten. `make site` adds the lessons
 #   make install, make deb  install Ringside under PREFIX, or build a Debian package
 # CC, CFLAGS, CPPFLAGS, LDFLAGS, LDLIBS, AR and PKG_CONFIG have their usual meanings (docs/install.md).
 VARIANT ?= release
@@ -79,7 +80,7 @@ FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fu
 
 .PHONY: all run test test-all test-long test-threads test-arm64 test-slurm coverage museum mutants campaign kills \
         rewrite pictures screenshot bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb \
-        clean
+        playground site bench-playground emcc clean
 all: deps $(PROGRAM)
 
 run: all
@@ -132,8 +133,8 @@ rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 pictures: all
 	@scripts/pictures.sh $(PROGRAM) docs/pictures
 
-screenshot: all
-	@scripts/screenshot.sh $(PROGRAM) docs/pictures/web-page.png
+screenshot: all playground
+	@scripts/screenshot.sh $(PROGRAM) $(PLAYGROUND) docs/pictures
 
 bench: $(BENCH)
 	@$(BENCH) $(ARGS)
@@ -249,6 +250,61 @@ $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c
                            $(FUZZ_OUT)/ringside.a
 	@$(FUZZ_CC) $(FUZZ_FLAGS) -fsanitize=fuzzer $^ -o $@ $(LIBS)
 
+# The playground (docs/playground.md). The linker takes what it needs from an archive of these folders. Files that
+# need Linux or one of its libraries are left out, and so are some unused ones, which saves time.
+WASM_OUT   := $(BUILD)/wasm
+PLAYGROUND := $(BUILD)/playground.html
+WASM_PARTS := base/% node/% check/% fault/% cluster/sim/% replay/% viz/model/% viz/view/% ctl/playground/% \
+              shm/clock.c viz/paint/diagram/message_position.c viz/export/selection.c viz/export/web/caption.c \
+              viz/export/web/web_state.c ctl/runner/recorder.c
+WASM_UNUSED := base/process/% node/main_loop.c fault/random/random_% cluster/sim/investigate/% \
+               $(shell grep -lE 'include <(curses|lmdb|zlib|linux/)' $(SOURCES))
+WASM_SOURCES := $(filter-out $(WASM_UNUSED),$(filter $(WASM_PARTS),$(SOURCES)))
+WASM_HEADERS := $(addprefix $(WASM_OUT)/include/,jansson.h jansson_config.h xxhash.h uthash.h utlist.h)
+# Debian's Emscripten needs Debian's modules, which another build of Node.js does not search.
+EMCC = NODE_PATH=/usr/share/nodejs PATH="/usr/bin:$$PATH" emcc -O1 -I$(WASM_OUT)/include
+
+playground: $(PLAYGROUND)
+	@echo "open $(PLAYGROUND) in a browser"
+
+site: all $(PLAYGROUND)
+	@scripts/build_site.py $(PROGRAM) $(PLAYGROUND) $(BUILD)/site
+
+bench-playground: $(BENCH)-playground $(PLAYGROUND)
+	@$< "$(abspath $(PLAYGROUND))"
+$(BENCH)-playground: $(OUT)/tests/bench/playground/main.o $(OUT)/harness.a $(OUT)/ringside.a
+	@$(LINK) $^ -o $@ $(TEST_LIBS)
+# Without Emscripten, this long test skips itself.
+$(OUT)/tests/playground_test: | $(if $(shell command -v emcc),$(PLAYGROUND))
+
+emcc:
+	@command -v emcc >/dev/null || \
+	    { echo "make playground needs Emscripten; type: sudo apt-get install emscripten" >&2; exit 1; }
+$(WASM_HEADERS): | deps emcc
+	@mkdir -p $(@D) && ln -sf /usr/include/$(@F) $@
+$(WASM_OUT)/jansson/LICENSE: | emcc
+	@scripts/fetch_jansson.sh $(@D)
+$(WASM_OUT)/libraries.o: $(WASM_OUT)/jansson/LICENSE | $(WASM_HEADERS)
+	@echo '#include <xxhash.h>' >$(@D)/xxhash.c
+	@echo '#define HAVE_STDINT_H 1' >$(@D)/include/jansson_private_config.h
+	@$(EMCC) -w -r -DHAVE_CONFIG_H -DXXH_STATIC_LINKING_ONLY -DXXH_IMPLEMENTATION $(@D)/xxhash.c $(<D)/src/*.c -o $@
+$(WASM_OUT)/%.o: %.c Makefile | $(WASM_HEADERS)
+	@[ -d $(@D) ] || { mkdir -p $(@D) && echo "  $(<D) for WebAssembly"; }
+	@$(EMCC) -std=gnu11 -ffp-contract=off -D_GNU_SOURCE -Werror=implicit -I. -I$(OUT) \
+	    -include ctl/playground/emscripten_gaps.h -MMD -MP -c $< -o $@
+$(WASM_OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(OUT)/bug_plans.txt
+$(WASM_OUT)/ringside.a: AR = emar
+$(WASM_OUT)/ringside.a: $(WASM_SOURCES:%.c=$(WASM_OUT)/%.o)
+$(WASM_OUT)/engine.js: $(WASM_OUT)/libraries.o $(WASM_OUT)/ringside.a
+	@$(EMCC) -O2 $^ -o $@ -sSINGLE_FILE -sMODULARIZE -sEXPORT_NAME=Engine -sENVIRONMENT=worker -sFILESYSTEM=0 \
+	    -sDYNAMIC_EXECUTION=0 -sWASM_BIGINT -sALLOW_MEMORY_GROWTH -sMAXIMUM_MEMORY=160MB \
+	    -sEXPORTED_FUNCTIONS=_playground_call -sEXPORTED_RUNTIME_METHODS=ccall
+# The page is a copy of these libraries, so it carries their notices.
+$(WASM_OUT)/licenses.txt: $(WASM_OUT)/jansson/LICENSE | $(WASM_HEADERS)
+	@{ cat $<; sed -s -n '1,/\*\//p' $(@D)/include/*hash.h; } >$@
+$(PLAYGROUND): $(WASM_OUT)/engine.js $(WASM_OUT)/licenses.txt $(wildcard ctl/playground/* viz/export/web/*) scripts/inline.py
+	@scripts/inline.py ctl/playground/page.html $@ $(WASM_OUT)
+
 # Check lengths and includes (fast). `make lint` also runs clang-format, gofmt and clang-tidy.
 tidy:
 	@sh scripts/tidy.sh
@@ -257,17 +313,18 @@ tidy:
 LINT_STEPS ?= 20000
 LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
 CODE = $(sort $(shell find $(FOLDERS) tests examples -name '*.[ch]'))
+SCRIPTS = $(wildcard viz/export/web/*.js ctl/playground/*.js)
 # Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
 lint: tidy
 	@clang-tidy --version >/dev/null
-	@clang-format --dry-run -Werror $(CODE) viz/export/web/*.js
+	@clang-format --dry-run -Werror $(CODE) $(SCRIPTS)
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
 	@printf '%s\n' $(SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 
 format:
-	@clang-format -i $(CODE) viz/export/web/*.js
+	@clang-format -i $(CODE) $(SCRIPTS)
 	@gofmt -w host examples tests
 
 install: all
@@ -292,4 +349,4 @@ clean:
 	rm -rf $(BUILD)
 
 .SECONDARY:
--include $(shell find $(OUT) $(FUZZ_OUT) -name '*.d' 2>/dev/null)
+-include $(shell find $(OUT) $(FUZZ_OUT) $(WASM_OUT) -name '*.d' 2>/dev/null)

@@ -301,6 +301,11 @@ static void print_expectations(const struct writer *writer, const struct cluster
     print_values(writer);
 }
 
+void plan_writer_expect_state(FILE *file, const struct cluster_state *state)
+{
+    print_expectations(&(struct writer){ .file = file, .style.is_exact = true }, state);
+}
+
 char *plan_writer_print(const struct recording *recording, const struct plan *commands,
                         struct plan_style style)
 {

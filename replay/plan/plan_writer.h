@@ -30,6 +30,8 @@ struct plan_style {
 bool plan_writer_keeps(const struct command *command);
 /* Return the cluster time at which a rule was broken, or else at which the recording ends. */
 uint64_t plan_writer_end_ns(const struct recording *recording);
+/* Write only the expectations about the leader and the logs, which need no client. */
+void plan_writer_expect_state(FILE *file, const struct cluster_state *state);
 /* Return the plan's text, which the caller frees. `commands` is the recording's command log. */
 char *plan_writer_print(const struct recording *recording, const struct plan *commands,
                         struct plan_style style);

@@ -37,6 +37,7 @@ static void record_event(struct browser *browser, const json_t *message)
     const char *url =
         json_string_value(json_object_get(json_object_get(parameters, "request"), "url"));
     if (is_request && (strncmp(url, "file:", 5) == 0 || strncmp(url, "data:", 5) == 0)) return;
+    if (is_request && strncmp(url, "blob:", 5) == 0) return; /* the page's own memory */
     if (!is_request && strcmp(method, "Runtime.exceptionThrown") != 0 &&
         strcmp(method, "Runtime.consoleAPICalled") != 0 && strcmp(method, "Log.entryAdded") != 0)
         return;

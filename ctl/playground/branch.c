@@ -1,0 +1,150 @@
+/* ctl/playground/branch.c - edits the text of a plan, so that its comments survive. */
+#include "ctl/playground/branch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A branch lasts so many election timeouts, but at most AHEAD_MAX_NS. The page extends it when it
+ * gets there, which is cheaper than simulating up to the limit after each action. */
+enum { AHEAD_TIMEOUTS = 6 };
+#define AHEAD_MAX_NS (9 * NS_PER_S)
+
+bool branch_is_open_ended(const struct plan *plan)
+{
+    return plan->count > 0 && plan->steps[plan->count - 1].kind == STEP_AT;
+}
+
+bool branch_replaces_commands(const struct simulation *old, uint64_t time_ns)
+{
+    for (size_t i = simulation_place(old, time_ns).step + 1; i < old->plan.count; i++)
+        if (old->plan.steps[i].command != NULL) return true;
+    return false;
+}
+
+/* Copy the lines from `first` up to, but not including, `end`. */
+static void put_lines(FILE *file, const char *text, uint32_t first, uint32_t end)
+{
+    for (uint32_t line = 1; line < end && *text != '\0'; line++) {
+        int length = (int)strcspn(text, "\n");
+        if (line >= first) fprintf(file, "%.*s\n", length, text);
+        text += length + (text[length] == '\n');
+    }
+}
+
+static void put_step(FILE *file, const struct step *step, const char *end)
+{
+    char probe[1];
+    size_t size = step_print(step, probe, sizeof(probe)) + 1;
+    char *text = xmalloc(size);
+    step_print(step, text, size);
+    fprintf(file, "%s%s", text, end);
+    free(text);
+}
+
+/* Copy the plan from line `first` up to a step. An `at` on the step's own line has already run. */
+static void put_up_to(FILE *file, const struct simulation *old, uint32_t first,
+                      const struct step *step)
+{
+    put_lines(file, old->text, first, step->line);
+    if (step > old->plan.steps && step[-1].line == step->line) put_step(file, step - 1, "\n");
+}
+
+/* Write the part of the plan that has run. Of a `repeat` that has not ended, write the complete
+ * rounds, and then the current one as a `repeat 1`, from whose start its times still count. */
+static void put_past(FILE *file, const struct simulation *old, const struct plan_place *place)
+{
+    const struct step *steps = old->plan.steps, *current = &steps[place->step];
+    uint32_t line = 1, depth = 0;
+    for (const struct step *step = steps; step < current; step++) {
+        if (step->kind != STEP_REPEAT || step->match < place->step) continue;
+
+        put_up_to(file, old, line, step);
+        line = step->line + 1;
+
+        uint64_t complete = place->rounds[depth++] - 1;
+        if (complete > 0) {
+            fprintf(file, "repeat %llu\n", U(complete));
+            put_lines(file, old->text, line, steps[step->match].line + 1);
+        }
+        fputs("repeat 1\n", file);
+    }
+    put_up_to(file, old, line, current);
+
+    if (current->kind == STEP_COMMAND) { /* it was sent, but must not hold up the action */
+        struct command sent = *current->command;
+        sent.is_nowait = true;
+        put_step(file, &(struct step){ .kind = STEP_COMMAND, .command = &sent }, "\n");
+    }
+    while (depth-- > 0) fputs("end\n", file);
+}
+
+static char *branch_text(const struct simulation *old, uint64_t time_ns, const char *command)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *file = open_memstream(&text, &size);
+    CHECK_ALLOCATED(file);
+
+    struct plan_place place = simulation_place(old, time_ns);
+    if (place.step == old->plan.count && branch_is_open_ended(&old->plan)) place.step--;
+    if (place.step == old->plan.count) put_lines(file, old->text, 1, UINT32_MAX);
+    else put_past(file, old, &place);
+
+    if (command[0] != '\0') {
+        put_step(file, &(struct step){ .kind = STEP_AT, .time_ns = time_ns }, " ");
+        fprintf(file, "%s\n", command);
+    }
+
+    uint64_t ahead_ns = MIN_OF(AHEAD_TIMEOUTS * old->plan.settings.election_min_ns, AHEAD_MAX_NS);
+    uint64_t end_ns = (time_ns + ahead_ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
+    put_step(file, &(struct step){ .kind = STEP_AT, .time_ns = MIN_OF(end_ns, SIMULATION_MAX_NS) },
+             "\n");
+    fclose(file);
+    return text;
+}
+
+/* Get the next event before `end_ns`. Skip those with the number of a line or an operation, because
+ * an edit can renumber them. */
+static bool next_event(const struct recording *recording, uint64_t *position, uint64_t end_ns,
+                       struct trace_event *event)
+{
+    while (recording_event(recording, (*position)++, event) && event->time_ns < end_ns)
+        if (trace_topic(event->kind) != TOPIC_PLAN && event->kind != TRACE_STOPPED_WAITING)
+            return true;
+    return false;
+}
+
+static bool has_same_past(const struct recording *old, const struct recording *branch,
+                          uint64_t time_ns)
+{
+    struct trace_event before, now;
+    uint64_t old_at = 0, branch_at = 0;
+    while (next_event(old, &old_at, time_ns, &before)) {
+        if (!next_event(branch, &branch_at, time_ns, &now)) return false;
+
+        bool is_same = before.time_ns == now.time_ns && before.kind == now.kind &&
+                       before.self == now.self && before.other == now.other &&
+                       before.term == now.term;
+        if (!is_same || !trace_has_equal_main_fields(&before, &now)) return false;
+    }
+    return !next_event(branch, &branch_at, time_ns, &now);
+}
+
+struct simulation *branch_off(const struct simulation *old, uint64_t time_ns, const char *command)
+{
+    bool has_stopped = simulation_has_failed(old) || old->limit != NULL;
+    if (time_ns >= (has_stopped ? old->end_ns : SIMULATION_MAX_NS)) {
+        err_set(ERR_INPUT, "the run has stopped here; go back in time to do something else");
+        return NULL;
+    }
+
+    char *text = branch_text(old, time_ns, command);
+    struct simulation *branch = simulation_new(text, old->bug);
+    free(text);
+    if (branch == NULL || has_same_past(old->recording, branch->recording, time_ns)) return branch;
+
+    simulation_free(branch); /* (BRA1) */
+    err_set(ERR_INPUT, "an action now would change the past, which depends on later lines of this "
+                       "plan; try a later moment, or edit the plan");
+    return NULL;
+}

@@ -1,0 +1,25 @@
+/* ctl/playground/branch.h - replaces the future of a run with a visitor's action.
+ *
+ * The simulator cannot go back, but it is fast and deterministic. So an action deletes the lines
+ * that have not run yet, adds its own, and simulates the new plan from the start. Comparing the
+ * times in the text would not find those lines, because `wait leader` and `repeat` have none. The
+ * old run knows where its plan was. Even so, a line can affect the time before it: `add 6` makes
+ * the cluster start with a spare peer.
+ *
+ * Always (BRA1) before the time of the action, peers and messages do exactly what they did in the
+ *               old run. Otherwise, the action is refused. */
+#ifndef CTL_PLAYGROUND_BRANCH_H
+#define CTL_PLAYGROUND_BRANCH_H
+
+#include "ctl/playground/simulation.h"
+
+/* Return a new run that executes `command` at cluster time `time_ns`, and then goes on for a while.
+ * With the command "", it only goes on. Return NULL if that is not possible; err_context() then has
+ * a line for the user. */
+struct simulation *branch_off(const struct simulation *old, uint64_t time_ns, const char *command);
+/* Return true if a branch at this time deletes a command. */
+bool branch_replaces_commands(const struct simulation *old, uint64_t time_ns);
+/* Return true if the plan ends with a bare `at`, as each branch does. */
+bool branch_is_open_ended(const struct plan *plan);
+
+#endif

@@ -1,0 +1,186 @@
+/* ctl/playground/chronicle.c - replays a run without its messages, and takes notes. */
+#include "ctl/playground/chronicle.h"
+
+#include "base/events/operation_event.h"
+#include "node/entry_text.h"
+#include "replay/model/replay.h"
+#include "replay/record/apply_event.h"
+#include "viz/export/selection.h"
+#include "viz/export/web/caption.h"
+#include "viz/export/web/web_state.h"
+#include "viz/model/writes.h"
+
+#include <stdlib.h>
+
+enum { EVENTS_MAX = 10000, TEXT_BYTES = 256 };
+
+struct followed_write {
+    /* The dashboard forgets old writes to make room for new ones, so each gets its own list. */
+    struct writes list;
+    bool has_given_up;
+    json_t *notes; /* NULL before the call, and after the outcome */
+};
+struct chronicle {
+    struct model *model;
+    struct trace_event event; /* the current one */
+    uint64_t position;
+    bool has_load; /* the newest operation belongs to a load */
+    json_t *events, *writes;
+};
+
+static void add_note(const struct chronicle *chronicle, json_t *notes, const char *kind,
+                     json_t *text)
+{
+    json_array_append_new(
+        notes, json_pack("{s:I,s:I,s:s,s:o}", "time", (json_int_t)chronicle->event.time_ns,
+                         "position", (json_int_t)chronicle->position, "kind", kind, "text", text));
+}
+
+/* Return the kind of the current event's note, or NULL if it gets none. */
+static const char *event_kind(const struct chronicle *chronicle)
+{
+    const struct trace_event *event = &chronicle->event;
+    switch (event->kind) {
+    case TRACE_BECAME_LEADER: return "e";
+    case TRACE_TRUNCATED: return "l";
+    case TRACE_PROPOSED:
+    case TRACE_COMMITTED: return chronicle->has_load ? NULL : "w";
+    case TRACE_STARTED:
+    case TRACE_PLAN_STEP:
+    case TRACE_VOTE_LATE: return NULL;
+    default: break;
+    }
+
+    if (!space_time_has_row(event->kind) || trace_confirms_kill(event)) return NULL;
+    if (recording_stop_matches(FIND_FAULT, event)) return "f";
+
+    bool is_detail = trace_has(event->kind, IS_MINOR) || trace_is_hidden(event->kind) ||
+                     trace_is_frequent(event->kind);
+    return is_detail ? NULL : "";
+}
+
+static void note_event(struct chronicle *chronicle)
+{
+    const struct trace_event *event = &chronicle->event;
+    if (event->kind == TRACE_CALLED) chronicle->has_load = operation_event_decode(event).is_load;
+
+    const char *kind = event_kind(chronicle);
+    if (kind == NULL || json_array_size(chronicle->events) == EVENTS_MAX) return;
+
+    char text[TEXT_BYTES];
+    caption_of_row(&(struct space_time_row){ .event = *event, .peers = peer_bit(event->self) },
+                   text, sizeof(text));
+    add_note(chronicle, chronicle->events, kind, web_text(text));
+}
+
+/* Logs quote special characters differently from plans, so look for the text that a log shows. */
+static void spell_as_entry(const struct command *command, struct tracked_write *tracked)
+{
+    struct kv_command kv = kv_command_of(verb_operation(command->verb), command->key,
+                                         command->value, command->expected);
+    size_t bytes = kv_encoded_bytes(&kv);
+    uint8_t *data = xmalloc(bytes);
+    kv_encode(&kv, data, bytes);
+
+    struct entry entry = { .kind = ENTRY_COMMAND, .bytes = (uint32_t)bytes, .data = data };
+    entry_text(&entry, tracked->command, sizeof(tracked->command));
+    free(data);
+}
+
+static void begin_write(struct chronicle *chronicle, struct command command,
+                        struct followed_write *write)
+{
+    char line[TEXT_BYTES], name[TEXT_BYTES];
+    command.is_nowait = false;
+    command_print(&command, line, sizeof(line));
+    writes_spell(line, &(struct out){ name, sizeof(name), 0 });
+
+    peer_set asked = command.groups > 0 ? command.group[0].peers : 0;
+    writes_add(&write->list, chronicle->model, line,
+               asked != 0 ? (uint32_t)__builtin_ctzll(asked) : 0);
+    write->list.write[0].visible = true;
+    spell_as_entry(&command, &write->list.write[0]);
+
+    write->notes = json_array();
+    json_array_append_new(chronicle->writes,
+                          json_pack("{s:o,s:o}", "name", web_text(name), "notes", write->notes));
+}
+
+static void end_write(const struct chronicle *chronicle, struct followed_write *write,
+                      const char *kind, const char *text)
+{
+    add_note(chronicle, write->notes, kind, web_text(text));
+    write->notes = NULL;
+}
+
+/* Add a note if the logs say something new about a write. They cannot if its command is too long
+ * to be found there. */
+static void update_write(const struct chronicle *chronicle, struct followed_write *write)
+{
+    const struct tracked_write *tracked = &write->list.write[0];
+    char status[TEXT_BYTES] = "no answer so far";
+    state_derive(&chronicle->model->cluster);
+    writes_update(&write->list, chronicle->model);
+    if (tracked->line[0] != '\0') spans_text(&tracked->status, SPAN_ALL, status, sizeof(status));
+
+    if (tracked->state == WRITE_DONE || tracked->is_lost) {
+        end_write(chronicle, write, tracked->is_lost ? "lost" : "committed", status);
+        return;
+    }
+
+    if (write->has_given_up && tracked->index == 0)
+        snprintf(status, sizeof(status), "the client has given up; the outcome is unknown");
+
+    json_t *text = web_text(status),
+           *last = json_array_get(write->notes, json_array_size(write->notes) - 1);
+    if (json_equal(text, json_object_get(last, "text"))) json_decref(text);
+    else add_note(chronicle, write->notes, "waiting", text);
+}
+
+static void follow_write(struct chronicle *chronicle, const struct client_write *called,
+                         struct followed_write *write)
+{
+    const struct trace_event *event = &chronicle->event;
+    bool is_own = trace_is_operation(event->kind) && event->extra == called->number;
+    if (is_own && event->kind == TRACE_CALLED) begin_write(chronicle, called->command, write);
+    if (write->notes == NULL) return;
+
+    /* timers only show that time has passed, and are too many to look at the logs for each */
+    bool gives_up = !write->has_given_up && event->time_ns >= called->gave_up_ns;
+    if (event->kind == TRACE_TIMER_RESET && !gives_up) return;
+    write->has_given_up |= gives_up;
+
+    enum answer_kind answer = is_own ? operation_event_decode(event).answer : ANSWER_NONE;
+    bool is_stored = write->list.write[0].index != 0;
+    if (answer == ANSWER_ERROR && !is_stored)
+        end_write(chronicle, write, "rejected", "rejected: no leader has accepted it");
+    else if (answer != ANSWER_ERROR && answer != ANSWER_NONE)
+        end_write(chronicle, write, "committed", "committed");
+    else update_write(chronicle, write);
+}
+
+json_t *chronicle_json(const struct simulation *simulation)
+{
+    struct recording *recording = simulation->recording;
+    struct followed_write *writes = xcalloc(simulation->write_count + 1, sizeof(*writes));
+    struct chronicle chronicle = { .model = recording_model(recording),
+                                   .events = json_array(),
+                                   .writes = json_array() };
+    chronicle.model->texts = recording_texts(recording);
+    recording_restore_block(recording, 0, &chronicle.model->cluster);
+
+    const struct trace_event *event = &chronicle.event;
+    for (; recording_event(recording, chronicle.position, &chronicle.event); chronicle.position++) {
+        if (event->time_ns > simulation->end_ns) break;
+        if (trace_is_message(event->kind)) continue;
+
+        apply_event(&chronicle.model->cluster, event, 0);
+        note_event(&chronicle);
+        for (size_t i = 0; i < simulation->write_count; i++)
+            follow_write(&chronicle, &simulation->writes[i], &writes[i]);
+    }
+
+    free(writes);
+    model_free(chronicle.model);
+    return json_pack("{s:o,s:o}", "events", chronicle.events, "writes", chronicle.writes);
+}

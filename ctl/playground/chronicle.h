@@ -1,0 +1,16 @@
+/* ctl/playground/chronicle.h - the events of a run that a visitor should read, and the fate of each
+ * write. They are listed once, so that the page can show any moment by hiding the later ones.
+ * Leaves the wording to viz/export/web/caption.h, and judging writes to viz/model/writes.h. */
+#ifndef CTL_PLAYGROUND_CHRONICLE_H
+#define CTL_PLAYGROUND_CHRONICLE_H
+
+#include "ctl/playground/simulation.h"
+#include <jansson.h>
+
+/* Return a new object with two arrays, in the order of time:
+ *     events  notes whose kinds are the classes e, f, w and l of web_page.css, or ""
+ *     writes  each has a `name`, and `notes` whose kinds are waiting, committed, lost and rejected
+ * A note has a `time` in nanoseconds, a `position` in the recording, a `kind` and a `text`. */
+json_t *chronicle_json(const struct simulation *simulation);
+
+#endif

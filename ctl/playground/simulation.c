@@ -1,0 +1,210 @@
+/* ctl/playground/simulation.c - checks a plan, and records its run up to the limits. */
+#include "ctl/playground/simulation.h"
+
+#include "cluster/sim/runner.h"
+#include "ctl/runner/recorder.h"
+#include "fault/node_restrictions.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The picture has room for PEERS_MAX. Nine idle peers need half of EVENTS_MAX for ten minutes. */
+enum { TEXT_KIB_MAX = 64, PEERS_MAX = 9, EVENTS_MAX = 250000, PLACES_MAX = 20000 };
+enum { WAITS_MAX = 200000 }; /* a plan that has stopped the clock reaches no other limit */
+
+struct observer {
+    struct simulation *simulation;
+    struct recorder recorder;
+    uint64_t events, waits;
+};
+
+static void reach_limit(struct simulation *simulation, uint64_t now_ns, const char *limit)
+{
+    if (simulation->limit != NULL) return;
+    simulation->limit = limit;
+    simulation->end_ns = MIN_OF(simulation->end_ns, now_ns);
+}
+
+static void on_event(void *context, const struct trace_event *event)
+{
+    struct observer *observer = context;
+    if (++observer->events <= EVENTS_MAX) recorder_add_event(&observer->recorder, event);
+    else reach_limit(observer->simulation, event->time_ns, "The plan has too many events.");
+}
+
+static void on_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
+{
+    struct observer *observer = context;
+    if (observer->events <= EVENTS_MAX) recorder_add_entry(&observer->recorder, peer, index, entry);
+}
+
+static void add_place(struct simulation *simulation, const struct plan_place *place)
+{
+    if (simulation->place_count > 0) {
+        const struct plan_place *last = &simulation->places[simulation->place_count - 1];
+        bool is_same_round = memcmp(last->rounds, place->rounds, sizeof(place->rounds)) == 0;
+        if (is_same_round && last->step == place->step) return;
+    }
+
+    simulation->places = array_reserve(simulation->places, &simulation->place_capacity,
+                                       simulation->place_count, sizeof(*place));
+    simulation->places[simulation->place_count++] = *place;
+}
+
+static void on_wait(void *context, struct interpreter *interpreter, uint64_t now_ns)
+{
+    struct observer *observer = context;
+    struct simulation *simulation = observer->simulation;
+    const struct step *step = interpreter_current_step(interpreter);
+
+    struct plan_place place = { .time_ns = now_ns, .step = simulation->plan.count };
+    if (step != NULL) place.step = (size_t)(step - simulation->plan.steps);
+    for (uint32_t i = 0; i < REPEAT_DEPTH_MAX; i++)
+        place.rounds[i] = interpreter_round(interpreter, i + 1);
+    add_place(simulation, &place);
+
+    if (step == NULL) simulation->end_ns = MIN_OF(simulation->end_ns, now_ns);
+    else if (now_ns > SIMULATION_MAX_NS)
+        reach_limit(simulation, SIMULATION_MAX_NS, "The plan takes more than ten minutes.");
+    else if (++observer->waits > WAITS_MAX || simulation->place_count > PLACES_MAX)
+        reach_limit(simulation, now_ns, "The plan has too many steps.");
+
+    if (simulation->limit != NULL) interpreter_skip_steps(interpreter);
+}
+
+static bool is_same_text(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+/* Find the command behind an operation. The history does not say which peer was asked, so if equal
+ * commands name different peers, the result names none. */
+static bool find_command(const struct plan *plan, const struct operation *operation,
+                         struct command *found)
+{
+    bool is_found = false;
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command == NULL || !verb_is_operation(command->verb)) continue;
+
+        bool has_same_texts = is_same_text(command->key, operation->key) &&
+                              is_same_text(command->value, operation->value) &&
+                              is_same_text(command->expected, operation->expect);
+        if (!has_same_texts || verb_operation(command->verb) != operation->op) continue;
+
+        if (!is_found) *found = *command;
+        else if (found->group[0].peers != command->group[0].peers) found->groups = 0;
+        is_found = true;
+    }
+    return is_found;
+}
+
+static void on_history(void *context, const struct history *history)
+{
+    struct observer *observer = context;
+    struct simulation *simulation = observer->simulation;
+    recorder_add_history(&observer->recorder, history);
+
+    for (uint32_t i = 0; i < history->count && simulation->write_count < SIMULATION_WRITES_MAX;
+         i++) {
+        const struct operation *operation = &history->operations[i];
+        if (operation->is_load || operation->op == OPERATION_GET) continue;
+
+        struct client_write write = { .number = i + 1,
+                                      .gave_up_ns =
+                                          operation->gave_up ? operation->left_ns : TIME_NEVER };
+        if (find_command(&simulation->plan, operation, &write.command))
+            simulation->writes[simulation->write_count++] = write;
+    }
+}
+
+static err_t parse(const char *text, struct plan *plan)
+{
+    if (strlen(text) > TEXT_KIB_MAX << 10)
+        return err_set(ERR_INPUT, "the plan is too long for the playground (at most %d KiB)",
+                       TEXT_KIB_MAX);
+
+    struct parse_error error = { 0 };
+    if (plan_parse(text, strlen(text), plan, &error) != ERR_OK)
+        return err_set(ERR_INPUT, SIMULATION_FILE ":%u:%u: %s", error.line, error.column,
+                       error.text);
+    if (plan->peers + plan->spares > PEERS_MAX)
+        return err_set(ERR_INPUT, "the plan has too many peers for the playground (at most %d)",
+                       PEERS_MAX);
+
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command != NULL &&
+            node_restrictions_check(command, (struct coverage){ 0 }, true) != ERR_OK)
+            return err_prefix(ERR_INPUT, SIMULATION_FILE ":%u: %s", plan->steps[i].line,
+                              verb_rows[command->verb].word);
+    }
+    return ERR_OK;
+}
+
+/* A run goes on after its failure, until the clients have ended and their history is checked. */
+static uint64_t failure_ns(const struct recording *recording)
+{
+    struct trace_event event;
+    uint64_t at = recording_find(recording, 0, false, FIND_UNSAFE);
+    if (at == recording_end(recording)) at = recording_find(recording, 0, false, FIND_PLAN_FAILED);
+    return recording_event(recording, at, &event) ? event.time_ns : TIME_NEVER;
+}
+
+struct simulation *simulation_new(const char *text, const struct bug *bug)
+{
+    struct simulation *simulation = xcalloc(1, sizeof(*simulation));
+    if (parse(text, &simulation->plan) != ERR_OK) {
+        simulation_free(simulation);
+        return NULL;
+    }
+    simulation->text = xstrdup(text);
+    simulation->bug = bug;
+    simulation->end_ns = TIME_NEVER;
+
+    struct observer observer = { .simulation = simulation };
+    struct recording_header header = recorder_simulated_header(&simulation->plan, PROGRAM_OWN, bug);
+    recorder_open_in_memory(&observer.recorder, &header);
+
+    struct runner_config config = {
+        .bug = bug,
+        .observer = { .each_event = on_event,
+                      .each_message = on_event,
+                      .each_entry = on_entry,
+                      .context = &observer },
+        .each_wait = on_wait,
+        .each_history = on_history,
+    };
+    struct run_result result;
+    runner_run_in_memory(&config, &simulation->plan, &result);
+    /* a failure after the last recorded event could not be shown */
+    recorder_end(&observer.recorder, observer.events <= EVENTS_MAX ? &result.violation : NULL);
+
+    simulation->recording = recorder_take_recording(&observer.recorder);
+    simulation->hash = result.hash;
+    if (simulation_has_failed(simulation)) simulation->end_ns = failure_ns(simulation->recording);
+    simulation->end_ns = MIN_OF(simulation->end_ns, result.end_ns);
+    return simulation;
+}
+
+void simulation_free(struct simulation *simulation)
+{
+    if (simulation == NULL) return;
+    if (simulation->recording != NULL) recording_free(simulation->recording);
+    plan_free(&simulation->plan);
+    free(simulation->places);
+    free(simulation->text);
+    free(simulation);
+}
+
+bool simulation_has_failed(const struct simulation *simulation)
+{
+    return recording_failure(simulation->recording) != FAILURE_NONE;
+}
+
+struct plan_place simulation_place(const struct simulation *simulation, uint64_t time_ns)
+{
+    for (uint64_t i = simulation->place_count; i-- > 0;)
+        if (simulation->places[i].time_ns <= time_ns) return simulation->places[i];
+    return (struct plan_place){ 0 };
+}

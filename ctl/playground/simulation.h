@@ -1,0 +1,52 @@
+/* ctl/playground/simulation.h - one recorded run of a visitor's plan, which is untrusted.
+ * Owns   the limits that keep a run small enough for a browser, and the record of where the plan
+ *        was at each time.
+ * Leaves a single step that never ends to page.js, which stops the engine's thread. */
+#ifndef CTL_PLAYGROUND_SIMULATION_H
+#define CTL_PLAYGROUND_SIMULATION_H
+
+#include "check/history/history.h"
+#include "fault/plan/plan.h"
+#include "node/bugs/bug.h"
+#include "replay/record/recording.h"
+
+#define SIMULATION_FILE "playground.plan" /* the name of the plan in messages and commands */
+#define SIMULATION_MAX_NS (600 * NS_PER_S)
+enum { SIMULATION_WRITES_MAX = 200 };
+
+/* From `time_ns` until the next place, the plan waits in a step. */
+struct plan_place {
+    uint64_t time_ns;
+    size_t step;                       /* plan.count after the last step */
+    uint64_t rounds[REPEAT_DEPTH_MAX]; /* of each `repeat` around it, outermost first; then 0 */
+};
+/* A write of the plan, as its client has seen it. */
+struct client_write {
+    uint32_t number;        /* `extra` in its CALLED and ANSWERED events */
+    uint64_t gave_up_ns;    /* when the client stopped waiting, or TIME_NEVER */
+    struct command command; /* its strings belong to the plan */
+};
+struct simulation {
+    char *text;
+    struct plan plan;
+    const struct bug *bug; /* or NULL */
+    struct recording *recording;
+    uint64_t end_ns;   /* the cluster time of the failure, or of the end of the last step */
+    uint64_t hash;     /* as `ringside sim` prints it, unless the run is cut short */
+    const char *limit; /* the limit that has cut the run short, as a sentence, or NULL */
+    struct plan_place *places;
+    uint64_t place_count, place_capacity;
+    struct client_write writes[SIMULATION_WRITES_MAX]; /* the first ones to end */
+    size_t write_count;
+};
+
+/* Run a plan. `bug` may be NULL. Return NULL if the plan is invalid or too large; err_context()
+ * then has a line for the user. */
+struct simulation *simulation_new(const char *text, const struct bug *bug);
+/* `simulation` may be NULL. */
+void simulation_free(struct simulation *simulation);
+bool simulation_has_failed(const struct simulation *simulation);
+/* Return where the plan waits after all that it does at a cluster time. */
+struct plan_place simulation_place(const struct simulation *simulation, uint64_t time_ns);
+
+#endif

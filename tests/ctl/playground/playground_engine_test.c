@@ -1,0 +1,231 @@
+/* tests/ctl/playground/playground_engine_test.c - the playground's engine, compiled for this
+ * machine, so that the sanitizers see it and no browser is needed. */
+#include "ctl/playground/engine.h"
+#include "node/bugs/bug_story.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define WATCH "cluster 5 preset watch\n"
+#define LED_BY_1 WATCH "timeout 1\nwait leader 1\n"
+
+static json_t *reply; /* to the newest request */
+
+static void call(json_t *request)
+{
+    char *text = json_dumps(request, 0);
+    json_decref(reply);
+    reply = json_loads(playground_call(text), 0, NULL);
+    assert_non_null(reply);
+    free(text);
+    json_decref(request);
+}
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text != NULL ? text : "";
+}
+
+static double number_of(const json_t *object, const char *name)
+{
+    return json_number_value(json_object_get(object, name));
+}
+
+static void run(const char *plan)
+{
+    call(json_pack("{ss,ss}", "call", "run", "plan", plan));
+}
+
+static void act(double seconds, const char *command)
+{
+    call(json_pack("{ss,sf,ss}", "call", "act", "time", seconds * 1e9, "command", command));
+}
+
+/* The caller releases the result. */
+static json_t *state_at(double seconds)
+{
+    call(json_pack("{ss,sf}", "call", "frame", "time", seconds * 1e9));
+    return json_pack("[O,O]", json_object_get(reply, "state"), json_object_get(reply, "flights"));
+}
+
+/* ---- actions ---- */
+
+/* Each row kills peer 2 after 5.5 s. */
+static const struct branch_row {
+    const char *name, *plan, *past;
+} branch_rows[] = {
+    { "action_replaces_later_lines", WATCH "at 3s kill 1 # why\nat 6s kill 3\nat 9s\n",
+      WATCH "at 3s kill 1 # why\n" },
+    { "action_keeps_lines_of_the_same_moment", WATCH "at 5.5s kill 1\nat 9s",
+      WATCH "at 5.5s kill 1\n" },
+    { "action_keeps_lines_without_a_time", LED_BY_1 "kill leader\nwait 9s\nheal\n",
+      LED_BY_1 "kill leader\n" },
+    { "action_does_not_wait_for_a_write",
+      LED_BY_1 "isolate 1\nat 4s put x 1 on 1 expect any result\n",
+      LED_BY_1 "isolate 1\nat 4s\nput x 1 on 1 nowait\n" },
+    { "action_ends_nested_repeats", WATCH "repeat 9\nrepeat 2\nat 1s timeout 1\nend\nend\n",
+      WATCH "repeat 2\nrepeat 2\nat 1s timeout 1\nend\nend\nrepeat 1\nrepeat 1\nat 1s timeout "
+            "1\nend\nrepeat 1\nend\nend\n" },
+};
+
+static void branch_row_holds(void **state)
+{
+    const struct branch_row *row = *state;
+    char wanted[512];
+    snprintf(wanted, sizeof(wanted), "%sat 5.5s kill 2\nat 15s\n", row->past);
+
+    run(row->plan);
+    json_t *before = state_at(5.499);
+    act(5.5, "kill 2");
+    assert_string_equal(text_of(reply, "plan"), wanted);
+
+    json_t *after = state_at(5.499);
+    assert_true(json_equal(before, after));
+    json_decref(before);
+    json_decref(after);
+}
+
+static void action_that_would_change_the_past_is_refused(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "at 5s add 6\nat 9s\n");
+    act(4, "kill 2");
+    assert_contains(text_of(reply, "error"), "would change the past");
+
+    act(8, "kill 2");
+    assert_contains(text_of(reply, "plan"), "add 6\nat 8s kill 2\n");
+}
+
+static void run_stops_growing_at_the_time_limit(void **state)
+{
+    UNUSED(state);
+    run("cluster 1 preset watch\nat 598s\n");
+    assert_string_equal(text_of(reply, "limit"), "");
+    act(598, "");
+    assert_contains(text_of(reply, "limit"), "ten minutes");
+    act(600, "kill 1");
+    assert_contains(text_of(reply, "error"), "has stopped");
+}
+
+/* ---- writes ---- */
+
+#define LOSE(value) LED_BY_1 "at 1s isolate 1\nput x " value " on 1 nowait\nat 15s heal\nat 20s"
+static const struct write_row {
+    const char *name, *plan, *kind, *text;
+} write_rows[] = {
+    { "write_stays_committed_after_restarts", LED_BY_1 "put x 1\nkill all\nrestart all\nwait 1s",
+      "committed", "entry 2" },
+    { "write_of_a_deposed_leader_is_lost", LOSE("1"), "lost", "entry 2" },
+    { "write_with_special_characters_is_lost", LOSE("\"<é\\\"#>\""), "lost", "entry 2" },
+    { "write_to_a_follower_is_rejected", LED_BY_1 "put x 1 on 2 nowait\nat 2s", "rejected",
+      "no leader" },
+    { "write_without_a_majority_waits", LED_BY_1 "at 1s kill 3 4 5\nput x 1 nowait\nat 20s",
+      "waiting", "2 of 5" },
+    { "write_is_committed_after_its_client_gave_up",
+      LED_BY_1 "at 1s kill 3 4 5\nput x 1 on 1 nowait\nat 20s restart 3\nat 25s", "committed",
+      "entry 2" },
+    { "write_that_no_peer_gets_is_given_up",
+      WATCH "kill all\nput x 1 nowait\nat 20s restart all\nat 30s", "waiting", "given up" },
+    { "long_write_is_committed",
+      LED_BY_1 "put x 01234567890123456789012345678901234567890123456789\nat 2s", "committed",
+      "committed" },
+};
+
+static void write_row_holds(void **state)
+{
+    const struct write_row *row = *state;
+    json_t *notes;
+    run(row->plan);
+    assert_int_equal(json_unpack(reply, "{s[{so}!]}", "writes", "notes", &notes), 0);
+
+    const json_t *last = json_array_get(notes, json_array_size(notes) - 1);
+    assert_contains(text_of(last, "text"), row->text);
+    assert_string_equal(text_of(last, "kind"), row->kind);
+}
+
+/* ---- messages ---- */
+
+static void vote_request_moves_in_small_steps(void **state)
+{
+    UNUSED(state);
+    run("cluster 2 preset watch\nat 9s");
+
+    double progress = 0;
+    for (int frame = 0; frame < 300 && progress < 0.95; frame++) {
+        call(json_pack("{ss,sf,sf}", "call", "frame", "time", number_of(reply, "time"), "advance",
+                       2e7));
+        const json_t *flight = json_array_get(json_object_get(reply, "flights"), 0);
+        if (flight == NULL) continue;
+
+        assert_contains(text_of(flight, "fields"), "RequestVote: term 1");
+        assert_true(number_of(flight, "progress") >= progress);
+        assert_true(number_of(flight, "progress") < progress + 0.05);
+        progress = number_of(flight, "progress");
+    }
+    assert_true(progress >= 0.95);
+}
+
+/* ---- bad plans and bugs ---- */
+
+static const struct hostile_row {
+    const char *name, *plan, *member, *text;
+} hostile_rows[] = {
+    { "mistake_is_named_with_its_line", WATCH "kill 9\n", "error", "playground.plan:2:6: " },
+    { "verb_of_live_clusters_is_refused", WATCH "hold on\n", "error", "playground.plan:2: hold" },
+    { "large_cluster_is_refused", "cluster 63\n", "error", "at most 9" },
+    { "long_plan_is_stopped", "cluster 3 preset hand\nwait 999m\n", "limit", "ten minutes" },
+    { "endless_loop_is_stopped", "repeat 99999\nrepeat 99999\nsay a\nend\nend\n", "limit",
+      "too many steps" },
+    { "endless_pause_is_stopped", "rate 0\nrepeat 99999\nwait 99m\nend\n", "limit",
+      "too many steps" },
+    { "endless_load_is_stopped", "load put\nwait 9m\n", "limit", "too many events" },
+    { "empty_plan_has_a_picture", "", "error", "" },
+};
+
+static void hostile_row_holds(void **state)
+{
+    const struct hostile_row *row = *state;
+    run(WATCH);
+    run(row->plan);
+    assert_contains(text_of(reply, row->member), row->text);
+
+    json_t *shown = state_at(1e9);
+    assert_non_null(shown);
+    json_decref(shown);
+}
+
+static void every_bug_fails_with_an_explanation(void **state)
+{
+    UNUSED(state);
+    for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
+        struct excerpt plan = bug_plan(bug);
+        call(json_pack("{ss,ss,ss%}", "call", "run", "bug", bug->name, "plan", plan.text,
+                       plan.bytes));
+        if (json_object_get(reply, "failure") == NULL) fail_msg("%s has passed", bug->name);
+
+        call(json_pack("{ss}", "call", "explain"));
+        assert_true(json_array_size(json_object_get(reply, "steps")) > 1);
+        act(1e9, "heal");
+        assert_contains(text_of(reply, "error"), "has stopped");
+    }
+}
+
+int main(void)
+{
+    GROUP_ROWS(branch_rows, name, branch_row_holds);
+    GROUP_TEST(action_that_would_change_the_past_is_refused);
+    GROUP_TEST(run_stops_growing_at_the_time_limit);
+    GROUP_ROWS(write_rows, name, write_row_holds);
+    GROUP_TEST(vote_request_moves_in_small_steps);
+    GROUP_ROWS(hostile_rows, name, hostile_row_holds);
+    GROUP_TEST(every_bug_fails_with_an_explanation);
+
+    TESTS_IN(MEDIUM_RUN, "endless_*", "every_bug_*");
+    TESTS_IN(SHORT_RUN, "*");
+    return group_run("playground_engine");
+}
