@@ -295,9 +295,10 @@ $(WASM_OUT)/%.o: %.c Makefile | $(WASM_HEADERS)
 $(WASM_OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(OUT)/bug_plans.txt
 $(WASM_OUT)/ringside.a: AR = emar
 $(WASM_OUT)/ringside.a: $(WASM_SOURCES:%.c=$(WASM_OUT)/%.o)
+# If malloc could fail, a full memory would look like a failed CHECK in a peer.
 $(WASM_OUT)/engine.js: $(WASM_OUT)/libraries.o $(WASM_OUT)/ringside.a
 	@$(EMCC) -O2 $^ -o $@ -sSINGLE_FILE -sMODULARIZE -sEXPORT_NAME=Engine -sENVIRONMENT=worker -sFILESYSTEM=0 \
-	    -sDYNAMIC_EXECUTION=0 -sWASM_BIGINT -sALLOW_MEMORY_GROWTH -sMAXIMUM_MEMORY=160MB \
+	    -sDYNAMIC_EXECUTION=0 -sWASM_BIGINT -sALLOW_MEMORY_GROWTH -sABORTING_MALLOC -sMAXIMUM_MEMORY=160MB \
 	    -sEXPORTED_FUNCTIONS=_playground_call -sEXPORTED_RUNTIME_METHODS=ccall
 # The page is a copy of these libraries, so it carries their notices.
 $(WASM_OUT)/licenses.txt: $(WASM_OUT)/jansson/LICENSE | $(WASM_HEADERS)
