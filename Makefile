@@ -275,7 +275,7 @@ bench-playground: $(BENCH)-playground $(PLAYGROUND)
 $(BENCH)-playground: $(OUT)/tests/bench/playground/main.o $(OUT)/harness.a $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(TEST_LIBS)
 # Without Emscripten, this long test skips itself.
-$(OUT)/tests/playground_test: | $(if $(shell command -v emcc),$(PLAYGROUND))
+$(OUT)/tests/playground_test: | $(if $(shell command -v emcc),playground)
 
 emcc:
 	@command -v emcc >/dev/null || \
