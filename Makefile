@@ -258,7 +258,7 @@ WASM_PARTS := base/% node/% check/% fault/% cluster/sim/% replay/% viz/model/% v
               shm/clock.c viz/paint/diagram/message_position.c viz/export/selection.c viz/export/web/caption.c \
               viz/export/web/web_state.c ctl/runner/recorder.c
 WASM_UNUSED := base/process/% node/main_loop.c fault/random/random_% cluster/sim/investigate/% \
-               $(shell grep -lE 'include <(curses|lmdb|zlib|linux/)' $(SOURCES))
+               $(shell grep -lE 'include <(curses|lmdb|zlib|linux/)' $(SOURCES) /dev/null)
 WASM_SOURCES := $(filter-out $(WASM_UNUSED),$(filter $(WASM_PARTS),$(SOURCES)))
 WASM_HEADERS := $(addprefix $(WASM_OUT)/include/,jansson.h jansson_config.h xxhash.h uthash.h utlist.h)
 # Debian's Emscripten needs Debian's modules, which another build of Node.js does not search.
