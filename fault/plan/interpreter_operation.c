@@ -115,8 +115,10 @@ static void start_unawaited(struct interpreter *run, const struct step *step)
     err_t err = interpreter_submit(run, step->command, &pending);
     if (err == ERR_OK) {
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
+        interpreter_record_effect(run, step, &(struct command_effect){ .changed = 1 }, "sent");
         interpreter_comment_step(run, step, "sent");
     } else if (err == ERR_DOWN || err == ERR_FULL) {
+        interpreter_record_effect(run, step, NULL, err_context());
         interpreter_comment_step(run, step, "not sent");
     } else {
         interpreter_fail_step(run, step, err_context());

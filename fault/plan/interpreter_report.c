@@ -355,7 +355,8 @@ static bool should_act(const struct command *command, const struct step_effect *
     if (verb == VERB_SNAPSHOT || verb == VERB_HEARTBEAT) return true;
 
     /* a plan may ask a certain peer in order to test that it refuses */
-    if (verb == VERB_PROPOSE) return command->group[0].peers == 0;
+    bool is_unawaited = verb == VERB_PROPOSE || (verb_is_operation(verb) && command->is_nowait);
+    if (is_unawaited) return command->group[0].peers == 0;
     if (verb_is_change(verb)) return command->groups <= 1;
     return command_is_fault(command) && !effect->has_found_leader;
 }
