@@ -5,6 +5,7 @@
 #include "ctl/save/rehearsal.h"
 #include "replay/plan/event_commands.h"
 #include "replay/plan/plan_writer.h"
+#include "replay/plan/role_drift.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -40,6 +41,16 @@ static bool is_before_election(const struct recording *recording)
            state->last_leader_ns == 0;
 }
 
+static bool has_drift(const struct plan *commands, bool lacks_roles)
+{
+    struct role_drift drift = { .lacks_roles = lacks_roles };
+    for (size_t i = 0; i < commands->count && !drift.has_drifted; i++) {
+        const struct command *command = commands->steps[i].command;
+        if (command != NULL && plan_writer_keeps(command)) role_drift_add(&drift, command);
+    }
+    return drift.has_drifted;
+}
+
 static void list_omissions(const struct recording *recording, const struct plan *commands,
                            struct saved_plan *saved)
 {
@@ -65,6 +76,8 @@ static void list_omissions(const struct recording *recording, const struct plan 
     add_caveat(saved, omits_holding,
                "messages that were held or delivered by hand are not repeated");
     add_caveat(saved, omits_burst, "bursts of operations are not repeated");
+    add_caveat(saved, has_drift(commands, traits & RECORDS_NO_ROLES),
+               "overlapping faults may hit other peers, so only safety is tested while they last");
     add_caveat(saved, traits & RECORDS_NO_ROLES,
                "no role fits some peers, so their lines may hit others");
     add_caveat(saved, plan_clients(commands) > 0, "the load chooses other operations in each run");

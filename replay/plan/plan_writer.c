@@ -3,6 +3,7 @@
 
 #include "base/events/operation_event.h"
 #include "fault/node_restrictions.h"
+#include "replay/plan/role_drift.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +18,8 @@ struct action {
     uint64_t delay_ns;     /* the longest delay that any link has had so far */
     bool is_held;          /* messages were held for manual delivery */
     bool follows_election; /* a peer has become the leader since the previous action */
+    bool may_lack_leader;  /* the faults before it may hit other peers in the next run */
+    bool is_unsure;        /* its recorded answer says nothing about the next run */
     enum answer_kind answer;
     uint64_t answered_ns; /* TIME_NEVER without an answer */
 };
@@ -30,6 +33,8 @@ struct writer {
     size_t *operations; /* for each operation in the order of the calls, its index in `actions` */
     size_t operation_count;
     bool has_load;
+    bool names_candidate;
+    struct role_drift drift; /* after the last action */
 };
 
 bool plan_writer_keeps(const struct command *command)
@@ -62,6 +67,9 @@ static void collect_actions(struct writer *writer, const struct plan *commands)
         if (verb == VERB_HOLD) action.is_held = step->command->is_on;
         if (!plan_writer_keeps(step->command)) continue;
 
+        action.may_lack_leader = writer->drift.has_drifted;
+        action.is_unsure = role_drift_add(&writer->drift, step->command);
+        writer->names_candidate |= (step->command->group[0].words & SELECT_BIT(CANDIDATE)) != 0;
         writer->has_load |= verb == VERB_LOAD;
         if (verb_is_operation(verb)) writer->operations[writer->operation_count++] = writer->count;
         writer->actions[writer->count++] = action;
@@ -84,6 +92,8 @@ static void find_outcomes(struct writer *writer, const struct recording *recordi
         if (event.kind != TRACE_ANSWERED || !is_known) continue;
 
         struct action *action = &writer->actions[writer->operations[event.extra - 1]];
+        if (action->is_unsure) continue;
+
         action->answer = operation_event_decode(&event).answer;
         action->answered_ns = event.time_ns;
     }
@@ -173,7 +183,8 @@ static void print_action(const struct writer *writer, size_t index)
     command.is_nowait = !is_awaited(action, is_last ? NULL : action + 1);
 
     /* the same election may take longer in the next run */
-    if (action->follows_election && names_roles(&command)) fprintf(writer->file, "wait leader\n");
+    if (action->follows_election && names_roles(&command) && !action->may_lack_leader)
+        fprintf(writer->file, "wait leader\n");
 
     print_time(writer, action->time_ns, " ");
     print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &command }, "\n");
@@ -191,13 +202,17 @@ static void print_expectation(const struct writer *writer, struct step step)
     print_step(writer, step, "\n");
 }
 
+static bool has_written(const struct action *action)
+{
+    enum verb verb = action->command->verb;
+    return (verb == VERB_PUT && action->answer == ANSWER_OK) ||
+           (verb == VERB_CAS && action->answer == ANSWER_TRUE);
+}
+
 /* Return true if the action has written its value, and no other can have replaced that. */
 static bool is_final_write(const struct writer *writer, const struct action *write)
 {
-    enum verb verb = write->command->verb;
-    bool has_written = (verb == VERB_PUT && write->answer == ANSWER_OK) ||
-                       (verb == VERB_CAS && write->answer == ANSWER_TRUE);
-    if (!has_written || (writer->has_load && !writer->style.guesses_values)) return false;
+    if (!has_written(write) || (writer->has_load && !writer->style.guesses_values)) return false;
 
     for (size_t i = writer->operation_count; i-- > 0;) {
         const struct action *other = &writer->actions[writer->operations[i]];
@@ -214,6 +229,34 @@ static bool is_final_write(const struct writer *writer, const struct action *wri
     return true;
 }
 
+/* Return true if the operation is the last acknowledged write to its key. */
+static bool is_last_acknowledged(const struct writer *writer, const struct action *write)
+{
+    if (!has_written(write)) return false;
+
+    for (const struct action *other = write + 1; other < writer->actions + writer->count; other++)
+        if (has_written(other) && strcmp(other->command->key, write->command->key) == 0)
+            return false;
+    return true;
+}
+
+/* Read the keys that may have one of several values, so that the linearizability checker notices
+ * if an acknowledged write has been lost. */
+static void print_reads(const struct writer *writer)
+{
+    size_t count = 0;
+    for (size_t i = writer->count; i-- > 0 && count < VALUES_MAX;) {
+        const struct action *write = &writer->actions[i];
+        if (!is_last_acknowledged(writer, write) || is_final_write(writer, write)) continue;
+
+        struct command get = { .verb = VERB_GET, .key = write->command->key };
+        print_step(writer,
+                   (struct step){ .kind = STEP_COMMAND, .command = &get, .any_result = true },
+                   "   # it must be linearizable\n");
+        count++;
+    }
+}
+
 static void print_values(const struct writer *writer)
 {
     const struct command *writes[VALUES_MAX];
@@ -228,6 +271,7 @@ static void print_values(const struct writer *writer)
             writer,
             (struct step){ .expect = EXPECT_VALUE, .key = write->key, .value = write->value });
     }
+    if (!writer->style.is_exact) print_reads(writer);
 }
 
 /* Return the running peers with working disks that follow the leader and reach it, and itself. */
@@ -274,6 +318,7 @@ static bool has_reachable_leader(const struct cluster_state *state)
 static void print_expectations(const struct writer *writer, const struct cluster_state *state)
 {
     if (state_running(state) == 0) return; /* an expectation fails if there is nothing to check */
+    if (writer->drift.has_drifted) return;
 
     if (!state_knows(state, STATE_ROLE)) {
         bool is_healthy =
@@ -286,7 +331,8 @@ static void print_expectations(const struct writer *writer, const struct cluster
     if (!state_has_quorum(state, state->leader, find_supporters(state))) {
         /* in a run with other timeouts, an election that was still due may be over */
         bool can_elect = state_has_quorum(state, PEER_NONE, state_running(state));
-        if (!has_reachable_leader(state) && (is_exact || !can_elect))
+        bool may_spare_peers = writer->drift.lacks_roles || writer->names_candidate;
+        if (!has_reachable_leader(state) && (is_exact || !can_elect) && !may_spare_peers)
             print_expectation(writer, (struct step){ .expect = EXPECT_NO_LEADER });
         return;
     }
@@ -317,6 +363,7 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
                              .actions = xcalloc(commands->count + 1, sizeof(struct action)),
                              .operations = xcalloc(commands->count + 1, sizeof(size_t)) };
     CHECK_ALLOCATED(writer.file);
+    writer.drift.lacks_roles = (recording_get_header(recording)->traits & RECORDS_NO_ROLES) != 0;
     collect_actions(&writer, commands);
     find_outcomes(&writer, recording);
 

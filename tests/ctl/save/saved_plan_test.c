@@ -169,6 +169,20 @@ static void plan_of_a_node_names_roles(void **state)
     assert_passes(RUN("sim", "--node", "examples/raft.py", sandbox_file("a.plan", saved.out)));
 }
 
+/* No role names one of several dead peers, so the plan restarts them all. */
+static void partial_restart_may_elect_a_leader(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--preset", "fast");
+    act("kill all");
+    act("restart 1");
+    WAIT_UNTIL(has_flag("state 1", "ok"));
+
+    struct output saved = stop_and_save(0);
+    assert_contains(saved.out, "# Note: no role fits");
+    assert_lacks(saved.out, "expect no leader");
+}
+
 static void dashboard_keeps_an_existing_plan(void **state)
 {
     UNUSED(state);
@@ -222,6 +236,31 @@ static const struct log_row {
       "", "at 3s isolate 1\nat 4s put x 1 nowait\nat 5s kill 3\n", "in sim" },
 };
 
+#define FAST "cluster 5 preset fast\ntimeout 1\nwait leader 1\n"
+#define FAST_LOG "cluster 5 preset fast\n"
+#define TWO_PEERS FAST "at 2s isolate 2\nkill 2\nisolate 3\npause 3\n"
+#define TWO_PEERS_LOG                                                                              \
+    FAST_LOG "at 2s isolate follower\nkill follower\nisolate follower\npause follower\n"
+
+/* These plans name roles, so a correct Raft must pass them with every seed. */
+static const struct log_row role_rows[] = {
+    { "faults of two followers may hit four", TWO_PEERS "at 3s put x 1\nat 4s\n",
+      TWO_PEERS_LOG "at 3s put x 1 on leader\n", "# Note: overlapping faults", "\nexpect" },
+    { "expectations return after the repair",
+      TWO_PEERS "at 3s put x 1\nat 4s heal\nresume 3\nat 6s put y 2\nat 7s\n",
+      TWO_PEERS_LOG "at 3s put x 1\nat 4s heal\nresume all\nat 6s put y 2\n", "\nexpect value y 2 ",
+      "value x" },
+    { "a dead follower is not chosen again", FAST "at 2s kill 2\nisolate 3\nat 3s put x 1\nat 4s\n",
+      FAST_LOG "at 2s kill follower\nisolate follower\nat 3s put x 1\n", "\nexpect value x 1 ",
+      "overlapping" },
+    { "the next run may have no candidate", FAST "at 2s kill 1 2 3\nat 4s\n",
+      FAST_LOG "at 2s kill leader follower\nkill candidate\n", "kill candidate", "no leader" },
+    { "an uncertain value is still read",
+      FAST "at 2s isolate 1\nput x 1 on 1 nowait\nat 4s put x 2 on leader\nat 5s heal\nat 6s\n",
+      FAST_LOG "at 2s isolate leader\nput x 1 on leader\nat 4s put x 2 on leader\nat 5s heal\n",
+      "\nget x expect any result", "value x" },
+};
+
 static void plan_follows_the_log(void **state)
 {
     const struct log_row *row = *state;
@@ -243,6 +282,12 @@ static void plan_follows_the_log(void **state)
     assert_lacks(text, row->unsaid);
     free(text);
     assert_passes(RUN("sim", sandbox_path("b.plan")));
+}
+
+static void plan_passes_with_other_seeds(void **state)
+{
+    plan_follows_the_log(state);
+    assert_passes(RUN("sim", "--seeds", "1..10", sandbox_path("b.plan")));
 }
 
 static void recording_of_a_plan_yields_that_plan(void **state)
@@ -273,12 +318,14 @@ int main(void)
         IN_SANDBOX_FAILED(broken_rule_fails_the_plan),
         IN_SANDBOX(held_messages_are_admitted),
         IN_SANDBOX(plan_of_a_node_names_roles),
+        IN_SANDBOX(partial_restart_may_elect_a_leader),
         IN_SANDBOX(dashboard_keeps_an_existing_plan),
         IN_SANDBOX(recording_of_a_plan_yields_that_plan),
         IN_SANDBOX(seed_gives_the_same_timeouts_in_both_worlds),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(log_rows, name, plan_follows_the_log, sandbox_setup, sandbox_teardown);
+    GROUP_ROWS_WITH(role_rows, name, plan_passes_with_other_seeds, sandbox_setup, sandbox_teardown);
 
     TESTS_IN(MEDIUM_RUN, "plan_of_a_node_names_roles");
     TESTS_IN(MEDIUM_RUN, "dashboard_keeps_an_existing_plan");

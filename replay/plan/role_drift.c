@@ -1,0 +1,42 @@
+/* replay/plan/role_drift.c - tracks the lasting faults that hit only some peers. */
+#include "replay/plan/role_drift.h"
+
+static bool peers_differ(const struct role_drift *drift)
+{
+    return drift->has_link_faults || drift->has_pauses || drift->has_disk_faults;
+}
+
+static bool may_hit_others(const struct role_drift *drift, const struct command *command)
+{
+    for (uint32_t i = 0; i < command->groups; i++) {
+        const struct selector *group = &command->group[i];
+        bool is_random = (group->words & (SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE))) != 0;
+        if (is_random && peers_differ(drift)) return true;
+        if (group->peers != 0 && drift->lacks_roles) return true;
+    }
+    return false;
+}
+
+static void track_faults(struct role_drift *drift, const struct command *command)
+{
+    bool is_everywhere = command->groups == 1 && command->group[0].words == SELECT_BIT(ALL);
+    switch (command->verb) {
+    case VERB_CUT:
+    case VERB_ISOLATE:
+    case VERB_PARTITION: drift->has_link_faults = true; break;
+    case VERB_HEAL: drift->has_link_faults &= !is_everywhere || command->only_cuts; break;
+    case VERB_PAUSE: drift->has_pauses = true; break;
+    case VERB_RESUME: drift->has_pauses &= !is_everywhere; break;
+    case VERB_FAIL_DISK: drift->has_disk_faults = !is_everywhere; break;
+    default: drift->has_link_faults |= verb_is_link_fault(command->verb) && !is_everywhere;
+    }
+}
+
+bool role_drift_add(struct role_drift *drift, const struct command *command)
+{
+    bool is_unsure = drift->has_drifted || may_hit_others(drift, command);
+    track_faults(drift, command);
+
+    if (!verb_is_operation(command->verb)) drift->has_drifted = is_unsure && peers_differ(drift);
+    return is_unsure;
+}
