@@ -2,41 +2,12 @@
  * long. */
 #include "node/entry_text.h"
 
-#include "base/character.h"
+#include "base/raft/preview_text.h"
 #include "base/text.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
-
-/* Return the length of the first character, or 0 if it needs an escape. */
-static size_t plain_length(const uint8_t *bytes, size_t count, bool is_text)
-{
-    if (!is_text && (bytes[0] == '"' || bytes[0] == '\\')) return 0;
-    return utf8_printable_length((const char *)bytes, count);
-}
-
-/* Print bytes, escaping everything but printable UTF-8. Unless `is_text` is set, also escape quotes
- * and backslashes. Read only as many bytes as can be shown (ET3). */
-static void out_bytes(struct out *out, const uint8_t *bytes, size_t count, bool is_text)
-{
-    size_t end = MIN_OF(count, out->size), at = 0;
-    while (at < end) {
-        size_t from = at;
-        for (size_t length; at < end && (length = plain_length(bytes + at, end - at, is_text)) > 0;)
-            at += length;
-        out_add(out, "%.*s", (int)(at - from), (const char *)bytes + from);
-        if (at < end) out_add(out, "\\x%02x", bytes[at++]);
-    }
-}
-
-static void out_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted)
-{
-    quoted = quoted || count == 0 || memchr(bytes, ' ', MIN_OF(count, out->size)) != NULL;
-    if (quoted) out_add(out, "\"");
-    out_bytes(out, bytes, count, false);
-    if (quoted) out_add(out, "\"");
-}
 
 /* ---- values of the load, such as "c3-17;~~~" (fault/load_mix.h) ---- */
 
@@ -95,27 +66,10 @@ static void out_reported(struct out *out, const uint8_t *bytes, size_t count)
         const uint8_t *separator = memchr(bytes + at, SEPARATOR, length);
         if (separator != NULL) length = (size_t)(separator + 1 - (bytes + at));
 
-        out_bytes(out, bytes + at, length, true);
+        preview_add_bytes(out, bytes + at, length, true);
         at += length;
         while (separator != NULL && at < count && bytes[at] == PADDING) at++;
     }
-}
-
-/* Truncate an overlong description with "...", without splitting an escape sequence (ET2). Return
- * its length. */
-static size_t mark_truncation(struct out *out)
-{
-    static const char mark[] = "...";
-    if (out->length < out->size) return out->length;
-    size_t at = out->size - MIN_OF(out->size, sizeof(mark));
-    for (size_t back = 1; back <= 3 && back <= at; back++) {
-        if (strncmp(out->text + at - back, "\\x", 2) != 0) continue;
-        at -= back;
-        break;
-    }
-    at = utf8_whole_length(out->text, at);
-    snprintf(out->text + at, out->size - at, "%s", mark);
-    return strlen(out->text);
 }
 
 static void out_command(struct out *out, const struct entry *entry, struct preview_entry *facts)
@@ -137,16 +91,16 @@ static void out_command(struct out *out, const struct entry *entry, struct previ
 
     out_add(out, "%s ", operation_name(command.op));
     facts->key_at = (uint8_t)out->length;
-    out_value(out, command.key, command.key_bytes, false);
+    preview_add_value(out, command.key, command.key_bytes, false);
     if (command.op == OPERATION_CAS) {
         out_add(out, " ");
-        out_value(out, command.expected, command.expected_bytes, false);
+        preview_add_value(out, command.expected, command.expected_bytes, false);
     }
     if (command.op == OPERATION_GET || command.op == OPERATION_DEL) return;
 
     out_add(out, " ");
     facts->value_at = (uint8_t)MIN_OF(out->length, UINT8_MAX);
-    out_value(out, command.value, command.value_bytes, false);
+    preview_add_value(out, command.value, command.value_bytes, false);
 
     bool shows_end = command.value_bytes > 0 && out->length < out->size;
     facts->has_separator =
@@ -181,12 +135,12 @@ static size_t describe(const struct entry *entry, char *text, size_t size,
 
     switch (entry->kind) {
     case ENTRY_COMMAND: out_command(&out, entry, facts); break;
-    case ENTRY_OPAQUE: out_value(&out, entry->data, entry->bytes, true); break;
+    case ENTRY_OPAQUE: preview_add_value(&out, entry->data, entry->bytes, true); break;
     case ENTRY_CONFIGURATION: out_configuration(&out, entry, facts); break;
     case ENTRY_TEXT: out_reported(&out, entry->data, entry->bytes); break;
     default: out_add(&out, "%s", entry_kind_name(entry->kind));
     }
-    return mark_truncation(&out);
+    return preview_truncate(&out);
 }
 
 size_t entry_text(const struct entry *entry, char *text, size_t size)
@@ -233,8 +187,8 @@ size_t kv_item_text(const struct kv_item *item, char *text, size_t size)
         if (value_bytes < size && item->value[value_bytes - 1] == SEPARATOR) value_bytes--;
     }
 
-    out_value(&out, item->key, item->key_bytes, false);
+    preview_add_value(&out, item->key, item->key_bytes, false);
     out_add(&out, "=");
-    out_value(&out, item->value, value_bytes, false);
-    return mark_truncation(&out);
+    preview_add_value(&out, item->value, value_bytes, false);
+    return preview_truncate(&out);
 }

@@ -2,7 +2,6 @@
 #include "ctl/playground/chronicle.h"
 
 #include "base/events/operation_event.h"
-#include "node/entry_text.h"
 #include "replay/model/replay.h"
 #include "replay/record/apply_event.h"
 #include "viz/export/selection.h"
@@ -73,20 +72,6 @@ static void note_event(struct chronicle *chronicle)
     add_note(chronicle, chronicle->events, kind, web_text(text));
 }
 
-/* Logs quote special characters differently from plans, so look for the text that a log shows. */
-static void spell_as_entry(const struct command *command, struct tracked_write *tracked)
-{
-    struct kv_command kv = kv_command_of(verb_operation(command->verb), command->key,
-                                         command->value, command->expected);
-    size_t bytes = kv_encoded_bytes(&kv);
-    uint8_t *data = xmalloc(bytes);
-    kv_encode(&kv, data, bytes);
-
-    struct entry entry = { .kind = ENTRY_COMMAND, .bytes = (uint32_t)bytes, .data = data };
-    entry_text(&entry, tracked->command, sizeof(tracked->command));
-    free(data);
-}
-
 static void begin_write(struct chronicle *chronicle, struct command command,
                         struct followed_write *write)
 {
@@ -99,7 +84,6 @@ static void begin_write(struct chronicle *chronicle, struct command command,
     writes_add(&write->list, chronicle->model, line,
                asked != 0 ? (uint32_t)__builtin_ctzll(asked) : 0);
     write->list.write[0].visible = true;
-    spell_as_entry(&command, &write->list.write[0]);
 
     write->notes = json_array();
     json_array_append_new(chronicle->writes,

@@ -3,7 +3,9 @@
 
 #include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
+#include "base/raft/preview_text.h"
 #include "base/text.h"
+#include "check/history/history_event.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
@@ -48,6 +50,22 @@ static bool parse(const char *line, struct typed *typed)
     return command_parse_line(typed->line, 0, &typed->command, &error) == ERR_OK;
 }
 
+/* Write an operation as logs show it. They quote special characters differently from plans.
+ * With `is_bare`, quote nothing, as a user's node may do. */
+static void spell_as_entry(struct out *out, const struct command *command, bool is_bare)
+{
+    const char *const words[] = { command->key, command->expected, command->value };
+    out_add(out, "%s", verb_rows[command->verb].word);
+    for (size_t i = 0; i < COUNT(words); i++) {
+        if (words[i] == NULL) continue;
+
+        out_add(out, " ");
+        if (is_bare) preview_add_bytes(out, (const uint8_t *)words[i], strlen(words[i]), true);
+        else preview_add_value(out, (const uint8_t *)words[i], strlen(words[i]), false);
+    }
+    preview_truncate(out);
+}
+
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
 {
     struct tracked_write *write = &writes->write[writes->next];
@@ -69,8 +87,8 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
                                      .changed_ns = model->now_ns };
     if (model->recording != NULL) write->position = recording_end(model->recording);
     snprintf(write->line, sizeof(write->line), "%s", line);
-    typed.command.groups = 0;
-    command_print(&typed.command, write->command, sizeof(write->command));
+    spell_as_entry(&(struct out){ write->command, sizeof(write->command), 0 }, &typed.command,
+                   false);
 
     for (uint32_t id = 1; id <= model->cluster.slots; id++)
         write->after[id] = model->cluster.peer[id].page.last_index;
@@ -93,11 +111,17 @@ void writes_dismiss(struct writes *writes)
 /* Search one peer's log for the operation, skipping entries that predate it. */
 static bool find_in_log(struct tracked_write *write, const struct model *model, uint32_t peer)
 {
+    struct typed typed;
+    char bare[sizeof(write->command)];
+    if (!parse(write->line, &typed)) return false;
+    spell_as_entry(&(struct out){ bare, sizeof(bare), 0 }, &typed.command, true);
+
     uint64_t term, last = model->cluster.peer[peer].page.last_index;
     for (uint64_t i = last; i > write->after[peer] && i + PREVIEW_ENTRIES > last && i > 0; i--) {
         if (state_entry(&model->cluster, peer, i, &term) != ENTRY_PRESENT) return false;
         const char *text = entries_text(model->texts, peer, i, term);
-        if (text == NULL || strcmp(write->command, text) != 0) continue;
+        if (text == NULL || (strcmp(write->command, text) != 0 && strcmp(bare, text) != 0))
+            continue;
         write->peer = peer;
         write->index = i;
         write->term = term;
@@ -285,6 +309,25 @@ static void update(struct tracked_write *write, const struct model *model)
     }
 }
 
+/* Return true if a CALLED event has the write's operation, which events store in a short form. */
+static bool is_call_of(const struct trace_event *event, const struct tracked_write *write)
+{
+    struct typed typed;
+    if (!parse(write->line, &typed) || !verb_is_operation(typed.command.verb)) return false;
+
+    struct operation operation = { .op = verb_operation(typed.command.verb),
+                                   .key = typed.command.key,
+                                   .value = typed.command.value,
+                                   .expect = typed.command.expected };
+    struct trace_event call = history_event(&operation, TRACE_CALLED, 0);
+    struct operation_event ours = operation_event_decode(&call);
+    struct operation_event theirs = operation_event_decode(event);
+    if (ours.op != theirs.op || strcmp(ours.key, theirs.key) != 0) return false;
+
+    return ours.op == OPERATION_GET ||
+           (strcmp(ours.value, theirs.value) == 0 && strcmp(ours.expected, theirs.expected) == 0);
+}
+
 /* Remember the call of a lost write: the first call with its command after it was sent. */
 static void add_loss(struct writes *writes, const struct tracked_write *write,
                      const struct model *model)
@@ -293,10 +336,7 @@ static void add_loss(struct writes *writes, const struct tracked_write *write,
         const struct space_time_row *row = space_time_row_at(&model->space_time, age);
         if (row == NULL || row->event.kind != TRACE_CALLED || row->position < write->position)
             continue;
-
-        char command[sizeof(write->line)];
-        operation_event_describe(&(struct out){ command, sizeof(command), 0 }, &row->event);
-        if (strcmp(write->command, command) != 0) continue;
+        if (!is_call_of(&row->event, write)) continue;
 
         writes->lost[writes->losses++ % WRITES] =
             (struct lost_call){ row->event.extra, model->cluster.time_ns };

@@ -1,0 +1,49 @@
+/* base/raft/preview_text.c - escapes, quotes and truncates the words of an entry. */
+#include "base/raft/preview_text.h"
+
+#include "base/character.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Return the length of the first character, or 0 if it needs an escape. */
+static size_t plain_length(const uint8_t *bytes, size_t count, bool is_text)
+{
+    if (!is_text && (bytes[0] == '"' || bytes[0] == '\\')) return 0;
+    return utf8_printable_length((const char *)bytes, count);
+}
+
+void preview_add_bytes(struct out *out, const uint8_t *bytes, size_t count, bool is_text)
+{
+    size_t end = MIN_OF(count, out->size), at = 0;
+    while (at < end) {
+        size_t from = at;
+        for (size_t length; at < end && (length = plain_length(bytes + at, end - at, is_text)) > 0;)
+            at += length;
+        out_add(out, "%.*s", (int)(at - from), (const char *)bytes + from);
+        if (at < end) out_add(out, "\\x%02x", bytes[at++]);
+    }
+}
+
+void preview_add_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted)
+{
+    quoted = quoted || count == 0 || memchr(bytes, ' ', MIN_OF(count, out->size)) != NULL;
+    if (quoted) out_add(out, "\"");
+    preview_add_bytes(out, bytes, count, false);
+    if (quoted) out_add(out, "\"");
+}
+
+size_t preview_truncate(struct out *out)
+{
+    static const char mark[] = "...";
+    if (out->length < out->size) return out->length;
+    size_t at = out->size - MIN_OF(out->size, sizeof(mark));
+    for (size_t back = 1; back <= 3 && back <= at; back++) {
+        if (strncmp(out->text + at - back, "\\x", 2) != 0) continue;
+        at -= back;
+        break;
+    }
+    at = utf8_whole_length(out->text, at);
+    snprintf(out->text + at, out->size - at, "%s", mark);
+    return strlen(out->text);
+}

@@ -1,0 +1,18 @@
+/* base/raft/preview_text.h - spells keys and values as the logs on the screen show them.
+ * Owns   this spelling. Peers use it to describe entries, and the dashboard to find a write.
+ * Leaves describing whole entries to node/entry_text.h. */
+#ifndef BASE_RAFT_PREVIEW_TEXT_H
+#define BASE_RAFT_PREVIEW_TEXT_H
+
+#include "base/text.h"
+
+/* Print bytes, escaping everything but printable UTF-8. Unless `is_text` is set, also escape quotes
+ * and backslashes. Read only as many bytes as can be shown. */
+void preview_add_bytes(struct out *out, const uint8_t *bytes, size_t count, bool is_text);
+/* Print a key or a value, in quotes if `quoted` is set, or if it is empty or contains a space. */
+void preview_add_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted);
+/* Truncate an overlong description with "...", without splitting an escape sequence. Return its
+ * length. */
+size_t preview_truncate(struct out *out);
+
+#endif
