@@ -521,6 +521,10 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
     };
     submit(client, command->value, command->expected, peer,
            now_ns + patience_ns(workload, COMMAND_GIVE_UP_NS));
+
+    uint64_t sequence = client_last_sequence(client->endpoint->client);
+    client->operation.sequence = sequence <= UINT16_MAX ? (uint16_t)sequence : 0;
+    client->operation.asked_peer = (uint8_t)peer;
     return keep_submitted(workload, client, submitted);
 }
 

@@ -10,6 +10,7 @@
 #include "viz/model/writes.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 enum { EVENTS_MAX = 10000, TEXT_BYTES = 256 };
 
@@ -72,17 +73,16 @@ static void note_event(struct chronicle *chronicle)
     add_note(chronicle, chronicle->events, kind, web_text(text));
 }
 
-static void begin_write(struct chronicle *chronicle, struct command command,
+static void begin_write(struct chronicle *chronicle, const struct client_write *called,
                         struct followed_write *write)
 {
-    char line[TEXT_BYTES], name[TEXT_BYTES];
-    command.is_nowait = false;
-    command_print(&command, line, sizeof(line));
-    writes_spell(line, &(struct out){ name, sizeof(name), 0 });
+    char name[TEXT_BYTES];
+    struct out out = { name, sizeof(name), 0 };
+    /* writes_spell() would cut a long line short */
+    if (strlen(called->line) < sizeof(write->list.write[0].line)) writes_spell(called->line, &out);
+    else out_add(&out, "%s", called->line);
 
-    peer_set asked = command.groups > 0 ? command.group[0].peers : 0;
-    writes_add(&write->list, chronicle->model, line,
-               asked != 0 ? (uint32_t)__builtin_ctzll(asked) : 0);
+    writes_add(&write->list, chronicle->model, called->alias, called->peer);
     write->list.write[0].visible = true;
 
     write->notes = json_array();
@@ -97,15 +97,14 @@ static void end_write(const struct chronicle *chronicle, struct followed_write *
     write->notes = NULL;
 }
 
-/* Add a note if the logs say something new about a write. They cannot if its command is too long
- * to be found there. */
+/* Add a note if the logs say something new about a write. */
 static void update_write(const struct chronicle *chronicle, struct followed_write *write)
 {
     const struct tracked_write *tracked = &write->list.write[0];
-    char status[TEXT_BYTES] = "no answer so far";
+    char status[TEXT_BYTES];
     state_derive(&chronicle->model->cluster);
     writes_update(&write->list, chronicle->model);
-    if (tracked->line[0] != '\0') spans_text(&tracked->status, SPAN_ALL, status, sizeof(status));
+    spans_text(&tracked->status, SPAN_ALL, status, sizeof(status));
 
     if (tracked->state == WRITE_DONE || tracked->is_lost) {
         end_write(chronicle, write, tracked->is_lost ? "lost" : "committed", status);
@@ -126,7 +125,7 @@ static void follow_write(struct chronicle *chronicle, const struct client_write 
 {
     const struct trace_event *event = &chronicle->event;
     bool is_own = trace_is_operation(event->kind) && event->extra == called->number;
-    if (is_own && event->kind == TRACE_CALLED) begin_write(chronicle, called->command, write);
+    if (is_own && event->kind == TRACE_CALLED) begin_write(chronicle, called, write);
     if (write->notes == NULL) return;
 
     /* timers only show that time has passed, and are too many to look at the logs for each */
@@ -150,7 +149,7 @@ json_t *chronicle_json(const struct simulation *simulation)
     struct chronicle chronicle = { .model = recording_model(recording),
                                    .events = json_array(),
                                    .writes = json_array() };
-    chronicle.model->texts = recording_texts(recording);
+    chronicle.model->texts = simulation->aliases;
     recording_restore_block(recording, 0, &chronicle.model->cluster);
 
     const struct trace_event *event = &chronicle.event;

@@ -4,6 +4,8 @@
 #include "cluster/sim/runner.h"
 #include "ctl/runner/recorder.h"
 #include "fault/node_restrictions.h"
+#include "node/kv.h"
+#include "replay/record/entry_texts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,10 +34,25 @@ static void on_event(void *context, const struct trace_event *event)
     else reach_limit(observer->simulation, event->time_ns, "The plan has too many events.");
 }
 
+/* All commands of a plan come from one client, so their sequence numbers differ. */
+static void print_alias(uint64_t sequence, char *text, size_t size)
+{
+    snprintf(text, size, "put sequence %llu", U(sequence));
+}
+
 static void on_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
 {
     struct observer *observer = context;
-    if (observer->events <= EVENTS_MAX) recorder_add_entry(&observer->recorder, peer, index, entry);
+    if (observer->events > EVENTS_MAX) return;
+    recorder_add_entry(&observer->recorder, peer, index, entry);
+
+    struct kv_command command;
+    if (entry->kind != ENTRY_COMMAND) return;
+    if (kv_decode(entry->data, entry->bytes, &command) != ERR_OK || command.is_load) return;
+
+    struct preview_entry alias = { .index = index, .term = entry->term };
+    print_alias(command.sequence, alias.text, sizeof(alias.text));
+    entries_add(observer->simulation->aliases, peer, &alias);
 }
 
 static void add_place(struct simulation *simulation, const struct plan_place *place)
@@ -72,31 +89,23 @@ static void on_wait(void *context, struct interpreter *interpreter, uint64_t now
     if (simulation->limit != NULL) interpreter_skip_steps(interpreter);
 }
 
-static bool is_same_text(const char *a, const char *b)
+static void add_write(struct simulation *simulation, const struct operation *operation,
+                      uint32_t number)
 {
-    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
-}
+    struct client_write *write = &simulation->writes[simulation->write_count++];
+    write->number = number;
+    write->gave_up_ns = operation->gave_up ? operation->left_ns : TIME_NEVER;
+    write->peer = operation->asked_peer;
+    print_alias(operation->sequence, write->alias, sizeof(write->alias));
 
-/* Find the command behind an operation. The history does not say which peer was asked, so if equal
- * commands name different peers, the result names none. */
-static bool find_command(const struct plan *plan, const struct operation *operation,
-                         struct command *found)
-{
-    bool is_found = false;
-    for (size_t i = 0; i < plan->count; i++) {
-        const struct command *command = plan->steps[i].command;
-        if (command == NULL || !verb_is_operation(command->verb)) continue;
-
-        bool has_same_texts = is_same_text(command->key, operation->key) &&
-                              is_same_text(command->value, operation->value) &&
-                              is_same_text(command->expected, operation->expect);
-        if (!has_same_texts || verb_operation(command->verb) != operation->op) continue;
-
-        if (!is_found) *found = *command;
-        else if (found->group[0].peers != command->group[0].peers) found->groups = 0;
-        is_found = true;
-    }
-    return is_found;
+    struct command command = {
+        .verb = (enum verb)(VERB_PUT + (int)operation->op), /* see verb_operation() */
+        .key = operation->key,
+        .value = operation->value,
+        .expected = operation->expect,
+    };
+    if (write->peer != 0) command.group[command.groups++].peers = peer_bit(write->peer);
+    command_print(&command, write->line, sizeof(write->line));
 }
 
 static void on_history(void *context, const struct history *history)
@@ -108,13 +117,8 @@ static void on_history(void *context, const struct history *history)
     for (uint32_t i = 0; i < history->count && simulation->write_count < SIMULATION_WRITES_MAX;
          i++) {
         const struct operation *operation = &history->operations[i];
-        if (operation->is_load || operation->op == OPERATION_GET) continue;
-
-        struct client_write write = { .number = i + 1,
-                                      .gave_up_ns =
-                                          operation->gave_up ? operation->left_ns : TIME_NEVER };
-        if (find_command(&simulation->plan, operation, &write.command))
-            simulation->writes[simulation->write_count++] = write;
+        if (operation->sequence != 0 && operation->op != OPERATION_GET)
+            add_write(simulation, operation, i + 1);
     }
 }
 
@@ -160,6 +164,7 @@ struct simulation *simulation_new(const char *text, const struct bug *bug)
     }
     simulation->text = xstrdup(text);
     simulation->bug = bug;
+    simulation->aliases = xcalloc(1, sizeof(*simulation->aliases));
     simulation->end_ns = TIME_NEVER;
 
     struct observer observer = { .simulation = simulation };
@@ -177,6 +182,14 @@ struct simulation *simulation_new(const char *text, const struct bug *bug)
     };
     struct run_result result;
     runner_run_in_memory(&config, &simulation->plan, &result);
+
+    /* A recording drops the calls after its last event, and dead peers have no events. So add one
+     * after the end, where the page never shows it. */
+    struct trace_event last = { .kind = TRACE_TIMER_RESET,
+                                .self = 1,
+                                .time_ns = result.end_ns + 1 };
+    if (violation_kind(&result.violation) == FAILURE_NONE && simulation->limit == NULL)
+        recorder_add_event(&observer.recorder, &last);
     /* a failure after the last recorded event could not be shown */
     recorder_end(&observer.recorder, observer.events <= EVENTS_MAX ? &result.violation : NULL);
 
@@ -192,6 +205,7 @@ void simulation_free(struct simulation *simulation)
     if (simulation == NULL) return;
     if (simulation->recording != NULL) recording_free(simulation->recording);
     plan_free(&simulation->plan);
+    free(simulation->aliases);
     free(simulation->places);
     free(simulation->text);
     free(simulation);

@@ -22,9 +22,11 @@ struct plan_place {
 };
 /* A write of the plan, as its client has seen it. */
 struct client_write {
-    uint32_t number;        /* `extra` in its CALLED and ANSWERED events */
-    uint64_t gave_up_ns;    /* when the client stopped waiting, or TIME_NEVER */
-    struct command command; /* its strings belong to the plan */
+    uint32_t number;     /* `extra` in its CALLED and ANSWERED events */
+    uint64_t gave_up_ns; /* when the client stopped waiting, or TIME_NEVER */
+    uint32_t peer;       /* the only peer that was asked, or 0 */
+    char line[256];      /* such as "put x 1 on 2" */
+    char alias[32];      /* see `aliases` */
 };
 struct simulation {
     char *text;
@@ -38,6 +40,9 @@ struct simulation {
     uint64_t place_count, place_capacity;
     struct client_write writes[SIMULATION_WRITES_MAX]; /* the first ones to end */
     size_t write_count;
+    /* viz/model/writes.h finds an entry by its text, but two writes can have the same text. So here
+     * each command of the plan is replaced with an alias, a short command that is unique. */
+    struct entry_texts *aliases;
 };
 
 /* Run a plan. `bug` may be NULL. Return NULL if the plan is invalid or too large; err_context()

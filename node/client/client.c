@@ -363,6 +363,11 @@ bool client_submit(struct client *client, const struct client_request *request, 
     return true;
 }
 
+uint64_t client_last_sequence(const struct client *client)
+{
+    return client->sequence;
+}
+
 void client_set_leader(struct client *client, uint32_t leader)
 {
     CHECK(leader >= 1);

@@ -103,6 +103,8 @@ struct client_request {
 /* Send a command. Return false if too many operations are outstanding, in which case call
  * client_poll and retry. */
 bool client_submit(struct client *client, const struct client_request *request, uint64_t now_ns);
+/* Return the sequence number of the newest command, or 0 before the first one. */
+uint64_t client_last_sequence(const struct client *client);
 
 /* Send new commands to `leader` first. Otherwise, the client first tries the last leader that it
  * knows of, which may have been deposed. A deposed leader would append the command, but could never

@@ -131,6 +131,13 @@ static const struct write_row {
       "entry 2" },
     { "write_that_no_peer_gets_is_given_up",
       WATCH "kill all\nput x 1 nowait\nat 20s restart all\nat 30s", "waiting", "given up" },
+    { "write_to_a_dead_cluster_is_listed", WATCH "kill all\nat 1s put x 1 nowait\nat 5s", "waiting",
+      "for a leader" },
+    { "long_write_is_lost", LOSE("01234567890123456789012345678901234567890123456789"), "lost",
+      "entry 2" },
+    { "write_to_a_peer_named_by_its_role_is_lost",
+      LED_BY_1 "at 1s isolate 1\nput x 1 on leader nowait\nat 15s heal\nat 20s", "lost",
+      "entry 2" },
     { "long_write_is_committed",
       LED_BY_1 "put x 01234567890123456789012345678901234567890123456789\nat 2s", "committed",
       "committed" },
@@ -146,6 +153,32 @@ static void write_row_holds(void **state)
     const json_t *last = json_array_get(notes, json_array_size(notes) - 1);
     assert_contains(text_of(last, "text"), row->text);
     assert_string_equal(text_of(last, "kind"), row->kind);
+}
+
+static void assert_write(size_t number, const char *name, const char *outcome)
+{
+    const json_t *write = json_array_get(json_object_get(reply, "writes"), number);
+    const json_t *notes = json_object_get(write, "notes");
+    assert_contains(text_of(json_array_get(notes, json_array_size(notes) - 1), "text"), outcome);
+    assert_string_equal(text_of(write, "name"), name);
+}
+
+static void equal_writes_have_their_own_outcomes(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "get x\nat 1s isolate 1\nput x 1 on 1 nowait\nat 6s put x 1\nat 15s heal\n"
+                 "at 20s put x 1 nowait\nat 20.011s put x 1 nowait\nat 22s");
+    assert_write(0, "x=1 to peer 1", "lost");
+    assert_write(1, "x=1", "committed as entry 4");
+    assert_write(2, "x=1", "committed as entry 5");
+    assert_write(3, "x=1", "committed as entry 6");
+}
+
+static void write_is_not_confused_with_the_load(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "at 1s isolate 1\ndel k0 on 1 nowait\nat 6s load 5/s\nat 15s heal\nat 20s");
+    assert_write(0, "del k0 on 1", "lost");
 }
 
 /* ---- messages ---- */
@@ -221,6 +254,8 @@ int main(void)
     GROUP_TEST(action_that_would_change_the_past_is_refused);
     GROUP_TEST(run_stops_growing_at_the_time_limit);
     GROUP_ROWS(write_rows, name, write_row_holds);
+    GROUP_TEST(equal_writes_have_their_own_outcomes);
+    GROUP_TEST(write_is_not_confused_with_the_load);
     GROUP_TEST(vote_request_moves_in_small_steps);
     GROUP_ROWS(hostile_rows, name, hostile_row_holds);
     GROUP_TEST(every_bug_fails_with_an_explanation);
