@@ -157,6 +157,11 @@ function remember() {
   if (page.run) page.earlier.push({plan: page.run.plan, bug: page.run.bug, time: page.frame.time});
 }
 
+/* Download saves the editor's text, so the hash is only true of the file if that text has run. */
+function hideStaleHash() {
+  byId("rerun").hidden = byId("editor").value !== page.run?.plan;
+}
+
 function showRun(run) {
   const {plan, bug, hash, peers} = run;
   Object.assign(page, {run, sidebarKey: ""});
@@ -170,6 +175,7 @@ function showRun(run) {
   update(
       byId("rerun"), make("code", {}, `ringside sim ${bug && `--bug ${bug} `}${PLAN_FILE}`),
       ...hash ? ["repeats this run. Its hash is ", make("span", {id: "hash"}, hash), "."] : []);
+  hideStaleHash();
 
   try {
     history.replaceState(null, "", `#${new URLSearchParams(bug ? {bug, plan} : {plan})}`);
@@ -180,6 +186,7 @@ function showRun(run) {
 
 function showText(plan) {
   byId("editor").value = plan;
+  hideStaleHash();
   update(byId("error"));
 }
 
@@ -261,8 +268,8 @@ async function openAddress() {
   if (link.has("plan")) await load({plan: link.get("plan").replace(/\r\n/g, "\n"), bug});
   else await chooseBug(bug);
 
-  if (page.run && link.get("at") > 0)
-    await seek({time: Math.min(1e9 * link.get("at"), page.run.end)});
+  const seconds = parseFloat(link.get("at"));
+  if (page.run && seconds >= 0) await seek({time: Math.min(1e9 * seconds, page.run.end)});
 }
 
 function chooseBug(name) {
@@ -403,6 +410,7 @@ function addListeners() {
   addEventListener("click", ({target, detail}) => detail > 0 && target.closest("button")?.blur());
 
   byId("editor").onfocus = () => play(false); /* a growing plan would move the cursor */
+  byId("editor").oninput = hideStaleHash;
   byId("popup").onsubmit = event => event.preventDefault();
   byId("peers").onchange = byId("pre-vote").onchange = () => perform("reset");
   byId("bugs").onchange = ({target: {value}}) => enqueue(() => chooseBug(value));

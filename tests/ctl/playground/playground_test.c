@@ -259,6 +259,29 @@ static void link_and_download_repeat_the_story(void **state)
     assert_int_equal(assert_same_as_native(value_of("saved"), NULL), 0);
 }
 
+static void link_can_pause_at_the_start(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, NULL);
+    char *url = browser_evaluate(browser, "location.href + '&at=0'");
+    visit(url);
+    free(url);
+    assert_string_equal(value_of("[page.isPlaying, page.frame.time]"), "false,0");
+}
+
+static void edited_plan_has_no_hash_until_it_runs(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, "cluster 3\nwait 1m");
+    click("[data-do=show-plan]");
+    click("#editor");
+    press("s");
+    assert_string_equal(value_of("byId('hash').checkVisibility()"), "false");
+
+    click("[data-do=apply]");
+    assert_string_equal(value_of("byId('hash').checkVisibility()"), "true");
+}
+
 /* ---- hostile links ---- */
 
 static void mistake_can_be_repaired_in_the_editor(void **state)
@@ -365,6 +388,8 @@ int main(void)
     GROUP_TEST(keyboard_is_enough);
     GROUP_TEST(bug_stops_the_run_and_is_explained);
     GROUP_TEST(link_and_download_repeat_the_story);
+    GROUP_TEST(link_can_pause_at_the_start);
+    GROUP_TEST(edited_plan_has_no_hash_until_it_runs);
     GROUP_TEST(mistake_can_be_repaired_in_the_editor);
     GROUP_TEST(texts_cannot_inject_html);
     GROUP_TEST(huge_and_endless_plans_are_stopped);
