@@ -84,7 +84,9 @@ struct grade_suite grade_suite_built_in(char last_part)
 static uint64_t file_limit(const struct plan *plan)
 {
     struct grade_suite built_in = grade_suite_built_in('D');
-    char *text = plan_print(plan);
+    struct plan copy = *plan;
+    copy.has_optional_faults = true; /* as all built-in plans have */
+    char *text = plan_print(&copy);
     CHECK_ALLOCATED(text);
 
     uint64_t bytes_max = 0;

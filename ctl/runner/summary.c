@@ -334,6 +334,7 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
 {
     totals = deciding_totals(summary, totals);
     const struct caveat *worst = caveat_list_worst(&totals->caveats, summary_mode(summary));
+    bool has_run = totals_inconclusive(totals) == 0 && totals->skipped == 0;
 
     switch (judge(summary, totals)) {
     case TEST_FAILED: failed_seed_describe(out, totals->failures.seeds, summary->has_seeds); break;
@@ -347,7 +348,8 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
         else out_add(out, "%s before its turn", stop_rows[summary->stop].text);
         break;
     case TEST_INCONCLUSIVE:
-        if (summary->is_graded) out_add(out, "%s", worst->text);
+        if (summary->is_graded)
+            out_add(out, "%s%s", has_run ? "no failure found; " : "", worst->text);
         else out_add(out, "no verdict: in each run, %s", caveat_rows[worst->kind].text);
         break;
     case TEST_UNTESTED: add_untested_reason(out, totals); break;
