@@ -580,7 +580,8 @@ class _Admin:
 
     def may_lead(self):
         with contextlib.suppress(Exception):
-            return not self.functions["status"] or self.status()["role"] == "leader"
+            status = self.functions["status"]
+            return not status or status()["role"] == "leader"
 
     def answers(self):
         with contextlib.suppress(Exception):

@@ -141,7 +141,16 @@ class Members:
             time.sleep(_POLL_S)
 
     def repeat_change(self):
-        if self.is_member and self.read().open and self.server.may_lead():
+        roster = self.read()
+
+        # A new server can win an election before its addition is confirmed. It must not confirm
+        # that itself, because it may lead a cluster of its own. So all members then try.
+        if self.is_joining and self.me.id in roster.open and self.server.may_lead():
+            self.mark(roster, self.me.id, "leads").touch()
+        has_new_leader = any(self.mark(roster, id, "leads").exists()
+                             for id in roster.open if id not in roster.members)
+
+        if self.is_member and roster.open and (has_new_leader or self.server.may_lead()):
             alone = fcntl.LOCK_EX | fcntl.LOCK_NB
             with contextlib.suppress(Failure), self.locking("calls.lock", alone):
                 roster = self.read()

@@ -55,6 +55,8 @@ static const struct row {
       EXIT_UNMET, "not ok 5 - line 7" },
     { "an addition needs a server that answers", "never-joins", LED("2 voters 1") "add 2\n",
       EXIT_UNMET, "the server has not confirmed it" },
+    { "a new member may lead before it is confirmed", "newcomer-leads",
+      LED("2 voters 1") "add 2 nowait\nwait voters 1 2\nwait leader 2\nget k\n", EXIT_OK, "" },
     { "the exit of an added member is a crash", "", LED("2 voters 1") "add 2\nkill 1\n"
       "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "n2 exited with code 7" },
     { "a panic of a leaving server is a warning", "panics", LEAVES, EXIT_OK,

@@ -77,6 +77,8 @@ def write(key, value):
 
 def leader():
     """With the flaw `stays`, the lowest member that is not paused leads."""
+    if FLAW == "newcomer-leads" and (SHARED / "member-2").exists():
+        return 2
     if FLAW != "stays":
         return int(read("leader") or 1)
 
