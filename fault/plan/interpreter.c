@@ -342,16 +342,19 @@ static void run_last_check(struct interpreter *run)
 
 /* Without roles, `isolate leader` hits no peer, and `kill followers` also hits the leader. Neither
  * a pass nor a failed step then means what the plan's author thinks. */
-static void note_unknown_roles(struct interpreter *run, const struct expect_view *view)
+static void note_unknown_roles(struct interpreter *run)
 {
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
     struct run_result *result = &run->result;
-    state_set missing = coverage_missing(view->coverage, coverage_leader_members(view->coverage));
-    if (run->step_by_role == NULL || missing == 0) return;
+    state_set missing = coverage_missing(view.coverage, coverage_leader_members(view.coverage));
+    if (missing == 0) return;
 
     char text[CAVEAT_TEXT_SIZE];
     struct out out = { text, sizeof(text), 0 };
     out_add(&out, "line %u needs the peers' roles, but ", run->step_by_role->line);
-    coverage_explain_missing(&out, view->coverage, missing);
+    coverage_explain_missing(&out, view.coverage, missing);
 
     if (result->violation.reason == VIOLATION_STEP_FAILED)
         caveat_add_formatted(&result->caveats, CAVEAT_UNKNOWN_ROLE, NULL, "line %u has failed; %s",
@@ -362,9 +365,7 @@ static void note_unknown_roles(struct interpreter *run, const struct expect_view
 /* Only the end of the run shows which state the nodes will not report. */
 static void note_unknown_state(struct interpreter *run)
 {
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    note_unknown_roles(run, &view);
+    if (run->step_by_role != NULL) note_unknown_roles(run);
 
     char text[CAVEAT_TEXT_SIZE];
     if (run->result.end == PLAN_DONE && interpreter_find_silent_peer(run, text, sizeof(text)))

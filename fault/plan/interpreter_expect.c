@@ -165,6 +165,8 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
 
 bool interpreter_find_silent_peer(const struct interpreter *run, char *text, size_t size)
 {
+    if (run->backend->watch->silent == 0) return false;
+
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     peer_set silent = run->backend->watch->silent & view.live;

@@ -293,8 +293,9 @@ static void parse_expectation(struct parser *parser, bool waits, struct step *st
     struct line_parser *line = &parser->line;
     uint32_t peers = known_peers(parser);
     const char *words[EXPECT_COUNT];
-    size_t count = 0, i = 0;
-    for (size_t e = 0; e < EXPECT_COUNT; e++)
+    size_t count = 0;
+    enum expectation i = 0;
+    for (enum expectation e = 0; e < EXPECT_COUNT; e++)
         if (!waits || expectation_has(e, IS_WAITABLE)) words[count++] = expect_rows[e].words;
     while (i < EXPECT_COUNT && !((!waits || expectation_has(i, IS_WAITABLE)) &&
                                  accept_words(line, expect_rows[i].words)))
