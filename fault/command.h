@@ -66,8 +66,8 @@
     X(DROP, "drop", fault_or_message, FAULT, "PERCENT [on LINKS] | PEER > PEER message N", 'D',    \
       "drop %h", "drop some messages, or one held message")                                        \
     X(DELAY, "delay", link_faults, FAULT, "TIME[..TIME] [on LINKS]", 'L', NULL, "delay messages")  \
-    X(DUP, "dup", fault_or_message, FAULT, "PERCENT [on LINKS] | PEER > PEER message N", 'U',      \
-      "dup %h", "deliver some messages twice, or duplicate one held message")                      \
+    X(DUP, "dup", fault_or_message, FAULT, "PERCENT [old] [on LINKS] | PEER > PEER message N",     \
+      'U', "dup %h", "deliver some messages twice, or duplicate one held message")                 \
     X(REORDER, "reorder", link_faults, FAULT, "[PERCENT] [on LINKS]", 0, NULL,                     \
       "let later messages overtake earlier ones (default: 100%)")                                  \
     X(CORRUPT, "corrupt", fault_or_message, FAULT, "PERCENT [on LINKS] | PEER > PEER message N",   \

@@ -34,7 +34,10 @@ static void set_fields(const struct command *command, struct link_rule *rule)
 {
     const struct link_rule *wanted = &command->rule;
     if (command->rule_fields & RULE_FIELD(VERB_DROP)) rule->loss_ppm = wanted->loss_ppm;
-    if (command->rule_fields & RULE_FIELD(VERB_DUP)) rule->dup_ppm = wanted->dup_ppm;
+    if (command->rule_fields & RULE_FIELD(VERB_DUP)) {
+        rule->dup_ppm = wanted->dup_ppm;
+        rule->dups_old = wanted->dups_old;
+    }
     if (command->rule_fields & RULE_FIELD(VERB_REORDER)) rule->reorder_ppm = wanted->reorder_ppm;
     if (command->rule_fields & RULE_FIELD(VERB_CORRUPT)) rule->corrupt_ppm = wanted->corrupt_ppm;
     if (command->rule_fields & RULE_FIELD(VERB_BANDWIDTH)) rule->bytes_per_s = wanted->bytes_per_s;

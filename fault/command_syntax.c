@@ -256,7 +256,10 @@ static void parse_link_fault(struct line_parser *line, enum verb verb, struct li
     switch (verb) {
     case VERB_DROP: rule->loss_ppm = parse_probability(line); break;
     case VERB_DELAY: parse_delay(line, rule); break;
-    case VERB_DUP: rule->dup_ppm = parse_probability(line); break;
+    case VERB_DUP:
+        rule->dup_ppm = parse_probability(line);
+        rule->dups_old = line_accept(line, "old") && rule->dup_ppm > 0;
+        break;
     case VERB_REORDER:
         rule->reorder_ppm = line_at_digit(line) ? parse_probability(line) : PPM;
         break;
@@ -300,6 +303,7 @@ void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t f
         out_add(out, " ");
         if (verb == VERB_DROP) out_percent(out, rule->loss_ppm);
         if (verb == VERB_DUP) out_percent(out, rule->dup_ppm);
+        if (verb == VERB_DUP && rule->dups_old) out_add(out, " old");
         if (verb == VERB_REORDER) out_percent(out, rule->reorder_ppm);
         if (verb == VERB_CORRUPT) out_percent(out, rule->corrupt_ppm);
         if (verb == VERB_BANDWIDTH) out_bandwidth(out, rule->bytes_per_s);

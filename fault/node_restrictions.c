@@ -128,6 +128,10 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (!is_virtual && command->spared_writes > 0)
         return err_set(ERR_INPUT, "only `ringside sim` counts a disk's writes; omit `after`");
 
+    if (command->rule.dups_old && (!is_virtual || duplicates_on_clients(command)))
+        return err_set(ERR_INPUT,
+                       "only the links between peers in `ringside sim` keep messages; omit `old`");
+
     if (is_virtual && command->load.burst > 0)
         return err_set(ERR_INPUT,
                        "a burst needs real time; in the simulator, use a rate and `wait`");

@@ -15,7 +15,7 @@ bool link_rule_blocks(const struct link_rule *rule)
 
 bool link_rule_is_valid(const struct link_rule *rule)
 {
-    return rule->cut <= 1 && rule->loss_ppm <= PPM && rule->dup_ppm <= PPM &&
+    return rule->cut <= 1 && rule->dups_old <= 1 && rule->loss_ppm <= PPM && rule->dup_ppm <= PPM &&
            rule->corrupt_ppm <= PPM && rule->reorder_ppm <= PPM &&
            rule->delay_min_ns <= rule->delay_max_ns && rule->unreliable < UNRELIABLE_COUNT;
 }
@@ -44,7 +44,8 @@ uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
 /* ---- as a trace event ---- */
 
 /* The positions of fields in the event's `rates`, which begins with reorder_ppm. */
-enum { CORRUPT_SHIFT = 24, CUT_SHIFT = 48, UNRELIABLE_SHIFT = 56, PPM_MASK = (1 << 24) - 1 };
+enum { CORRUPT_SHIFT = 24, CUT_SHIFT = 48, OLD_SHIFT = 52, UNRELIABLE_SHIFT = 56 };
+enum { PPM_MASK = (1 << 24) - 1, FLAG_MASK = (1 << 4) - 1 };
 
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event)
@@ -55,7 +56,7 @@ void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
     CHECK(link_rule_is_valid(rule));
 
     uint64_t rates = rule->reorder_ppm | (uint64_t)rule->corrupt_ppm << CORRUPT_SHIFT |
-                     (uint64_t)rule->cut << CUT_SHIFT |
+                     (uint64_t)rule->cut << CUT_SHIFT | (uint64_t)rule->dups_old << OLD_SHIFT |
                      (uint64_t)rule->unreliable << UNRELIABLE_SHIFT;
     *event = (struct trace_event){ .kind = TRACE_RULE,
                                    .other = (uint8_t)from,
@@ -80,7 +81,8 @@ bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t 
                                  .corrupt_ppm = (event->rates >> CORRUPT_SHIFT) & PPM_MASK,
                                  .reorder_ppm = event->rates & PPM_MASK,
                                  .bytes_per_s = event->extra,
-                                 .cut = (uint8_t)(event->rates >> CUT_SHIFT),
+                                 .cut = (event->rates >> CUT_SHIFT) & FLAG_MASK,
+                                 .dups_old = (event->rates >> OLD_SHIFT) & FLAG_MASK,
                                  .unreliable = (uint8_t)(event->rates >> UNRELIABLE_SHIFT) };
     if (!link_rule_is_valid(&decoded)) return false;
     *from = event->other;

@@ -34,7 +34,8 @@ struct link_rule {
     uint32_t loss_ppm, dup_ppm, corrupt_ppm;
     uint32_t reorder_ppm; /* probability that a message can overtake others and be overtaken */
     uint32_t bytes_per_s; /* the bandwidth, or 0 if it is unlimited */
-    uint16_t cut;         /* 1 if the link drops every message, otherwise 0 */
+    uint8_t cut;          /* 1 if the link drops every message, otherwise 0 */
+    uint8_t dups_old;     /* 1 if dup_ppm copies old messages (cluster/sim/old_messages.h), or 0 */
     uint16_t unreliable;  /* enum unreliable_mode */
 };
 
@@ -49,8 +50,8 @@ struct link_rule link_rule_with_latency(const struct link_rule *rule,
 bool link_rule_is_faultless(const struct link_rule *rule);
 /* Return true if no message gets through, because the link is cut, or drops or corrupts 100%. */
 bool link_rule_blocks(const struct link_rule *rule);
-/* Return true if all rates are at most PPM, delay_min <= delay_max, cut is 0 or 1, and unreliable
- * is valid. */
+/* Return true if all rates are at most PPM, delay_min <= delay_max, flags are 0 or 1, and
+ * unreliable is valid. */
 bool link_rule_is_valid(const struct link_rule *rule);
 /* Return the longest possible delay of a message, not counting reordering and bandwidth. */
 uint64_t link_rule_max_delay_ns(const struct link_rule *rule);

@@ -3,6 +3,7 @@
 #include "cluster/sim/network.h"
 
 #include "cluster/sim/counts.h"
+#include "cluster/sim/old_messages.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -40,7 +41,7 @@ struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void 
     return encoded;
 }
 
-static struct encoded_packet *copy_packet(const struct encoded_packet *encoded)
+struct encoded_packet *packet_copy(const struct encoded_packet *encoded)
 {
     size_t bytes = sizeof(*encoded) + encoded->length + encoded->attached_bytes;
     struct encoded_packet *copy = xmalloc(bytes);
@@ -67,6 +68,43 @@ uint32_t network_rule_index(const struct network *network, uint32_t endpoint)
     return is_peer(network, endpoint) ? endpoint : LINK_CLIENTS;
 }
 
+/* An old message has had its delay, so it arrives at once. */
+static void deliver_old(struct network *network, const struct encoded_packet *old,
+                        uint32_t chance_ppm, uint64_t now_ns)
+{
+    struct network_link *link = network_link(network, old->from, old->to);
+    if (!link->rule.dups_old || link_rule_blocks(&link->rule)) return;
+    if (!rng_chance(&network->rng, chance_ppm)) return;
+
+    network->counts[COUNT_DUPLICATED]++;
+    link->duplicates++;
+    put_in_flight(network, packet_copy(old), now_ns, link);
+}
+
+/* Remember a message, even if it is about to be lost, and perhaps let an old one precede it. */
+static void mix_in_old_messages(struct network *network, const struct encoded_packet *encoded,
+                                uint64_t now_ns)
+{
+    struct network_link *link = network_link(network, encoded->from, encoded->to);
+    const struct network_link *back = network_link(network, encoded->to, encoded->from);
+    if (link->old == NULL && (link->rule.dups_old || back->rule.dups_old))
+        link->old = xcalloc(1, sizeof(*link->old));
+    if (link->old == NULL) return;
+
+    const struct encoded_packet *old = old_messages_choose(link->old, &network->rng);
+    if (old != NULL) deliver_old(network, old, link->rule.dup_ppm, now_ns);
+    if (!old_messages_add(link->old, encoded, &network->rng) || back->old == NULL) return;
+
+    /* The sender now waits for its first answer of a term, and may take an older one for it. Such
+     * moments are rare, so they get a high chance. */
+    const struct frame *frame = (const void *)encoded->bytes;
+    for (uint32_t i = 0; i < back->old->count; i++) {
+        const struct old_type *type = &back->old->types[i];
+        if (type->term < frame->term)
+            deliver_old(network, type->latest, MAX_OF(back->rule.dup_ppm, PPM / 3), now_ns);
+    }
+}
+
 struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,
                                  uint64_t now_ns)
 {
@@ -82,6 +120,8 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
                                        : is_peer(network, encoded->to);
     link_decide(&link->state, &rule, is_request, encoded->length, now_ns, &outcome);
     link->sent_bytes += encoded->length;
+    if (is_between_peers) mix_in_old_messages(network, encoded, now_ns);
+
     network->counts[COUNT_CUT] += outcome.cause == LINK_CUT;
     network->counts[COUNT_LOST] += outcome.cause == LINK_LOST;
     if (outcome.copies == 0) {
@@ -90,7 +130,7 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
         return outcome;
     }
     network->counts[COUNT_DELAYED] += outcome.deliver_at_ns[0] > now_ns;
-    struct encoded_packet *second = outcome.copies == 2 ? copy_packet(encoded) : NULL;
+    struct encoded_packet *second = outcome.copies == 2 ? packet_copy(encoded) : NULL;
     if (outcome.corrupt) {
         uint64_t bit = rng_range(&network->rng, 0, 8 * encoded->length - 1);
         ((uint8_t *)encoded->bytes)[bit / 8] ^= (uint8_t)(1u << bit % 8);
@@ -121,6 +161,8 @@ void network_close(struct network *network)
 {
     for (size_t i = 0; i < network->queue.count; i++) free(network->queue.heap[i]);
     free(network->queue.heap);
+    for (size_t i = 0; i < (size_t)network->endpoints * network->endpoints; i++)
+        old_messages_free(network->links[i].old);
     free(network->links);
     *network = (struct network){ 0 };
 }

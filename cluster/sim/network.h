@@ -31,13 +31,14 @@ struct network_link {
     uint64_t sent_bytes; /* includes lost messages */
     uint64_t losses;     /* number of messages lost for any reason */
     uint64_t duplicates;
+    struct old_messages *old; /* NULL until the link first has `dup ... old` */
 };
 
 struct network {
     uint32_t endpoints; /* number of endpoints: the supervisor (0), the peers and the clients */
     uint32_t slots;
     struct link_latency latency; /* between peers */
-    struct rng rng;              /* chooses which bit of a corrupted packet to flip */
+    struct rng rng;              /* chooses old messages, and the bits that are corrupted */
     struct network_link *links;
     struct delay_queue queue;
     uint64_t order;   /* last sequence number assigned to a packet or a delivery */
@@ -58,6 +59,8 @@ uint32_t network_rule_index(const struct network *network, uint32_t endpoint);
 /* Encode a packet. The caller owns the result. */
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
                                      uint64_t now_ns);
+/* Return a copy, including any attachment. The caller owns it. */
+struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
 /* Attach a checker's data, which no peer sees and no fault changes. Call this at most once. Return
  * the packet, which may move. */
 struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data,

@@ -84,7 +84,7 @@ void link_decide(struct link_state *state, const struct link_rule *rule, bool is
     }
 
     outcome->corrupt = rng_chance(&state->rng, rule->corrupt_ppm);
-    outcome->copies = rng_chance(&state->rng, rule->dup_ppm) ? 2 : 1;
+    outcome->copies = !rule->dups_old && rng_chance(&state->rng, rule->dup_ppm) ? 2 : 1;
     for (uint32_t i = 0; i < outcome->copies; i++)
         outcome->deliver_at_ns[i] =
             add_time(arrival_time(state, rule, sent_ns), unreliable_delay(state, rule, is_request));
