@@ -11,6 +11,7 @@ static const struct rule {
     const char *part; /* NULL if the row covers the whole rule */
     state_set needs;  /* besides `term`, which all rules need */
     bool is_impossible;
+    bool needs_simulator;
     bool is_optional; /* a correct Raft need not follow it; listed only for STATE_BEYOND_PAPER */
 } rules[] = {
     { FAILURE_ELECTION_SAFETY, "one leader", .needs = STATE_BIT(ROLE) },
@@ -28,12 +29,12 @@ static const struct rule {
     { FAILURE_STORE_FIRST, "messages", .is_impossible = true },
     { FAILURE_MATCH_INDEX, .needs = STATE_BIT(ROLE) | STATE_BIT(MATCH_INDEX) },
     { FAILURE_MATCH_INDEX, "next index", .needs = STATE_BIT(ROLE) | STATE_FOLLOWER_INDEXES },
-    { FAILURE_MATCH_INDEX, "copies", .is_impossible = true },
-    { FAILURE_SNAPSHOT_MATCHING, "contents", .is_impossible = true },
+    { FAILURE_MATCH_INDEX, "copies", .needs = STATE_BIT(LOG), .needs_simulator = true },
+    { FAILURE_SNAPSHOT_MATCHING, "contents", .needs = STATE_BIT(STATE_HASH) },
     { FAILURE_LEADER_STABILITY, .is_impossible = true },
     { FAILURE_CONFIGURATION, .needs = COVERAGE_CONFIGURATION, .is_optional = true },
     { FAILURE_PRE_VOTE, .needs = COVERAGE_PRE_VOTE, .is_optional = true },
-    { FAILURE_CONFIGURATION, "contents", .is_impossible = true, .is_optional = true },
+    { FAILURE_CONFIGURATION, "contents", .needs_simulator = true, .is_optional = true },
     { FAILURE_READ_FRESHNESS, .is_impossible = true, .is_optional = true },
     { FAILURE_LEASE_SAFETY, .is_impossible = true, .is_optional = true },
     { FAILURE_LEADER_WITHOUT_QUORUM, .is_impossible = true, .is_optional = true },
@@ -71,7 +72,11 @@ state_set coverage_missing(struct coverage coverage, state_set needs)
 
 static bool is_impossible(struct coverage coverage, const struct rule *rule)
 {
-    return rule->is_impossible || !program_has(coverage.program, REPORTS_EACH_CHANGE);
+    bool needs_hash_of_lab =
+        (rule->needs & STATE_BIT(STATE_HASH)) && program_has(coverage.program, HAS_PARTS);
+    bool lacks_order = rule->needs_simulator && !coverage.is_simulated;
+    return rule->is_impossible || needs_hash_of_lab || lacks_order ||
+           !program_has(coverage.program, REPORTS_EACH_CHANGE);
 }
 
 static state_set missing_for_rule(struct coverage coverage, const struct rule *rule)
@@ -82,16 +87,23 @@ static state_set missing_for_rule(struct coverage coverage, const struct rule *r
 }
 
 /* Why a rule is listed as unchecked. */
-enum listing { NOT_LISTED, LACKS_MEMBERS, NOT_DECLARED, LACKS_INDEXES, IMPOSSIBLE };
+enum listing {
+    NOT_LISTED,
+    LACKS_MEMBERS,
+    NOT_DECLARED,
+    LACKS_LATER_MEMBERS,
+    NOT_SIMULATED,
+    IMPOSSIBLE
+};
 
 static enum listing listing_of(struct coverage coverage, const struct rule *rule)
 {
     if (rule->is_optional && !(coverage.reported & STATE_BEYOND_PAPER)) return NOT_LISTED;
-    if (is_impossible(coverage, rule)) return IMPOSSIBLE;
+    if (is_impossible(coverage, rule)) return rule->needs_simulator ? NOT_SIMULATED : IMPOSSIBLE;
 
     state_set missing = missing_for_rule(coverage, rule);
     if (missing & STATE_DECLARATIONS) return NOT_DECLARED;
-    if (missing & STATE_FOLLOWER_INDEXES) return LACKS_INDEXES;
+    if (missing & STATE_LATER_MEMBERS) return LACKS_LATER_MEMBERS;
     return missing != 0 ? LACKS_MEMBERS : NOT_LISTED;
 }
 
@@ -117,6 +129,7 @@ void coverage_merge(struct coverage *sum, struct coverage other)
     sum->program = MAX_OF(sum->program, other.program); /* the one that shows less */
     sum->reported |= other.reported;
     sum->problems |= other.problems;
+    sum->is_simulated |= other.is_simulated;
     sum->election_ms = MAX_OF(sum->election_ms, other.election_ms);
     sum->disk_gaps |= other.disk_gaps;
 }
@@ -198,9 +211,10 @@ static void name_missing_state(struct out *out, struct coverage coverage)
     }
     if (name_rules(out, coverage, NOT_DECLARED))
         out_add(out, is_course ? ": not visible in this run" : ": not declared by the nodes");
-    if (name_rules(out, coverage, LACKS_INDEXES)) {
+    if (name_rules(out, coverage, LACKS_LATER_MEMBERS)) {
+        state_set possible = is_course ? STATE_FOLLOWER_INDEXES : STATE_LATER_MEMBERS;
         out_add(out, ": no ");
-        coverage_name_members(out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
+        coverage_name_members(out, coverage_missing(coverage, possible));
         out_add(out, is_course ? " seen in this run" : " in the reports");
     }
 }
@@ -235,6 +249,8 @@ static const char *describe(struct coverage coverage, bool names_impossible,
     }
 
     name_missing_state(&out, coverage);
+    if (names_impossible && name_rules(&out, coverage, NOT_SIMULATED))
+        out_add(&out, ": only for simulated plans");
     if (names_impossible && name_rules(&out, coverage, IMPOSSIBLE))
         out_add(&out, ": not possible for nodes (docs/verdicts.md)");
     return text;
@@ -280,6 +296,7 @@ void coverage_to_json(struct coverage coverage, json_t *object)
     }
     if (!program_has(coverage.program, REPORTS_EACH_CHANGE))
         json_object_set_new(object, "servers", json_true());
+    if (coverage.is_simulated) json_object_set_new(object, "simulated", json_true());
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);
 
@@ -303,6 +320,7 @@ struct coverage coverage_from_json(const json_t *object)
     const json_t *names = json_object_get(object, "reported");
     struct coverage coverage = { .program = names != NULL ? PROGRAM_NODE : PROGRAM_OWN };
     if (json_is_true(json_object_get(object, "servers"))) coverage.program = PROGRAM_SERVER;
+    coverage.is_simulated = json_is_true(json_object_get(object, "simulated"));
 
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));

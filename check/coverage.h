@@ -21,6 +21,7 @@ struct coverage {
     uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
     uint8_t disk_gaps;    /* a bit for each enum disk_gap that has prevented a fault */
     bool follows_clock;   /* a user's live nodes take their time from the cluster clock */
+    bool is_simulated;    /* all reports and messages were seen in their real order */
     bool only_elects;     /* all runs were of a lab's part A, in which Ringside looks for no log */
 };
 
@@ -45,8 +46,8 @@ static inline state_set coverage_leader_members(struct coverage coverage)
     bool needs_term = program_has(coverage.program, REPORTS_EACH_CHANGE);
     return STATE_BIT(ROLE) | (needs_term ? STATE_BIT(TERM) : 0);
 }
-/* Return the members that would enable more safety rules. A leader's indexes for its followers
- * don't count: other rules find the harm that they cause, and nodes of version 1.0 lack them. */
+/* Return the members that would enable more safety rules. STATE_LATER_MEMBERS don't count:
+ * other rules find the harm that they would foresee, and nodes of version 1.0 lack them. */
 state_set coverage_missing_for_all_rules(struct coverage coverage);
 /* Return true if more members would enable more safety rules, or a report may have been dropped. */
 bool coverage_is_partial(struct coverage coverage);

@@ -43,7 +43,8 @@
     X(DEFERS_SNAPSHOTS, "defers_snapshots")                                                        \
     X(CHECKS_APPLIES, "checks_applies")                                                            \
     X(MATCH_INDEX, "match_index")                                                                  \
-    X(NEXT_INDEX, "next_index")
+    X(NEXT_INDEX, "next_index")                                                                    \
+    X(STATE_HASH, "state_hash")
 #define STATE_MEMBER_ENUM(name, text) STATE_##name,
 enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #undef STATE_MEMBER_ENUM
@@ -55,6 +56,8 @@ _Static_assert(STATE_MEMBER_COUNT <= 64, "each member has a bit");
 /* Either of these members gives the terms of the log. */
 #define STATE_ANY_LOG (STATE_BIT(LOG) | STATE_BIT(ENTRIES))
 #define STATE_FOLLOWER_INDEXES (STATE_BIT(MATCH_INDEX) | STATE_BIT(NEXT_INDEX))
+/* Version 1.0 ignored these members, so a run can be safe without them. */
+#define STATE_LATER_MEMBERS (STATE_FOLLOWER_INDEXES | STATE_BIT(STATE_HASH))
 
 #define STATE_DECLARATIONS (2 * STATE_BIT(CHECKS_APPLIES) - STATE_BIT(SINGLE_CHANGES))
 #define STATE_ANY_CHANGES                                                                          \

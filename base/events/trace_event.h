@@ -289,7 +289,10 @@ enum trait {
     /* The peer ignores a snapshot up to snapshot_index from `other`. Either the request is from   \
      * stale_request_term, or that is 0 and the peer's commit_index already covers the             \
      * snapshot. */                                                                                \
-    X(SNAPSHOT_IGNORED, SNAPSHOT, CONTEXT, OWN, 0)
+    X(SNAPSHOT_IGNORED, SNAPSHOT, CONTEXT, OWN, 0)                                                 \
+    /* The state machine of a user's node has state_hash after the entry applied_index. extra is   \
+     * 1 if it has been restored from a snapshot since its previous hash. */                       \
+    X(STATE_HASHED, RESET, FILLER, OWN, IS_HIDDEN)
 /* clang-format on */
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };

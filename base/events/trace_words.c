@@ -160,6 +160,9 @@ static const struct words {
     [TRACE_FOLLOWER_INDEXES] = {
         .text = "has match index {match_index} and next index {next_index} for {other}",
     },
+    [TRACE_STATE_HASHED] = {
+        .text = "report{s} a hash of the state at index {applied_index}",
+    },
     [TRACE_COMMITTED] = {
         .text = "commit{s} [range?{range}|up to {index}]",
         .story = "commit{s} [range?{range}|up to entry {index}]",

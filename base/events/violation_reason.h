@@ -151,7 +151,14 @@
     X(TOO_FEW_HEARD, COMMIT_QUORUM)                                                                \
     X(WINS_WITHOUT_OWN_VOTE, ELECTION_SAFETY)                                                      \
     X(DATA_RACE, DATA_RACE)                                                                        \
-    X(ENDLESS_APPENDS, MESSAGE_STORM)
+    X(ENDLESS_APPENDS, MESSAGE_STORM)                                                              \
+    X(MATCH_PAST_END, MATCH_INDEX)                                                                 \
+    X(MATCH_FROM_OLD_REPLY, MATCH_INDEX)                                                           \
+    X(DELETES_ACKNOWLEDGED, COMMIT_DURABILITY)                                                     \
+    X(VOTES_FOR_OLDER_LOG, LEADER_COMPLETENESS)                                                    \
+    X(RESTORED_STATE_DIFFERS, SNAPSHOT_MATCHING)                                                   \
+    X(OWN_STATE_DIFFERS, STATE_MACHINE_SAFETY)                                                     \
+    X(VOTERS_DIFFER, CONFIGURATION)
 #define VIOLATION_ENUM(reason, kind) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

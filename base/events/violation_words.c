@@ -53,6 +53,9 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_WINNER_LOG_TOO_OLD] =
         "peer {peer} became leader of term {term}, but its log lacked {entry}, which peer "
         "{other} committed in term {other_term}; the log ended at {other_entry}",
+    [VIOLATION_VOTES_FOR_OLDER_LOG] =
+        "peer {peer} votes for peer {other} in term {term}, although it has {entry}, and the "
+        "candidate's log [other_index?ends with index {other_index} term {other_term}|is empty]",
     [VIOLATION_WINNER_LACKS_ENTRY] =
         "peer {peer} became leader of term {term} with {entry}, but {other_entry} was "
         "committed in term {other_term}",
@@ -70,6 +73,11 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_STATES_DIFFER] =
         "peers {peer} and {other} applied index {index}, but have different states: {hash.hex} "
         "and {other_hash.hex}",
+    [VIOLATION_RESTORED_STATE_DIFFERS] =
+        "peer {peer} has restored a snapshot, and its state at index {index} differs from the one "
+        "that peer {other} had there: {hash.hex} and {other_hash.hex}",
+    [VIOLATION_OWN_STATE_DIFFERS] =
+        "peer {peer} has state {hash.hex} at index {index}, but had {other_hash.hex} there before",
     [VIOLATION_WRONG_STATE] =
         "after {entry}, peer {peer} has state {hash.hex}, but the committed log gives "
         "{other_hash.hex}",
@@ -100,6 +108,9 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "peer {peer} deletes {entry} in term {term}, but it was committed in term {other_term}",
     [VIOLATION_DELETES_OLD_COMMIT] =
         "peer {peer} deletes {entry} in term {term}, but it was already committed",
+    [VIOLATION_DELETES_ACKNOWLEDGED] =
+        "peer {peer} deletes {entry}, although it has acknowledged that entry, and no leader's log "
+        "conflicts with it",
     [VIOLATION_DELETES_HELD_ENTRY] =
         "peer {peer} deletes index {index}, but it was committed in term {term}",
     [VIOLATION_FORGETS_HELD_ENTRY] =
@@ -128,6 +139,12 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_MATCH_WRONG] =
         "leader {peer} has match_index {index} for peer {other}, where its own entry has term "
         "{term}, but peer {other} has {entry}",
+    [VIOLATION_MATCH_PAST_END] =
+        "leader {peer} has match_index {index} for peer {other}, but its own log ends at "
+        "{last_index}",
+    [VIOLATION_MATCH_FROM_OLD_REPLY] =
+        "leader {peer} of term {term} raises its match_index for peer {other} to {index} on a "
+        "reply from term {other_term}",
     [VIOLATION_MATCH_HAS_GAP] =
         "leader {peer} has match_index {index} for peer {other}, which does not have the "
         "leader's entry {other_index}",
@@ -181,6 +198,9 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "leader {peer} makes peer {other} a voter, before that peer has {entry}",
     [VIOLATION_WRONG_CONFIGURATION] =
         "peer {peer} uses {configuration}, but its log gives {other_configuration}",
+    [VIOLATION_VOTERS_DIFFER] =
+        "peer {peer} uses {configuration}, but with the same log up to index {index}, peer {other} "
+        "has used {other_configuration}",
     [VIOLATION_USES_DELETED_CONFIGURATION] =
         "peer {peer} has deleted index {index}, but still uses its {configuration}",
     [VIOLATION_CHANGES_OVERLAP] =

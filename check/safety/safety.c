@@ -11,7 +11,8 @@
 
 enum {
     STORED_SLOTS = 2 * SAFETY_STORED_MAX,
-    SLOTS_BYTES = (SAFETY_APPLIED_MAX + STORED_SLOTS) * sizeof(struct trace_event)
+    SLOTS_BYTES =
+        (SAFETY_APPLIED_MAX + STORED_SLOTS + SAFETY_STORED_MAX) * sizeof(struct trace_event)
 };
 
 struct safety *safety_new(void)
@@ -28,6 +29,7 @@ struct safety *safety_new(void)
     }
 
     safety->stored = safety->applied + SAFETY_APPLIED_MAX;
+    safety->hashed = safety->stored + STORED_SLOTS;
     return safety;
 }
 
@@ -353,6 +355,7 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
         check_log_matching,
         check_match_index,
         check_node_report,
+        check_node_state,
         check_node_keeps_commits,
         check_learned_commit,
         check_candidacy,

@@ -109,6 +109,8 @@ struct safety {
     /* Events that show where a log ended, for the Log Matching check. Each index has two slots, for
      * different terms, starting at 2 * (index % SAFETY_STORED_MAX). */
     struct trace_event *stored;
+    /* the first STATE_HASHED event for each recent index, at index % SAFETY_STORED_MAX */
+    struct trace_event *hashed;
     struct observed_peer peers[PEER_MAX + 1];
     peer_set writing; /* peers whose newest events are not durable yet (Y4) */
     struct observed_peer durable[PEER_MAX + 1]; /* the durable state of each peer in `writing` */
@@ -176,6 +178,8 @@ bool check_node_keeps_commits(struct safety *safety, const struct trace_event *e
 /* Check commit-quorum and state-machine-safety for the commit index of a node that is not the
  * leader. */
 bool check_learned_commit(struct safety *safety, const struct trace_event *event);
+/* Check state-machine-safety and snapshot-matching for the hash of a node's state machine. */
+bool check_node_state(struct safety *safety, const struct trace_event *event);
 /* Report a violation that host/report/reporter.h has found in one node's reports. */
 bool check_node_report(struct safety *safety, const struct trace_event *event);
 

@@ -119,6 +119,10 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
         add_remark(violation,
                    "if leaders may send entries that are known to match, omit `next_index`");
         break;
+    case VIOLATION_SUPPORTS_RIVAL:
+        add_remark(violation, "this rule applies because the node declares `check_quorum`");
+        break;
+    case VIOLATION_VOTERS_DIFFER:
     case VIOLATION_USES_DELETED_CONFIGURATION:
     case VIOLATION_NON_VOTER_CAMPAIGNS:
         add_remark(violation, "this rule applies because the node declares `thesis_membership`");
@@ -341,6 +345,28 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
         return false;
 
     return check_is_quorum(safety, event, VIOLATION_TOO_FEW_HOLDERS, holders, event->peers);
+}
+
+/* Equal applied indexes mean equal states [R §5.4.3]. Otherwise, each of the two nodes can become
+ * the leader, and they answer the same read differently, or only one recognizes a retry. */
+bool check_node_state(struct safety *safety, const struct trace_event *event)
+{
+    if (event->kind != TRACE_STATE_HASHED) return false;
+
+    struct trace_event *slot = &safety->hashed[event->applied_index % SAFETY_STORED_MAX];
+    if (slot->self == PEER_NONE || slot->applied_index < event->applied_index) *slot = *event;
+    if (slot->applied_index != event->applied_index || slot->state_hash == event->state_hash)
+        return false;
+
+    struct violation violation = VIOLATION(STATES_DIFFER, .peer = event->self, .other = slot->self,
+                                           .index = event->applied_index, .hash = event->state_hash,
+                                           .other_hash = slot->state_hash);
+    if (slot->self == event->self) violation.reason = VIOLATION_OWN_STATE_DIFFERS;
+    if (event->extra != 0) violation.reason = VIOLATION_RESTORED_STATE_DIFFERS;
+
+    struct trace_event first = *slot;
+    *slot = *event; /* (Y2) */
+    return report_violation(safety, &first, &violation);
 }
 
 bool check_node_report(struct safety *safety, const struct trace_event *event)

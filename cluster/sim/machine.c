@@ -432,6 +432,8 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
         world->counts[COUNT_KILLS_IN_TURN]++;
         machine_crash_in_turn(machine);
     }
+
+    if (!machine->has_crashed) machine_node_check_turn(machine);
     return due_ns;
 }
 

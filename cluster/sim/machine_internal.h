@@ -19,5 +19,7 @@ struct reported_state_observer machine_node_observer(struct machine *machine);
 struct net machine_net(struct machine *machine);
 /* Send a packet, and report it to the oracle and to observers. */
 void machine_send(struct machine *machine, struct encoded_packet *encoded);
+/* Check what a user's node may spread over several reports, now that its turn has ended. */
+void machine_node_check_turn(struct machine *machine);
 
 #endif

@@ -123,6 +123,7 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
         oracle_check_acceptance(&world->oracle, &status, frame);
     }
     oracle_check_sent(&world->oracle, frame);
+    leader_checks_send(machine, frame);
     world_hash_event(world, frame->checksum);
     struct message_event message = { .event = TRACE_SENT,
                                      .from = (uint8_t)encoded->from,

@@ -3,6 +3,7 @@
 #include "cluster/sim/machine_internal.h"
 
 #include "base/text.h"
+#include "check/coverage.h"
 #include "cluster/sim/checks/knowledge.h"
 
 #include <stdlib.h>
@@ -49,6 +50,7 @@ static void write_state(struct machine *machine, const struct reported_state *re
                               .count = count };
     machine_publish_entries(machine, &save);
     oracle_write(oracle, machine->id, &save);
+    if (source == ENTRIES_RECEIVED && count > 0) oracle_note_received(oracle, machine->id);
 
     bool has_lost_entry =
         oracle->violated && oracle->violation.reason == VIOLATION_DELETES_COMMITTED;
@@ -120,7 +122,8 @@ static void check_report(void *context, const struct reported_state *reported,
                       .last_index = INDEX_MAX);
     /* once a node has withdrawn its log, the copies lack entries that the others commit */
     bool is_withdrawn = safety_node_problems(oracle->safety) >> PROBLEM_LOG_WITHDRAWN & 1;
-    if (oracle->violated || is_withdrawn || !reporter_has_log(&reported->reporter)) return;
+    machine->shows_log = !is_withdrawn && reporter_has_log(&reported->reporter);
+    if (oracle->violated || !machine->shows_log) return;
 
     struct peer_status status = reported_state_status(reported);
     uint64_t durable = find_durable_index(oracle, machine->id, &reported->reporter.now);
@@ -145,12 +148,35 @@ static void check_report(void *context, const struct reported_state *reported,
     machine->commit_seen = status.commit_index;
 }
 
+/* A node that has died in its turn, or waits there for its disk, may have more than it has said. */
+static bool is_copy_complete(const struct machine *machine)
+{
+    return machine->up && machine->shows_log && !machine->is_blocked;
+}
+
+void machine_node_check_turn(struct machine *machine)
+{
+    struct world *world = machine->world;
+    struct coverage coverage = { .program = world->program,
+                                 .reported = world->node_driver->members(world->nodes) };
+    if (!coverage_has(coverage, COVERAGE_CONFIGURATION) || !is_copy_complete(machine)) return;
+    if (world->node_driver->is_writing(world->nodes, machine->id)) return;
+
+    struct peer_status status = machine_status(machine);
+    oracle_check_node_configuration(&world->oracle, &status);
+}
+
 static void publish_event(void *context, const struct trace_event *event)
 {
     struct machine *machine = context;
     struct trace_event stamped = *event;
     stamped.time_ns = machine->world->now_ns;
     machine_publish_event(machine, stamped);
+
+    if (event->kind == TRACE_STARTED) machine->shows_log = false;
+    if (event->kind == TRACE_FOLLOWER_INDEXES && machine->shows_log &&
+        is_copy_complete(&machine->world->machines[event->other]))
+        oracle_check_node_match(&machine->world->oracle, event);
 }
 
 struct reported_state_observer machine_node_observer(struct machine *machine)

@@ -23,6 +23,13 @@ struct contacts {
     struct frame request;
     uint64_t term;
     uint32_t voted_for, reply_count;
+    /* only for a user's node */
+    bool has_answered; /* true if it has sent `leader` a message since `heard_ns` */
+    /* the sender and the term of a message from before its election that the leader is handling,
+     * or 0, and the leader's commit index before that message */
+    uint32_t old_sender;
+    uint64_t old_term, commit_index;
+    uint64_t elected_ns; /* on the world's clock */
 };
 
 struct machine {
@@ -56,6 +63,7 @@ struct machine {
     uint64_t write_delay_ns;      /* duration of a write */
     enum disk_work slow_work;     /* the work of a user's node that takes so long */
     bool is_blocked;              /* true while a user's node waits for a slow write */
+    bool shows_log; /* true once a user's node has reported its log, in the current incarnation */
     /* time of the peer's next turn, unless it is paused or writing */
     uint64_t wake_ns;
     uint64_t paused_ns;     /* time until which the peer is paused */

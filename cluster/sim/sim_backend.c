@@ -364,6 +364,7 @@ struct coverage sim_backend_coverage(const struct world *world)
     const struct node_traits *traits = world->node_driver->traits(world->nodes);
     bool is_course = program_has(world->program, HAS_PARTS);
     return (struct coverage){ .program = world->program,
+                              .is_simulated = true,
                               .problems = safety_node_problems(world->oracle.safety),
                               .election_ms = traits->election_ms,
                               .only_elects = is_course && traits->only_elects,

@@ -465,6 +465,24 @@ static void emit_snapshot(struct reporter *reporter, const struct node_state *be
                                          .snapshot_term = node_log_term(&reporter->log, index) });
 }
 
+static void emit_state_hash(struct reporter *reporter, const struct state_report *report,
+                            const struct report_effect *effect)
+{
+    if (effect->is_new_log || effect->log.snapshot.index != 0)
+        reporter->restored_index = reporter_has_log(reporter) ? reporter->now.snapshot : 0;
+    if (!state_has(report, STATE_STATE_HASH)) return;
+
+    /* the state machine may get the snapshot some time after the log has */
+    bool is_restored =
+        reporter->restored_index != 0 && report->hashed_index >= reporter->restored_index;
+    if (is_restored) reporter->restored_index = 0;
+
+    emit(reporter, (struct trace_event){ .kind = TRACE_STATE_HASHED,
+                                         .extra = is_restored,
+                                         .applied_index = report->hashed_index,
+                                         .state_hash = report->state_hash });
+}
+
 /* ---- a leader's view of its followers ---- */
 
 static void copy_followers(struct reporter *reporter, const struct state_report *report,
@@ -738,6 +756,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
                                              .unreported = (uint32_t)~members,
                                              .reported = members });
     if (effect.log.kept.term == 0) check_state(reporter, report, &before);
+    emit_state_hash(reporter, report, &effect);
     return effect;
 }
 

@@ -76,6 +76,8 @@ struct reporter { /* other modules only read the members */
     state_set members;   /* the STATE_BIT of each member that was reported */
     bool has_lost_track; /* a report did not show where the log ends, so the log was withdrawn */
     bool has_emitted[VIOLATION_REASON_COUNT]; /* a wrong state lasts, but has only one event */
+    uint64_t
+        restored_index; /* of a snapshot that it has loaded or installed, until a hash follows */
     struct node_state now;
     struct node_followers followers;
     struct node_log log;

@@ -139,6 +139,7 @@ static bool decode_member(enum state_member member, json_t *json, uint32_t peers
     case STATE_TIMEOUT_NOW: return decode_node(json, peers, &report->timeout_now);
     case STATE_MATCH_INDEX: return decode_indexes(json, peers, &report->match);
     case STATE_NEXT_INDEX: return decode_indexes(json, peers, &report->next);
+    case STATE_STATE_HASH: return decode_pair(json, &report->hashed_index, &report->state_hash);
     default: return false;
     }
 }
@@ -150,10 +151,11 @@ err_t state_report_decode(uint32_t peers, const json_t *body, struct state_repor
         json_t *json = json_object_get(body, state_member_names[member]);
         if (json == NULL || (STATE_DECLARATIONS >> member & 1)) continue;
 
-        /* version 1.0 has ignored the indexes, so its nodes may have them in any form */
+        /* version 1.0 has ignored the later members, so its nodes may have them in any form */
         if (decode_member(member, json, peers, report)) report->members |= 1ull << member;
         else if (STATE_FOLLOWER_INDEXES >> member & 1) ignored = STATE_FOLLOWER_INDEXES;
-        else return err_set(ERR_INPUT, "invalid member '%s'", state_member_names[member]);
+        else if (!(STATE_LATER_MEMBERS >> member & 1))
+            return err_set(ERR_INPUT, "invalid member '%s'", state_member_names[member]);
     }
 
     report->members &= ~ignored;

@@ -29,6 +29,7 @@ struct state_report {
     uint64_t term, commit, applied, first, last, durable;
     struct entry_id snapshot, configuration;
     bool is_storing_snapshot;
+    uint64_t hashed_index, state_hash; /* the member `state_hash` */
     struct reported_indexes match, next;
     struct term_run *runs; /* the term runs of the log, in ascending order */
     /* the reported entries; their indexes are consecutive */
@@ -43,7 +44,7 @@ static inline bool state_has(const struct state_report *report, enum state_membe
 
 /* Decode the body of a `state` message. Return ERR_INPUT if a member is invalid; err_context()
  * names it. Call state_report_free in both cases. If `match_index` or `next_index` is invalid,
- * both only count as missing. */
+ * both only count as missing. So does an invalid `state_hash`. */
 struct json_t;
 err_t state_report_decode(uint32_t peers, const struct json_t *body, struct state_report *report);
 void state_report_free(struct state_report *report);

@@ -193,6 +193,49 @@ static void script_gets_its_verdict(void **state)
     }
 }
 
+/* ---- wrong steps that have done no harm yet ---- */
+
+static const struct script steps[] = {
+    { SCRIPTED "matches-missing-entry", "<<MATCH_WRONG peer=1 other=2 index=1>>" },
+    { SCRIPTED "matches-past-end", "<<MATCH_PAST_END peer=1 other=2 index=1>>" },
+    { SCRIPTED "matches-committed-entry", NULL },
+    { SCRIPTED "matches-inherited-entry", NULL },
+    { SCRIPTED "matches-replaced-entry", NULL },
+    { SCRIPTED "counts-old-reply", "<<MATCH_FROM_OLD_REPLY peer=1 other=2 term=2 other_term=1>>" },
+    { SCRIPTED "uses-old-reply-below-commit", NULL },
+    { SCRIPTED "replies-before-adopting-term", NULL },
+    { SCRIPTED "deletes-acknowledged", "<<DELETES_ACKNOWLEDGED peer=2>>" },
+    { SCRIPTED "deletes-despite-next-leader", "<<DELETES_ACKNOWLEDGED peer=2>>" },
+    { SCRIPTED "deletes-unacknowledged", NULL },
+    { SCRIPTED "deletes-for-next-leader", NULL },
+    { SCRIPTED "votes-for-older-log", "<<VOTES_FOR_OLDER_LOG peer=2 other=3>>" },
+    { SCRIPTED "votes-in-own-words", "<<VOTES_FOR_OLDER_LOG peer=2 other=3>>" },
+    { SCRIPTED "notes-refused-candidate", NULL },
+    { SCRIPTED "ignores-unwritten-in-vote", NULL },
+    { SCRIPTED "deserts-leader check_quorum", "<<SUPPORTS_RIVAL peer=2 vote=3 other=1>>" },
+    { SCRIPTED "deserts-leader", NULL },
+    { SCRIPTED "deserts-silent-leader check_quorum", NULL },
+    { SCRIPTED "helps-successor check_quorum", NULL },
+    { SCRIPTED "helps-unreported-successor check_quorum", NULL },
+    { SCRIPTED "states-differ", "<<STATES_DIFFER index=1>>" },
+    { SCRIPTED "restores-other-state", "<<RESTORED_STATE_DIFFERS peer=1 index=1>>" },
+    { SCRIPTED "hashes-late", NULL },
+    { SCRIPTED "hashes-in-own-way", NULL },
+    { SCRIPTED "ignores-change thesis_membership", "<<VOTERS_DIFFER peer=2 other=1>>" },
+    { SCRIPTED "ignores-change", NULL },
+    { SCRIPTED "follows-change-in-next-line thesis_membership", NULL },
+};
+
+static void step_gets_its_verdict(void **state)
+{
+    const struct script *script = *state;
+    bool restarts = strstr(script->node, "restores") != NULL;
+    const char *plan = sandbox_file("plan", "cluster 3\ndelay 35ms on 2 > 1\nwait 150ms\n");
+    assert_verdict(restarts ? run_script(script->node)
+                            : RUN("sim", "--no-shrink", "--node", script->node, plan),
+                   script->failure);
+}
+
 static const struct tail {
     const char *node;
     bool warns;
@@ -267,6 +310,7 @@ static const struct script real_scripts[] = {
     { SCRIPTED "differs-after-snapshot", "log-matching" },
     { SCRIPTED "deletes-committed", "commit-durability" },
     { SCRIPTED "follower-commits", "commit-quorum" },
+    { SCRIPTED "states-differ", "<<STATES_DIFFER index=1>>" },
     { SCRIPTED "commits-then-switches", NULL },
     { SCRIPTED "counts-learner-copy", "commit-quorum" },
     { SCRIPTED "one-tally-of-copies", "commit-quorum" },
@@ -513,6 +557,7 @@ int main(void)
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(steps, node, step_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(tails, node, only_an_undecided_tail_warns, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(real_scripts, node, script_gets_its_verdict_in_real_time, sandbox_setup,
@@ -526,6 +571,8 @@ int main(void)
              "* has-pre-votes *", "* one-half *", "* wins-without-own-vote", "* learns-old-commit",
              "* all-have-old-index", "removed_leader_*", "own_messages_*", "evidence_*",
              "log_does_not_*", "* hides-tail", "* drops-unwritten-commit");
+    TESTS_IN(MEDIUM_RUN, "* matches-missing-entry", "* counts-old-reply", "* deletes-despite-*",
+             "* votes-for-older-log", "* deserts-leader *", "* restores-*", "* ignores-change *");
     TESTS_IN(LONG_RUN, "*");
     return group_run("node_reports");
 }

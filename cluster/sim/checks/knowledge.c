@@ -72,6 +72,8 @@ void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet 
     if (encoded->attached_bytes == 0) return;
 
     uint32_t clock[PEER_MAX + 1];
+    CHECK(encoded->attached_bytes == (knowledge->slots + 1u) * sizeof(*clock));
+    CHECK(encoded->to <= knowledge->slots);
     memcpy(clock, packet_attachment(encoded), encoded->attached_bytes);
 
     struct informed_node *receiver = &knowledge->nodes[encoded->to];

@@ -2,9 +2,14 @@
  * received. */
 #include "cluster/sim/checks/leader_checks.h"
 
+#include "base/raft/time_scale.h"
 #include "check/safety/quorum.h"
 
+#include <string.h>
+
 enum { HEALTHY_TIMEOUTS = 5 };
+/* A node declares only its longest election timeout. Its shortest is at least this part of it. */
+enum { SHORTEST_TIMEOUT_PERCENT = 10 };
 
 static uint64_t local_now_ns(const struct machine *machine)
 {
@@ -14,6 +19,21 @@ static uint64_t local_now_ns(const struct machine *machine)
 static const struct raft_config *config_of(const struct machine *machine)
 {
     return &machine->world->config.raft;
+}
+
+static const struct node_traits *traits_of(const struct machine *machine)
+{
+    return machine->world->node_driver->traits(machine->world->nodes);
+}
+
+static uint64_t shortest_timeout_ns(const struct machine *machine)
+{
+    if (program_has(machine->world->program, OBEYS_SETTINGS))
+        return config_of(machine)->election_min_ns;
+
+    uint64_t declared_ms = traits_of(machine)->election_ms;
+    uint64_t longest_ns = (declared_ms != 0 ? declared_ms : USUAL_ELECTION_MS) * NS_PER_MS;
+    return longest_ns * SHORTEST_TIMEOUT_PERCENT / 100;
 }
 
 /* ---- messages ---- */
@@ -29,12 +49,62 @@ void leader_checks_start(struct machine *machine)
                                    .heard_ns = contacts->heard_ns };
 }
 
+/* Many followers fill in their reply before they adopt the leader's term, so a reply is old only if
+ * it was also sent before the election. Once a newer message has come, a leader that works in
+ * batches may be acting on that one. */
+static void note_reply_to_node(struct machine *machine, const struct frame *frame,
+                               const struct peer_status *leader)
+{
+    struct contacts *contacts = &machine->contacts;
+    if (frame->sent_ns >= contacts->elected_ns) contacts->replied |= peer_bit(frame->from);
+
+    bool has_old_term = frame->term != 0 && frame->term < leader->term;
+    if (!has_old_term || peer_in(contacts->replied, frame->from)) return;
+
+    contacts->old_sender = frame->from;
+    contacts->old_term = frame->term;
+    contacts->commit_index = leader->commit_index;
+}
+
+static void receive_from_node(struct machine *machine, const struct frame *frame)
+{
+    struct contacts *contacts = &machine->contacts;
+    const struct peer_status status = machine_status(machine);
+    bool is_unrecognized = frame->node.kind == MESSAGE_NODE;
+    if (status.role == LEADER && (is_unrecognized || frame->node.kind == MESSAGE_APPEND_REPLY))
+        note_reply_to_node(machine, frame, &status);
+
+    /* it may be TimeoutNow, which only a node with pre-vote must report */
+    if (is_unrecognized && !(traits_of(machine)->members & STATE_BIT(PRE_VOTE)))
+        machine->world->oracle.votes[machine->id].take_over_term = MAX_OF(status.term, frame->term);
+
+    if (frame->node.kind == MESSAGE_APPEND_REQUEST && frame->term >= status.term) {
+        contacts->leader = frame->from;
+        contacts->heard_ns = local_now_ns(machine);
+        contacts->has_answered = false;
+    }
+
+    /* until its answer, a node with threads may not have handled the leader's request */
+    bool follows = contacts->has_answered && status.leader == contacts->leader;
+    if (frame->node.kind == MESSAGE_VOTE_REQUEST && follows) {
+        contacts->has_request = true;
+        contacts->request = *frame;
+        contacts->term = status.term;
+    }
+}
+
+void leader_checks_send(struct machine *machine, const struct frame *frame)
+{
+    machine->contacts.has_answered |= frame->to == machine->contacts.leader;
+}
+
 void leader_checks_receive(struct machine *machine, const struct frame *frame)
 {
     struct contacts *contacts = &machine->contacts;
     const struct peer_status status = peer_status(&machine->peer);
 
     switch (frame->kind) {
+    case MESSAGE_NODE: receive_from_node(machine, frame); break;
     case MESSAGE_APPEND_REQUEST:
     case MESSAGE_SNAPSHOT_REQUEST:
         if (frame->term < status.term) break;
@@ -70,8 +140,7 @@ static void check_support(struct machine *machine)
 {
     const struct contacts *contacts = &machine->contacts;
     uint64_t silent_ns = local_now_ns(machine) - contacts->heard_ns;
-    bool has_promised =
-        contacts->leader != PEER_NONE && silent_ns < config_of(machine)->election_min_ns;
+    bool has_promised = contacts->leader != PEER_NONE && silent_ns < shortest_timeout_ns(machine);
     if (!has_promised && !contacts->was_leader) return;
 
     struct violation violation = VIOLATION(
@@ -80,14 +149,17 @@ static void check_support(struct machine *machine)
     if (contacts->was_leader) violation.reason = VIOLATION_LEADER_YIELDS;
     else if (config_of(machine)->features.reads == READS_LEASE)
         violation.reason = VIOLATION_BREAKS_LEASE;
+    safety_name_declaration(machine->world->oracle.safety, &violation);
     oracle_report(&machine->world->oracle, &violation);
 }
 
 void leader_checks_handled(struct machine *machine)
 {
     struct contacts *before = &machine->contacts;
-    if (!before->has_request) return;
+    bool has_own_request = before->has_request && before->request.kind != MESSAGE_NODE;
     before->has_request = false;
+    before->old_sender = PEER_NONE;
+    if (!has_own_request) return; /* the events of a user's node show what it has done */
 
     const struct peer_status status = peer_status(&machine->peer);
     bool has_changed = status.term != before->term || status.voted_for != before->voted_for;
@@ -267,9 +339,57 @@ static void check_timeout(struct world *world, const struct trace_event *event)
                       .count = healthy_ns / NS_PER_MS, .other = world->elected_peer);
 }
 
+/* A node that declares `check_quorum` promises to refuse this vote [T §4.2.3]. Its leader may rely
+ * on that for a lease, and would then answer reads after the rival has committed writes (OR2). */
+static void check_node_vote(struct machine *machine, const struct trace_event *vote)
+{
+    const struct contacts *contacts = &machine->contacts;
+    bool answers_request = contacts->has_request && contacts->request.from == vote->other &&
+                           contacts->request.term == vote->term;
+    if (!answers_request || !traits_of(machine)->checks_quorum) return;
+
+    bool is_rival = vote->other != contacts->leader && vote->term > contacts->term;
+    bool is_transfer = machine->world->oracle.votes[vote->other].take_over_term >= contacts->term;
+    if (is_rival && !is_transfer) check_support(machine);
+}
+
+/* A reply describes the logs of its own term. If a leader counts it in a later one (OR2), a leader
+ * in between may have replaced these entries on either side. The leader then commits an entry that
+ * the follower lacks. Up to its commit index, nothing is left to count. */
+static void check_node_reply(struct machine *machine, const struct trace_event *indexes)
+{
+    const struct contacts *contacts = &machine->contacts;
+    uint64_t before = machine->match_seen[indexes->other];
+    machine->match_seen[indexes->other] = indexes->match_index;
+
+    bool has_risen = indexes->match_index > MAX_OF(before, contacts->commit_index);
+    if (has_risen && indexes->other == contacts->old_sender)
+        ORACLE_REPORT(&machine->world->oracle, MATCH_FROM_OLD_REPLY, .peer = machine->id,
+                      .term = indexes->term, .other = indexes->other,
+                      .other_term = contacts->old_term, .index = indexes->match_index);
+}
+
+static void check_node_event(struct machine *machine, const struct trace_event *event)
+{
+    switch (event->kind) {
+    case TRACE_BECAME_LEADER:
+        machine->contacts = (struct contacts){ .elected_ns = machine->world->now_ns };
+        memset(machine->match_seen, 0, sizeof(machine->match_seen));
+        break;
+    case TRACE_TIMEOUT_NOW_OBEYED: /* that message may also have brought it a new term */
+        machine->world->oracle.votes[machine->id].take_over_term = machine_status(machine).term - 1;
+        break;
+    case TRACE_VOTE_GRANTED: check_node_vote(machine, event); break;
+    case TRACE_FOLLOWER_INDEXES: check_node_reply(machine, event); break;
+    default: break;
+    }
+}
+
 void leader_checks_event(struct machine *machine, const struct trace_event *event)
 {
     struct world *world = machine->world;
+    if (!program_has(world->program, SHOWS_ALL_STATE)) check_node_event(machine, event);
+
     switch (event->kind) {
     case TRACE_BECAME_LEADER:
         world->settled_at_ns = world->now_ns;

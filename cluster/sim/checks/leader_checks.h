@@ -11,6 +11,7 @@
  *        pre-vote: a pre-vote request changes neither the receiver's term nor its vote [T §9.6]
  *        read-freshness: without a lease, a leader answers a read only after a quorum has confirmed
  *          its leadership since the read began [T §6.4]
+ *        match-index: a user's leader does not count a reply of an older term [R §5.1]
  *        lease-safety: no leader is elected during the lease of an earlier one [T §6.4.1].
  * Leaves the verdict to cluster/sim/checks/oracle.h. */
 #ifndef CLUSTER_SIM_CHECKS_LEADER_CHECKS_H
@@ -18,11 +19,12 @@
 
 #include "cluster/sim/machine_state.h"
 
-/* Call these when the peer has started, before and after it handles a packet, after each turn in
- * which it could receive, and for each of its events. */
+/* Call these when the peer has started, before and after it handles a packet, when it sends
+ * one, after each turn in which it could receive, and for each of its events. */
 void leader_checks_start(struct machine *machine);
 void leader_checks_receive(struct machine *machine, const struct frame *frame);
 void leader_checks_handled(struct machine *machine);
+void leader_checks_send(struct machine *machine, const struct frame *frame);
 void leader_checks_turn(struct machine *machine);
 void leader_checks_event(struct machine *machine, const struct trace_event *event);
 

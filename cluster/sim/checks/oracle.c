@@ -15,6 +15,9 @@ struct known_entry {
     uint64_t prefix_hash;
     uint32_t peer; /* the first peer that stored the entry, or that reported its text */
     struct entry entry;
+    /* the first of a user's nodes whose log has ended here, or 0, and its configuration then */
+    uint32_t configured_peer;
+    struct configuration configuration;
     UT_hash_handle hh;
 };
 
@@ -110,6 +113,23 @@ static uint64_t first_difference(const struct disk_contents *a, const struct dis
 
 /* ---- disks ---- */
 
+static struct entry_id entry_at(const struct disk_contents *disk, uint64_t index)
+{
+    CHECK(index <= disk->count);
+    return (struct entry_id){ stored_term(disk, index), index };
+}
+
+static bool has_entry(const struct disk_contents *disk, struct entry_id entry)
+{
+    return entry.term != 0 && stored_term(disk, entry.index) == entry.term;
+}
+
+static uint64_t last_synced_index(const struct disk_contents *disk)
+{
+    CHECK(disk->unsynced_from >= 1);
+    return MIN_OF(disk->count, disk->unsynced_from - 1);
+}
+
 /* Report a violation of Log Matching. Peer `id` has stored an entry with the same index and term as
  * `known`, but either the two entries or the entries before them differ. */
 static void report_different_logs(struct oracle *oracle, uint32_t id,
@@ -140,7 +160,7 @@ static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_
     struct known_entry *known = NULL;
     HASH_FIND(hh, oracle->known_entries, &at, sizeof(at), known);
     if (known == NULL) {
-        known = xmalloc(sizeof(*known));
+        known = xcalloc(1, sizeof(*known));
         known->id = at;
         known->prefix_hash = prefix_hash;
         known->peer = id;
@@ -200,6 +220,29 @@ static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_sav
     disk->voted_for = save->voted_for;
 }
 
+/* A follower deletes an acknowledged entry only if a leader's log conflicts with it [R §5.3].
+ * Otherwise (OR2), the acknowledgment arrives, the leader commits an entry that only a minority
+ * has, and the next leader overwrites it. */
+static void check_acknowledged_entries(struct oracle *oracle, uint32_t id,
+                                       const struct disk_save *save)
+{
+    const struct disk_contents *disk = &oracle->disks[id];
+    struct entry_id acknowledged = oracle->followers[id].acknowledged;
+    if (!has_entry(disk, acknowledged)) return;
+
+    for (uint64_t index = save->truncate_from; index <= acknowledged.index; index++) {
+        uint64_t offset = index - save->truncate_from;
+        uint64_t new_term = offset < save->count ? save->entries[offset].term : 0;
+        if (new_term == stored_term(disk, index)) continue;
+
+        /* an entry of a later term proves a conflict, even if its leader is unknown */
+        if (new_term <= oracle->newest_term)
+            ORACLE_REPORT(oracle, DELETES_ACKNOWLEDGED, .peer = id, .term = disk->term,
+                          .entry = name_index(disk, index));
+        return;
+    }
+}
+
 /* Truncate a peer's log, and check that the truncation is allowed. `term` is the peer's term before
  * this write. A peer may delete an entry that was committed in a later term: that commit did not
  * depend on this peer, and its current leader may not have the entry. However, the same write must
@@ -224,11 +267,16 @@ static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_s
             ORACLE_REPORT(oracle, DELETES_COMMITTED, .peer = id, .entry = name_index(disk, i),
                           .term = disk->term, .other_term = oracle->commits[i].term);
     }
+
+    check_acknowledged_entries(oracle, id, save);
     disk->count = MIN_OF(disk->count, from - 1);
 }
 
 void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *save)
 {
+    CHECK(id >= 1);
+    CHECK(id <= oracle->slots);
+
     struct disk_contents *disk = &oracle->disks[id];
     uint64_t term = disk->term;
     if (save->skip_sync) disk_contents_save_undo(disk, save);
@@ -245,9 +293,17 @@ void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *sa
     }
 }
 
+void oracle_note_received(struct oracle *oracle, uint32_t id)
+{
+    const struct disk_contents *disk = &oracle->disks[id];
+    if (disk->term == oracle->newest_term)
+        oracle->followers[id].received = entry_at(disk, disk->count);
+}
+
 /* Replace the log of a disk with the committed entries up to `index`. */
 static void restore_log(struct oracle *oracle, struct disk_contents *disk, uint64_t index)
 {
+    CHECK(index <= oracle->committed.count);
     disk_contents_sync(disk);
     for (disk->count = 0; disk->count < index; disk->count++) {
         disk->log = array_reserve(disk->log, &disk->capacity, disk->count, sizeof(*disk->log));
@@ -348,8 +404,63 @@ static void check_permissions(struct oracle *oracle, const struct frame *frame)
         ORACLE_REPORT(oracle, TRANSFER_NOT_REQUESTED, .peer = frame->from, .term = frame->term);
 }
 
+/* Return true if a node's message is a positive reply of this kind, or is not recognized. */
+static bool may_grant(const struct frame *frame, enum message_kind kind)
+{
+    return frame->node.kind == MESSAGE_NODE || (frame->node.kind == kind && frame->node.granted);
+}
+
+static void note_acknowledgment(struct oracle *oracle, uint32_t id)
+{
+    const struct disk_contents *disk = &oracle->disks[id];
+    struct follower_log *log = &oracle->followers[id];
+    if (disk->term == oracle->newest_term && has_entry(disk, log->received))
+        log->acknowledged = entry_at(disk, MIN_OF(log->received.index, last_synced_index(disk)));
+}
+
+/* A crash may shorten the candidate's log while its requests are on their way. */
+static void note_candidacy(struct oracle *oracle, uint32_t id)
+{
+    const struct disk_contents *disk = &oracle->disks[id];
+    struct votes *votes = &oracle->votes[id];
+    if (votes->candidacy_term != disk->term || disk->count > votes->candidacy_end.index)
+        votes->candidacy_end = entry_at(disk, disk->count);
+    votes->candidacy_term = disk->term;
+}
+
+/* A vote goes only to a candidate whose log is up to date [R §5.4.1]. Otherwise (OR2), the voter's
+ * last entry is committed with its acknowledgment, and the candidate wins and overwrites it.
+ *
+ * A reported vote alone proves nothing: some programs store the sender of any newer term, or their
+ * leader, as their vote. So we judge the reply, and only while the term has no leader. */
+static void check_voted_log(struct oracle *oracle, uint32_t id, uint32_t candidate)
+{
+    const struct disk_contents *disk = &oracle->disks[id];
+    const struct votes *votes = &oracle->votes[candidate];
+    bool is_open = oracle->newest_term != 0 && oracle->newest_term < disk->term;
+    if (!is_open || disk->voted_for != candidate || votes->candidacy_term != disk->term) return;
+
+    struct entry_id own = entry_at(disk, last_synced_index(disk)), theirs = votes->candidacy_end;
+    bool is_term_unknown = theirs.term == 0 && theirs.index != 0;
+    bool is_older = theirs.term != own.term ? theirs.term < own.term : theirs.index < own.index;
+    if (is_older && !is_term_unknown)
+        ORACLE_REPORT(oracle, VOTES_FOR_OLDER_LOG, .peer = id, .other = candidate,
+                      .term = disk->term, .entry = name_index(disk, own.index),
+                      .other_index = theirs.index, .other_term = theirs.term);
+}
+
+static void check_node_message(struct oracle *oracle, const struct frame *frame)
+{
+    CHECK(frame->to <= oracle->slots);
+    if (oracle->disks[frame->from].voted_for == frame->from) note_candidacy(oracle, frame->from);
+    if (may_grant(frame, MESSAGE_VOTE_REPLY)) check_voted_log(oracle, frame->from, frame->to);
+    if (may_grant(frame, MESSAGE_APPEND_REPLY)) note_acknowledgment(oracle, frame->from);
+}
+
 void oracle_check_sent(struct oracle *oracle, const struct frame *frame)
 {
+    CHECK(frame->from <= oracle->slots);
+    if (frame->kind == MESSAGE_NODE) check_node_message(oracle, frame);
     if (!message_is_raft(frame->kind)) return;
     check_permissions(oracle, frame);
     if (message_has_proposed_term(frame->kind, frame->flag)) return;
@@ -384,6 +495,24 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
         ORACLE_REPORT(oracle, WINNER_LACKS_ENTRY, .peer = event->self, .term = event->term,
                       .entry = name_index(disk, last), .other_entry = name_index(committed, last),
                       .other_term = oracle->commits[last].term);
+}
+
+/* From now on, followers may delete the entries that the winner lacks. If the copy of its disk lags
+ * behind, they may delete any. */
+static void release_conflicts(struct oracle *oracle, const struct trace_event *election)
+{
+    const struct disk_contents *leader = &oracle->disks[election->self];
+    struct entry_id end = { election->leader_last_term, election->leader_last_index };
+
+    for (uint32_t id = 1; id <= oracle->slots; id++) {
+        const struct disk_contents *disk = &oracle->disks[id];
+        struct follower_log *log = &oracle->followers[id];
+        bool are_known = has_entry(leader, end) && has_entry(disk, log->acknowledged);
+
+        uint64_t shared = are_known ? MIN_OF(log->acknowledged.index, end.index) : 0;
+        while (stored_term(disk, shared) != stored_term(leader, shared)) shared--;
+        *log = (struct follower_log){ .acknowledged = entry_at(disk, shared) };
+    }
 }
 
 /* Check that a vote or pre-vote was really sent. */
@@ -476,6 +605,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
     if (lacks_votes && !oracle->reports_only_harm) oracle_report(oracle, &violation);
 
     check_leader_completeness(oracle, event);
+    if (event->kind == TRACE_BECAME_LEADER) release_conflicts(oracle, event);
     if (oracle->reports_only_harm) return;
 
     if (is_violated) oracle_report(oracle, &violation);
@@ -519,6 +649,33 @@ void oracle_check_configuration(struct oracle *oracle, const struct peer_status 
     bool is_from_snapshot = stored.index != 0 && stored.index < peer->log.first_index &&
                             peer->configuration.index <= stored.index;
     if (is_from_snapshot) violation.reason = VIOLATION_SNAPSHOT_CONFIGURATION;
+    oracle_report(oracle, &violation);
+}
+
+/* The configuration is a function of the log [T §4.1], so equal logs mean equal voters. Otherwise
+ * (OR2), one more change leaves the node with a majority that misses the others' majority, and
+ * both elect a leader. */
+void oracle_check_node_configuration(struct oracle *oracle, const struct peer_status *peer)
+{
+    const struct configuration *used = &peer->configuration;
+    struct entry_id last = entry_at(&oracle->disks[peer->self], oracle->disks[peer->self].count);
+    struct known_entry *known = NULL;
+    HASH_FIND(hh, oracle->known_entries, &last, sizeof(last), known);
+    if (known == NULL || used->index > last.index) return;
+
+    if (known->configured_peer == PEER_NONE) {
+        known->configured_peer = peer->self;
+        known->configuration = *used;
+    }
+
+    /* a node that joins need not know the initial voters, because no entry has them */
+    bool is_initial = used->index == 0 && known->configuration.index == 0;
+    if (is_initial || quorum_is_unchanged(used, &known->configuration)) return;
+
+    struct violation violation = VIOLATION(
+        VOTERS_DIFFER, .peer = peer->self, .term = peer->term, .other = known->configured_peer,
+        .index = last.index, .configuration = *used, .other_configuration = known->configuration);
+    safety_name_declaration(oracle->safety, &violation);
     oracle_report(oracle, &violation);
 }
 
@@ -577,6 +734,8 @@ static bool is_bootstrapping(const struct oracle *oracle)
 static void commit_entry(struct oracle *oracle, const struct peer_status *peer, uint64_t index,
                          uint64_t term)
 {
+    CHECK(index == oracle->committed.count + 1);
+
     uint32_t id = peer->self, holder = id;
     peer_set stored_on = 0;
     for (uint32_t i = 1; i <= oracle->slots; i++) {
@@ -782,6 +941,30 @@ void oracle_check_match(struct oracle *oracle, const struct peer_status *leader,
     if (stored_term(disk, match) != term)
         ORACLE_REPORT(oracle, MATCH_WRONG, .peer = leader->self, .other = id, .index = match,
                       .term = term, .entry = name_index(disk, match));
+}
+
+/* If the match index is false (OR2), the leader counts it, commits an entry that only a minority
+ * has, and the next leader overwrites that entry. Only uncommitted entries of the leader's own term
+ * are counted [R §5.4.2], so a leader may well begin with its commit index or its last index. */
+void oracle_check_node_match(struct oracle *oracle, const struct trace_event *event)
+{
+    CHECK(event->kind == TRACE_FOLLOWER_INDEXES);
+    CHECK(event->other <= oracle->slots);
+
+    const struct disk_contents *own = &oracle->disks[event->self];
+    const struct disk_contents *disk = &oracle->disks[event->other];
+    struct entry_id claimed = { event->term, event->match_index };
+    bool is_past_end = claimed.index > own->count;
+    bool may_count =
+        claimed.index > oracle->committed.count && (is_past_end || has_entry(own, claimed));
+    bool may_be_replaced = disk->term > event->term;
+    if (!may_count || may_be_replaced || has_entry(disk, claimed)) return;
+
+    struct violation violation = VIOLATION(
+        MATCH_WRONG, .peer = event->self, .other = event->other, .index = claimed.index,
+        .term = event->term, .entry = name_index(disk, claimed.index), .last_index = own->count);
+    if (is_past_end) violation.reason = VIOLATION_MATCH_PAST_END;
+    oracle_report(oracle, &violation);
 }
 
 /* Return the index of a client's command in the committed log, or 0 if it is not there. */

@@ -18,8 +18,9 @@
  *          belongs to the leader's term. A user's node must also have been able to learn of that
  *          majority (cluster/sim/checks/knowledge.h)
  *        commit-durability: no peer deletes a committed entry, once that peer has reached the term
- *          in which the entry was committed
- *        leader-completeness: a new leader has all committed entries
+ *          in which the entry was committed, or an acknowledged entry that its leaders have
+ *        leader-completeness: a new leader has all committed entries, and a vote goes only
+ *          to a candidate whose log is up to date
  *        state-machine-safety: all peers commit and apply the same entries, and reach the same
  *          state as a model
  *        store-first: when a message is sent, everything that it promises is synced on the sender's
@@ -40,7 +41,10 @@
  * Leaves running the peers to cluster/sim/world.h, and storing their data to
  *        cluster/sim/disk_contents.h.
  * Always (OR1) the cost per event does not grow with the log, unless a snapshot replaces a peer's
- *              log, or a violation is reported. */
+ *              log, a leader is elected, or a violation is reported
+ *        (OR2) a step that has done no harm is a violation only if it breaks what the node has
+ *              declared, or if some continuation of it loses safety. The rule's comment gives that
+ *              continuation. Many correct programs deviate from [R Fig.2] in other ways. */
 #ifndef CLUSTER_SIM_CHECKS_ORACLE_H
 #define CLUSTER_SIM_CHECKS_ORACLE_H
 
@@ -54,7 +58,15 @@ struct votes { /* the votes of a peer, by term */
     uint8_t *candidate;
     uint64_t capacity;
     uint64_t pre_vote_term[PEER_MAX + 1]; /* for each peer, the highest term of a pre-vote for it */
-    uint64_t take_over_term; /* the highest term in which TimeoutNow was sent to this peer */
+    uint64_t take_over_term;       /* the highest term in which TimeoutNow was sent to this peer */
+    uint64_t candidacy_term;       /* the last term in which it has asked for votes */
+    struct entry_id candidacy_end; /* the last entry of its log at that time */
+};
+struct follower_log { /* each index is 0 if there is no such entry */
+    /* the last entry that a user's node has got from the newest leader; its replies don't say */
+    struct entry_id received;
+    /* the last entry that the peer has acknowledged, and that every leader since then has had */
+    struct entry_id acknowledged;
 };
 struct commit {
     uint64_t term;       /* the term in which the entry was first committed */
@@ -75,6 +87,7 @@ struct oracle {
     uint64_t leader_capacity;
     uint64_t newest_term; /* the newest term that has a leader */
     struct votes *votes;  /* by peer */
+    struct follower_log followers[PEER_MAX + 1];
     struct configuration initial;
     struct configuration in_use[PEER_MAX + 1]; /* the last one that each peer was seen to use */
     struct configuration
@@ -101,6 +114,8 @@ void oracle_report(struct oracle *oracle, const struct violation *violation);
 #define ORACLE_REPORT(oracle, ...) oracle_report(oracle, &VIOLATION(__VA_ARGS__))
 /* Record a write by peer `id`, and check it. */
 void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *save);
+/* Record that the last write of a user's node had entries from its leader. */
+void oracle_note_received(struct oracle *oracle, uint32_t id);
 /* Peer `id` has lost its unsynced entries from index `from` on, as a crash allows. Forget those
  * that no other peer has. For example, a sole voter that resumes its term may put another entry at
  * the same index. */
@@ -138,6 +153,8 @@ void oracle_note_configuration(struct oracle *oracle, uint32_t id,
                                const struct configuration *configuration);
 /* Check a peer's configuration against its disk, unless the disk lags behind. */
 void oracle_check_configuration(struct oracle *oracle, const struct peer_status *peer);
+/* The same for a user's node that follows the thesis, and whose entries are opaque. */
+void oracle_check_node_configuration(struct oracle *oracle, const struct peer_status *peer);
 /* Check a read that peer `id` has answered after applying index `applied`. `committed` entries
  * were committed when the read began. */
 void oracle_check_read(struct oracle *oracle, uint32_t id, uint64_t applied, uint64_t committed);
@@ -146,6 +163,8 @@ void oracle_check_state(struct oracle *oracle, const struct peer_status *peer);
 /* Check a leader's match index for peer `id`. `before` is the previous value. */
 void oracle_check_match(struct oracle *oracle, const struct peer_status *leader, uint32_t id,
                         uint64_t match, uint64_t before);
+/* The same for the FOLLOWER_INDEXES event of a user's node. Both logs must be up to date. */
+void oracle_check_node_match(struct oracle *oracle, const struct trace_event *event);
 /* Check that a command that was reported as successful is committed. */
 void oracle_check_success(struct oracle *oracle, uint64_t session, uint64_t sequence);
 /* Check that a command that was reported as failed is not committed, now or later. */

@@ -564,6 +564,9 @@ const struct raft_rule *chain_violated_rule(const struct violation *violation)
     case VIOLATION_WRONG_CONFIGURATION: return &raft_rules[MUST_UNDO_CONFIGURATION];
     case VIOLATION_SNAPSHOT_CONFIGURATION: return &raft_rules[MUST_LOAD_CONFIGURATION];
     case VIOLATION_BREAKS_LEASE: return &raft_rules[MUST_KEEP_PROMISE];
+    case VIOLATION_VOTES_FOR_OLDER_LOG: return &raft_rules[MUST_COMPARE_LOGS];
+    case VIOLATION_DELETES_ACKNOWLEDGED: return &raft_rules[MUST_DELETE_CONFLICTS];
+    case VIOLATION_MATCH_FROM_OLD_REPLY: return &raft_rules[MUST_IGNORE_OLD_REPLIES];
     case VIOLATION_APPEND_REPEATED: return &raft_rules[MUST_EXECUTE_ONCE];
     case VIOLATION_NEXT_NOT_ABOVE_MATCH: return &raft_rules[MUST_KEEP_NEXT_INDEX];
     default: break;

@@ -45,6 +45,11 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "that cannot win then cannot keep the other peers from starting an election (section "
         "5.2, Figure 2).",
     },
+    [MUST_IGNORE_OLD_REPLIES] = {
+        "a leader ignores a reply to AppendEntries from an earlier term (section 5.1).",
+        "a leader compares the term in each reply with its own, and drops older replies. Another "
+        "leader may since have replaced the entries that they acknowledge (section 5.3).",
+    },
     [MUST_IGNORE_OLD_VOTES] = {
         "a candidate ignores a reply to RequestVote from an earlier term (section 5.2).",
         "a candidate compares the term in each reply with its own, and drops older replies. It "

@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -BS
 """Nodes that only report their state: scripted.py SCRIPT [DECLARATION...]. A row of a script is (step, node, report).
-A step lasts 10 ms in virtual time. In real time, `get STEP on NODE` starts it. The plan restarts n1 before step 9."""
+A step lasts 10 ms in virtual time. In real time, `get STEP on NODE` starts it. The plan restarts n1 before step 9.
+A step can also be the type of a message from another node."""
 import json
 import sys
 
@@ -102,7 +103,8 @@ SCRIPTS |= {
     "restarts-with-older": elected(ALL) + [(3, 1, log(X) | ALONE), (9, 1, VOTE | log(X) | COMMIT | ALL)],
     "joins-without-voters": SETTLED + [(0, 3, uses("")), (5, 3, log(X) | COMMIT)],
     "voting-learner": elected(uses("123", learners="3")),
-    "changes-in-turn": REMOVING + [(6, 2, log(Y)), (7, 1, log(SECOND) | uses("1", at=SECOND) | dict(commit=3))],
+    "changes-in-turn": REMOVING + [(6, 2, log(Y) | uses("12", at=Y)),
+                                   (7, 1, log(SECOND) | uses("1", at=SECOND) | dict(commit=3))],
     "changes-overlap": REMOVING + [(7, 1, log(SECOND) | uses("1", at=SECOND))],
     "two-learners": elected(uses("1"), voters=[]) + [(3, 1, log(X) | uses("1", learners="2", at=X)),
                                                      (4, 1, log(Y) | uses("1", learners="23", at=Y))],
@@ -247,6 +249,54 @@ SCRIPTS |= {
     "commits-beyond-reply": ACKNOWLEDGED + [(4, 1, log(Y)), (4, 1, tells(2)), (5, 2, log(Y)), (6, 1, BOTH)],
     "hears-half": elected(uses("12")) + [(2, 1, tells(2))] + COPIED + [(6, 1, COMMIT)],
 }
+
+
+def rpc(node, type, term, **fields):
+    """In place of a report, send a message with the names of Figure 2."""
+    return dict(dest=f"n{node}", type=type, term=term, **fields)
+
+
+# Wrong steps that have done no harm yet, each followed by its legal neighbors.
+ASKS = rpc(2, "request_vote", 2, last_log_index=0, last_log_term=0)
+BEATS = rpc(2, "append", 1, prev_log_index=0, prev_log_term=0, leader_commit=0, entries=[])
+ACCEPTS, GRANTS = rpc(1, "appended", 1, success=True), rpc(3, "vote", 2, granted=True)
+FOR_N3 = dict(term=2, role="follower", voted_for="n3")
+RIVAL, LEAD_N3 = FOR_N3 | dict(role="candidate"), FOR_N3 | dict(role="leader")
+BEHIND = ELECTED + COPIED + [(4, 3, RIVAL), (4, 3, ASKS)]
+LED = ELECTED + [(2, 2, UNDER_N1), (3, 1, BEATS), ("append", 2, ACCEPTS), ("request_vote", 2, FOR_N3)]
+# the plan delays the reply of n2 until n1 leads again
+REELECTED = ELECTED + COPIED + [(3, 2, ACCEPTS), (4, 3, VOTE_2), (5, 1, LEAD_2 | tracks(0, 2))]
+SCRIPTS |= {
+    "matches-missing-entry": ELECTED + [(3, 1, log(X)), (4, 1, tracks(1, 2))],
+    "matches-past-end": ELECTED + [(4, 1, tracks(1, 2))],
+    "matches-committed-entry": COMMITTED + [(5, 1, tracks(1, 2, "n3"))],
+    "matches-inherited-entry": INHERITED + [(6, 2, tracks(1, 2, "n3"))],
+    "matches-replaced-entry": ELECTED + COPIED + [(4, 2, FOR_N3 | log(Z)), (5, 1, tracks(1, 2))],
+    "counts-old-reply": REELECTED + [("appended", 1, tracks(1, 2))],
+    "uses-old-reply-below-commit": REELECTED + [(3, 3, log(X)), (3, 3, tells(1)), (4, 1, COMMIT),
+                                                ("appended", 1, tracks(1, 2))],
+    "replies-before-adopting-term": [row for row in REELECTED if row[2] != ACCEPTS] +
+                                    [(6, 2, VOTE_2), (6, 2, ACCEPTS), ("appended", 1, tracks(1, 2))],
+    "deletes-acknowledged": ACKNOWLEDGED + [(5, 2, log())],
+    "deletes-unacknowledged": SENT + [(3, 2, log(X)), (5, 2, log())],
+    "deletes-for-next-leader": ACKNOWLEDGED + [(4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 2, log())],
+    "deletes-despite-next-leader": ACKNOWLEDGED + [(3, 3, log(X)), (4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 2, log())],
+    "votes-for-older-log": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS)],
+    "votes-in-own-words": BEHIND + [(5, 2, FOR_N3), (5, 2, tells(3))],
+    "notes-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False))],
+    "ignores-unwritten-in-vote": ELECTED + [(3, 2, log(X) | dict(durable=0)), (4, 3, RIVAL), (4, 3, ASKS),
+                                            (5, 2, FOR_N3), (5, 2, GRANTS)],
+    "deserts-leader": LED + [(4, 3, RIVAL), (4, 3, ASKS)],
+    "deserts-silent-leader": LED + [(12, 3, RIVAL), (12, 3, ASKS)],
+    "helps-successor": LED + [(4, 3, RIVAL | dict(timeout_now="n1")), (4, 3, ASKS)],
+    "helps-unreported-successor": LED + [(3, 1, tells(3)), (4, 3, RIVAL), (4, 3, ASKS)],
+    "states-differ": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (5, 2, COMMIT | dict(state_hash=[1, 0]))],
+    "restores-other-state": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (9, 1, RESTORED | dict(state_hash=[1, 8]))],
+    "hashes-late": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (5, 2, COMMIT | dict(state_hash=[0, 5]))],
+    "hashes-in-own-way": COMMITTED + [(4, 1, dict(state_hash="a")), (5, 2, COMMIT | dict(state_hash="b"))],
+    "ignores-change": REMOVING + [(6, 2, log(Y))],
+    "follows-change-in-next-line": REMOVING + [(6, 2, log(Y)), (6, 2, uses("12", at=Y))],
+}
 DECLARED = dict.fromkeys(sys.argv[2:], True)
 
 
@@ -269,13 +319,14 @@ for line in sys.stdin:
         send(body["nodes"][0], type="timeout_now")
     if body["type"] == "timeout_now":
         send("ringside", type="state", term=2, role="candidate", voted_for=message["dest"])
+    is_scripted = body["type"] == "hello" or "term" in body
     for step, node, report in SCRIPTS[sys.argv[1]]:
-        if (step, f"n{node}") == (now, message["dest"]) and body["type"] != "hello":
+        if (step, f"n{node}") == (body["type"] if is_scripted else now, message["dest"]):
             send(**dict(dest="ringside", type="state") | report)
     if body["type"] == "change" and body["op"] == "add" and body["nodes"][0] not in voters:
         send("ringside", type="state", voters=voters + body["nodes"])
     if body["type"] == "read":
         send(message["src"], type="read_ok", in_reply_to=body["msg_id"], value=None)
-    if body["type"] != "hello":
+    if not is_scripted:
         wake_ms = now * 10 + 10
     send("ringside", type="idle", wake_ms=wake_ms)
