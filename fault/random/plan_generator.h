@@ -48,9 +48,8 @@ struct plan_generator {
     uint64_t action_swarm, strike_swarm;
     struct link_faults network, client_network; /* an action can override them on some links */
     bool uses_ranks;
-    bool has_prelude; /* then all peers start as voters */
-    bool has_rounds;  /* likewise */
-    bool is_idle;     /* the safety phase has no load, so moves must make their own writes */
+    uint32_t old_percent; /* the argument of `dup ... old` during the safety phase, or 0 */
+    bool is_idle;         /* the safety phase has no load, so moves must make their own writes */
     peer_set removable;
 
     /* the state after the lines so far */
@@ -143,12 +142,16 @@ static inline uint32_t generator_new_key(struct plan_generator *plan)
 }
 
 /* ---- fault/random/random_prelude.c: checks for a cluster that has had no fault yet ---- */
-void generator_print_prelude(struct plan_generator *plan, uint64_t seed,
+enum prelude { NO_PRELUDE, QUIET_STRETCH, LONE_WRITE, FIRST_ENTRY_CONFLICT };
+/* A program that does not suit the prelude gets a quiet stretch. */
+void generator_print_prelude(struct plan_generator *plan, enum prelude prelude,
                              const struct node_traits *node);
 
 /* ---- fault/random/random_action.c: faults at random times ---- */
 void generator_choose_network(struct plan_generator *plan);
 void generator_print_network(struct plan_generator *plan);
+/* Let old messages return on all links, if this plan has them. */
+void generator_print_old_messages(struct plan_generator *plan);
 void generator_print_action(struct plan_generator *plan);
 void generator_print_skew(struct plan_generator *plan);
 /* Remove all faults except for skew. */

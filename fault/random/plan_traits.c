@@ -32,8 +32,8 @@ uint32_t plan_traits_of(const struct node_traits *node)
     struct coverage coverage = { .program = PROGRAM_NODE, .reported = node->members };
     if (node->is_polled) coverage.reported |= STATE_BIT(TERM); /* its roles need no term */
 
-    uint32_t traits =
-        VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING | TURNS;
+    uint32_t traits = VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS |
+                      ANY_TIMING | TURNS | OLD_MESSAGES;
     for (size_t i = 0; i < COUNT(rows); i++)
         if (coverage_has(coverage, rows[i].members)) traits |= rows[i].traits;
     if (node->checks_quorum) traits |= CHECK_QUORUM;
@@ -44,7 +44,8 @@ uint32_t plan_traits_of(const struct node_traits *node)
     if (node->is_polled) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES;
     if (!node->can_retry) lacks |= RETRIES;
     if (node->is_volatile) lacks |= RESTARTS;
-    if (node->needs_order) lacks |= DISORDER;
+    if (node->needs_order) lacks |= DISORDER | OLD_MESSAGES;
+    if (node->is_lab) lacks |= OLD_MESSAGES; /* a call in the course's labrpc returns only once */
     if (node->removes_for_good) lacks |= REJOINS;
     if (node->only_elects) lacks |= CLIENTS | LOGS | INSTALLS | SNAPSHOTS | ALL_CHANGES;
     if (node->peers_min > 1) lacks |= ALL_CHANGES; /* they can leave any number of voters */

@@ -53,6 +53,9 @@ enum plan_trait {
     ALL_CHANGES = SINGLE_CHANGES | LEARNER_CHANGES | JOINT_CHANGES | CHANGES,
 };
 
+/* The last trait, which does not fit into an enum: copies of much older messages may arrive. */
+#define OLD_MESSAGES (1u << 31)
+
 /* Return the bits of enum plan_trait that follow from a node's reports and declarations. */
 uint32_t plan_traits_of(const struct node_traits *node);
 

@@ -34,6 +34,8 @@ void generator_choose_network(struct plan_generator *plan)
 {
     plan->uses_ranks = plan->peers > 1 && chance(plan, 33);
     plan->network = choose_link_faults(plan);
+    if (has(plan, OLD_MESSAGES) && plan->network.dup == 0 && chance(plan, 85))
+        plan->old_percent = random_between(plan, 1, 6);
     if (has(plan, CLIENTS) && chance(plan, 20)) plan->client_network = choose_client_faults(plan);
 }
 
@@ -69,9 +71,15 @@ static void print_ranked_delays(struct plan_generator *plan)
     }
 }
 
+void generator_print_old_messages(struct plan_generator *plan)
+{
+    if (plan->old_percent > 0) emit(plan, "dup %u%% old", plan->old_percent);
+}
+
 void generator_print_network(struct plan_generator *plan)
 {
     if (has_faults(plan->network)) print_link_rule(plan, plan->network, "all");
+    generator_print_old_messages(plan);
     if (has_faults(plan->client_network)) print_link_rule(plan, plan->client_network, "clients");
     if (plan->uses_ranks) print_ranked_delays(plan);
 }
@@ -108,24 +116,6 @@ static void print_partition(struct plan_generator *plan)
 
     emit_peers(plan, "partition", group, " | rest");
     stay_stable(plan);
-}
-
-/* Delay all messages to one peer for longer than two elections take, so that it starts elections,
- * and votes and acknowledgments arrive after their term has ended. If the delay is lifted before
- * they arrive, later messages overtake them. */
-static void print_late_replies(struct plan_generator *plan)
-{
-    uint32_t to = random_between(plan, 1, plan->peers), low_ms = random_between(plan, 300, 1200);
-    uint32_t high_ms = low_ms + random_between(plan, 0, has(plan, TIMEOUTS) ? 2500 : 300);
-    emit(plan, "delay %ums..%ums on {all,all,#} > %u", low_ms, high_ms, to);
-    plan->longest_delay_ms = MAX_OF(plan->longest_delay_ms, high_ms);
-
-    uint32_t until_ms = plan->at_ms + random_between(plan, 500, 3000);
-    until_ms = MIN_OF(until_ms, plan->end_ms);
-    if (has(plan, TIMEOUTS)) emit(plan, "every {200..600}ms until %ums timeout %u", until_ms, to);
-
-    if (chance(plan, 50)) plan->at_ms = until_ms;
-    if (chance(plan, 50)) emit(plan, "delay 0ms on all > %u", to);
 }
 
 /* ---- processes, clocks and disks ---- */
@@ -208,7 +198,6 @@ static const struct move actions[] = {
     { 6, 0, .lines = "cut {@ > rest,# > rest,all > @,all > #,@ > #,# > @,# > #}" },
     { 4, 0, .print = print_link_faults },
     { 2, 0, .print = print_bandwidth },
-    { 4, 0, .print = print_late_replies },
     { 2, CLIENTS, .print = print_client_faults },
 
     { 3, 0, .lines = "slow-disk {1..200}ms on {@,#}" },

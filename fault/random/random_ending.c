@@ -319,15 +319,18 @@ static void print_unstored_snapshot(struct plan_generator *plan)
 }
 
 /* A transfer must work in the end. On a healthy cluster, the first request should suffice, but that
- * is only a warning (RW3). */
+ * is only a warning (RW3). Under load, the target's log must also keep up [T §3.10]. */
 static void print_transfer(struct plan_generator *plan)
 {
     uint32_t id = generator_choose_peer(plan, plan->voters);
     bool is_healthy = has(plan, LOGS) && !has(plan, REAL_TIME) && chance(plan, 60);
+    bool is_loaded = is_healthy && chance(plan, 50);
     if (is_healthy) emit(plan, "load off");
 
     generator_expect_progress(plan);
-    if (is_healthy) emit(plan, "wait 3s\ntransfer %u nowait\nwait 1s", id);
+    if (is_healthy) emit(plan, "wait 3s");
+    if (is_loaded) emit(plan, "load put 200/s keys %u clients 4\nwait {20..60}ms", plan->load_keys);
+    if (is_healthy) emit(plan, "transfer %u nowait\nwait 200ms\nload off\nwait 800ms", id);
     emit(plan, "repeat 1\nevery 500ms transfer %u\nexpect leader %u within 15s\nend", id, id);
 }
 

@@ -14,13 +14,22 @@
 static const uint32_t OWN_TRAITS =
     ~(uint32_t)(SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS | REAL_TIME);
 
+struct plan_kind {
+    uint32_t simulated_percent, real_percent;   /* of the seeds, in virtual and in real time */
+    void (*print)(struct plan_generator *plan); /* the safety phase */
+    uint32_t needs;                             /* without these traits, the plan has mixed moves */
+    enum prelude prelude;
+    bool chooses_leaders;
+};
+
 /* ---- settings ---- */
 
-static uint32_t choose_size(struct plan_generator *plan, uint64_t seed)
+static uint32_t choose_size(struct plan_generator *plan, uint64_t seed,
+                            const struct plan_kind *kind)
 {
     static const uint32_t usual[] = { 3, 3, 3, 3, 3, 4, 5, 5, 5 }, large[] = { 4, 5, 6, 7, 8, 9 };
-    if (seed % 13 == 12) return random_between(plan, 1, 2); /* (RP3) */
-    if (plan->has_rounds && chance(plan, 50)) return 5; /* a minority can then have a follower */
+    if (seed % 13 == 12) return random_between(plan, 1, 2);  /* (RP3) */
+    if (kind->chooses_leaders && chance(plan, 50)) return 5; /* a minority can have a follower */
 
     return program_has(plan->kind, HAS_CHEAP_TURNS) && chance(plan, 40) ? PICK(plan, large)
                                                                         : PICK(plan, usual);
@@ -51,7 +60,7 @@ static void choose_features(struct plan_generator *plan, uint64_t seed, struct o
                 min_ms + 300, min_ms / 6, min_ms / 3);
 }
 
-static void print_cluster(struct plan_generator *plan, uint64_t seed,
+static void print_cluster(struct plan_generator *plan, uint64_t seed, const struct plan_kind *kind,
                           const struct node_traits *node)
 {
     char text[320];
@@ -60,8 +69,7 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed,
             program_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
     if (program_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
-    plan->has_rounds &= has(plan, ROUNDS_NEED);
-    bool needs_all_voters = plan->has_prelude || plan->has_rounds;
+    bool needs_all_voters = kind->prelude != NO_PRELUDE || kind->chooses_leaders;
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
@@ -285,52 +293,69 @@ static void print_outages(struct plan_generator *plan)
     emit(plan, "load off");
 }
 
-static const struct move safety_phases[] = {
-    { 24, 0, .print = print_mixed_moves },
-    { 60, TUNABLE, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
-    { 6, THREE_VOTERS | LOGS, .print = print_idle_moves },
-    { 8, THREE_VOTERS | LOGS | TUNABLE, .print = print_idle_moves },
-    { 3, THREE_VOTERS | CLIENTS, .print = print_depositions },
-    { 1, THREE_VOTERS | CLIENTS | ROLES | DISORDER, .print = print_late_confirmations },
-    { 2, THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER, .print = print_late_snapshots },
-    { 8, REAL_TIME | CLIENTS | RESTARTS, .print = print_outages },
-    { 4, REAL_TIME | CLIENTS | THREE_VOTERS, .print = print_depositions },
-};
-
-/* The phase is a round of its own, so that its times count from the end of the prelude. */
-static void print_prelude_and_safety_phase(struct plan_generator *plan, uint64_t seed,
-                                           const struct node_traits *node)
-{
-    generator_print_prelude(plan, seed, node);
-
-    plan->at_ms = 0;
-    emit(plan, "repeat 1");
-    emit_move(plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
-    emit(plan, "end");
-}
-
 /* ---- the plan ---- */
 
-static bool is_swarm_seed(const struct plan_generator *plan, uint64_t seed)
+static const struct plan_kind plan_kinds[] = {
+    { 2, 2, print_late_confirmations, .needs = THREE_VOTERS | CLIENTS | ROLES | DISORDER },
+    { 4, 0, print_mixed_moves, .prelude = LONE_WRITE },
+    { 4, 10, print_mixed_moves, .prelude = QUIET_STRETCH },
+    { 2, 0, print_mixed_moves, .prelude = FIRST_ENTRY_CONFLICT },
+    { 5, 13, print_depositions, .needs = THREE_VOTERS | CLIENTS },
+    { 3, 4, print_late_snapshots, .needs = THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER },
+    { 10, 11, print_idle_moves, .needs = THREE_VOTERS | LOGS },
+    { 38, 45, print_mixed_moves, .needs = 0 },
+    { 17, 0, generator_print_swarm, .needs = SWARM_NEEDS },
+    { 15, 0, generator_print_rounds, .needs = ROUNDS_NEED, .chooses_leaders = true },
+    { 0, 15, print_outages, .needs = CLIENTS | RESTARTS },
+};
+
+/* Many users run only twenty seeds, and a random draw would often leave out a kind. The multiples
+ * of an irrational number, modulo 1, spread evenly over any range of seeds (Weyl 1916). */
+static const struct plan_kind *choose_kind(const struct plan_generator *plan, uint64_t seed)
 {
-    return seed % 10 >= 8 && has(plan, SWARM_NEEDS) && !has(plan, REAL_TIME);
+    const uint32_t step = 0x6a09e667; /* the fraction of the square root of 2, in 32 bits */
+    uint64_t percent = (uint64_t)(uint32_t)(seed * step) * 100 >> 32, sum = 0;
+
+    const struct plan_kind *chosen = NULL;
+    for (const struct plan_kind *kind = plan_kinds; kind < plan_kinds + COUNT(plan_kinds); kind++) {
+        if (sum <= percent) chosen = kind;
+        sum += has(plan, REAL_TIME) ? kind->real_percent : kind->simulated_percent;
+    }
+    CHECK(sum == 100);
+    return chosen;
 }
 
-static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
+static void print_safety_phase(struct plan_generator *plan, const struct plan_kind *kind,
+                               const struct node_traits *node)
+{
+    /* the phase is then a round of its own, so that its times count from the end of the prelude */
+    if (kind->prelude != NO_PRELUDE) {
+        generator_print_prelude(plan, kind->prelude, node);
+        plan->at_ms = 0;
+        emit(plan, "repeat 1");
+    }
+
+    if (has(plan, kind->needs)) kind->print(plan);
+    else print_mixed_moves(plan);
+    if (kind->prelude != NO_PRELUDE) emit(plan, "end");
+}
+
+static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
                       const struct node_traits *node)
 {
     char *text = NULL;
     size_t bytes;
-    struct plan_generator plan = { .kind = kind,
+    struct plan_generator plan = { .kind = program,
                                    .traits = traits,
                                    .file = open_memstream(&text, &bytes) };
     CHECK_ALLOCATED(plan.file);
     rng_seed(&plan.rng, seed, 7, 0);
 
+    if (has(&plan, REAL_TIME)) set_traits(&plan, OLD_MESSAGES, false); /* only `sim` keeps them */
+
+    const struct plan_kind *kind = choose_kind(&plan, seed);
     plan.load_keys = 4;
-    plan.has_prelude = seed % 10 == 5;
-    plan.has_rounds = seed % 7 == 0 && !plan.has_prelude && !has(&plan, REAL_TIME);
-    plan.peers = choose_size(&plan, seed);
+    plan.peers = choose_size(&plan, seed, kind);
     plan.peers = MAX_OF(plan.peers, node->peers_min);
     struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
     plan.peers = phase.peers;
@@ -343,12 +368,9 @@ static char *generate(uint64_t seed, enum program_kind kind, uint32_t traits,
     plan.strike_swarm = rng_next(&plan.rng);
     generator_choose_network(&plan);
 
-    print_cluster(&plan, seed, node);
+    print_cluster(&plan, seed, kind, node);
     if (phase.print != NULL) phase.print(&plan, node);
-    else if (plan.has_prelude) print_prelude_and_safety_phase(&plan, seed, node);
-    else if (plan.has_rounds) generator_print_rounds(&plan);
-    else if (is_swarm_seed(&plan, seed)) generator_print_swarm(&plan);
-    else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
+    else print_safety_phase(&plan, kind, node);
 
     if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);
     generator_print_agreement(&plan);

@@ -13,11 +13,9 @@
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, the plan
  * repairs a majority of the peers, and the remaining peers' faults become permanent. The repaired
- * peers must then elect a leader, commit and agree within a time limit. Every tenth plan begins
- * with a prelude, whose checks need a cluster that has had no fault yet. For example, a prelude
- * checks that the first leader stays for a while. In about every seventh plan, the safety phase
- * consists of rounds, in each of which the plan chooses the leader. In about every sixth plan in
- * virtual time, it is a swarm: a subset of the faults, all of which recur under load.
+ * peers must then elect a leader, commit and agree within a time limit. The table `plan_kinds` says
+ * how often each kind of safety phase occurs. Some plans begin with a prelude, whose checks need a
+ * cluster that has had no fault yet. For example, one checks that the first leader stays.
  *
  * All plans come from the same tables (fault/random/plan_generator.h). Ringside's Raft differs from
  * a user's node only in its traits. */

@@ -93,14 +93,12 @@ static void print_late_cas(struct plan_generator *plan, bool has_two_sessions)
     emit(plan, "wait 300ms\nget %u expect any result", key);
 }
 
-void generator_print_prelude(struct plan_generator *plan, uint64_t seed,
+void generator_print_prelude(struct plan_generator *plan, enum prelude prelude,
                              const struct node_traits *node)
 {
-    /* Each of these checks needs a new cluster, so they take turns. */
-    uint64_t turn = seed / 10 % 5;
     bool suits_all = has(plan, THREE_VOTERS | LOGS) && !has(plan, REAL_TIME);
-    if (suits_all && turn % 2 == 1) print_lone_write(plan, node);
-    else if (suits_all && turn == 2) print_first_entry_conflict(plan);
+    if (suits_all && prelude == LONE_WRITE) print_lone_write(plan, node);
+    else if (suits_all && prelude == FIRST_ENTRY_CONFLICT) print_first_entry_conflict(plan);
     else print_quiet_stretch(plan, node);
 
     if (has(plan, CLIENTS | RETRIES | DISORDER)) {

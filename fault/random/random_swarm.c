@@ -114,6 +114,7 @@ void generator_print_swarm(struct plan_generator *plan)
     emit(plan, "repeat 1");
     if (has(plan, CLIENTS)) print_load(plan);
     print_some_rows(plan, link_faults, COUNT(link_faults), 0);
+    generator_print_old_messages(plan);
     print_some_rows(plan, repairs, COUNT(repairs), 0);
 
     emit_wait(plan, 300, 600); /* leave time for the first election */

@@ -151,8 +151,8 @@ static void reply_from_an_earlier_term_must_not_count(void **state)
 
 #define FLAWED "tests/host/programs/variant.py flawed "
 
-/* These seeds were not found by a search. Every seed that ends in 5 has a prelude, and its tens
- * select the first scene (fault/random/random_prelude.c). */
+/* These seeds were not found by a search. By `plan_kinds` in fault/random/random_plan.c, seed 5
+ * begins with a quiet stretch, and seed 17 with a lone write. */
 static const struct prelude_row {
     const char *name, *node, *sed, *seed, *failure;
 } preludes[] = {
@@ -163,10 +163,10 @@ static const struct prelude_row {
     { "a leader may resign once", FLAWED "resigns-once", NULL, "5", NULL },
     { "a leader may resign once without roles", FLAWED "resigns-once role", NULL, "5", NULL },
     { "a bare majority leaves the last entry uncommitted", NULL,
-      "'s/sorted(.len(self.log) - 1/& - 1/'", "15", "expect logs equal" },
-    { "a follower never gets the last entry", NULL, "'s/if index + 1 </if index + 2 </'", "15",
+      "'s/sorted(.len(self.log) - 1/& - 1/'", "17", "expect logs equal" },
+    { "a follower never gets the last entry", NULL, "'s/if index + 1 </if index + 2 </'", "17",
       "expect caught up" },
-    { "a leader may resign once with a bare majority", FLAWED "resigns-once", NULL, "15", NULL },
+    { "a leader may resign once with a bare majority", FLAWED "resigns-once", NULL, "17", NULL },
     { "a failed cas is executed again", NULL,
       "'s/if request not in self.answers: /if \"code\" in self.answers.get(request, \"code\"): /'",
       "5", "<<WRONG_ANSWER>>" },
