@@ -39,7 +39,8 @@ uint32_t plan_traits_of(const struct node_traits *node)
     if (node->checks_quorum) traits |= CHECK_QUORUM;
 
     uint32_t lacks = 0;
-    if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;
+    if (!node->is_virtual)
+        lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS | OLD_MESSAGES;
     if (node->is_graded) lacks |= VIRTUAL_CLOCK; /* the course never skews a clock */
     if (node->is_polled) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES;
     if (!node->can_retry) lacks |= RETRIES;

@@ -182,13 +182,12 @@ void generator_print_rounds(struct plan_generator *plan)
     struct rounds rounds = { .count = random_between(plan, 4, 8) };
     if (has(plan, SNAPSHOTS) && chance(plan, 50)) rounds.snapshot_share = 40;
     if (has(plan, RESTARTS) && chance(plan, 35)) rounds.crash_share = 25;
-    bool needs_delays = !has(plan, OLD_MESSAGES); /* nothing else makes a reply outlive its term */
-    if (needs_delays && chance(plan, has(plan, DISORDER) ? 70 : 20)) rounds.late_share = 80;
+    if (chance(plan, has(plan, DISORDER) ? 70 : 20)) rounds.late_share = 80;
     if (has(plan, CHANGES) && chance(plan, 60)) rounds.request_share = 40;
     rounds.has_silence = has(plan, PRE_VOTE) || has(plan, CHECK_QUORUM) || chance(plan, 50);
 
     emit(plan, "delay 2ms on all");
-    if (!needs_delays) emit(plan, "dup {1..6}%% old");
+    if (has(plan, OLD_MESSAGES)) emit(plan, "dup {1..6}%% old");
     for (; rounds.number < rounds.count; rounds.number++) {
         uint32_t leader = choose_leader(plan, &rounds);
         rounds.previous_leader = rounds.leader;
