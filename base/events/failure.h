@@ -90,9 +90,15 @@
 #define LATER_FAILURE_LIST(X)                                                                      \
     X(DATA_RACE, "data-race", "data race",                                                         \
       "two goroutines use the same memory without synchronization, and one of them writes")
+/* Like SAFETY_RULE_LIST, for single steps of a user's node that have done no harm yet. */
+#define STEP_RULE_LIST(X)                                                                          \
+    X(ELECTION_RESTRICTION, "election-restriction", "The election restriction", "wrong vote",      \
+      "a peer votes only for a candidate whose log is at least as up to date as its own")          \
+    X(TRUNCATION, "truncation", "The truncation rule", "wrong deletion",                           \
+      "a follower deletes an acknowledged entry only if a leader's log conflicts with it")
 /* All kinds, in the order of their numbers. Recordings store these, so a new kind must be last. */
 #define FAILURE_KINDS(FAILURE, RULE)                                                               \
-    FAILURE_LIST(FAILURE) SAFETY_RULE_LIST(RULE) LATER_FAILURE_LIST(FAILURE)
+    FAILURE_LIST(FAILURE) SAFETY_RULE_LIST(RULE) LATER_FAILURE_LIST(FAILURE) STEP_RULE_LIST(RULE)
 #define FAILURE_ENUM(kind, ...) FAILURE_##kind,
 enum failure_kind { FAILURE_NONE, FAILURE_KINDS(FAILURE_ENUM, FAILURE_ENUM) FAILURE_KIND_COUNT };
 #undef FAILURE_ENUM
@@ -102,7 +108,7 @@ const char *failure_name(enum failure_kind kind);
 const char *failure_rule_name(enum failure_kind kind); /* the column `rule_name` */
 const char *failure_title(enum failure_kind kind);
 const char *failure_text(enum failure_kind kind);
-/* Return true if the kind is in SAFETY_RULE_LIST. */
+/* Return true if the kind is in SAFETY_RULE_LIST or STEP_RULE_LIST. */
 bool failure_is_rule(enum failure_kind kind);
 /* Return true if a plan or one of the course's tests has failed, which need not concern safety. */
 bool failure_is_unmet(enum failure_kind kind);

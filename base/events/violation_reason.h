@@ -154,8 +154,8 @@
     X(ENDLESS_APPENDS, MESSAGE_STORM)                                                              \
     X(MATCH_PAST_END, MATCH_INDEX)                                                                 \
     X(MATCH_FROM_OLD_REPLY, MATCH_INDEX)                                                           \
-    X(DELETES_ACKNOWLEDGED, COMMIT_DURABILITY)                                                     \
-    X(VOTES_FOR_OLDER_LOG, LEADER_COMPLETENESS)                                                    \
+    X(DELETES_ACKNOWLEDGED, TRUNCATION)                                                            \
+    X(VOTES_FOR_OLDER_LOG, ELECTION_RESTRICTION)                                                   \
     X(RESTORED_STATE_DIFFERS, SNAPSHOT_MATCHING)                                                   \
     X(OWN_STATE_DIFFERS, STATE_MACHINE_SAFETY)                                                     \
     X(VOTERS_DIFFER, CONFIGURATION)

@@ -119,6 +119,7 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
         add_remark(violation,
                    "if leaders may send entries that are known to match, omit `next_index`");
         break;
+    case VIOLATION_LEADER_YIELDS:
     case VIOLATION_SUPPORTS_RIVAL:
         add_remark(violation, "this rule applies because the node declares `check_quorum`");
         break;

@@ -50,16 +50,27 @@ static bool read_append_request(json_t *body, struct node_rpc *rpc)
            read_number(body, "leadercommit", &rpc->commit_index);
 }
 
+static bool is_pre_vote(json_t *body, const char *type)
+{
+    return strstr(type, "prevote") != NULL || json_is_true(find_member(body, "prevote"));
+}
+
+static bool read_vote_reply(json_t *body, const char *type, struct node_rpc *rpc)
+{
+    return read_result(body, "votegranted", rpc) ||
+           (strstr(type, "vote") != NULL && read_result(body, "granted", rpc));
+}
+
 static enum message_kind read_rpc(json_t *body, const char *type, struct node_rpc *rpc)
 {
     /* a pre-vote has the fields of a vote, but is not one [T §9.6] */
-    if (strstr(type, "prevote") != NULL || json_is_true(find_member(body, "prevote")) ||
-        strstr(type, "snapshot") != NULL || json_integer_value(json_object_get(body, "term")) < 1)
+    rpc->is_pre_vote = is_pre_vote(body, type);
+    rpc->grants_pre_vote = rpc->is_pre_vote && read_vote_reply(body, type, rpc) && rpc->granted;
+    if (rpc->is_pre_vote || strstr(type, "snapshot") != NULL ||
+        json_integer_value(json_object_get(body, "term")) < 1)
         return MESSAGE_NODE;
     /* check for replies first, because some of them also describe the sender's log */
-    if (read_result(body, "votegranted", rpc) ||
-        (strstr(type, "vote") != NULL && read_result(body, "granted", rpc)))
-        return MESSAGE_VOTE_REPLY;
+    if (read_vote_reply(body, type, rpc)) return MESSAGE_VOTE_REPLY;
     if (read_result(body, "success", rpc))
         return strstr(type, "append") != NULL ? MESSAGE_APPEND_REPLY : MESSAGE_NODE;
     if (read_append_request(body, rpc)) return MESSAGE_APPEND_REQUEST;
@@ -80,5 +91,7 @@ struct node_rpc rpc_fields_read(json_t *body)
     message_type_pack(type, words);
     return (struct node_rpc){ .kind = MESSAGE_NODE,
                               .granted = json_object_get(body, "in_reply_to") != NULL,
+                              .is_pre_vote = rpc.is_pre_vote,
+                              .grants_pre_vote = rpc.grants_pre_vote,
                               .prev = { .index = words[0], .term = words[1] } };
 }

@@ -38,7 +38,10 @@ const char *reply_text(uint32_t status);
  * struct message_event. `kind` is MESSAGE_NODE unless the message is one of the paper's RPCs. */
 struct node_rpc {
     struct entry_id prev;
-    uint64_t kind, granted, count, commit_index;
+    uint64_t kind, count, commit_index;
+    uint32_t granted;
+    /* Traces show a pre-vote like any unknown message, so only these two flags describe it. */
+    uint16_t is_pre_vote, grants_pre_vote;
 };
 
 struct frame {

@@ -36,6 +36,18 @@ static uint64_t shortest_timeout_ns(const struct machine *machine)
     return longest_ns * SHORTEST_TIMEOUT_PERCENT / 100;
 }
 
+/* Return a leader and the peers that have replied to it within the last `window_ns`. */
+static peer_set recent_contacts(const struct machine *machine, uint64_t window_ns)
+{
+    const struct contacts *contacts = &machine->contacts;
+    uint64_t now_ns = local_now_ns(machine);
+    peer_set recent = 0;
+    for (uint32_t id = 1; id <= machine->world->slots; id++)
+        if (now_ns - contacts->replied_ns[id] < window_ns) recent |= peer_bit(id);
+
+    return (recent & contacts->replied) | peer_bit(machine->id);
+}
+
 /* ---- messages ---- */
 
 /* Only leases need a promise that survives a restart. Without a stored term, no reply was sent. */
@@ -56,6 +68,9 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
                                const struct peer_status *leader)
 {
     struct contacts *contacts = &machine->contacts;
+    bool is_success = frame->node.kind == MESSAGE_APPEND_REPLY && frame->node.granted;
+    if (is_success && frame->term == leader->term)
+        contacts->replied_ns[frame->from] = local_now_ns(machine);
     if (frame->sent_ns >= contacts->elected_ns) contacts->replied |= peer_bit(frame->from);
 
     bool has_old_term = frame->term != 0 && frame->term < leader->term;
@@ -66,17 +81,42 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
     contacts->commit_index = leader->commit_index;
 }
 
+static bool is_unrecognized(const struct frame *frame)
+{
+    return frame->node.kind == MESSAGE_NODE && !frame->node.is_pre_vote;
+}
+
+/* Any unrecognized message may be TimeoutNow, which only a node with pre-vote must report. */
+static void allow_take_over(struct world *world, uint32_t id, uint64_t term)
+{
+    struct votes *votes = &world->oracle.votes[id];
+    votes->take_over_term = MAX_OF(votes->take_over_term, term);
+}
+
+/* Remember a request for a vote or a pre-vote, if the node may have to refuse it. */
+static void note_request_to_node(struct machine *machine, const struct frame *frame,
+                                 const struct peer_status *status)
+{
+    struct contacts *contacts = &machine->contacts;
+    peer_set recent = recent_contacts(machine, shortest_timeout_ns(machine));
+    contacts->was_leader = status->role == LEADER && quorum_is_met(&status->configuration, recent);
+
+    /* until its answer, a node with threads may not have handled the leader's request */
+    bool follows = contacts->has_answered && status->leader == contacts->leader;
+    bool is_rival = frame->from != contacts->leader && frame->term > status->term;
+    bool is_transfer = machine->world->oracle.votes[frame->from].take_over_term >= status->term;
+    contacts->has_request = (follows || contacts->was_leader) && is_rival && !is_transfer;
+    contacts->request = *frame;
+}
+
 static void receive_from_node(struct machine *machine, const struct frame *frame)
 {
     struct contacts *contacts = &machine->contacts;
     const struct peer_status status = machine_status(machine);
-    bool is_unrecognized = frame->node.kind == MESSAGE_NODE;
-    if (status.role == LEADER && (is_unrecognized || frame->node.kind == MESSAGE_APPEND_REPLY))
-        note_reply_to_node(machine, frame, &status);
+    if (is_unrecognized(frame)) allow_take_over(machine->world, machine->id, status.term);
 
-    /* it may be TimeoutNow, which only a node with pre-vote must report */
-    if (is_unrecognized && !(traits_of(machine)->members & STATE_BIT(PRE_VOTE)))
-        machine->world->oracle.votes[machine->id].take_over_term = MAX_OF(status.term, frame->term);
+    bool may_be_reply = is_unrecognized(frame) || frame->node.kind == MESSAGE_APPEND_REPLY;
+    if (may_be_reply && status.role == LEADER) note_reply_to_node(machine, frame, &status);
 
     if (frame->node.kind == MESSAGE_APPEND_REQUEST && frame->term >= status.term) {
         contacts->leader = frame->from;
@@ -84,18 +124,8 @@ static void receive_from_node(struct machine *machine, const struct frame *frame
         contacts->has_answered = false;
     }
 
-    /* until its answer, a node with threads may not have handled the leader's request */
-    bool follows = contacts->has_answered && status.leader == contacts->leader;
-    if (frame->node.kind == MESSAGE_VOTE_REQUEST && follows) {
-        contacts->has_request = true;
-        contacts->request = *frame;
-        contacts->term = status.term;
-    }
-}
-
-void leader_checks_send(struct machine *machine, const struct frame *frame)
-{
-    machine->contacts.has_answered |= frame->to == machine->contacts.leader;
+    bool may_ask = frame->node.kind == MESSAGE_VOTE_REQUEST || frame->node.is_pre_vote;
+    if (may_ask && traits_of(machine)->checks_quorum) note_request_to_node(machine, frame, &status);
 }
 
 void leader_checks_receive(struct machine *machine, const struct frame *frame)
@@ -153,13 +183,29 @@ static void check_support(struct machine *machine)
     oracle_report(&machine->world->oracle, &violation);
 }
 
+/* A node that declares `check_quorum` promises to refuse a rival [T §4.2.3]. Its leader may rely on
+ * that for a lease, and would then answer reads after the rival has committed writes (OR2). */
+void leader_checks_send(struct machine *machine, const struct frame *frame)
+{
+    struct contacts *contacts = &machine->contacts;
+    if (frame->kind != MESSAGE_NODE) return;
+
+    contacts->has_answered |= frame->to == contacts->leader;
+    if (is_unrecognized(frame))
+        allow_take_over(machine->world, frame->to, machine_status(machine).term);
+
+    bool grants_vote = frame->node.kind == MESSAGE_VOTE_REPLY && frame->node.granted;
+    bool is_answer = contacts->has_request && contacts->request.from == frame->to;
+    if (is_answer && (grants_vote || frame->node.grants_pre_vote)) check_support(machine);
+}
+
 void leader_checks_handled(struct machine *machine)
 {
     struct contacts *before = &machine->contacts;
     bool has_own_request = before->has_request && before->request.kind != MESSAGE_NODE;
     before->has_request = false;
     before->old_sender = PEER_NONE;
-    if (!has_own_request) return; /* the events of a user's node show what it has done */
+    if (!has_own_request) return; /* a user's node is judged by its answer */
 
     const struct peer_status status = peer_status(&machine->peer);
     bool has_changed = status.term != before->term || status.voted_for != before->voted_for;
@@ -182,22 +228,10 @@ void leader_checks_handled(struct machine *machine)
 
 /* ---- check-quorum ---- */
 
-/* Return a leader and the peers that have replied to it within the maximum election timeout. */
-static peer_set recent_contacts(const struct machine *machine, uint64_t now_ns)
-{
-    const struct contacts *contacts = &machine->contacts;
-    peer_set recent = 0;
-    for (uint32_t id = 1; id <= machine->world->slots; id++)
-        if (now_ns - contacts->replied_ns[id] < config_of(machine)->election_max_ns)
-            recent |= peer_bit(id);
-
-    return (recent & contacts->replied) | peer_bit(machine->id);
-}
-
 static void check_step_down(struct machine *machine)
 {
     const struct peer_status status = peer_status(&machine->peer);
-    peer_set recent = recent_contacts(machine, local_now_ns(machine));
+    peer_set recent = recent_contacts(machine, config_of(machine)->election_max_ns);
     bool is_removed = !peer_in(configuration_voters(&status.configuration), machine->id);
 
     if (!is_removed && quorum_is_met(&status.configuration, recent))
@@ -220,7 +254,7 @@ static void check_staying(struct machine *machine)
     contacts->led_configuration = status.configuration.index;
     if (now_ns - contacts->led_since_ns <= config_of(machine)->election_max_ns) return;
 
-    peer_set recent = recent_contacts(machine, now_ns);
+    peer_set recent = recent_contacts(machine, config_of(machine)->election_max_ns);
     if (quorum_is_met(&status.configuration, recent)) return;
 
     struct violation violation =
@@ -339,20 +373,6 @@ static void check_timeout(struct world *world, const struct trace_event *event)
                       .count = healthy_ns / NS_PER_MS, .other = world->elected_peer);
 }
 
-/* A node that declares `check_quorum` promises to refuse this vote [T §4.2.3]. Its leader may rely
- * on that for a lease, and would then answer reads after the rival has committed writes (OR2). */
-static void check_node_vote(struct machine *machine, const struct trace_event *vote)
-{
-    const struct contacts *contacts = &machine->contacts;
-    bool answers_request = contacts->has_request && contacts->request.from == vote->other &&
-                           contacts->request.term == vote->term;
-    if (!answers_request || !traits_of(machine)->checks_quorum) return;
-
-    bool is_rival = vote->other != contacts->leader && vote->term > contacts->term;
-    bool is_transfer = machine->world->oracle.votes[vote->other].take_over_term >= contacts->term;
-    if (is_rival && !is_transfer) check_support(machine);
-}
-
 /* A reply describes the logs of its own term. If a leader counts it in a later one (OR2), a leader
  * in between may have replaced these entries on either side. The leader then commits an entry that
  * the follower lacks. Up to its commit index, nothing is left to count. */
@@ -377,9 +397,8 @@ static void check_node_event(struct machine *machine, const struct trace_event *
         memset(machine->match_seen, 0, sizeof(machine->match_seen));
         break;
     case TRACE_TIMEOUT_NOW_OBEYED: /* that message may also have brought it a new term */
-        machine->world->oracle.votes[machine->id].take_over_term = machine_status(machine).term - 1;
+        allow_take_over(machine->world, machine->id, machine_status(machine).term - 1);
         break;
-    case TRACE_VOTE_GRANTED: check_node_vote(machine, event); break;
     case TRACE_FOLLOWER_INDEXES: check_node_reply(machine, event); break;
     default: break;
     }

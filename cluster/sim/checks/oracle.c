@@ -453,6 +453,8 @@ static void check_node_message(struct oracle *oracle, const struct frame *frame)
 {
     CHECK(frame->to <= oracle->slots);
     if (oracle->disks[frame->from].voted_for == frame->from) note_candidacy(oracle, frame->from);
+    if (frame->node.is_pre_vote) return; /* it promises nothing */
+
     if (may_grant(frame, MESSAGE_VOTE_REPLY)) check_voted_log(oracle, frame->from, frame->to);
     if (may_grant(frame, MESSAGE_APPEND_REPLY)) note_acknowledgment(oracle, frame->from);
 }

@@ -18,9 +18,10 @@
  *          belongs to the leader's term. A user's node must also have been able to learn of that
  *          majority (cluster/sim/checks/knowledge.h)
  *        commit-durability: no peer deletes a committed entry, once that peer has reached the term
- *          in which the entry was committed, or an acknowledged entry that its leaders have
- *        leader-completeness: a new leader has all committed entries, and a vote goes only
- *          to a candidate whose log is up to date
+ *          in which the entry was committed
+ *        truncation: a user's node keeps an acknowledged entry that its leaders have
+ *        leader-completeness: a new leader has all committed entries
+ *        election-restriction: a user's node votes only for a candidate whose log is up to date
  *        state-machine-safety: all peers commit and apply the same entries, and reach the same
  *          state as a model
  *        store-first: when a message is sent, everything that it promises is synced on the sender's

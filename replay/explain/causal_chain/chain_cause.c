@@ -600,6 +600,8 @@ const char *chain_risk(const struct violation *violation)
         [FAILURE_SNAPSHOT_MATCHING] = "The peers could end up with different data.",
         [FAILURE_LEADER_APPEND_ONLY] = "A write that a client saw succeed could be lost.",
         [FAILURE_COMMIT_DURABILITY] = "A write that a client saw succeed could be lost.",
+        [FAILURE_TRUNCATION] = "The leader could commit an entry that only a minority has.",
+        [FAILURE_ELECTION_RESTRICTION] = "The candidate could win and overwrite a committed entry.",
         [FAILURE_COMMIT_QUORUM] = "A later leader could lack the entry and overwrite it.",
         [FAILURE_CONFIGURATION] = "Two majorities that don't overlap could both commit entries.",
         [FAILURE_LEASE_SAFETY] = "The old leader could answer a read with stale data.",

@@ -106,7 +106,8 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
         return false;
     case TRACE_BECAME_LEADER: return is_named(search->term, event->term);
     case TRACE_VOTE_GRANTED:
-        return is_rule(search, FAILURE_LEADER_COMPLETENESS) &&
+        return (is_rule(search, FAILURE_LEADER_COMPLETENESS) ||
+                is_rule(search, FAILURE_ELECTION_RESTRICTION)) &&
                is_named(search->peer, event->other) && event->term == search->term[0];
     case TRACE_SNAPSHOT_INSTALLED:
         return event->extra != 0 && event->snapshot_index < index &&

@@ -263,7 +263,9 @@ ACCEPTS, GRANTS = rpc(1, "appended", 1, success=True), rpc(3, "vote", 2, granted
 FOR_N3 = dict(term=2, role="follower", voted_for="n3")
 RIVAL, LEAD_N3 = FOR_N3 | dict(role="candidate"), FOR_N3 | dict(role="leader")
 BEHIND = ELECTED + COPIED + [(4, 3, RIVAL), (4, 3, ASKS)]
-LED = ELECTED + [(2, 2, UNDER_N1), (3, 1, BEATS), ("append", 2, ACCEPTS), ("request_vote", 2, FOR_N3)]
+LED = ELECTED + [(2, 2, UNDER_N1), (3, 1, BEATS), ("append", 2, ACCEPTS), ("request_vote", 2, FOR_N3),
+                 ("request_vote", 2, GRANTS)]
+PRE_ASKS, PRE_GRANTS = ASKS | dict(type="pre_vote"), GRANTS | dict(type="pre_vote_reply")
 # the plan delays the reply of n2 until n1 leads again
 REELECTED = ELECTED + COPIED + [(3, 2, ACCEPTS), (4, 3, VOTE_2), (5, 1, LEAD_2 | tracks(0, 2))]
 SCRIPTS |= {
@@ -288,6 +290,10 @@ SCRIPTS |= {
                                             (5, 2, FOR_N3), (5, 2, GRANTS)],
     "deserts-leader": LED + [(4, 3, RIVAL), (4, 3, ASKS)],
     "deserts-silent-leader": LED + [(12, 3, RIVAL), (12, 3, ASKS)],
+    "grants-pre-vote": LED + [(4, 3, PRE_ASKS), ("pre_vote", 2, PRE_GRANTS)],
+    "refuses-pre-vote": LED + [(4, 3, PRE_ASKS), ("pre_vote", 2, PRE_GRANTS | dict(granted=False))],
+    "leader-yields": LED + [(7, 3, PRE_ASKS | dict(dest="n1")), ("pre_vote", 1, PRE_GRANTS)],
+    "lonely-leader-yields": LED + [(13, 3, PRE_ASKS | dict(dest="n1")), ("pre_vote", 1, PRE_GRANTS)],
     "helps-successor": LED + [(4, 3, RIVAL | dict(timeout_now="n1")), (4, 3, ASKS)],
     "helps-unreported-successor": LED + [(3, 1, tells(3)), (4, 3, RIVAL), (4, 3, ASKS)],
     "states-differ": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (5, 2, COMMIT | dict(state_hash=[1, 0]))],
