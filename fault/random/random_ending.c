@@ -231,6 +231,14 @@ static void print_deaf_pre_candidate(struct plan_generator *plan)
     replace_leader(plan);
 }
 
+/* One follower campaigns while the others get nothing but heartbeats. They must refuse it. */
+static void print_neglected_follower(struct plan_generator *plan)
+{
+    emit(plan, "load off");
+    generator_expect_progress(plan);
+    emit(plan, "wait 300ms\ncut leader > follower\nwait 2s");
+}
+
 /* The peer that always times out first cannot win. It must not keep the others from trying. */
 static void print_hasty_candidate(struct plan_generator *plan)
 {
@@ -253,6 +261,9 @@ static void print_diverged_logs(struct plan_generator *plan)
         emit(plan, "await vote within 1s\npause candidate\nheal");
     } else {
         generator_expect_progress(plan);
+        /* a voter must then take its last term from its snapshot */
+        if (has(plan, SNAPSHOTS) && chance(plan, 50))
+            emit(plan, "wait 150ms\nsnapshot all\nwait 30ms");
         emit(plan, "pause leader\nheal");
     }
     generator_expect_progress(plan);
@@ -425,6 +436,7 @@ static const struct move endings[] = {
       .print = print_hasty_candidate },
     { 1, THREE_VOTERS | LOGS | RESTARTS | PRE_VOTE | VIRTUAL_CLOCK | ANY_TIMING,
       .print = print_deaf_pre_candidate },
+    { 3, THREE_VOTERS | LOGS | CHECK_QUORUM, .print = print_neglected_follower },
     { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_diverged_logs },
     { 3, THREE_VOTERS | LOGS | RESTARTS, .print = print_slow_return },
     { 2, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS, .print = print_narrow_miss },
