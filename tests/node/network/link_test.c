@@ -229,7 +229,9 @@ static void messages_queue_for_limited_bandwidth(void **unused)
 static void recorded_rule_keeps_every_field(void **unused)
 {
     UNUSED(unused);
-    struct link_rule rule = { 1, 2, 3, 4, PPM, PPM - 1, LINK_BYTES_PER_S_MAX, 1, UNRELIABLE_LONG };
+    struct link_rule rule = {
+        1, 2, 3, 4, PPM, PPM - 1, LINK_BYTES_PER_S_MAX, 1, 1, UNRELIABLE_LONG
+    };
     struct trace_event event;
     link_rule_encode(&rule, 1, 2, &event);
 
