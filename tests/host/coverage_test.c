@@ -33,7 +33,7 @@ static const struct row {
 } rows[] = {
     { "full reports leave only undeclared and impossible rules", "", "leader", EXIT_OK,
       "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
-      "nodes; store-first (messages), match-index (copies)," },
+      "nodes; store-first (messages), leader-stability: not possible" },
     { "match-index needs the indexes, but the verdict does not", "match_index next_index", "leader",
       EXIT_OK,
       "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
@@ -44,8 +44,8 @@ static const struct row {
     { "commit replaces applied", "applied", "logs equal", EXIT_OK,
       "unchecked: \"state-machine-safety: the nodes must report `applied`;" },
     { "votes need voted_for", "voted_for", "leader", EXIT_OK,
-      "unchecked: \"election-safety (votes), one-vote, store-first (restarts): the nodes must "
-      "report `voted_for`;" },
+      "unchecked: \"election-safety (votes), one-vote, election-restriction, store-first "
+      "(restarts): the nodes must report `voted_for`;" },
     { "no leader needs roles", "role leader", "no leader", EXIT_UNMET, "not reported `role` (" },
     { "unknown logs are not equal", "entries last", "logs equal", EXIT_UNMET,
       "not reported `last` and `log` (" },

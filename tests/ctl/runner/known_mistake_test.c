@@ -49,7 +49,9 @@ static void debugger_stops_the_voter_and_not_the_winner(void **state)
                                "Raft.on_request_vote = lambda s, c, t, **k: old(s, c, t, 99, 99)");
     const char *plan =
         "cluster 3\nisolate 3\nput a 1\nkill 2\nskew -90% on 1\nwait 2s\nheal\nwait 5s\n";
-    const char *tap = RUN("sim", "--no-shrink", "--node", node, sandbox_file("a.plan", plan)).out;
+    const char *tap = RUN("sim", "--no-shrink", "--ignore", "election-restriction", "--node", node,
+                          sandbox_file("a.plan", plan))
+                          .out;
     assert_contains(tap, "# mistake: peer 1 votes for peer 3");
     assert_contains(tap, " --debug 1@");
 }
