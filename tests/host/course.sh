@@ -490,6 +490,11 @@ late_saves() {
     printf 'repeat 14\nput b 1\nend\nheal\nwait 2s\nput c 1\nexpect logs equal within 10s\n' >>plan
     passes sim --seeds 1..3 plan
 
+    # A peer's own snapshot is saved only with the next change. The entries behind it are still on disk.
+    variant -e '/rf.First, rf.snapshot = index/ { n; s/rf.persist()// }' -e 's/rf.discard(args.Last.*/&; rf.persist()/'
+    printf 'cluster 3\nload put 200/s\nrepeat 3\nput a 1\nwait 200ms\nkill all\nrestart all\nend\n' >plan
+    passes sim --seeds 1..2 --no-shrink --no-blame plan
+
     variant -f "$root/tests/course/styles/late-leader.sed" -f "$root/tests/course/styles/late-follower.sed"
     printf 'cluster 3\nwait leader\ncut rest > leader\nload put 3/s\nwait 300ms\n' >plan
     printf 'kill all\nheal\nrestart all\nput 0 0\n' >>plan

@@ -2,10 +2,9 @@ package course
 
 // A node cannot take back a state report. So before it reports anything, it runs a private cluster through
 // elections, snapshots, a conflict and restarts. The first run shows what the RPCs mean (dialect.go). The second
-// keeps the guesses that agree with GetState, Start, ApplyMsg and the RPCs (evidence.go). A short third one tells
-// the commit index from its lookalikes. A bug may end each run at any point, and the names of Figure 2 then decide
-// what is still open. If no usual log fits, two more runs try rare ones. The seed is fixed, so all nodes reach the
-// same result.
+// ranks the guesses by how they agree with GetState, Start, ApplyMsg and the RPCs (evidence.go). A short third one
+// tells the commit index from its lookalikes. A bug may end each run at any point, and the names of Figure 2 then
+// decide what is still open. The seed is fixed, so all nodes reach the same result.
 
 import (
 	"encoding/json"
@@ -22,6 +21,7 @@ type calibration struct {
 	lab     Lab
 	peers   [3]*peer
 	guesses guesses
+	logs    readers[raftLog] // the guesses for the next run, or nil
 	now     time.Duration
 
 	isolated     int
@@ -56,6 +56,9 @@ type findings struct {
 
 // calibrate also sets the dialect.
 func calibrate(lab Lab) (f findings) {
+	sched.HasLittleData = true
+	defer func() { sched.HasLittleData = false }()
+
 	c := newCalibration(lab)
 	c.isComplete = c.play() && c.reelect()
 	f.noteFailure()
@@ -63,33 +66,11 @@ func calibrate(lab Lab) (f findings) {
 	c.stop()
 	numberTypes(c.peers[0].raft)
 
-	c, all := f.tryGuesses(lab, nil)
-	if c.isComplete && lab.part.hasLog() && len(c.guesses.log) == 0 {
-		if logs := findRareLog(lab); logs != nil {
-			c, all = f.tryGuesses(lab, logs)
-		}
-	}
-
-	if f.guesses = c.guesses; len(f.commit) > 0 {
-		f.narrowCommits(lab)
-	}
-	f.isComplete, f.needsMethod = c.isComplete, c.wouldMethodHelp(all, f.guesses)
-	return f
-}
-
-// tryGuesses is the second run. It also returns the guesses with which it has begun. Unless logs is nil, it replaces
-// the guesses for the log.
-func (f *findings) tryGuesses(lab Lab, logs readers[raftLog]) (c *calibration, all guesses) {
+	logs := c.logs
 	if c = newCalibration(lab); c.peers[0].raft != nil {
-		c.guesses = allGuesses(c.peers[0].raft)
+		c.guesses, c.logs = allGuesses(c.peers[0].raft, logs), logs
 	}
-	if logs != nil {
-		c.guesses.log = logs
-	}
-
-	all = c.guesses
-	c.isComplete = c.play()
-	if c.isComplete {
+	if c.isComplete = c.play(); c.isComplete {
 		c.findFollowerIndexes()
 	}
 	if f.noteFailure(); c.isComplete && lab.part.persists() {
@@ -97,26 +78,13 @@ func (f *findings) tryGuesses(lab Lab, logs readers[raftLog]) (c *calibration, a
 	}
 	c.stop()
 	c.conclude()
-	return c, all
-}
 
-// findRareLog has a run of its own, because a wrong log would discredit the right guess for the commit index. The run
-// must be complete: until a conflict, the commit index looks much like the end of the log.
-func findRareLog(lab Lab) readers[raftLog] {
-	const entries = 5 // more than a term or a peer's number
-
-	c := newCalibration(lab)
-	c.hasSuspects = true
-	defer c.stop()
-	if _, isDescribed := c.peers[0].raft.(describer); isDescribed || !c.agree(entries) {
-		return nil
+	if f.guesses = c.guesses; len(f.commit) > 0 {
+		f.narrowCommits(lab)
 	}
-
-	c.guesses.log = guessRareLog(reflect.ValueOf(c.peers[c.leader].raft), c.lastStarted)
-	if len(c.guesses.log) == 0 || !c.play() {
-		return nil
-	}
-	return c.guesses.log.undoubted()
+	_, isDescribed := c.peers[0].raft.(describer)
+	f.isComplete, f.needsMethod = c.isComplete, !isDescribed && c.lastStarted > 0 && len(f.commit) == 0
+	return f
 }
 
 func (f *findings) noteFailure() {
@@ -131,9 +99,9 @@ func (f *findings) narrowCommits(lab Lab) {
 	defer c.stop()
 
 	if c.agree(1) {
-		c.doubtLateCommits()
+		c.exposeLateCommits()
 		f.noteFailure()
-		c.doubtCopiedCommits()
+		c.exposeCopiedCommits()
 	}
 	f.commit = c.guesses.commit
 }
@@ -154,23 +122,18 @@ func (c *calibration) conclude() {
 		g.log, g.commit, g.onlyLeadersAppend = g.log.named(), g.commit.named(), false
 	}
 	if c.lastStarted == 0 {
-		g.log.keep(c.peers[0].raft, func(guess raftLog) bool { return guess.last() == 0 })
+		g.log.expect(c.peers[0].raft, isImpossible, func(guess raftLog) bool { return guess.last() == 0 })
 	}
-	if len(g.log) == 0 || !c.lab.part.hasLog() { // Raft may count its entries differently
+	if g.log = g.log.winners(c.showSameLogs); len(g.log) == 0 || !c.lab.part.hasLog() { // Raft may count its entries differently
 		g.log, g.commit = nil, nil
 	}
 }
 
-// wouldMethodHelp returns false if RingsideState could only return a field that was found, and has not fitted. The
-// first index of a working log is an exception, because Raft may compute it in any way.
-func (c *calibration) wouldMethodHelp(all, left guesses) bool {
-	if _, isDescribed := c.peers[0].raft.(describer); isDescribed || c.lastStarted == 0 {
-		return false
-	}
-	if len(left.log) == 0 {
-		return c.isComplete || len(all.log.named()) == 0
-	}
-	return len(left.commit) == 0 && len(all.commit.named()) == 0
+func (c *calibration) showSameLogs(a, b reader[raftLog]) bool {
+	differing := filter(c.peers[:], func(p *peer) bool {
+		return p.raft != nil && !reflect.DeepEqual(a.read(p.raft).after(p.base.index), b.read(p.raft).after(p.base.index))
+	})
+	return len(differing) == 0
 }
 
 // newCalibration starts a cluster.
@@ -229,8 +192,8 @@ func (c *calibration) loseEntries() bool {
 	}
 
 	// a queue of messages for applyCh also has terms and commands, but never these entries
-	c.guesses.log.keep(old.raft, func(guess raftLog) bool { return guess.last() > shared || c.started[lost].index == 0 })
-	c.guesses.commit.keep(old.raft, func(guess int) bool { return guess >= old.applied && guess <= larger(shared, old.applied) })
+	c.guesses.log.expect(old.raft, isImpossible, func(guess raftLog) bool { return guess.last() > shared || c.started[lost].index == 0 })
+	c.guesses.commit.expect(old.raft, isImpossible, func(guess int) bool { return guess >= old.applied && guess <= larger(shared, old.applied) })
 	return true
 }
 

@@ -13,7 +13,7 @@ func (c *calibration) check() {
 		term, isLeader, isKnown := p.getState()
 		c.label(p, isKnown)
 		if isKnown {
-			c.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
+			c.guesses.term.expect(p.raft, isImpossible, func(guess int) bool { return guess == term })
 			c.guesses.roles = filter(c.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
 		}
 		if isLeader && p.me != c.isolated && term > leader.Term {
@@ -40,14 +40,17 @@ func (c *calibration) check() {
 		}
 		c.lacksVotes = c.lacksVotes || votes <= len(c.peers)/2
 	}
+
+	const distinctIndex = 5 // more than a term or a peer's number
+	if c.logs == nil && c.hasLeader() && c.lastStarted >= distinctIndex {
+		c.logs = guessLog(reflect.ValueOf(c.peers[c.leader].raft), c.lastStarted)
+	}
 }
 
 // checkLateAnswer runs as soon as GetState has got the lock. Some Rafts hold it whenever all goroutines are blocked.
 func (c *calibration) checkLateAnswer(p *peer) {
 	c.answered[p], c.isActive = true, true
-	if fitting := c.guesses.term.fitting(p.raft, func(guess int) bool { return guess == p.answer.term }); fitting != nil {
-		c.guesses.term = fitting
-	}
+	c.guesses.term.expect(p.raft, mayBeNewer, func(guess int) bool { return guess == p.answer.term })
 }
 
 // label adds the result of GetState to the requests that a peer has sent before, and to its reign.
@@ -101,56 +104,46 @@ func (c *calibration) checkVote(p *peer) {
 
 	switch term, _, isKnown := p.getState(); {
 	case !isKnown || term == p.vote.Term:
-		c.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
+		c.guesses.vote.expect(p.raft, isImpossible, func(guess int) bool { return guess == p.vote.Peer })
 	case term < p.vote.Term: // a pre-vote that looks like a vote
 		c.guesses.showsVotes = false
 	}
 }
 
-// checkLog relies on what Raft has just applied. A bug can change these entries later, or make Start miscount.
 func (c *calibration) checkLog(p *peer) {
 	base := p.snapshotIndex()
-	c.guesses.log.keep(p.raft, func(guess raftLog) bool {
+	c.guesses.log.weigh(p.raft, func(guess raftLog) []*clue {
 		log := guess.after(base)
-		hasGap := log.first > larger(base, p.applied)+1 && !c.hasRestarted // Raft may have lost its snapshot
-		return !hasGap && (log.disorder() == 0 || p.hasStaleTail(guess, log.disorder())) && p.hasAppliedFrom(log, c.checked[p]+1)
-	})
-	c.guesses.log.doubt(p.raft, func(guess raftLog) bool {
-		log := guess.after(base)
-		reachesApplied := log.first <= larger(base, p.applied)+1 && log.last() >= p.applied
-		isWellFormed := log.disorder() == 0 && guess.at(0).command == ""
-		return reachesApplied && isWellFormed && p.hasAppliedFrom(log, 1) && c.agreesWithStart(log)
+		odd := log.at(log.disorder())
+
+		clues := p.compareApplied(guess, c.checked[p])
+		clues = append(clues, hasGap.unless(log.first <= larger(base, p.applied)+1 && log.last() >= p.applied)...)
+		clues = append(clues, isDisordered.unless(log.disorder() == 0)...)
+		clues = append(clues, isUnlikely.unless(guess.at(0).command == "" && c.agreesWithStart(log))...)
+		return append(clues, isImpossible.unless(odd.command == "" || odd.term >= 1)...)
 	})
 	c.checked[p] = p.applied
 }
 
-// hasStaleTail returns true if Raft has overwritten entries, and has failed to delete those from this index on. They
-// may be mere leftovers if some number says that the log ends there.
-func (p *peer) hasStaleTail(log raftLog, index int) bool {
-	if index <= p.applied || log.at(index).term < 1 {
-		return false
-	}
-
-	numbers := filter(guessNumber(reflect.ValueOf(p.raft), commitHint), func(g reader[int]) bool { return !g.isNamed && !g.isOther })
-	for _, number := range numbers {
-		end := number.read(p.raft)
-		mayBeIndex := end >= index-2 && end <= index
-		mayBeLength := end == index-log.first || end == index-log.first-1
-		if mayBeIndex || mayBeLength {
-			return false
-		}
-	}
-	return true
+// firstKept returns the first index that no snapshot has removed from the log, whether Raft has saved it or not.
+func (p *peer) firstKept(log raftLog) int {
+	return larger(p.base.index+1, smaller(log.first, (p.applied+1)/snapshotInterval*snapshotInterval))
 }
 
-// hasAppliedFrom returns true if the log agrees with the applied commands, from an index on.
-func (p *peer) hasAppliedFrom(log raftLog, first int) bool {
-	for index := larger(first, log.first); index <= p.applied; index++ {
-		if c := p.commands[index]; c != "" && c != log.at(index).command {
-			return false
+// compareApplied looks for each applied command in the log. Those up to the index checked are old.
+func (p *peer) compareApplied(log raftLog, checked int) (clues []*clue) {
+	for index := p.firstKept(log.after(p.base.index)); index <= p.applied; index++ {
+		switch applied := p.commands[index]; {
+		case applied == "" || applied == log.at(index).command:
+		case index <= checked:
+			clues = append(clues, hasChanged)
+		case filter(log.entries, func(e entry) bool { return e.command == applied }) != nil:
+			clues = append(clues, movesCommand)
+		default:
+			clues = append(clues, lacksCommand)
 		}
 	}
-	return true
+	return clues
 }
 
 func (c *calibration) agreesWithStart(log raftLog) bool {
@@ -165,12 +158,14 @@ func (c *calibration) agreesWithStart(log raftLog) bool {
 // checkCommit expects that applied entries are committed, and that committed ones are also on another peer.
 func (c *calibration) checkCommit(p *peer) {
 	copied := 0
-	for _, other := range c.peers {
-		if log, _ := c.guesses.log.read(other.raft); other != p {
-			copied = larger(copied, larger(log.last(), other.snapshotIndex()))
+	for _, other := range filter(c.peers[:], func(other *peer) bool { return other != p && other.raft != nil }) {
+		for _, log := range c.guesses.log { // a wrong log that leads for now must not discredit the commit index
+			if copied = larger(copied, larger(log.read(other.raft).last(), other.snapshotIndex())); log.isNamed {
+				break
+			}
 		}
 	}
-	c.guesses.commit.doubt(p.raft, func(guess int) bool {
+	c.guesses.commit.expect(p.raft, isUnlikely, func(guess int) bool {
 		return (guess >= p.applied || p.applied <= p.base.index) && guess <= copied
 	})
 }

@@ -1,15 +1,11 @@
 package course
 
-// This file lists the ways in which the Raft struct could store its state. The calibration rules them out.
-//
-// Its evidence has two strengths. Some behavior shows that a guess misreads the state, whatever the field is called
-// (keep). Other behavior could also come from a bug, so a field with the name from Figure 2 survives it (doubt).
+// This file lists the ways in which the Raft struct could store its state. ranking.go chooses among them.
 
 import (
 	"bytes"
 	"math"
 	"reflect"
-	"sort"
 	"strings"
 )
 
@@ -54,68 +50,6 @@ func (log raftLog) after(base int) raftLog {
 		return raftLog{first: base + 1, entries: log.entries[base+1-log.first:]}
 	}
 	return log
-}
-
-// A reader is one guess for a value.
-type reader[T any] struct {
-	read      func(raft) T
-	isNamed   bool // as in Figure 2
-	isOther   bool // it has the name of another value of Figure 2
-	isDoubted bool
-}
-
-// rank is lower for a more plausible guess.
-func (g reader[T]) rank() int {
-	switch {
-	case g.isOther:
-		return 3
-	case g.isDoubted:
-		return 2
-	case !g.isNamed:
-		return 1
-	}
-	return 0
-}
-
-// readers contains the remaining guesses for one value, the most plausible first. Incarnations share a list, so its
-// methods replace it instead of changing it.
-type readers[T any] []reader[T]
-
-func (list readers[T]) read(r raft) (value T, isKnown bool) {
-	if len(list) == 0 || r == nil {
-		return value, false
-	}
-	return list[0].read(r), true
-}
-
-func (list readers[T]) fitting(r raft, fits func(T) bool) readers[T] {
-	return filter(list, func(g reader[T]) bool { return fits(g.read(r)) })
-}
-
-func (list readers[T]) named() readers[T] {
-	return filter(list, func(g reader[T]) bool { return g.isNamed })
-}
-
-func (list readers[T]) undoubted() readers[T] {
-	return filter(list, func(g reader[T]) bool { return !g.isDoubted })
-}
-
-func (list readers[T]) ranked() readers[T] {
-	list = append(readers[T](nil), list...)
-	sort.SliceStable(list, func(i, j int) bool { return list[i].rank() < list[j].rank() })
-	return list
-}
-
-func (list *readers[T]) keep(r raft, fits func(T) bool) { *list = list.fitting(r, fits) }
-
-func (list *readers[T]) doubt(r raft, fits func(T) bool) {
-	var kept readers[T]
-	for _, g := range *list {
-		if g.isDoubted = g.isDoubted || !fits(g.read(r)); g.isNamed || !g.isDoubted {
-			kept = append(kept, g)
-		}
-	}
-	*list = kept.ranked()
 }
 
 type guesses struct {
@@ -256,11 +190,14 @@ var (
 	foreignHint   = newHint(`leader|snapshot|args?\.`) // copies of another peer's values
 )
 
-// allGuesses takes a Raft that has just started for the first time.
-func allGuesses(r raft) guesses {
+// allGuesses takes a Raft that has just started for the first time, and the logs of a running one, if there are any.
+func allGuesses(r raft, logs readers[raftLog]) guesses {
 	sample := reflect.ValueOf(r)
+	if logs == nil {
+		logs = guessLog(sample, 0)
+	}
 	g := guesses{term: guessNumber(sample, termHint), vote: guessNumber(sample, voteHint), commit: guessCommit(r),
-		log: guessLog(sample), roles: guessRoles(sample), replyIndexes: indexFields{}, showsVotes: true, onlyLeadersAppend: true}
+		log: logs, roles: guessRoles(sample), replyIndexes: indexFields{}, showsVotes: true, onlyLeadersAppend: true}
 	if _, isDescribed := r.(describer); isDescribed {
 		g.vote = only(func(r raft) int { vote, _, _ := describe(r); return vote })
 		g.commit = only(func(r raft) int { _, commit, _ := describe(r); return commit })
@@ -282,8 +219,11 @@ func guessNumber(sample reflect.Value, usual hint) (list readers[int]) {
 	for _, f := range fieldsOf(sample, isInteger) {
 		f, name := f, strings.TrimSuffix(f.name, ".v") // the inside of an atomic integer
 		isNamed := usual.matches(name) && !foreignHint.matches(name)
-		list = append(list, reader[int]{read: func(r raft) int { return integer(f.of(r), -1) },
-			isNamed: isNamed, isOther: !isNamed && appliedHint.matches(name)})
+		g := reader[int]{read: func(r raft) int { return integer(f.of(r), -1) }, isNamed: isNamed}
+		if !isNamed && appliedHint.matches(name) { // only if nothing else is left
+			g.penalty = penaltyMax
+		}
+		list = append(list, g)
 	}
 	return list.ranked()
 }
@@ -386,7 +326,8 @@ func readEntries(terms reflect.Value, term field, commands reflect.Value, text f
 // A logLayout has the terms and the commands of a log, either in one container or in two.
 type logLayout struct{ terms, commands column }
 
-func logLayouts(sample reflect.Value, isContainer func(reflect.Kind) bool) (layouts []logLayout) {
+func logLayouts(sample reflect.Value) (layouts []logLayout) {
+	isContainer := func(k reflect.Kind) bool { return isSlice(k) || k == reflect.Map }
 	for _, commands := range columnsOf(sample, isContainer, func(k reflect.Kind) bool { return k == reflect.Interface }) {
 		for _, terms := range columnsOf(sample, isContainer, isInteger) {
 			areParallel := commands.member.name == "" && terms.member.name == ""
@@ -403,67 +344,50 @@ func hasPositions(container field) bool {
 	return isSlice(container.sample.Kind()) || isInteger(container.sample.Type().Key().Kind())
 }
 
-// guessLog lists the usual logs: slices that end with the last entry, or that are allocated in advance.
-func guessLog(sample reflect.Value) (list readers[raftLog]) {
+// guessLog takes a Raft without a snapshot, and the last index of its log. Any integer near that index may say where
+// the log ends, which matters if its container is allocated in advance, or keeps deleted entries.
+func guessLog(sample reflect.Value, last int) (list readers[raftLog]) {
 	const placeholdersMax = 2
-	for _, layout := range logLayouts(sample, isSlice) {
-		limits := []limit{noLimit}
-		if length(layout.commands.slice.sample) > placeholdersMax {
-			limits = guessLimits(fieldsOf(sample, isInteger))
-		}
-		list = append(list, layout.readers(sample, limits)...)
-	}
-	return list.ranked()
-}
-
-// guessRareLog lists maps, and slices whose end is in another field. It takes a Raft with a short log, and the last
-// index of that log. There are many of these guesses, so the calibration tries them only if no usual log fits.
-func guessRareLog(sample reflect.Value, last int) (list readers[raftLog]) {
 	nearEnd := filter(fieldsOf(sample, isInteger), func(f field) bool {
 		value := integer(f.sample, 0)
-		return value >= last-1 && value <= last+1
+		return last > 0 && value >= last-1 && value <= last+1
 	})
 
-	limits := append([]limit{noLimit}, guessLimits(nearEnd)...)
-	for _, layout := range logLayouts(sample, func(k reflect.Kind) bool { return isSlice(k) || k == reflect.Map }) {
-		list = append(list, layout.readers(sample, limits)...)
-	}
-	return list.ranked()
-}
-
-func (l logLayout) readers(sample reflect.Value, limits []limit) (list readers[raftLog]) {
-	isNamed := logHint.matches(l.commands.slice.name) && entryTermHint.matches(l.terms.member.name)
-	for _, first := range guessFirstIndex(sample, l.commands.slice) {
-		for _, end := range limits {
-			list = append(list, reader[raftLog]{read: l.reader(first.read, end), isNamed: isNamed && first.isNamed && end.isNamed})
+	for _, l := range logLayouts(sample) {
+		isNamed := logHint.matches(l.commands.slice.name) && entryTermHint.matches(l.terms.member.name)
+		isAllocated := length(l.commands.slice.sample) > 2*last+placeholdersMax
+		for _, first := range guessFirstIndex(sample, l.commands.slice) {
+			if !isAllocated {
+				list = append(list, reader[raftLog]{read: l.reader(first.read, noLimit), isNamed: isNamed && first.isNamed})
+			}
+			for _, end := range guessLimits(nearEnd) {
+				list = append(list, reader[raftLog]{read: l.reader(first.read, end)})
+			}
 		}
 	}
-	return list
+	return list.ranked()
 }
 
 func (l logLayout) reader(first func(raft) int, end limit) func(raft) raftLog {
 	return func(r raft) raftLog {
 		origin, commands := first(r), l.commands.slice.of(r)
-		start, entries := readEntries(l.terms.slice.of(r), l.terms.member, commands, l.commands.member, end.read(r, origin))
+		start, entries := readEntries(l.terms.slice.of(r), l.terms.member, commands, l.commands.member, end(r, origin))
 		return raftLog{origin + start, entries, !commands.IsValid()}
 	}
 }
 
 // A limit is a guess for the position after the last entry. It gets the index that belongs to position 0.
-type limit struct {
-	read    func(r raft, origin int) int
-	isNamed bool
-}
+type limit func(r raft, origin int) int
 
-var noLimit = limit{func(raft, int) int { return math.MaxInt }, true}
+func noLimit(raft, int) int { return math.MaxInt }
 
 // guessLimits takes each integer for the position or for the index of the last entry, or of the one after it.
 func guessLimits(integers []field) (list []limit) {
 	for _, f := range integers {
-		for extra := 0; extra <= 1; extra++ {
+		for extra := 0; extra <= 2; extra++ { // 2 is for an index that counts from 0
 			f, extra := f, extra
-			list = append(list, limit{read: func(r raft, _ int) int { return integer(f.of(r), 0) + extra }},
-				limit{read: func(r raft, origin int) int { return integer(f.of(r), 0) + extra - origin }})
+			list = append(list, func(r raft, _ int) int { return integer(f.of(r), 0) + extra },
+				func(r raft, origin int) int { return integer(f.of(r), 0) + extra - origin })
 		}
 	}
 	return list

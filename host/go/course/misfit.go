@@ -63,7 +63,7 @@ func (r *reporter) misreads(p *peer, log raftLog) bool {
 // hasMoved returns true if an entry has left the index at which it was reported, and appears at another one.
 func (r *reporter) hasMoved(p *peer, log raftLog) bool {
 	hasLeft := map[entry]bool{}
-	for index := larger(r.log.first, p.base.index+1); index <= r.log.last(); index++ {
+	for index := larger(r.log.first, p.firstKept(log)); index <= r.log.last(); index++ {
 		if e := r.log.at(index); e.command != "" && e != log.at(index) {
 			hasLeft[e] = true
 		}

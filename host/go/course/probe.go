@@ -72,9 +72,9 @@ func (l *lesson) provokeRefusals() (refusals []rpc) {
 	return refusals
 }
 
-// doubtLateCommits slows the leader's service down, as runs do, and doubts the guesses that are not the first to reach
+// exposeLateCommits slows the leader's service down, as runs do, and penalizes the guesses that are not the first to reach
 // a new entry. The applied index would make a new leader seem to commit old entries.
-func (c *calibration) doubtLateCommits() {
+func (c *calibration) exposeLateCommits() {
 	const steps = 4 // the service holds one entry, and Raft offers it the next
 
 	leader, follower := c.peers[c.leader], c.bystander(c.leader)
@@ -84,18 +84,19 @@ func (c *calibration) doubtLateCommits() {
 		proposal := c.propose(1)
 		hasReached := func(index int) bool { return c.started[proposal].index > 0 && index >= c.started[proposal].index }
 		isCommitted := func() bool {
-			return hasReached(follower.applied) || c.guesses.commit.undoubted().fitting(leader.raft, hasReached) != nil
+			flawless := readers[int](filter(c.guesses.commit, func(g reader[int]) bool { return g.misfits == 0 }))
+			return hasReached(follower.applied) || flawless.fitting(leader.raft, hasReached) != nil
 		}
 
 		if c.runFor(time.Second, isCommitted) && c.leader == leader.me {
-			c.guesses.commit.doubt(leader.raft, hasReached)
+			c.guesses.commit.expect(leader.raft, isUnlikely, hasReached)
 		}
 	}
 }
 
-// doubtCopiedCommits sends an append that a follower must refuse. Its commit index then reaches only those fields
+// exposeCopiedCommits sends an append that a follower must refuse. Its commit index then reaches only those fields
 // that copy the leader's.
-func (c *calibration) doubtCopiedCommits() {
+func (c *calibration) exposeCopiedCommits() {
 	appends := filter(c.exchanges, func(e *exchange) bool { return e.request.kind == appendRPC && e.from == c.leader })
 	if len(appends) == 0 {
 		return

@@ -24,7 +24,7 @@ type reporter struct {
 func (s *status) readRole(p *peer) bool {
 	term, isLeader, isKnown := p.getState()
 	if isKnown {
-		p.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
+		p.guesses.term = p.guesses.term.fitting(p.raft, func(guess int) bool { return guess == term })
 	} else {
 		shown := term
 		term, isKnown = p.guesses.term.read(p.raft)
@@ -105,7 +105,7 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	}
 
 	base, changed := p.baseOf(log), log.first
-	isReplaced := log.first > r.log.first && r.log.at(log.first-1).term != base.term
+	isReplaced := log.first > r.log.first && log.first == base.index+1 && r.log.at(base.index).term != base.term
 	for !isReplaced && changed <= log.last() && log.at(changed) == r.log.at(changed) {
 		changed++
 	}

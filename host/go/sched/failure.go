@@ -13,6 +13,7 @@ import (
 
 const (
 	iterationsMax     = 50_000_000 // without blocking, while a goroutine holds a lock
+	suspectIterations = 2_500_000  // the same, if there is another reason to think that the loop is endless
 	pauseIterations   = 20_000     // after so many, other goroutines and the clock get their turn
 	spinnerIterations = 50         // the same, for a goroutine that is known to spin
 	spinnerPauses     = 5          // so many pauses in a row show that a goroutine spins
@@ -29,6 +30,11 @@ var (
 	Failure error
 	// Warn receives problems that the course's tests accept.
 	Warn = func(text string) {}
+	// HasLittleData says that no correct loop can be long, as in a calibration.
+	HasLittleData bool
+
+	// The lines that have reached iterationsMax. That takes up to seconds, and shrinking repeats a failure many times.
+	endlessLines = map[string]bool{}
 
 	switches  int  // in this call of Run
 	hasPoller bool // since Reset, a goroutine has reached pollingRounds
@@ -125,9 +131,12 @@ func Loop() {
 	if current.iterations < spinnerIterations || current == root {
 		return
 	}
-	if current.iterations > iterationsMax {
-		Fail("a goroutine spins at %v while it holds a lock", currentLines())
-		block(forTime)
+	if current.iterations%spinnerIterations != 0 && len(current.locks) > 0 { // it cannot pause
+		return
+	}
+
+	if current.iterations%suspectIterations == 0 {
+		failIfEndless()
 	}
 	if current.iterations%spinnerIterations == 0 && current.isPreemptible() {
 		yieldToPreempted()
@@ -137,6 +146,17 @@ func Loop() {
 		Sleep(pauseTime)
 	}
 	pauseIfBusy()
+}
+
+func failIfEndless() {
+	lines := fmt.Sprint(currentLines())
+	if current.iterations >= iterationsMax {
+		endlessLines[lines] = true
+	}
+	if endlessLines[lines] || HasLittleData {
+		Fail("a goroutine spins at %s while it holds a lock", lines)
+		block(forTime)
+	}
 }
 
 // pauseIfBusy lets time pass in a loop that polls without sleeping. Such a loop passes the course's tests.
