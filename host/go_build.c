@@ -33,9 +33,9 @@ static const char *next_string(const char *string)
  * detector, the builder turns cgo on, but only after it has refused all code that uses it. */
 #define GO_SETTINGS                                                                                \
     "CGO_ENABLED=0 CC=cc GOTOOLCHAIN=local GOPROXY=off GOWORK=off GO111MODULE=on GOENV=off "       \
-    "GOFLAGS=-buildvcs=false GOOS= GOARCH="
+    "GOFLAGS=-buildvcs=false GOOS= GOARCH= GOCACHEPROG="
 /* Go's temporary files are in the module, so that the next build removes those of a killed one. */
-#define IN_MODULE "cd ringside && mkdir -p tmp && GOTMPDIR=$PWD/tmp "
+#define WITH_TMP "mkdir -p tmp && GOTMPDIR=$PWD/tmp "
 #define COMPILER_MEMORY_BYTES (2ull << 30)
 
 enum { GO_MINOR_MIN = 19, OUTPUT_SIZE = 1024, POLL_MS = 50, CACHE_PATH_MAX = PATH_MAX - 128 };
@@ -155,14 +155,13 @@ static FILE *create_file(const char *directory, const char *name)
     return file;
 }
 
-/* The paths of one build. The cache contains the builder, the programs and the two workspaces. */
+/* The paths of one build. The cache contains the builder, the programs and the module. */
 struct build {
     const struct go_source *source;
     FILE *lock;               /* of the cache */
     char directory[PATH_MAX]; /* the source's real path */
     char builder[PATH_MAX];
-    char workspace[PATH_MAX]; /* builds in the sandbox have their own (CB2) */
-    char module[PATH_MAX];    /* in the workspace; its path is constant, so that Go's cache works */
+    char module[PATH_MAX]; /* new for each build (CB2), but at one path, so that Go's cache works */
     char program[PATH_MAX];
     char stamp[PATH_MAX]; /* describes the sources of the program */
 };
@@ -187,14 +186,16 @@ static err_t find_paths(struct build *build, const char *cache)
     join(build->program, real, name);
     join(build->stamp, build->program, ".stamp");
     join(build->builder, real, "/builder");
-    join(build->workspace, real, source->is_untrusted ? "/sandbox" : "/work");
-    join(build->module, build->workspace, "/ringside");
+    join(build->module, real, "/work/ringside");
     return ERR_OK;
 }
 
 static err_t unpack_module(const char *module)
 {
     node_files_delete(module);
+    if (access(module, F_OK) == 0)
+        return err_set(ERR_SYSTEM, "cannot remove %s", module); /* (CB2) */
+
     for (const char *name = embedded_go_sources; *name != '\0';
          name = next_string(next_string(name))) {
         FILE *file = create_file(module, name);
@@ -217,7 +218,7 @@ static err_t install_builder(const struct build *build)
 {
     if (access(build->builder, X_OK) == 0) return ERR_OK;
 
-    const struct script script = { build->workspace, IN_MODULE "exec go build -o \"$1\" ./build",
+    const struct script script = { build->module, WITH_TMP "exec go build -o \"$1\" ./build",
                                    .arguments = { build->builder } };
     return run_step(&script, ERR_SYSTEM) == ERR_OK ? ERR_OK
                                                    : err_prefix(ERR_SYSTEM, "go build failed");
@@ -253,6 +254,9 @@ static err_t allow_output(struct sandbox *sandbox, const char *command, char pat
 
 static err_t compile_in_sandbox(const struct build *build)
 {
+    const struct script fill = { build->module, .text = WITH_TMP "exec ../../builder cache" };
+    if (run_step(&fill, ERR_INPUT) != ERR_OK) return ERR_INPUT;
+
     struct sandbox sandbox = { .memory_bytes = COMPILER_MEMORY_BYTES };
     char root[OUTPUT_SIZE], go[OUTPUT_SIZE];
     err_t err = sandbox_allow(&sandbox, build->builder);
@@ -265,9 +269,9 @@ static err_t compile_in_sandbox(const struct build *build)
 
     /* With many CPUs, parallel compilers would exceed the limits. */
     const struct script script = {
-        build->workspace,
+        build->module,
         "export GOROOT=\"$1\" PATH=\"${2%/*}:$PATH\" GOCACHE=\"$PWD/cache\" "
-        "GOMAXPROCS=2; " IN_MODULE "exec ../../builder compile",
+        "GOMAXPROCS=2; " WITH_TMP "exec ../../builder compile",
         { root, go },
         &sandbox,
     };
@@ -284,7 +288,7 @@ static err_t compile_if_changed(const struct build *build)
     if (access(job, F_OK) != 0) return ERR_OK;
     if (build->source->detects_races && check_c_compiler() != ERR_OK) return ERR_SYSTEM;
 
-    const struct script script = { build->workspace, IN_MODULE "exec ../../builder compile \"$@\"",
+    const struct script script = { build->module, WITH_TMP "exec ../../builder compile \"$@\"",
                                    .arguments = { build->source->is_for_debugger ? "debug"
                                                                                  : NULL } };
     err_t err =

@@ -4,7 +4,7 @@
  * Always (CB1) building runs none of the user's code, downloads nothing, and does not write to
  *              the user's folder
  *        (CB2) if the compiler runs in the sandbox, nothing that it writes is later run outside the
- *              sandbox. */
+ *              sandbox, or seen by another build. */
 #ifndef HOST_GO_BUILD_H
 #define HOST_GO_BUILD_H
 

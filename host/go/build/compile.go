@@ -35,15 +35,8 @@ func compile(isForDebugger bool) error {
 		os.Setenv("GODEBUG", "gotypesalias=1")
 	}
 
-	p := &program{positions: token.NewFileSet(), checked: map[string]*types.Package{}, linked: map[types.Object]string{}}
-	text, err := os.ReadFile(jobFile)
+	p, err := loadProgram()
 	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(text, &p.job); err != nil {
-		return err
-	}
-	if err := p.prepareGo(); err != nil {
 		return err
 	}
 	if err := p.compileImports(); err != nil {
@@ -69,20 +62,61 @@ func compile(isForDebugger bool) error {
 	if err := writeFiles(map[string]string{"lab/main.go": kinds[p.Kind].mainSource(p)}); err != nil {
 		return err
 	}
+	if err := p.refuseUncheckedFiles(); err != nil {
+		return err
+	}
 	_, err = p.runGo("build", append(arguments, "./lab")...)
 	return err
 }
 
-// prepareGo sets the flags, and patches the standard library.
-func (p *program) prepareGo() error {
+// loadProgram reads the job, and sets Go's flags and environment.
+func loadProgram() (*program, error) {
+	p := &program{positions: token.NewFileSet(), checked: map[string]*types.Package{}, linked: map[types.Object]string{}}
+	text, err := os.ReadFile(jobFile)
+	if err == nil {
+		err = json.Unmarshal(text, &p.job)
+	}
+
+	if p.flags = []string{overlayFlag}; p.DetectsRaces {
+		os.Setenv("CGO_ENABLED", "1")
+		p.flags = append(p.flags, raceFlags...)
+	}
+	return p, err
+}
+
+// refuseUncheckedFiles asks Go what it would compile. That can be more than the sources whose imports were checked,
+// because go:embed copies files of any kind, and the race detector turns cgo on. Only Go's assembler gets other files.
+func (p *program) refuseUncheckedFiles() error {
+	format := "-f="
+	for _, kind := range strings.Fields("Go Cgo C CXX M F Swig SwigCXX Syso") {
+		format += "{{range ." + kind + "Files}}" + kind + " {{$.ImportPath}}/{{.}}\n{{end}}"
+	}
+
+	arguments, isChecked := []string{"-e", "-find", format, "./lab"}, map[string]bool{labPrefix + "main.go": true}
+	for _, copied := range p.Packages {
+		arguments = append(arguments, copied.Path)
+		for _, name := range copied.Sources {
+			isChecked[modulePrefix+name] = true
+		}
+	}
+
+	list, err := p.runGo("list", arguments...)
+	for _, line := range strings.Split(list, "\n") {
+		if kind, name, _ := strings.Cut(line, " "); line != "" && (kind != "Go" || !isChecked[name]) {
+			return fmt.Errorf("%s is embedded, but Go would also compile it (expected a name such as *.txt)",
+				copyPrefix.ReplaceAllString(name, ""))
+		}
+	}
+	return err
+}
+
+// patchLibraries adapts the standard library and this module.
+func patchLibraries(detectsRaces bool) error {
 	patches := append(gobPatches, netPatches...)
-	p.flags = []string{overlayFlag}
-	if !p.DetectsRaces {
+	if !detectsRaces {
 		return writeOverlay(patches)
 	}
 
-	os.Setenv("CGO_ENABLED", "1")
-	p.flags = append(p.flags, raceFlags...)
 	if err := hideRingside(); err != nil {
 		return err
 	}
@@ -109,12 +143,16 @@ func (c *copiedPackage) explain(err error) error {
 	return compilerError(err.Error())
 }
 
-func (p *program) compileImports() error {
-	arguments := []string{"-export", "-f={{.ImportPath}} {{.Export}}", "runtime"}
-	for path := range p.Imports {
-		arguments = append(arguments, path)
+func (j *job) importList() []string {
+	paths := []string{"runtime"}
+	for path := range j.Imports {
+		paths = append(paths, path)
 	}
-	list, err := p.runGo("list", arguments...)
+	return paths
+}
+
+func (p *program) compileImports() error {
+	list, err := p.runGo("list", append([]string{"-export", "-f={{.ImportPath}} {{.Export}}"}, p.importList()...)...)
 
 	exports := map[string]string{}
 	for _, line := range strings.Split(list, "\n") {

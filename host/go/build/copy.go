@@ -88,7 +88,7 @@ func isPackage(folder string) bool {
 }
 
 func isStandard(path string) bool {
-	return !strings.Contains(path, ".") && isPackage(filepath.Join(build.Default.GOROOT, "src", path))
+	return !strings.Contains(path, ".") && !filepath.IsAbs(path) && isPackage(filepath.Join(build.Default.GOROOT, "src", path))
 }
 
 // below returns the rest of a path that is `parent` or inside it. The rest is empty or starts with a slash.

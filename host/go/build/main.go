@@ -8,6 +8,10 @@
 // job.json. It writes nothing if the file STAMP already has that text. The second step rewrites the copies,
 // and creates node.out. If a step fails, it prints one line.
 //
+//	build cache
+//
+// runs between the two steps if there is a sandbox, and fills its private build cache.
+//
 //	build list DIR PATTERN
 //
 // writes the course's tests that match to tests.json.
@@ -20,6 +24,7 @@ import (
 	"go/build"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 )
 
@@ -87,6 +92,9 @@ func main() {
 	if os.Args[1] == "list" {
 		exit(listTests(os.Args[2], os.Args[3]))
 	}
+	if os.Args[1] == "cache" {
+		exit(fillCache())
+	}
 	exit(compile(len(os.Args) > 2))
 }
 
@@ -112,6 +120,15 @@ func copyPackages(kind, directory, stamp string, detectsRaces bool) error {
 	c.Kind, c.DetectsRaces, c.Hash = kind, detectsRaces, fmt.Sprintf("%x", hash.Sum(nil))
 	text, err := json.Marshal(c.job)
 	if old, _ := os.ReadFile(stamp); err != nil || string(old) == string(text) {
+		return err
+	}
+
+	for name := range c.files { // the rest of this module is compiled outside the sandbox
+		if folder, _, _ := strings.Cut(filepath.Clean(name), "/"); !hasWord("lab lib std", folder) {
+			return fmt.Errorf("the import path of %s leads out of its module", name)
+		}
+	}
+	if err := patchLibraries(detectsRaces); err != nil {
 		return err
 	}
 
