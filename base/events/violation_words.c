@@ -328,7 +328,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "of {total} peers since they stored it",
     [VIOLATION_WINS_WITHOUT_OWN_VOTE] =
         "peer {peer} became leader of term {term}, but has not stored a vote for itself",
-    [VIOLATION_DATA_RACE] = "{headline} has a data race: {detail}",
+    [VIOLATION_DATA_RACE] = "{headline} has a data race",
 };
 
 const char *violation_words(enum violation_reason reason)

@@ -3,6 +3,7 @@
 
 #include "base/control_character.h"
 #include "base/exit_code.h"
+#include "ctl/runner/races.h"
 #include "ctl/runner/report.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/runner/summary_json.h"
@@ -183,6 +184,7 @@ static json_t *row_json(const struct grade_test *test, const struct grade_result
 
     set_text(row, result->verdict == GRADE_FAILED ? "failure" : "reason", result->reason);
     if (failures->seed_count > 0) set_text(row, "failure_id", failures->seeds->id.text);
+    races_to_json(&failures->races, row);
     set_text(row, "warnings", remarks);
     set_text(row, "recording", result->artifacts.recording);
     set_text(row, "stderr", result->artifacts.logs);
@@ -313,6 +315,13 @@ static const struct grade_printer *grade_printer_of(const struct grade_report *r
     return report->tap.style == TAP_BRIEF_TERMINAL ? &brief : &table;
 }
 
+static void print_races(struct grade_report *report, const struct summary *summary)
+{
+    struct totals *total = summary_total(summary);
+    races_print(&total->failures.races, &report->tap);
+    totals_delete(total);
+}
+
 static void print_totals(struct grade_report *report, const struct summary *summary,
                          const int *total)
 {
@@ -320,6 +329,7 @@ static void print_totals(struct grade_report *report, const struct summary *summ
     bool has_failed = total[GRADE_FAILED] > 0;
     if (is_course && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
+    print_races(report, summary);
     grade_printer_of(report)->remarks(report, summary, total);
 
     printf("\npart   passed  failed  not checked  verdict\n");

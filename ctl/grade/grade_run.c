@@ -5,6 +5,7 @@
 #include "cluster/sim/investigate/blame.h"
 #include "ctl/modes/run_plan.h"
 #include "ctl/modes/sim_record.h"
+#include "ctl/runner/races.h"
 #include "ctl/runner/result_print.h"
 #include "fault/random/random_plan.h"
 
@@ -102,11 +103,15 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
     if (limits_files(runner)) judge_files(runner, outcome);
-    if (run_result_has_failed(result) && !runner->skips_evidence)
+    races_judge(virtual_nodes_races(runner->nodes), outcome);
+
+    bool is_repeated =
+        run_result_has_failed(result) && result->violation.reason != VIOLATION_DATA_RACE;
+    if (is_repeated && !runner->skips_evidence)
         sim_record_failure(&(struct sim_recording){ options_of(runner), .nodes = runner->nodes },
                            plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
     if (failure_id_equals(rerun.id, result->id.text)) result->mistake = rerun.mistake;
-    if (result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
+    if (is_repeated && result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
 
     result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
     virtual_nodes_warnings(runner->nodes, run_result_has_failed(result), &result->caveats);

@@ -10,6 +10,7 @@
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
 #include "ctl/runner/printer.h"
+#include "ctl/runner/races.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
 #include "replay/explain/causal_chain/chain_steps.h"
@@ -49,6 +50,7 @@ struct test_run {
     struct node_trial *trial;
     const struct course_findings *suspect; /* the trial only follows the peers of its broken rule */
     struct caveat_list *caveats;
+    struct race_list *races;
     struct debugger *debugger;
 
     /* The rest is set by run_test(). */
@@ -168,15 +170,6 @@ static void set_failure(struct test_run *run, const char *place, const char *mes
     violation_sanitize(violation);
 }
 
-/* The ID does not depend on the test, because most tests show the same race. */
-static void set_race(struct test_run *run, const char *message, const char *identity)
-{
-    struct violation *violation = &run->violation;
-    *violation = VIOLATION(DATA_RACE, .signature = panic_signature(identity, ""));
-    snprintf(violation->headline, sizeof(violation->headline), "%s", run->name);
-    violation_sanitize(violation_set_detail(violation, message));
-}
-
 static void unpack_preemptions(struct node_trial *trial, json_t *list)
 {
     struct node_note note = { NOTE_PREEMPTION, .start = node_trial_start(trial).start };
@@ -230,9 +223,10 @@ static bool unpack_result(struct test_run *run, json_t *result)
     if (run->trial != NULL && run->suspect == NULL)
         unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
 
-    const char *race = json_string_value(json_object_get(result, "race"));
-    if (race != NULL) set_race(run, failure, race);
-    else if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
+    if (run->races != NULL && !race_list_add_json(run->races, json_object_get(result, "races")))
+        return false;
+
+    if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
     run->may_have_stalled = failure[0] != '\0' && place[0] != '\0' && deadlock[0] == '\0';
 
     unpack_waits(run, json_object_get(result, "waits"));
@@ -384,7 +378,9 @@ static err_t run_job(const struct suite *suite, const struct job *job, struct ta
     UNUSED(steps);
     struct test_run run = test_run_of(suite, job->test, job->seed);
     struct caveat_list caveats = { 0 };
+    struct race_list races = { 0 };
     run.caveats = &caveats;
+    run.races = &races;
     err_t err = suite->options->runs_twice ? run_test_twice(&run) : run_test(&run);
     if (err != ERR_OK) return err;
 
@@ -392,6 +388,7 @@ static err_t run_job(const struct suite *suite, const struct job *job, struct ta
     if (run.violation.reason == VIOLATION_NONE) add_caveats(&run);
     outcome->result = result_of(&run);
     outcome->result.caveats = caveats;
+    races_judge(&races, outcome);
     return ERR_OK;
 }
 
@@ -509,8 +506,8 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     run.recorder = &recorder;
 
     err_t err = ERR_OK;
-    if (failed->kind != FAILURE_SIMULATOR_HUNG && !interrupt_has_arrived())
-        err = repeat(suite, failure, &run, &files, tap);
+    bool is_repeated = failed->kind != FAILURE_SIMULATOR_HUNG && failed->kind != FAILURE_DATA_RACE;
+    if (is_repeated && !interrupt_has_arrived()) err = repeat(suite, failure, &run, &files, tap);
     else printer_of(tap)->failed_seed(failed, tap);
     if (err != ERR_OK) return err;
 
@@ -528,7 +525,8 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     report_failure_remarks(failure->point, tap);
     if (files.logs[0] != '\0') tap_comment(tap, "output: %s", files.logs);
     tap_command(tap, "to run it again", "%s", failure->command);
-    debug_print_command(failure->command, PEER_NONE, stop_ns, tap);
+    if (failed->kind != FAILURE_DATA_RACE)
+        debug_print_command(failure->command, PEER_NONE, stop_ns, tap);
     result_print_recording(&files, tap);
     return ERR_OK;
 }
@@ -544,13 +542,16 @@ static int debug(const struct suite *suite)
 
     struct debugger debugger = suite->options->debugger;
     struct test_run run = test_run_of(suite, course->tests, suite->options->from);
+    struct race_list races = { 0 };
+    run.races = &races;
     run.debugger = &debugger;
     run.log = stderr;
     if (run_test(&run) != ERR_OK) return subcommand_fail("sim");
 
     apply_strictness(suite, &run);
-    struct run_result result = result_of(&run);
-    return debug_end(&debugger, &result);
+    struct job_outcome outcome = { .result = result_of(&run) };
+    races_judge(&races, &outcome);
+    return debug_end(&debugger, &outcome);
 }
 
 /* ---- building ---- */

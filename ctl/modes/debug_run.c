@@ -2,6 +2,7 @@
 #include "ctl/modes/debug_run.h"
 
 #include "base/text.h"
+#include "ctl/runner/races.h"
 #include "ctl/subcommands.h"
 
 #include <stdlib.h>
@@ -37,8 +38,9 @@ uint64_t debug_time_of_stall(uint64_t end_ns)
     return end_ns - MIN_OF(lead_ns, end_ns);
 }
 
-int debug_end(struct debugger *debugger, const struct run_result *result)
+int debug_end(struct debugger *debugger, const struct job_outcome *outcome)
 {
+    const struct run_result *result = &outcome->result;
     if (debugger_finish(debugger) != ERR_OK) return subcommand_fail("sim");
     if (debugger->has_killed) {
         puts("\nringside: the debugger has ended the run");
@@ -53,5 +55,8 @@ int debug_end(struct debugger *debugger, const struct run_result *result)
     bool has_passed = result->end == PLAN_DONE;
     printf("\nringside: the run has %s%s\n",
            has_passed ? "passed" : "failed: ", has_passed ? "" : result->failure);
-    return interpreter_exit_code(result->end);
+
+    struct tap tap = { .file = stdout };
+    races_print(&outcome->races, &tap);
+    return outcome->races.count > 0 ? EXIT_UNSAFE : interpreter_exit_code(result->end);
 }

@@ -4,7 +4,7 @@
 #ifndef CTL_MODES_DEBUG_RUN_H
 #define CTL_MODES_DEBUG_RUN_H
 
-#include "fault/plan/run_result.h"
+#include "ctl/runner/job.h"
 #include "host/process/debugger.h"
 
 /* Parse [PEER@]TIME into a struct debugger. Return ERR_INPUT if it is invalid. */
@@ -14,7 +14,7 @@ err_t debug_parse(const char *text, void *debugger);
 void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, struct tap *tap);
 /* Wait for the debugger, and print how the run has ended. Return the exit code. End the programs
  * first. */
-int debug_end(struct debugger *debugger, const struct run_result *result);
+int debug_end(struct debugger *debugger, const struct job_outcome *outcome);
 /* Return when to attach if a run has waited in vain until `end_ns`, so that Raft still runs. */
 uint64_t debug_time_of_stall(uint64_t end_ns);
 

@@ -8,6 +8,7 @@
 #include "ctl/modes/sim_record.h"
 #include "ctl/modes/twice.h"
 #include "ctl/runner/printer.h"
+#include "ctl/runner/races.h"
 #include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
 
@@ -76,6 +77,7 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
 
     if (err != ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
+    races_judge(virtual_nodes_races(suite->nodes), outcome);
     if (outcome->result.end == PLAN_DONE) return ERR_OK;
     return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
 }
@@ -102,6 +104,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     if (suite->options->runs_twice) sim_twice(&config, &plan, steps, &outcome->result);
     else runner_run(&config, &plan, steps, &outcome->result);
     plan_run_free(&random);
+    races_judge(virtual_nodes_races(suite->nodes), outcome);
 
     if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
     return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
@@ -379,6 +382,7 @@ static const char *obstacle(enum failure_kind kind)
     /* a seed that has killed its worker would also kill this process */
     bool is_fatal = kind == FAILURE_SIMULATOR_CRASHED || kind == FAILURE_SIMULATOR_HUNG;
     if (is_fatal || kind == FAILURE_NOT_DETERMINISTIC) return "this seed cannot be repeated";
+    if (kind == FAILURE_DATA_RACE) return "a data race is not repeated";
     return interrupt_has_arrived() ? "a signal has arrived" : NULL;
 }
 
@@ -460,10 +464,13 @@ static int debug(const struct suite *suite, const struct plan_files *files)
     virtual_nodes_set_debugger(suite->nodes, &debugger);
     uint64_t seed = options->has_seeds || test.plan == NULL ? options->from : test.plan->seed;
     plan_run_simulate(&config, suite_plan_text(suite, &test, seed), &plan_run);
+
+    struct job_outcome outcome = { .result = plan_run.result };
+    races_judge(virtual_nodes_races(suite->nodes), &outcome);
     virtual_nodes_begin(suite->nodes, true);
     virtual_nodes_set_debugger(suite->nodes, NULL);
 
-    int code = debug_end(&debugger, &plan_run.result);
+    int code = debug_end(&debugger, &outcome);
     plan_run_free(&plan_run);
     return code;
 }

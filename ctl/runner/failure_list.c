@@ -2,6 +2,7 @@
 #include "ctl/runner/failure_list.h"
 
 #include "base/control_character.h"
+#include "ctl/runner/races.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -155,6 +156,7 @@ void failure_list_merge(struct failure_list *sum, const struct failure_list *oth
     if (sum->command == NULL) replace_text(&sum->command, other->command);
     if (other->seed_count == 0) return;
 
+    race_list_merge(&sum->races, &other->races);
     for (size_t i = 0; i < other->seed_count; i++) add_seed(sum, &other->seeds[i]);
 
     struct distinct_failure *groups = add_groups(sum, other->distinct_count);
@@ -176,7 +178,7 @@ void failure_list_free(struct failure_list *list)
 
 int failure_list_exit_code(const struct failure_list *list)
 {
-    int code = EXIT_OK;
+    int code = list->races.count > 0 ? EXIT_UNSAFE : EXIT_OK;
     for (size_t i = 0; i < list->seed_count; i++)
         code = MAX_OF(code, interpreter_exit_code(list->seeds[i].end));
     return code;
@@ -255,6 +257,7 @@ void failure_list_to_json(const struct failure_list *list, json_t *object)
     if (list->command != NULL) json_object_set_new(object, "command", json_any_text(list->command));
     json_object_set_new(object, "distinct_failures", distinct);
     json_object_set_new(object, "failures", seeds);
+    races_to_json(&list->races, object);
 }
 
 bool failure_list_from_json(struct failure_list *list, const json_t *object, bool has_seeds)
@@ -287,5 +290,6 @@ bool failure_list_from_json(struct failure_list *list, const json_t *object, boo
 
     group_seeds(list, list->seeds, list->seed_count);
     if (command != NULL) failure_list_set_command(list, command, has_seeds);
-    return json_is_array(array);
+    return json_is_array(array) &&
+           race_list_add_json(&list->races, json_object_get(object, "races"));
 }

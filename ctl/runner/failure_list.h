@@ -7,6 +7,7 @@
 #define CTL_RUNNER_FAILURE_LIST_H
 
 #include "fault/plan/run_result.h"
+#include "host/node/race_list.h"
 
 #include <jansson.h>
 
@@ -33,7 +34,8 @@ struct failure_list {
     size_t seed_count, seed_capacity;
     struct distinct_failure *distinct; /* sorted by seed */
     size_t distinct_count;
-    char *command; /* the same without --tests and --seeds, or NULL */
+    char *command;          /* the same without --tests and --seeds, or NULL */
+    struct race_list races; /* of all these runs */
 };
 
 struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result);
@@ -57,7 +59,7 @@ int failure_list_exit_code(const struct failure_list *list);
 
 /* Write `failure` and `distinct_failures` into an open YAML block, unless the list is empty. */
 void failure_list_print(const struct failure_list *list, bool names_seed, struct tap *tap);
-/* Add `command`, `failures` and `distinct_failures` to a JSON object. */
+/* Add `command`, `failures`, `distinct_failures` and any `races` to a JSON object. */
 void failure_list_to_json(const struct failure_list *list, json_t *object);
 /* Fill an empty list from such an object. Return false if the object is invalid. */
 bool failure_list_from_json(struct failure_list *list, const json_t *object, bool has_seeds);

@@ -6,6 +6,7 @@
 
 #include "cluster/temporary_files.h"
 #include "fault/plan/run_times.h"
+#include "host/node/race_list.h"
 
 struct test {
     const char *name;        /* a plan's path, or another name for people */
@@ -34,7 +35,9 @@ struct job {
 /* It has no pointers, because it is copied between processes. */
 struct job_outcome {
     struct run_result result;
-    bool is_interrupted; /* by a signal or `down`, but it has a result all the same */
+    struct race_list races;           /* without the ignored ones */
+    struct ignore_list ignored_races; /* unlike result.ignored, these never cut a run short */
+    bool is_interrupted;              /* by a signal or `down`, but it has a result all the same */
     struct artifacts artifacts;
     char folder[ARTIFACT_PATH_MAX]; /* with the evidence of a run in real time, or "" */
     char file_error[1024]; /* why a file that the user has named is missing, or ""; ends the loop */

@@ -2,6 +2,7 @@
 #include "ctl/runner/junit.h"
 
 #include "base/control_character.h"
+#include "ctl/runner/races.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -87,6 +88,10 @@ static void write_problem(FILE *file, const struct failure_list *failures,
         if (failure->first.mistake[0] != '\0') write_line(file, "mistake", failure->first.mistake);
         if (failure->command != NULL) write_line(file, "to run it again", failure->command);
     }
+
+    const struct race_list *races = &failures->races;
+    for (const struct race *race = races->items; race < races->items + races->count; race++)
+        write_line(file, race_id(race).text, race->text);
     fprintf(file, "</%s>\n", elements[result->status]);
 }
 

@@ -6,6 +6,7 @@
 #include "ctl/runner/junit.h"
 #include "ctl/runner/merge.h"
 #include "ctl/runner/printer.h"
+#include "ctl/runner/races.h"
 #include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
@@ -237,6 +238,7 @@ static int finish(const char *subcommand, const struct test_options *options,
     int code = MAX_OF(summary_exit_code(summary, total), out.length > 0 ? EXIT_INPUT : EXIT_OK);
 
     struct test_point point = { .summary = summary, .totals = total, .options = options };
+    races_print(&total->failures.races, tap);
     printer_of(tap)->end(subcommand, &point, out.length > 0 ? error : NULL, tap);
     totals_delete(total);
     summary_free(summary);

@@ -137,6 +137,7 @@ static void add_failure(const struct summary *summary, struct totals *totals, co
     out_add(&(struct out){ failed.files, sizeof(failed.files), 0 }, "%s", outcome->folder);
     if (summary->is_foreign) snprintf(failed.test, sizeof(failed.test), "%s", totals->name);
     failure_list_add(&totals->failures, &failed);
+    race_list_merge(&totals->failures.races, &outcome->races);
 }
 
 void summary_add_job(struct summary *summary, const struct job *job,
@@ -154,6 +155,7 @@ void summary_add_job(struct summary *summary, const struct job *job,
     coverage_merge(&totals->coverage, result->coverage);
     reach_tally_add(&totals->reach, result->reach);
     ignore_list_merge(&totals->ignored, &result->ignored);
+    ignore_list_merge(&totals->ignored, &outcome->ignored_races);
     run_times_merge(&totals->times, job->times);
 
     for (size_t i = 0; i < result->caveats.count; i++) {

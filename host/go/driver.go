@@ -72,9 +72,10 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			driver.take(message, now)
 		}
 
-		if race := sched.FindRace(); race != nil { // it may be the cause of another failure
-			conn.Write("ringside", Body{"type": "idle", "failure": race.String(), "race": race.Identity()})
-		} else if err := failure(); err != nil {
+		for _, race := range sched.NewRaces() {
+			conn.Write("ringside", Body{"type": "race", "race": race})
+		}
+		if err := failure(); err != nil {
 			conn.Write("ringside", Body{"type": "idle", "failure": err.Error(), "strict": applies.violation != nil})
 		} else {
 			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)

@@ -562,7 +562,6 @@ static enum node_problem decode_idle(json_t *body, struct protocol_message *mess
     message->wake_ms = TIME_NEVER;
     message->failure = json_string_value(json_object_get(body, "failure"));
     message->is_strict = json_is_true(json_object_get(body, "strict"));
-    message->race = json_string_value(json_object_get(body, "race"));
     if (wake == NULL || json_is_null(wake)) return PROBLEM_NONE;
     if (!json_is_number(wake))
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'wake_ms' is not a number");
@@ -630,6 +629,11 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
     if (strcmp(message->type, "warning") == 0) return decode_warning(body, message);
     if (strcmp(message->type, "begin") == 0) return decode_begin(body, message);
     if (strcmp(message->type, "note") == 0) return decode_note(body, message);
+    if (strcmp(message->type, "race") == 0) {
+        message->kind = PROTOCOL_RACE;
+        message->race = json_object_get(body, "race");
+        return PROBLEM_NONE;
+    }
     if (strcmp(message->type, "wrote") == 0) {
         message->kind = PROTOCOL_WROTE;
         return PROBLEM_NONE;

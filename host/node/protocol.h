@@ -71,6 +71,7 @@ enum protocol_kind {
     PROTOCOL_WITHDRAW, /* the node can no longer tell what its log contains */
     PROTOCOL_WARNING,  /* a remark for the user, which does not affect the verdict */
     PROTOCOL_NOTE,     /* a line of its source, during a trial */
+    PROTOCOL_RACE,     /* a data race, which does not end the run */
     PROTOCOL_WROTE,    /* a write that has no report of its own */
     PROTOCOL_IDLE      /* the end of a turn in virtual time */
 };
@@ -83,7 +84,7 @@ struct protocol_message {
     bool declares_sync;        /* for INIT_OK: whether the node claims to survive a power cut */
     const char *failure;       /* for IDLE: a bug that the node has found in itself, or NULL */
     bool is_strict;            /* for IDLE: not even a disk error explains `failure` */
-    const char *race;          /* for IDLE: the functions of a data race, or NULL */
+    struct json_t *race;       /* for RACE: see race_from_json() */
     const char *warning;       /* for WARNING */
     const char *function;      /* for WARNING: it has failed, or worked if the text is "" */
     bool is_counted, is_note;  /* for WARNING */

@@ -64,9 +64,6 @@ bool session_is_reusable(const struct session *session)
 {
     if (!session->traits.can_reset || !session->is_idle) return false;
 
-    /* Go's race detector stops watching an address after it has reported a race there */
-    if (session->failure.reason == VIOLATION_DATA_RACE) return false;
-
     /* a failed write may still be in a buffer of the process */
     return node_disk_failures(session->disk) == 0 && child_stderr(session->child)->panic[0] == '\0';
 }
@@ -320,19 +317,10 @@ static void process_init_ok(struct session *session, const struct protocol_messa
                           self(session));
 }
 
-/* No fault excuses a race, not even a kill earlier in the turn. */
-static void report_race(struct session *session, const struct protocol_message *message)
-{
-    struct violation race = VIOLATION(DATA_RACE, .signature = panic_signature(message->race, ""));
-    snprintf(race.headline, sizeof(race.headline), "node n%u", self(session));
-    fail(session, race, message->failure);
-}
-
 static void process_idle(struct session *session, const struct protocol_message *message)
 {
     session->is_idle = true;
-    if (message->failure != NULL && message->race != NULL) report_race(session, message);
-    else if (message->failure != NULL && !session->is_past_kill_point)
+    if (message->failure != NULL && !session->is_past_kill_point)
         report_own_failure(session, "has failed", message->failure, message->is_strict);
     if (!session_has_virtual_time(session)) return;
 
@@ -384,6 +372,20 @@ static enum node_problem begin_work(struct session *session, const struct protoc
     return protocol_problem(PROBLEM_TOO_FAST, "too much unfinished work");
 }
 
+static enum node_problem process_race(const struct session *session,
+                                      const struct protocol_message *message)
+{
+    const struct session_config *config = &session->config;
+    struct race race;
+    if (!race_from_json(&race, message->race))
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE,
+                                "'race' needs 'text', 'functions', 'lines' and two 'stacks'");
+
+    if (config->on_race != NULL) config->on_race(config->context, &race);
+    else node_warnings_quote(config->files->warnings, false, race.text);
+    return PROBLEM_NONE;
+}
+
 static enum node_problem match_reply(struct session *session, const struct protocol_message *reply)
 {
     if (!request_set_may_have(session->config.files->requests, reply->client, reply->request))
@@ -402,7 +404,7 @@ static enum node_problem process_message(struct session *session,
     if (!session->is_ready && kind != PROTOCOL_INIT_OK && !is_remark)
         return protocol_problem(PROBLEM_TOO_EARLY, "%s", message->type);
 
-    bool has_effect = kind != PROTOCOL_IDLE && kind != PROTOCOL_NOTE;
+    bool has_effect = kind != PROTOCOL_IDLE && kind != PROTOCOL_NOTE && kind != PROTOCOL_RACE;
     if (session->is_past_kill_point && has_effect) return PROBLEM_NONE; /* (NS3) */
 
     /* in real time, nothing else marks the end of the first reports */
@@ -429,6 +431,7 @@ static enum node_problem process_message(struct session *session,
     case PROTOCOL_BEGIN: return begin_work(session, message);
     case PROTOCOL_WARNING: process_warning(session, message); break;
     case PROTOCOL_NOTE: process_note(session, message->note); break;
+    case PROTOCOL_RACE: return process_race(session, message);
     case PROTOCOL_WROTE: reach_kill_point(session, KILL_AFTER_WRITE); break;
     case PROTOCOL_IDLE: process_idle(session, message); break;
     }

@@ -19,6 +19,7 @@
 #include "host/node/loopback.h"
 #include "host/node/node_files.h"
 #include "host/node/node_trial.h"
+#include "host/node/race_list.h"
 #include "host/node/traffic_meter.h"
 #include "host/process/child.h"
 #include "host/report/reported_state.h"
@@ -49,6 +50,8 @@ struct session_config {
      * not declare support for it keeps the machine's clock. */
     bool offers_clock;
     struct node_trial *trial; /* can be NULL */
+    /* If this is NULL, a data race is only a warning. */
+    void (*on_race)(void *context, const struct race *race);
     void (*on_problem)(void *context, const struct session_problem *problem);
     void *context;
 };

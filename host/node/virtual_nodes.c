@@ -35,6 +35,7 @@ struct node {
     struct session session;
     char *input;    /* the last line that the node read */
     size_t written; /* what counts toward TURN_BYTES since then */
+    size_t races;   /* how many its process has reported */
 };
 struct virtual_nodes {
     char *command;
@@ -57,6 +58,7 @@ struct virtual_nodes {
     struct violation problem;     /* its reason is VIOLATION_NONE if there is none */
     struct last_words last_words; /* of the node with that problem */
     bool has_failed_start;        /* the problem is that Ringside could not start a node */
+    struct race_list races;
     struct node node[PEER_MAX + 1];
 };
 
@@ -67,6 +69,7 @@ static void stop_node(struct node *node)
     session_stop(&node->session);
     free(node->input);
     node->input = NULL;
+    node->races = 0;
 }
 
 static void stop_all(struct virtual_nodes *nodes)
@@ -136,6 +139,7 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh)
     if (is_fresh || is_broken) stop_all(nodes);
     nodes->problem.reason = VIOLATION_NONE;
     nodes->has_failed_start = false;
+    memset(&nodes->races, 0, sizeof(nodes->races));
     nodes->members = nodes->traits.members = 0;
     log_hashes_free(nodes->files.hashes);
     nodes->files.hashes = log_hashes_new();
@@ -143,8 +147,11 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh)
     nodes->files.requests = request_set_new();
 
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        /* a process reports each race only once */
+        struct node *node = &nodes->node[id];
+        if (!is_reusable(nodes, node) || node->races > 0) stop_node(node);
+
         char directory[NODE_PATH_SIZE];
-        if (!is_reusable(nodes, &nodes->node[id])) stop_node(&nodes->node[id]);
         get_directory(nodes, id, directory);
         node_files_clear(directory);
     }
@@ -275,8 +282,7 @@ static void set_problem(const struct node *node, const struct violation *failure
 
     struct last_words *words = &node->nodes->last_words;
     *words = node->session.last_words;
-    bool explains_itself =
-        failure->reason == VIOLATION_NODE_FAILED || failure->reason == VIOLATION_DATA_RACE;
+    bool explains_itself = failure->reason == VIOLATION_NODE_FAILED;
     if (node->input == NULL || explains_itself) return;
 
     out_add(&(struct out){ words->input, sizeof(words->input), 0 }, "%.*s", NODE_QUOTE_MAX,
@@ -309,6 +315,18 @@ static void on_problem(void *context, const struct session_problem *problem)
     if (!only_quotes) out_add(&out, " (%s)", problem->detail);
     out_add(&out, ": %.*s", (int)problem->length, problem->line);
     set_problem(node, &failure);
+}
+
+static void on_race(void *context, const struct race *race)
+{
+    struct node *node = context;
+    node->races++;
+    race_list_add(&node->nodes->races, race);
+}
+
+const struct race_list *virtual_nodes_races(const struct virtual_nodes *nodes)
+{
+    return nodes != NULL ? &nodes->races : NULL;
 }
 
 /* ---- the disk ---- */
@@ -413,10 +431,14 @@ static void serve_node(struct node *node, struct wait *wait)
         return;
     }
 
-    if (event == CHILD_LINE) log_line(node, "writes ", line, length);
     if (event == CHILD_ENDED && node->nodes->debugger != NULL)
         debugger_note_end(node->nodes->debugger, child_exit_signal(session->child));
+
+    /* --twice compares the logs, and races need not repeat */
+    size_t races = node->races;
     session_on_output(session, event, line, length);
+    if (event == CHILD_LINE && node->races == races) log_line(node, "writes ", line, length);
+
     node->written += MAX_OF(length, (size_t)LINE_BYTES);
     if (node->written > TURN_BYTES) fail(node, "keeps writing instead of sending `idle`");
 }
@@ -533,6 +555,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
         .files = &nodes->files,
         .is_virtual = true,
         .trial = nodes->trial,
+        .on_race = on_race,
         .on_problem = on_problem,
         .context = node,
     };

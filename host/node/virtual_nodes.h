@@ -87,6 +87,8 @@ void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out,
                              struct last_words *words);
 /* Return what a node did wrong in this run (VN2), or NULL. */
 const struct violation *virtual_nodes_problem(const struct virtual_nodes *nodes);
+/* Return the data races of the latest run, or NULL if `nodes` is NULL. */
+const struct race_list *virtual_nodes_races(const struct virtual_nodes *nodes);
 /* Call this after a run has failed. Return an error if the cause is the machine: it has no room for
  * the nodes' files (see node_files_check_room), or could not start a node. `nodes` may be NULL. */
 err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes, bool has_enospc);

@@ -54,11 +54,9 @@ func TestState(t *testing.T) {
 END
 }
 
-# The detector needs its own build of the standard library. The sandbox has to make one, so the other tests reuse it.
 set_up() {
     needs_go
     [ -e lab ] || create_programs
-    for folder in "$work"/cache/ringside/*/sandbox/cache; do [ ! -d "$folder" ] || GOCACHE=$folder; done
 }
 
 # The sandbox hides the file with the precautions.
@@ -66,6 +64,7 @@ race_in_grade() {
     needs_namespaces
     exits 3 ringside grade --course lab --race --jobs 1 "$root"/plans/course/a1-*.plan
     says 'has a data race'
+    says 'writes memory that GetState (raft.go:89) reads'
 }
 
 correct_programs() {
@@ -93,17 +92,30 @@ correct_lab() {
 # One process may serve many seeds, and each of them must show the race.
 race_in_plans() {
     echo copy >precautions
-    exits 3 lab --part A --seeds 1..3 --all
-    says 'node n[1-5] has a data race: startElection (raft.go:169, from .*) writes memory that GetState (raft.go:89) reads'
-    says '^# data-race/[0-9a-f]*: 3 runs; to repeat one: .* --race '
-    grep -q 'Previous read by goroutine' "$(sed -n 's/^# stderr of the nodes: //p' out)" || fail 'the report is not saved'
+    exits 3 lab --part A --seeds 1..3 --all --twice --json races.json
+    race='startElection (raft.go:169) writes memory that GetState (raft.go:89) reads'
+    [ "$(grep -c "$race" out)" = 1 ] || fail 'the race is not listed once'
+    says 'at startElection (raft.go:169), from watchTimer (raft.go:123)'
+    says '^# data-race/data-race: 3 runs; to repeat one: .* --race '
+    never_says 'smallest plan\|deterministic'
 
-    id=$(sed -n 's/^# \(data-race[^:]*\): 3 runs.*/\1/p' out)
-    exits 3 lab --part A "$(sed -n 's/^# the smallest plan.* \([^ ]*\)`:$/\1/p' out)"
-    says "$id"
-    lab --part A --seeds 1..3 --ignore "$id" >out 2>&1 || true
-    says "$id.*3"
-    never_says 'has a data race'
+    id=$(sed -n "s/^# \(data-race[^:]*\): $race/\1/p" out)
+    exits 3 ringside sim --merge races.json
+    says "$id: $race"
+
+    exits 3 lab --part A --seeds 1 --ignore "$id"
+    never_says "$race"
+    says 'enterTerm (raft.go:[0-9]*) writes memory that GetState'
+    exits 0 lab --part A --seeds 1 --ignore data-race
+}
+
+failure_after_race() {
+    echo copy >precautions
+    printf 'cluster 3\nwait leader\nwait 1s\nexpect no leader\n' >late.plan
+    exits 3 lab --part A --no-shrink --no-blame late.plan
+    says 'failed: .*expect no leader'
+    says 'writes memory that GetState'
+    exits 2 lab --part A --no-shrink --no-blame late.plan --ignore data-race
 }
 
 # Call encodes the arguments after the lock is released.
@@ -118,8 +130,9 @@ race_in_tests() {
     echo copy >precautions
     exits 0 lab --tests raft/TestCommit --seeds 1
     exits 3 lab --tests raft/TestState --seeds 2 # even seeds hold no goroutine up
-    says 'raft/TestState has a data race: .* writes memory that GetState (raft.go:89) reads'
-    grep -q 'state_test.go:9' "$(sed -n 's/^# output: //p' out)" || fail "the saved report lacks the test's call"
+    says 'writes memory that GetState (raft.go:89) reads'
+    says 'at GetState (raft.go:89), from TestState (state_test.go:9)'
+    exits 0 lab --tests raft/TestState --seeds 2 --ignore data-race
 }
 
 refusals() {
@@ -135,8 +148,16 @@ refusals() {
     printf 'package raft\n\nimport "C"\n' >with-c/raft/foreign.go
     exits 1 ringside sim --course with-c --race --seeds 1
     says 'imports "C"'
+
+    sed -i '1i //go:build cgo\n' with-c/raft/foreign.go
+    touch with-c/raft/foreign.swig with-c/raft/foreign.syso
+    for name in foreign.go foreign.swig foreign.syso; do
+        printf '%s\n' 'package raft' 'import _ "embed"' "//go:embed $name" 'var text string' >with-c/raft/embeds.go
+        exits 1 ringside sim --course with-c --race --seeds 1
+        says "raft/$name is embedded, but Go would also compile it"
+    done
 }
 
 [ $# -gt 0 ] || set -- race_in_grade correct_programs racy_programs correct_lab race_in_plans race_in_arguments \
-    race_in_tests refusals
+    failure_after_race race_in_tests refusals
 run_tests set_up "$@"

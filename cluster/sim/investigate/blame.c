@@ -158,9 +158,6 @@ static const struct node_note *find_preemption(const struct failed_run *run,
 struct blame blame_find(const struct failed_run *run)
 {
     struct blame blame = { 0 };
-    /* a race names its own lines, and is a bug in any order of the goroutines */
-    if (run->violation->reason == VIOLATION_DATA_RACE) return blame;
-
     struct node_trial original = { 0 };
     if (!is_stopped(run) && run->fails(run->context, &original) && !original.is_incomplete) {
         add_note(&blame, find_lost_vote(&original, run->violation));

@@ -16,23 +16,8 @@ type operation struct {
 	siblings  []*operation // all cases of the same select
 	isRefused bool         // the channel was closed while this send waited
 	isDone    bool         // it has waited, and then happened
+	order
 }
-
-// For the race detector, a channel has one address for what its senders have done, and one for its receivers.
-func sendersOf(channel uintptr) uintptr   { return channel }
-func receiversOf(channel uintptr) uintptr { return channel + 1 }
-
-// ends returns the address of the operation's own end of the channel, and that of the other end.
-func (op *operation) ends() (own, other uintptr) {
-	if op.isSend {
-		return sendersOf(op.channel), receiversOf(op.channel)
-	}
-	return receiversOf(op.channel), sendersOf(op.channel)
-}
-
-// Each end is ordered after the other one, because a send may also have to wait for a receive.
-func (op *operation) releaseEnd() { own, _ := op.ends(); releaseAt(own) }
-func (op *operation) acquireEnd() { _, other := op.ends(); acquireAt(other) }
 
 // A Select collects the cases of one select statement while Go evaluates them.
 type Select struct{ cases []*operation }
@@ -45,10 +30,11 @@ func address(channel any) uintptr { return reflect.ValueOf(channel).Pointer() }
 func ReceiveCase[T any](s *Select, channel <-chan T) <-chan T {
 	proxy := make(chan T, 1)
 	op := &operation{channel: address(channel), complete: func(value any) { proxy <- *value.(*T) }}
+	op.order = newOrder(channel)
 	op.try = func() bool {
 		select {
 		case value, isOpen := <-channel:
-			if isOpen {
+			if op.seesClose = !isOpen; isOpen {
 				proxy <- value
 			}
 			close(proxy)
@@ -71,6 +57,7 @@ func SendCase[T any](s *Select, channel chan<- T) func(T) <-chan struct{} {
 
 		proxy := make(chan struct{})
 		op := &operation{channel: address(channel), isSend: true, value: &value, complete: func(any) { close(proxy) }}
+		op.order = newOrder(channel)
 		op.try = func() bool {
 			select {
 			case channel <- value:
@@ -107,8 +94,8 @@ func (s *Select) performOne(hasDefault bool) bool {
 			cases[i], cases[other] = cases[other], cases[i]
 		}
 		if cases[i].perform() {
-			cases[i].releaseEnd()
-			cases[i].acquireEnd()
+			Release(cases[i].own)
+			cases[i].acquire()
 			return true
 		}
 	}
@@ -119,7 +106,7 @@ func (s *Select) performOne(hasDefault bool) bool {
 	for _, op := range cases {
 		if op.channel != 0 {
 			op.waiter, op.siblings = current, cases
-			op.releaseEnd()
+			Release(op.own)
 			blocked[op.channel] = append(blocked[op.channel], op)
 		}
 	}
@@ -128,7 +115,7 @@ func (s *Select) performOne(hasDefault bool) bool {
 
 	for _, op := range cases {
 		if op.isDone {
-			op.acquireEnd()
+			op.acquire()
 		}
 		if op.isRefused {
 			op.try() // panics
@@ -139,6 +126,7 @@ func (s *Select) performOne(hasDefault bool) bool {
 
 func (op *operation) perform() bool {
 	if op.try() {
+		op.orderByBuffer()
 		serve(op.channel)
 		return true
 	}
@@ -146,6 +134,7 @@ func (op *operation) perform() bool {
 		if other.isSend != op.isSend {
 			op.complete(other.value)
 			other.complete(op.value)
+			op.follows, other.follows = other.own, op.own
 			other.release()
 			return true
 		}
@@ -156,6 +145,7 @@ func (op *operation) perform() bool {
 // serve performs the operations that a change of the channel has made possible.
 func serve(channel uintptr) {
 	for len(blocked[channel]) > 0 && blocked[channel][0].try() {
+		blocked[channel][0].orderByBuffer()
 		blocked[channel][0].release()
 	}
 }
@@ -214,7 +204,7 @@ func Close(channel any) {
 
 func closeChannel(channel any) {
 	reflect.ValueOf(channel).Close()
-	releaseAt(sendersOf(address(channel)))
+	releaseAt(closerOf(address(channel)))
 
 	for key := address(channel); len(blocked[key]) > 0; {
 		op := blocked[key][0]

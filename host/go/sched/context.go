@@ -22,7 +22,7 @@ type cancelableKey struct{}
 func (c *cancelable) Done() <-chan struct{} { return c.done }
 
 func (c *cancelable) Err() error {
-	acquireAt(sendersOf(address(c.done)))
+	acquireAt(closerOf(address(c.done)))
 	return c.err
 }
 
@@ -84,7 +84,7 @@ func whenDone(ctx context.Context, f func()) (forget func()) {
 
 func newCancelable(parent context.Context) *cancelable {
 	c := &cancelable{Context: parent, done: make(chan struct{})}
-	releaseAt(sendersOf(address(c.done))) // for a deadline, at which no goroutine closes it
+	releaseAt(closerOf(address(c.done))) // for a deadline, at which no goroutine closes it
 	whenDone(c, whenDone(parent, func() { c.cancel(parent.Err(), Cause(parent)) }))
 	return c
 }

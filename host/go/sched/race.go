@@ -95,21 +95,21 @@ var (
 )
 
 // The detector reads its options from the environment before the program starts, so the program starts itself again.
-// By default, the detector would report a race only once in each process, and would wait for a second at the exit.
+// By default, the detector would report only one race for each address, and would wait for a second at the exit.
 func init() {
 	muteDetector(true)
 	folder, _ := os.Getwd()
 	reportPath = fmt.Sprintf("%s/races.%d", folder, os.Getpid())
 
-	const format = `log_path="%s/races" suppress_equal_stacks=0 suppress_equal_addresses=0 exitcode=0 atexit_sleep_ms=0`
+	const format = `log_path="%s/races" suppress_equal_addresses=0 exitcode=0 atexit_sleep_ms=0`
 	if options := fmt.Sprintf(format, folder); os.Getenv("GORACE") != options {
 		os.Setenv("GORACE", options)
 		panic(syscall.Exec(os.Args[0], os.Args, os.Environ()))
 	}
 }
 
-// FindRace returns the first race of the code under test since the last call, or nil. Call it after Run.
-func FindRace() *Race {
+// NewRaces returns the races of the code under test that this process has not had before. Call it after Run.
+func NewRaces() []Race {
 	if runtime.RaceErrors() == reportCount {
 		return nil
 	}
@@ -122,5 +122,5 @@ func FindRace() *Race {
 		}
 		os.Remove(reportPath)
 	}
-	return readRace(reportFile)
+	return readRaces(reportFile)
 }

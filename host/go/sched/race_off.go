@@ -10,7 +10,7 @@ func Reveal()                  {}
 func Release[T any](*T)        {}
 func Acquire[T any](*T)        {}
 func DetectRaces()             {}
-func FindRace() *Race          { return nil }
+func NewRaces() []Race         { return nil }
 func releaseAt(uintptr)        {}
 func acquireAt(uintptr)        {}
 func acquireEnds()             {}

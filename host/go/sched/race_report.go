@@ -12,15 +12,24 @@ import (
 	"strings"
 )
 
-// A Race is a pair of accesses to the same memory. The first one writes.
-type Race [2]access
+// A Race is described in docs/node-protocol.md.
+type Race struct {
+	Text      string    `json:"text"`
+	Functions string    `json:"functions"`
+	Lines     string    `json:"lines"`
+	Stacks    [2]string `json:"stacks"`
+}
+
+// A conflict is a pair of accesses to the same memory. The first one writes.
+type conflict [2]access
 
 type access struct {
 	isWrite  bool
-	isClose  bool    // of a channel
-	stack    []frame // see userFrames
-	isDirect bool    // the user's own statement makes it, and not a function of the standard library
-	mayCache bool    // it is below a call of one of the cachingPackages
+	isClose  bool     // of a channel
+	stack    []frame  // see userFrames
+	callers  []string // the same, with those of the tester
+	isDirect bool     // the user's own statement makes it, and not a function of the standard library
+	mayCache bool     // it is below a call of one of the cachingPackages
 }
 
 // A report consists of paragraphs. Each has a heading and a stack, and the first two describe the accesses.
@@ -34,8 +43,10 @@ var (
 // goroutine to another, the detector cannot see that.
 var cachingPackages = regexp.MustCompile(`^(sync\.|internal/sync\.|reflect\.|encoding/)`)
 
-// readRace also prints the report of the race that it returns.
-func readRace(reports io.Reader) *Race {
+var isKnownRace = map[[2]string]bool{} // by its functions and lines
+
+// readRaces also prints the reports of the races that it returns.
+func readRaces(reports io.Reader) (races []Race) {
 	text, _ := io.ReadAll(reports)
 	for _, report := range reportPattern.FindAllStringSubmatch(string(text), -1) {
 		paragraphs := strings.Split(report[1], "\n\n")
@@ -43,16 +54,21 @@ func readRace(reports io.Reader) *Race {
 			continue
 		}
 
-		race := Race{parseAccess(paragraphs[0]), parseAccess(paragraphs[1])}
-		if !race[0].isWrite {
-			race[0], race[1] = race[1], race[0]
+		pair := conflict{parseAccess(paragraphs[0]), parseAccess(paragraphs[1])}
+		if !pair[0].isWrite {
+			pair[0], pair[1] = pair[1], pair[0]
 		}
-		if race.isOfCodeUnderTest() {
+		if !pair.isOfCodeUnderTest() {
+			continue
+		}
+
+		race := pair.describe()
+		if key := [2]string{race.Functions, race.Lines}; !isKnownRace[key] {
+			isKnownRace[key], races = true, append(races, race)
 			printReport(paragraphs)
-			return &race
 		}
 	}
-	return nil
+	return races
 }
 
 func parseAccess(paragraph string) access {
@@ -64,6 +80,7 @@ func parseAccess(paragraph string) access {
 		switch function, file, line := match[1], match[2], match[3]; {
 		case isUserFile(file):
 			frames = append(frames, frame{function, path.Base(file) + ":" + line, !IsHarness(file)})
+			a.callers = append(a.callers, frames[len(frames)-1].String())
 		case frames == nil && !isRuntime(function):
 			a.isDirect = false
 			a.isClose = a.isClose || function == "ringside/sched.Close"
@@ -79,7 +96,7 @@ func isRuntime(function string) bool {
 	return strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, "internal/runtime/")
 }
 
-func (r Race) isOfCodeUnderTest() bool {
+func (r conflict) isOfCodeUnderTest() bool {
 	if len(r[0].stack) == 0 || len(r[1].stack) == 0 {
 		return false
 	}
@@ -108,7 +125,7 @@ func isInRingside(file string) bool {
 }
 
 // String returns a sentence such as "vote (raft.go:90) writes memory that GetState (raft.go:61) reads".
-func (r Race) String() string {
+func (r conflict) String() string {
 	switch {
 	case r[0].isClose && r[1].isClose:
 		return fmt.Sprintf("%v closes a channel that %v also closes", r[0], r[1])
@@ -120,20 +137,17 @@ func (r Race) String() string {
 	return fmt.Sprintf("%v writes memory that %v reads", r[0], r[1])
 }
 
-func (a access) String() string {
-	if len(a.stack) == 1 {
-		return a.stack[0].String()
-	}
-	name, _ := a.stack[0].name()
-	return fmt.Sprintf("%s (%s, from %s)", name, a.stack[0].line, a.stack[1].line)
-}
+func (a access) String() string { return a.stack[0].String() }
 
-// Identity names the two functions. It depends neither on their order nor on their lines.
-func (r Race) Identity() string {
-	names := make([]string, len(r))
+// describe sorts the functions and the lines, so that it does not matter which access was first.
+func (r conflict) describe() Race {
+	var functions, lines, stacks [2]string
 	for i, a := range r {
-		names[i], _ = a.stack[0].name()
+		functions[i], _ = a.stack[0].name()
+		lines[i], stacks[i] = a.stack[0].line, strings.Join(a.callers, ", from ")
 	}
-	sort.Strings(names)
-	return strings.Join(names, " ")
+
+	sort.Strings(functions[:])
+	sort.Strings(lines[:])
+	return Race{r.String(), strings.Join(functions[:], " "), strings.Join(lines[:], " "), stacks}
 }

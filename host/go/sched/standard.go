@@ -107,9 +107,11 @@ func (s *Select) add(c reflect.SelectCase, finish func(received reflect.Value, i
 	}
 
 	op.complete = func(value any) { finish(reflect.Indirect(reflect.ValueOf(value)), !op.isSend) }
+	op.order = newOrder(c.Chan.Interface())
 	op.try = func() bool {
 		chosen, received, isOpen := reflect.Select([]reflect.SelectCase{c, {Dir: reflect.SelectDefault}})
 		if chosen == 0 {
+			op.seesClose = !op.isSend && !isOpen
 			finish(received, isOpen)
 		}
 		return chosen == 0

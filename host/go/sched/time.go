@@ -153,7 +153,7 @@ func (t *Timer) start(delay time.Duration) {
 	}
 
 	if Release(t); hasDetector && t.C != nil { // what follows the timer also follows its start
-		releaseAt(sendersOf(address(t.C)))
+		releaseAt(timerOf(address(t.C)))
 	}
 
 	starts++

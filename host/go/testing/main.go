@@ -35,9 +35,8 @@ var request struct {
 }
 
 var result struct {
-	Failure   string   `json:"failure"`        // "" if the test has passed
-	Place     string   `json:"place"`          // the lines that have reported it, or ""
-	Race      string   `json:"race,omitempty"` // the identity of the failure, if it is a data race
+	Failure   string   `json:"failure"` // "" if the test has passed
+	Place     string   `json:"place"`   // the lines that have reported it, or ""
 	Deadlock  string   `json:"deadlock"`
 	Waits     []string `json:"waits"` // where the student's code waits when the test fails
 	IsSkipped bool     `json:"skipped"`
@@ -46,8 +45,9 @@ var result struct {
 	Warnings  []string `json:"warnings"`
 	Notes     []string `json:"notes"`
 
-	OnlyElects  bool     `json:"only_elects"` // the test belongs to part A
-	Preemptions [][2]any `json:"preemptions"` // the place and the time, in a trial without a limit
+	Races       []sched.Race `json:"races"`
+	OnlyElects  bool         `json:"only_elects"` // the test belongs to part A
+	Preemptions [][2]any     `json:"preemptions"` // the place and the time, in a trial without a limit
 }
 
 // Observer gets the calls that build/hooks.go adds.
@@ -237,11 +237,8 @@ func (m *M) runInstant() {
 	}
 	sched.Run()
 
-	// A race may be the cause of another failure in this instant. Its report must not be printed during a look, because
-	// the saved output omits those prints.
-	if race := sched.FindRace(); race != nil {
-		result.Place, result.Failure, result.Race = "", race.String(), race.Identity()
-	}
+	// A report must not be printed during a look, because the saved output omits those prints.
+	result.Races = append(result.Races, sched.NewRaces()...)
 	if !m.isOver() {
 		Observer.Look()
 	}
@@ -258,7 +255,7 @@ func (m *M) finish() {
 	failure := sched.Failure
 	sched.Failure = nil
 	result.Deadlock, sched.Failure = sched.FindDeadlock(), failure
-	if request.KeepsFiles && !m.isDone && failure == nil && result.Race == "" {
+	if request.KeepsFiles && !m.isDone && failure == nil {
 		describeWaits()
 	}
 

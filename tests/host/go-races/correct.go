@@ -18,7 +18,7 @@ import (
 var correct = []func(x *int){
 	goStatement, goWithArguments, unbufferedChannel, bufferedChannel, channelAsLock, closedChannel, closeAfterSend, lengthDuringClose,
 	selectStatement, reflectedSelect, mutex, tryLock, readWriteMutex, condition, waitGroup, once, pool, syncMap, atomics, atomicInCallbacks,
-	timer, ticker, afterFunc, canceledContext, pipe, socket, sharedLibraries,
+	timer, ticker, afterFunc, canceledContext, pipe, socket, sharedLibraries, fullBuffer, queuedValues, reflectedClose,
 }
 
 // handOver runs both orders: the goroutine that waits may come first or last.
@@ -57,6 +57,33 @@ func bufferedChannel(x *int) {
 func channelAsLock(x *int) {
 	c := make(chan bool, 1)
 	compete(x, func() { c <- true }, func() { <-c })
+}
+
+func fullBuffer(x *int) {
+	handOver(x, func() (signal, wait func()) {
+		c := make(chan bool, 2)
+		c <- true
+		c <- true
+		return func() { <-c }, func() { c <- true }
+	})
+}
+
+func queuedValues(*int) {
+	values, c := make([]int, 10), make(chan *int, 3)
+	for i := range values {
+		go func(value *int) { *value++; c <- value }(&values[i])
+	}
+	for range values {
+		*<-c++
+	}
+}
+
+func reflectedClose(x *int) {
+	handOver(x, func() (signal, wait func()) {
+		c := make(chan bool, 1)
+		cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(c)}}
+		return func() { close(c) }, func() { reflect.Select(cases) }
+	})
 }
 
 func closedChannel(x *int) {

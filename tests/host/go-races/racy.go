@@ -14,6 +14,9 @@ var racy = map[string]func(x *int){
 	"otherLock":     otherLock,
 	"readLock":      readLock,
 	"twoSenders":    twoSenders,
+	"roomInBuffer":  roomInBuffer,
+	"laterSend":     laterSend,
+	"unseenClose":   unseenClose,
 	"afterDone":     afterDone,
 	"halfAtomic":    halfAtomic,
 	"lateAfterFunc": lateAfterFunc,
@@ -45,6 +48,25 @@ func twoSenders(x *int) {
 	c := make(chan bool, 2)
 	go func() { *x = 1; c <- true }()           // twoSenders writes
 	go func() { pause(); c <- true; use(*x) }() // twoSenders reads
+}
+
+func roomInBuffer(x *int) {
+	c := make(chan bool, 2)
+	c <- true
+	go func() { *x = 1; <-c }()                 // roomInBuffer writes
+	go func() { pause(); c <- true; use(*x) }() // roomInBuffer reads
+}
+
+func laterSend(x *int) {
+	c := make(chan bool, 2)
+	go func() { c <- true; *x = 1; c <- true }() // laterSend writes
+	go func() { pause(); <-c; use(*x) }()        // laterSend reads
+}
+
+func unseenClose(x *int) {
+	c := make(chan bool, 1)
+	go func() { c <- true; *x = 1; close(c) }() // unseenClose writes
+	go func() { pause(); <-c; use(*x) }()       // unseenClose reads
 }
 
 func afterDone(x *int) {
