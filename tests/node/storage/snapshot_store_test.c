@@ -274,7 +274,9 @@ static void snapshots_are_installed(void **state)
     bench_open(&from, *state);
     bench_open(&to, *state);
     rng_seed(&model.rng, 5, 2, 3);
-    for (int i = 0; i < 300; i++) {
+
+    /* larger pages make a snapshot longer, so that fewer transfers end undisturbed */
+    for (int i = 0; i < 300 || (installations <= 10 && i < 10000); i++) {
         if (i == 0 || rng_chance(&model.rng, PPM / 4)) {
             step_choose(&step, &model);
             assert_int_equal(bench_write(&from, &step), 0);
