@@ -9,14 +9,17 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <linux/openat2.h>
+#include <sched.h>
 #include <seccomp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 enum { TMP_BYTES = 64 << 20, FILE_BYTES = 256 << 20, OPEN_FILES = 1024 };
@@ -139,6 +142,11 @@ static const struct blocked_call {
     { SCMP_SYS(request_key), .error = ENOSYS },
     { SCMP_SYS(socket), EAFNOSUPPORT, { 0, SCMP_CMP_MASKED_EQ, UINT32_MAX, AF_VSOCK } },
     { SCMP_SYS(io_uring_setup), .error = ENOSYS },
+    /* A new user namespace would give the node capabilities. Bubblewrap's --disable-userns fails
+     * in containers, whose /proc/sys is read-only. A filter cannot read the flags of clone3. */
+    { SCMP_SYS(unshare), EPERM, { 0, SCMP_CMP_MASKED_EQ, CLONE_NEWUSER, CLONE_NEWUSER } },
+    { SCMP_SYS(clone), EPERM, { 0, SCMP_CMP_MASKED_EQ, CLONE_NEWUSER, CLONE_NEWUSER } },
+    { SCMP_SYS(clone3), .error = ENOSYS },
     /* These calls would break (SX4). */
     { SCMP_SYS(symlink), .error = EPERM },
     { SCMP_SYS(symlinkat), .error = EPERM },
@@ -204,6 +212,22 @@ static void add_number(struct words *words, const char *prefix, uint64_t number)
     ADD(words, text);
 }
 
+/* A container covers parts of /proc. Linux then refuses to mount another one, which would reveal
+ * them. Only an attempt can tell, because harmless mounts below /proc look the same. */
+static bool is_proc_covered(void)
+{
+    pid_t pid = (pid_t)syscall(SYS_clone, CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWPID, 0, 0, 0, 0);
+    if (pid == 0) {
+        bool may_mount = mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0;
+        unsigned long flags = MS_NOSUID | MS_NODEV | MS_NOEXEC;
+        syscall(SYS_exit, may_mount && mount("proc", "/proc", "proc", flags, NULL) != 0);
+    }
+
+    int status = 0;
+    if (pid > 0) TEMP_FAILURE_RETRY(waitpid(pid, &status, __WALL));
+    return status != 0;
+}
+
 static void add_system(struct words *words)
 {
     static const char *const devices[] = { "/dev/null", "/dev/random", "/dev/urandom" };
@@ -217,7 +241,10 @@ static void add_system(struct words *words)
     globfree(&settings);
 
     for (size_t i = 0; i < COUNT(devices); i++) ADD(words, "--dev-bind", devices[i], devices[i]);
-    ADD(words, "--proc", "/proc", "--remount-ro", "/proc", "--symlink", "/proc/self/fd", "/dev/fd");
+    if (is_proc_covered()) ADD(words, "--dir", "/proc");
+    else ADD(words, "--proc", "/proc", "--remount-ro", "/proc", "--disable-userns");
+
+    ADD(words, "--symlink", "/proc/self/fd", "/dev/fd");
     ADD(words, "--symlink", "fd/0", "/dev/stdin", "--symlink", "fd/1", "/dev/stdout");
     ADD(words, "--symlink", "fd/2", "/dev/stderr");
 }
@@ -270,7 +297,7 @@ void sandbox_exec(const struct sandbox *sandbox, const char *directory, const ch
     if (filter < 0) exit_with_error("build the seccomp filter");
 
     /* --new-session would break (SX3). It is not needed, because there is no /dev/tty. */
-    ADD(&words, "bwrap", "--unshare-all", "--unshare-user", "--disable-userns");
+    ADD(&words, "bwrap", "--unshare-all", "--unshare-user");
     ADD(&words, "--die-with-parent", "--cap-drop", "ALL", "--seccomp");
     add_number(&words, "", (uint64_t)filter);
     add_system(&words);

@@ -2,6 +2,7 @@
  * sandbox, and faults still work there. */
 #include "base/exit_code.h"
 #include "tests/harness/bubblewrap.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
@@ -9,10 +10,12 @@
 
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static int teardown(void **state)
@@ -83,6 +86,34 @@ static void attack_works_only_without_sandbox(void **state)
     skip_without_bubblewrap();
     assert_contains(attack(row->statement, "--no-sandbox").out, "attack succeeded");
     assert_contains(attack(row->statement, NULL).out, row->error);
+}
+
+/* Docker covers parts of /proc, and makes /proc/sys read-only. The node tries each system call
+ * that creates a user namespace. */
+static void sandbox_holds_in_a_container(void **state)
+{
+    UNUSED(state);
+    skip_without_bubblewrap();
+    char text[1024];
+    snprintf(text, sizeof(text),
+             "import ctypes, os, sys\ninput()\n"
+             "call, flag = ctypes.CDLL(None).syscall, %d\n"
+             "arguments = (ctypes.c_uint64 * 8)(flag)\n"
+             "results = call(%d, flag, None), call(%d, arguments, 64), call(%d, flag)\n"
+             "print(results, os.listdir('/proc'), os.access('/proc', os.W_OK), file=sys.stderr)\n",
+             CLONE_NEWUSER, SYS_clone, SYS_clone3, SYS_unshare);
+    sandbox_file("node.py", text);
+    sandbox_file("plan", "cluster 1\nput 0 1\n");
+    setenv("R", program_path(), 1);
+    setenv("D", sandbox_path(""), 1);
+
+    int status = system("unshare --map-root-user --mount sh -c '"
+                        "mount --rbind -o ro /proc/sys /proc/sys &&"
+                        "$R grade --node \"/usr/bin/python3 $D/node.py\" $D/plan' >$D/output 2>&1");
+    char *output = file_read_text(sandbox_path("output"));
+    assert_contains(output, "(-1, -1, -1) [] False");
+    assert_int_not_equal(status, 0);
+    free(output);
 }
 
 static void control_socket_is_unreachable(void **state)
@@ -206,6 +237,7 @@ static void sigkill_leaves_nothing_behind(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        WITH_FAILURES(sandbox_holds_in_a_container),
         WITH_FAILURES(control_socket_is_unreachable),
         WITH_FAILURES(descriptors_are_not_inherited),
         WITH_FAILURES(memory_of_all_processes_counts),
