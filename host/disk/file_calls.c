@@ -200,7 +200,19 @@ static bool read_memory(uint32_t pid, uint64_t address, void *bytes, size_t size
 {
     struct iovec local = { bytes, size }, remote = local;
     memcpy(&remote.iov_base, &(uintptr_t){ address }, sizeof(uintptr_t));
-    return process_vm_readv((pid_t)pid, &local, 1, &remote, 1, 0) >= 0;
+    if (process_vm_readv((pid_t)pid, &local, 1, &remote, 1, 0) >= 0) return true;
+    if (errno != EPERM && errno != ENOSYS) return false;
+
+    /* the default seccomp profile of some container runtimes allows only this slower way */
+    char path[64];
+    snprintf(path, sizeof(path), "/proc/%u/mem", pid);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) return false;
+
+    bool has_read = pread(fd, bytes, size, (off_t)address) > 0;
+    close(fd);
+    errno = EFAULT;
+    return has_read;
 }
 
 static bool find_name(uint32_t pid, int fd, uint64_t address, char path[PATH_MAX])
