@@ -8,9 +8,14 @@ RUN apt-get update && apt-get build-dep -y --no-install-recommends ./ && make de
 
 FROM docker.io/library/debian:13-slim
 COPY --from=build /source/build/deb/ringside_*.deb /tmp/
-RUN apt-get update && apt-get install -y --no-install-recommends /tmp/ringside_*.deb bubblewrap golang-go delve \
+# Go needs the C compiler for --race.
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends /tmp/ringside_*.deb bubblewrap golang-go delve gcc libc6-dev \
     && rm -rf /tmp/*.deb /var/lib/apt/lists/* && useradd --create-home --uid 1000 ringside
-USER ringside
+# docs/course.md begins with this solution.
+COPY --from=build --chown=1000:1000 /source/tests/course /home/ringside/tests/course
+# Kubernetes can tell only from a number that the user is not root.
+USER 1000
 WORKDIR /home/ringside
 ENV LANG=C.UTF-8 TERM=xterm-256color
 CMD ["ringside"]

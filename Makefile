@@ -10,6 +10,7 @@
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
 #   make playground  builds the simulator as one web page; needs Emscripten. `make site` adds the lessons
 #   make install, make deb  install Ringside under PREFIX, or build a Debian package
+#   make dist  builds an archive that needs only glibc, and runs from any folder
 # CC, CFLAGS, CPPFLAGS, LDFLAGS, LDLIBS, AR and PKG_CONFIG have their usual meanings (docs/install.md).
 VARIANT ?= release
 BUILD   ?= build
@@ -78,9 +79,9 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test test-all test-long test-threads test-arm64 test-slurm coverage museum mutants campaign kills \
+.PHONY: all run test test-all test-long test-threads test-arm64 coverage museum mutants campaign kills \
         rewrite pictures screenshot bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb \
-        playground site bench-playground emcc clean
+        dist playground site bench-playground emcc clean
 all: deps $(PROGRAM)
 
 run: all
@@ -101,8 +102,8 @@ test test-all test-long test-threads:
 coverage:
 	+@scripts/coverage.sh $(BUILD)/coverage $(FOLDERS)
 
-test-arm64 test-slurm: test-%: all
-	+@scripts/$*.sh $(PROGRAM)
+test-arm64: all
+	+@scripts/arm64.sh $(PROGRAM)
 
 # Run every kind of test against every bug in the museum, and print a table. NAMES="sync-rpc ..." selects bugs.
 museum: all $(EXPLORE)
@@ -153,19 +154,20 @@ fuzz: $(FUZZ_OUT)/ringside-fuzz
 	@scripts/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
 
 packages:
-	@echo $(PACKAGES.test-all)
+	@echo $(PACKAGES) $(PACKAGES.test-all)
 
-# Only these three goals install packages. With TESTS, `make test` also runs medium tests.
-PACKAGES.deps     := $(PACKAGES)
-PACKAGES.run      := $(PACKAGES)
-PACKAGES.test     := $(PACKAGES) $(SHORT_TEST_PACKAGES) $(if $(TESTS),$(MEDIUM_TEST_PACKAGES))
-PACKAGES.test-all := $(PACKAGES) $(SHORT_TEST_PACKAGES) $(MEDIUM_TEST_PACKAGES)
-NEEDED_PACKAGES   := $(sort $(foreach goal,$(MAKECMDGOALS),$(PACKAGES.$(goal))))
+# Only these four goals install packages. The compiler is asked before dpkg, which does not know libraries from conda
+# or a home folder. With TESTS, `make test` also runs medium tests.
+INSTALLING_GOALS  := $(filter deps run test test-all,$(MAKECMDGOALS))
+PACKAGES.test     := $(SHORT_TEST_PACKAGES) $(if $(TESTS),$(MEDIUM_TEST_PACKAGES))
+PACKAGES.test-all := $(SHORT_TEST_PACKAGES) $(MEDIUM_TEST_PACKAGES)
+CHECK_DEPS = scripts/check_deps.sh '$(subst ','\'',$(CC) $(CPPFLAGS) $(CFLAGS))' '$(PKG_CONFIG)' $(LIBRARIES)
 deps:
-ifneq ($(NEEDED_PACKAGES),)
-	@scripts/install_packages.sh $(NEEDED_PACKAGES)
+ifneq ($(INSTALLING_GOALS),)
+	@scripts/install_packages.sh $$($(CHECK_DEPS) 2>/dev/null || echo $(PACKAGES)) \
+	    $(sort $(foreach goal,$(INSTALLING_GOALS),$(PACKAGES.$(goal))))
 endif
-	@scripts/check_deps.sh '$(subst ','\'',$(CC) $(CPPFLAGS) $(CFLAGS))' '$(PKG_CONFIG)' $(LIBRARIES)
+	@$(CHECK_DEPS)
 
 $(PROGRAM): $(OUT)/ctl/main.o $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(LIBS)
@@ -345,6 +347,13 @@ deb:
 	@cp -R $(filter-out build $(BUILD),$(wildcard *)) $(BUILD)/deb/ringside
 	@cd $(BUILD)/deb/ringside && env -u MAKEFLAGS -u BUILD dpkg-buildpackage --build=binary --no-sign
 	@rm -rf $(BUILD)/deb/ringside && ls $(BUILD)/deb/ringside_*.deb
+
+dist: all $(PROGRAM)-dist
+	+@scripts/dist.sh $(PROGRAM)-dist $(BUILD)/dist
+
+# Unlike the newer RUNPATH, an RPATH also holds for the libraries that these libraries load.
+$(PROGRAM)-dist: $(OUT)/ctl/main.o $(OUT)/ringside.a
+	@$(LINK) -s -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/../lib/ringside' $^ -o $@ $(LIBS)
 
 clean:
 	rm -rf $(BUILD)

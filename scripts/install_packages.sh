@@ -12,6 +12,10 @@ done
 
 if [ "$(id -u)" = 0 ]; then
     sudo=""
+elif ! command -v sudo >/dev/null; then
+    echo "ringside needs some packages; ask root to type: apt-get install$missing" >&2
+    echo "Without root, use the archive that docs/install.md describes." >&2
+    exit 1
 elif [ -t 2 ]; then
     sudo="sudo"
 else
@@ -22,5 +26,5 @@ fi
 echo "installing missing packages:$missing"
 $sudo env DEBIAN_FRONTEND=noninteractive sh -c \
     'exec >/dev/null 2>&1; apt-get update; apt-get install -y --no-install-recommends "$@"' sh $missing && exit 0
-echo "ringside needs some packages; type: sudo apt-get install$missing" >&2
+echo "ringside needs some packages; type: ${sudo:+sudo }apt-get install$missing" >&2
 exit 1

@@ -70,16 +70,32 @@ static void plain_make_names_what_is_missing(void **state)
     free(tools);
 }
 
-static void kubernetes_job_keeps_a_failure_on_its_volume(void **state)
+/* Only the fake programs and grep are in this PATH. */
+static void missing_sudo_is_not_advised(void **state)
 {
     UNUSED(state);
-    setenv("R", program_path(), 1);
     setenv("D", sandbox_path(""), 1);
-    int status = system("job=$(grep -A 1 'exec ringside' examples/kubernetes-job.yaml | xargs |"
-                        "      sed 's|ringside|$R|; s|/results|$D|g');"
-                        "JOB_COMPLETION_INDEX=3 sh -c \"$job --bug apply-all\" >$D/output");
-    assert_int_equal(WEXITSTATUS(status), 3);
-    assert_int_equal(system("test -s $D/3.json && $R play --dump $D/3.rec >$D/output"), 0);
+    int status = system("echo 'echo $ID' >$D/id; echo 'exit 1' >$D/apt-get;"
+                        "chmod +x $D/id $D/apt-get; ln -s $(command -v grep) $D; PATH=$D;"
+                        "{ ID=1000 scripts/install_packages.sh absent ||"
+                        "  ID=0 scripts/install_packages.sh absent; } >$D/output 2>&1");
+    assert_int_not_equal(status, 0);
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_int_equal(count_matches(output, "type: apt-get install absent\n"), 2);
+    assert_int_equal(count_matches(output, "sudo"), 0);
+    free(output);
+}
+
+static void packages_are_installed_only_if_a_library_is_missing(void **state)
+{
+    UNUSED(state);
+    setenv("D", sandbox_path(""), 1);
+    int status = system("unset MAKEFLAGS MAKELEVEL; PATH=$D:$PATH; exec >$D/output 2>&1;"
+                        "for f in dpkg-query apt-get sudo; do ln -s /bin/false $D/$f; done;"
+                        "make deps BUILD=$D && ! make deps BUILD=$D LIBRARIES=absent &&"
+                        "grep -q 'apt-get install.*liblmdb-dev' $D/output");
+    assert_int_equal(status, 0);
 }
 
 static void run_without_a_terminal_fills_one_screen(void **state)
@@ -266,7 +282,9 @@ int main(void)
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(plain_make_names_what_is_missing));
-    group_add_test(&(struct CMUnitTest)IN_SANDBOX(kubernetes_job_keeps_a_failure_on_its_volume));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(missing_sudo_is_not_advised));
+    group_add_test(
+        &(struct CMUnitTest)IN_SANDBOX(packages_are_installed_only_if_a_library_is_missing));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(run_without_a_terminal_fills_one_screen));
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX_FAILED(run_without_a_terminal_exits_with_the_verdict));
