@@ -470,7 +470,8 @@ void oracle_check_sent(struct oracle *oracle, const struct frame *frame)
     if (frame->term > oracle->disks[frame->from].term)
         ORACLE_REPORT(oracle, TERM_NOT_STORED, .peer = frame->from, .term = frame->term,
                       .other_term = oracle->disks[frame->from].term);
-    if (frame->kind == MESSAGE_APPEND_REQUEST) check_leader(oracle, frame);
+    if (frame->kind == MESSAGE_APPEND_REQUEST || frame->kind == MESSAGE_SNAPSHOT_REQUEST)
+        check_leader(oracle, frame);
     if (frame->kind == MESSAGE_VOTE_REQUEST) check_vote(oracle, frame, frame->from);
     if (frame->kind == MESSAGE_VOTE_REPLY && frame->flag) check_vote(oracle, frame, frame->to);
     if (frame->kind == MESSAGE_APPEND_REPLY && frame->flag) check_acknowledgment(oracle, frame);
