@@ -119,7 +119,7 @@ static err_t find_cache(char cache[CACHE_PATH_MAX])
 {
     char version[OUTPUT_SIZE];
     if (!run_script(&(struct script){ "/", .text = "GOFLAGS= exec go version" }, version))
-        return err_set(ERR_SYSTEM, "Go is not installed; type: sudo apt-get install golang-go");
+        return err_set(ERR_SYSTEM, "Go is not installed; as root, type: apt-get install golang-go");
     const char *dot = strchr(version, '.');
     if (dot == NULL || strtol(dot + 1, NULL, 10) < GO_MINOR_MIN)
         return err_set(ERR_SYSTEM, "found %.64s (expected Go 1.%d or later)", version,
@@ -231,7 +231,7 @@ static err_t check_c_compiler(void)
                                    .text = "echo '#include <pthread.h>' | cc -E - >/dev/null" };
     if (run_step(&script, ERR_SYSTEM) == ERR_OK) return ERR_OK;
     return err_set(ERR_SYSTEM,
-                   "--race needs a C compiler; type: sudo apt-get install gcc libc6-dev");
+                   "--race needs a C compiler; as root, type: apt-get install gcc libc6-dev");
 }
 
 static err_t copy_sources(const struct build *build)

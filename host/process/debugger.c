@@ -21,7 +21,8 @@ err_t debugger_check(const struct debugger *debugger)
         debugger->is_for_go ? "command -v dlv >/dev/null" : "command -v gdb >/dev/null";
     const char *package = debugger->is_for_go ? "delve" : "gdb";
     if (system(query) == 0) return ERR_OK;
-    return err_set(ERR_SYSTEM, "--debug needs %s; type: sudo apt-get install %s", package, package);
+    return err_set(ERR_SYSTEM, "--debug needs %s; as root, type: apt-get install %s", package,
+                   package);
 }
 
 void debugger_allow(void)

@@ -181,7 +181,8 @@ err_t namespaces_enter(uint32_t peer, int *packet_socket)
 
     tune_network();
     if (!add_veth_pair())
-        return err_set(ERR_SYSTEM, "--server needs veth interfaces (%s); type: sudo modprobe veth",
+        return err_set(ERR_SYSTEM,
+                       "--server needs veth interfaces (%s); as root, type: modprobe veth",
                        strerror(errno));
 
     bool is_up = bring_up(LOOPBACK) && bring_up(UPLINK) && bring_up(ETH0);
