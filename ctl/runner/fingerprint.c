@@ -94,6 +94,24 @@ static void add_program_in_path(struct fingerprint *fingerprint, const char *com
     }
 }
 
+/* An adapter's library is usually outside its folder. If `word` is the built program, its stamp
+ * lists all packages (`job` in host/go/build/main.go). */
+static void add_go_packages(void *fingerprint, const char *word, bool is_redirection)
+{
+    UNUSED(is_redirection);
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s.stamp", word);
+    json_t *stamp = json_load_file(path, 0, NULL);
+
+    const json_t *packages = json_object_get(stamp, "Packages");
+    for (size_t i = 0; i < json_array_size(packages); i++) {
+        const json_t *package = json_array_get(packages, i);
+        const char *folder = json_string_value(json_object_get(package, "Folder"));
+        if (folder != NULL) add(fingerprint, folder, hash_go_folder(folder));
+    }
+    json_decref(stamp);
+}
+
 struct fingerprint fingerprint_of(const struct program_under_test *program)
 {
     char directory[PATH_MAX];
@@ -103,6 +121,8 @@ struct fingerprint fingerprint_of(const struct program_under_test *program)
 
     if (program_has(program->kind, IS_BUILT)) {
         add(&fingerprint, program->source, hash_file_or_folder(program->source));
+        if (!program_has(program->kind, HAS_PARTS) && program->command != NULL)
+            shell_command_each_word(program->command, add_go_packages, &fingerprint);
         if (program->arguments != NULL)
             shell_command_each_word(program->arguments, add_word, &fingerprint);
     } else if (program_has(program->kind, RUNS_PROGRAM)) {

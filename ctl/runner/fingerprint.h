@@ -2,7 +2,8 @@
  *
  * The words of a command don't: `--node ./raft.py` stays the same after the node has lost its
  * fsync, and yesterday's results would then vouch for today's code. So a result has a hash of each
- * file that its command names. Files that these import or open are not seen.
+ * file that its command names. Files that these import or open are not seen, except for the
+ * packages of a Go adapter.
  *
  * Owns   these hashes, and their form in JSON.
  * Leaves comparing shards to ctl/runner/merge.h. */
