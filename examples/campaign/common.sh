@@ -9,6 +9,7 @@
 set -euo pipefail
 shopt -s nullglob
 SHARD_SECONDS=60
+FIRST_RUN=(--for 0s --jobs 1 --no-shrink --no-blame)
 SHARDS_MAX=1000 # Slurm's default limit for an array
 
 say() { echo "$*" >&2; }
@@ -51,6 +52,19 @@ run_trial() {
     [[ -s $trial && $(jq '.fingerprint and .stopped_by != "error"' "$trial") == true ]] || die "$(<"$scratch/errors")"
 }
 
+behavior() { jq -c '[.hash, .failures[].invariant]' "$1"; }
+
+# A node may also depend on variables and on files that nobody has named. Its first run can reveal that.
+# Set $first_run to the behavior of that run, or to nothing if it does not repeat.
+observe_first_run() {
+    local file
+    for file in "$scratch"/{first,again}.json; do
+        TMPDIR=$scratch ringside sim --json "$file" "${options[@]}" "${FIRST_RUN[@]}" &>/dev/null || true
+    done
+    first_run=$(behavior "$scratch/first.json")
+    [[ $first_run == "$(behavior "$scratch/again.json")" ]] || first_run=""
+}
+
 # Print the files to send. Programs with an absolute path, such as interpreters, are expected on the workers.
 list_inputs() {
     local path extra
@@ -76,7 +90,7 @@ pack_inputs() {
     list_inputs | xargs -0r realpath -sz | LC_ALL=C sort -zu >"$scratch/list"
     tar -ch --null -T "$scratch/list" -P --transform 's|^/||' | tar -x -C "$scratch/files"
     key=$({
-        printf '%s\0' "${options[@]}" "${SHARDS:-}" "${IMAGE:-}"
+        printf '%s\0' "${options[@]}" "${SHARDS:-}" "${IMAGE:-}" "$first_run"
         fingerprint "$trial"
         sha256sum <"$(command -v ringside)"
         cd "$scratch/files" && cut -zc 2- ../list | xargs -0r sha256sum
@@ -94,11 +108,20 @@ pack_inputs() {
 
 unpack() { sed -n 's/^result: //p' | base64 -d | tar -xz --no-same-owner -C "$1"; }
 
-# Without this check, each shard would blame the node for a module that was not sent.
+# adds_no_failure A B: succeed if the result B has each kind of failure that A has.
+adds_no_failure() { jq -es 'map([.failures[].invariant]) | .[0] - .[1] == []' "$1" "$2" >/dev/null; }
+
+# If a file was not sent, each shard would blame the node for that, or test another program.
 check_copy() {
-    bash "$scratch/shard.sh" 1/1 --for 0s --jobs 1 --no-shrink --no-blame | unpack "$scratch" 2>/dev/null &&
-        jq -es 'map([.failures[].invariant]) | .[0] - .[1] == []' "$scratch/1/result.json" "$trial" >/dev/null && return
-    die "the command fails in a copy of its files; name the others in FILES"
+    local copy=$scratch/1/result.json advice="in a copy of its files; name the others in FILES"
+    bash "$scratch/shard.sh" 1/1 "${FIRST_RUN[@]}" | unpack "$scratch" 2>/dev/null || die "the command fails $advice"
+    adds_no_failure "$copy" "$trial" || die "the command fails $advice"
+    [[ $(fingerprint "$copy") == "$(fingerprint "$trial")" ]] || die "the command finds other code $advice"
+
+    [[ -n $first_run && $first_run != "$(behavior "$copy")" ]] || return 0
+    adds_no_failure "$scratch/first.json" "$copy" || die "the command fails here, but not $advice"
+    # This is no error, because a correct node's runs may depend on its path.
+    say "warning: the command runs differently $advice"
 }
 
 # The speed varies, so a resumed campaign must keep its first number.
@@ -123,7 +146,7 @@ collect() {
 
         folder=$(ls "$scratch/new")
         if [[ $folder =~ ^[0-9]+$ && $(fingerprint "$scratch/new/$folder/result.json") == "$(fingerprint "$trial")" ]]; then
-            rm -rf "${results:?}/$folder" && mv "$scratch/new/$folder" "$results"
+            cp -R "$scratch/new/$folder" "$results" # the user may have added files to that folder
             : >"$output"
         else
             echo "shard $folder ran with another version of Ringside or of your files" >"$output"
@@ -192,6 +215,7 @@ run_campaign() {
     check_engine
 
     run_trial
+    observe_first_run
     pack_inputs
     [[ -s $results/shards ]] || check_copy
     mkdir -p "$job" "$inbox"

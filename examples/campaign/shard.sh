@@ -5,7 +5,16 @@
 set -euo pipefail
 shard=${1%/*}
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+
+# Ringside caches a program for each folder of Go code, and this copy's folder is never used again.
+clean_up() {
+    local stamp
+    rm -rf "$work"
+    while IFS= read -r stamp; do
+        rm -rf "${stamp%.stamp}"{,-files,.stamp}
+    done < <(grep -lsF "/${work##*/}/files/" "${XDG_CACHE_HOME:-${HOME:-}/.cache}"/ringside/go-*/*.stamp)
+}
+trap clean_up EXIT
 trap 'exit 1' HUP INT TERM # the signal may also have killed a node, which is not the node's fault
 
 tar -xzf "$(dirname "$0")/inputs.tgz" -C "$work" --no-same-owner

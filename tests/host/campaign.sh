@@ -59,7 +59,10 @@ only_missing_and_damaged_shards_run_again() {
 
     rm accident-3
     truncate -s 100 ringside-campaigns/*/1/result.json
+    notes=$(echo ringside-campaigns/*/1)/notes
+    : >"$notes"
     exits_with 0 --seeds 1..9
+    [ -e "$notes" ] || fail "the user's file is gone"
     has_started '1 3'
     equals_single_run --seeds 1..9
     exits_with 0 --seeds 1..9
@@ -79,6 +82,40 @@ changed_module_is_tested_and_its_failure_comes_back() {
     exits_with 3 "$@"
     says 'to repeat one: ringside sim'
     ringside play --dump "$(sed -n 's/^# recording: ringside play //p' ringside-campaigns/*/2/output.txt)"
+}
+
+# The node also starts without its settings, but is then another program.
+unseen_settings_do_not_pass() {
+    sed 's/os\.fsync(.*/pass/' raft.py >broken.py
+    echo '[ ! -e settings ] || . ./settings; exec python3 "${VARIANT:-raft}.py"' >node.sh
+    export FILES='raft.py broken.py' SHARDS=1
+    set -- --node 'sh node.sh' cut.plan --no-shrink
+    exits_with 0 "$@"
+
+    echo VARIANT=broken >settings
+    exits_with 1 "$@"
+    says 'name the others in FILES'
+    rm settings
+    VARIANT=broken exits_with 3 "$@"
+}
+
+go_library_counts_and_copies_leave_the_cache() {
+    needs_go
+    mkdir library
+    cp -r "$root/tests/host/go-adapter" library/adapter
+    echo 'module example.org/library' >library/go.mod
+    echo 'package library' >library/library.go
+    printf 'module adapter\ngo 1.19\nreplace example.org/library => ../\n' >library/adapter/go.mod
+    echo 'package main; import _ "example.org/library"' >library/adapter/import.go
+    set -- --go library/adapter --go-args method cut.plan --seeds 1..2
+
+    FILES=library SHARDS=1 exits_with 0 "$@"
+    equals_single_run "$@"
+    programs=$(grep -lF "$PWD/" "${XDG_CACHE_HOME:-$HOME/.cache}"/ringside/*/*.stamp | wc -l)
+    echo 'var Changed bool' >>library/library.go
+    ringside sim --merge single.json >"$work/out"
+    says 'library has changed since'
+    [ "$programs" = 1 ] || fail "the cache has $programs programs"
 }
 
 result_of_other_code_is_refused() {
@@ -128,6 +165,7 @@ scripts_pass_shellcheck() {
 [ $# -gt 0 ] || set -- killed_shard_is_retried only_missing_and_damaged_shards_run_again \
     changed_module_is_tested_and_its_failure_comes_back result_of_other_code_is_refused \
     broken_worker_does_not_blame_the_node lost_sync_is_found_without_process_vm_readv \
+    unseen_settings_do_not_pass go_library_counts_and_copies_leave_the_cache \
     plans_need_no_seeds_and_no_number_of_shards \
     bad_options_start_nothing_and_leave_no_old_verdict scripts_pass_shellcheck
 run_tests setup "$@"
