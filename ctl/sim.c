@@ -81,6 +81,7 @@ static int run_tests(struct command_line *line)
 static const char *shard_option(const struct test_options *options)
 {
     if (options->shared.ignored.count > 0) return "--ignore";
+    if (buggify_choice_is_made(&options->shared.buggify)) return "--buggify";
     if (options->has_seeds) return "--seeds";
     if (options->has_seed) return "--seed";
     if (options->shard_text != NULL) return "--shard";
@@ -145,13 +146,16 @@ static err_t check_declarations(const struct plan_files *files, struct virtual_n
 }
 
 /* Leave *nodes at NULL for Ringside's own Raft, whose peers are not separate programs. */
-static err_t open_nodes(const struct program_under_test *program, const struct plan_files *files,
+static err_t open_nodes(const struct shared_options *options, const struct plan_files *files,
                         struct virtual_nodes **nodes)
 {
+    const struct program_under_test *program = &options->program;
     if (!program_has(program->kind, RUNS_PROGRAM)) return ERR_OK;
 
-    err_t err = virtual_nodes_open(
-        (struct virtual_program){ program->command, .kind = program->kind }, nodes);
+    err_t err =
+        virtual_nodes_open((struct virtual_program){ program->command, .kind = program->kind,
+                                                     .buggify = options->buggify },
+                           nodes);
     return err == ERR_OK ? check_declarations(files, *nodes) : err;
 }
 
@@ -167,7 +171,7 @@ static int run_plans(struct command_line *line)
     struct virtual_nodes *nodes = NULL;
     interrupt_catch();
     if (err == ERR_OK) err = shared_options_build_node(shared);
-    if (err == ERR_OK) err = open_nodes(&shared->program, &files, &nodes);
+    if (err == ERR_OK) err = open_nodes(shared, &files, &nodes);
     if (err == ERR_OK && !options->has_seeds) /* a range opens it only for a failure */
         err = event_log_open(shared->log_path, false, &shared->log);
     int code = err == ERR_OK ? sim_mode_run(options, nodes, &files) : subcommand_fail("sim");
@@ -175,6 +179,20 @@ static int run_plans(struct command_line *line)
     if (nodes != NULL) virtual_nodes_close(nodes);
     plan_files_free(&files);
     return event_log_close(shared->log, "sim", code);
+}
+
+static err_t parse_buggify(const char *text, void *choice)
+{
+    return buggify_choice_parse(text, choice);
+}
+
+static err_t check_buggify(const struct command_line *line)
+{
+    const struct shared_options *options = &line->options.shared;
+    enum program_kind kind = options->program.kind;
+    bool has_adapter = program_has(kind, RUNS_PROGRAM) && !program_has(kind, HAS_PARTS);
+    if (has_adapter || !buggify_choice_is_made(&options->buggify)) return ERR_OK;
+    return err_set(ERR_INPUT, "--buggify requires --node or --go");
 }
 
 static const struct option_row option_rows[] = {
@@ -186,6 +204,10 @@ static const struct option_row option_rows[] = {
     { .heading = "Which runs" },
     { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
       SETS_FLAG(command_line, options.runs_twice) },
+    { "buggify", 0, "POINT",
+      "enable only this rare path of an adapter, or `none`; with -POINT, the seed chooses among "
+      "the others; can be repeated",
+      PARSES(command_line, options.shared.buggify, parse_buggify) },
     { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
       SETS_FLAG(command_line, should_merge) },
     { .heading = "Failures" },
@@ -240,5 +262,6 @@ int sim_main(int argc, char **argv)
     if (check_debugger(&line) != ERR_OK) return subcommand_fail("sim");
     if (line.should_merge && line.tests == NULL) return merge(&line);
     if (suite_begin(options) != ERR_OK) return subcommand_fail("sim");
+    if (check_buggify(&line) != ERR_OK) return subcommand_fail("sim");
     return line.tests != NULL ? run_tests(&line) : run_plans(&line);
 }

@@ -130,6 +130,8 @@ static void attach_system(const struct runner_config *config, const struct plan 
     run.world.node_driver = &machine_node_driver;
     run.world.nodes = config->nodes;
     if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
+    if (config->nodes != NULL && !config->is_probe)
+        virtual_nodes_allow_buggify(config->nodes, plan->seed);
 
     bool runs_journal = plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL &&
                         program_has(run.world.program, USES_STORE);
@@ -207,12 +209,26 @@ static void run_world(const struct runner_config *config, const struct plan *pla
     world_close(&run.world);
 }
 
+/* Ringside has no list of points, so only a point's silence can reveal a misspelled name. */
+static void collect_points(const struct buggify_run *buggify, struct run_result *outcome)
+{
+    outcome->fired = buggify->fired;
+    if (buggify->choice == NULL) return;
+
+    const struct buggify_points *enabled = &buggify->choice->enabled;
+    for (size_t i = 0; i < enabled->count; i++)
+        if (!buggify_points_contain(&buggify->fired, enabled->names[i]))
+            caveat_add_formatted(&outcome->caveats, CAVEAT_NO_EFFECT, enabled->names[i],
+                                 "the buggify point %s did not fire", enabled->names[i]);
+}
+
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
                 struct run_result *outcome)
 {
     open_world(config, plan, runner_program(config));
     attach_system(config, plan);
     run_world(config, plan, tap, outcome);
+    if (config->nodes != NULL) collect_points(virtual_nodes_buggify(config->nodes), outcome);
 }
 
 void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,
@@ -232,7 +248,7 @@ bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
     start.count = 1;
 
     struct run_result result;
-    runner_run(&(struct runner_config){ .nodes = nodes }, &start, NULL, &result);
+    runner_run(&(struct runner_config){ .nodes = nodes, .is_probe = true }, &start, NULL, &result);
     *coverage = result.coverage;
     return result.end != PLAN_UNSAFE;
 }
@@ -246,7 +262,7 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
     snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
-    runner_run(&(struct runner_config){ .nodes = nodes }, &plan, NULL, &outcome);
+    runner_run(&(struct runner_config){ .nodes = nodes, .is_probe = true }, &plan, NULL, &outcome);
     plan_free(&plan);
 
     uint64_t file_bytes = 0;

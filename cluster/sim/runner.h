@@ -16,10 +16,11 @@
 #include "node/bugs/bug.h"
 
 struct runner_config {
-    const struct bug *bug;             /* NULL if Raft runs without a bug */
-    struct virtual_nodes *nodes;       /* see struct world */
-    bool is_fresh;                     /* start new processes for the user's nodes */
-    bool reports_only_harm;            /* see struct oracle */
+    const struct bug *bug;       /* NULL if Raft runs without a bug */
+    struct virtual_nodes *nodes; /* see struct world */
+    bool is_fresh;               /* start new processes for the user's nodes */
+    bool reports_only_harm;      /* see struct oracle */
+    bool is_probe;               /* disable buggify, so that the nodes show their usual traits */
     const struct ignore_list *ignored; /* may be NULL */
     struct world_observer observer;
     /* Polled during the run. If it returns true, the run stops and its outcome remains

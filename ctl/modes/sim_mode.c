@@ -35,7 +35,8 @@ static struct shared_options without_files(const struct shared_options *options)
 {
     return (struct shared_options){ .bug = options->bug,
                                     .program = options->program,
-                                    .ignored = options->ignored };
+                                    .ignored = options->ignored,
+                                    .buggify = options->buggify };
 }
 
 /* ---- the first run ---- */
@@ -305,6 +306,7 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
         if (is_as_written && differs_from_written(failure, run)) {
             report_original_failure(failure->point, failure->failed, tap);
             tap_cause(tap, "after shrinking", violation_describe(&plan_run->result.violation).text);
+            result_print_points(&plan_run->result, tap);
         } else {
             if (differs_from_written(failure, run) && plan_run->result.line != 0)
                 tap_comment(tap, "the line below is in the smallest plan; the files show your own");

@@ -194,6 +194,7 @@ const char *rerun_options_text(const struct shared_options *options)
     if (program_has(program->kind, HAS_PARTS) && program->part != 0)
         out_add(&out, " --part %c", program->part);
     if (options->detects_races) out_add(&out, " --race");
+    buggify_choice_print(&out, &options->buggify);
 
     for (size_t i = 0; i < options->ignored.count; i++)
         out_add(&out, " --ignore %s", options->ignored.items[i].name.text);

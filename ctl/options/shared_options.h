@@ -3,6 +3,7 @@
 #define CTL_OPTIONS_SHARED_OPTIONS_H
 
 #include "base/events/trace_line.h"
+#include "base/raft/buggify.h"
 #include "base/raft/program.h"
 #include "check/ignore_list.h"
 #include "cluster/event_log.h"
@@ -27,6 +28,7 @@ struct shared_options {
     bool detects_races;         /* --race; only for sim and grade */
     unsigned chosen_kinds;      /* a bit for each enum program_kind that an option has selected */
     struct ignore_list ignored; /* only for run and sim */
+    struct buggify_choice buggify; /* only for sim */
 };
 extern const struct option_row shared_option_rows[];
 extern const struct option_row server_option_rows[], race_option_rows[];

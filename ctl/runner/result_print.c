@@ -162,11 +162,21 @@ void result_add_cause(struct out *out, const struct run_result *result, bool has
     else result_add_failure(out, result, has_name);
 }
 
+void result_print_points(const struct run_result *result, struct tap *tap)
+{
+    if (result->fired.count == 0) return;
+
+    char names[2 * sizeof(result->fired.names)];
+    buggify_points_print(&(struct out){ names, sizeof(names), 0 }, &result->fired);
+    tap_comment(tap, "buggify points that fired: %s", names);
+}
+
 void result_print_evidence(const struct run_result *result, struct tap *tap)
 {
     const char *details = violation_stall_details(&result->violation);
     for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
         tap_comment(tap, "%s%.*s", printer_of(tap)->evidence_indent, (int)(end - details), details);
+    result_print_points(result, tap);
 
     const char *passed = result->ignored.first_passed.text;
     if (passed[0] != '\0')

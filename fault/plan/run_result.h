@@ -11,6 +11,7 @@
 #include "base/events/caveat.h"
 #include "base/events/last_words.h"
 #include "base/exit_code.h"
+#include "base/raft/buggify.h"
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
 #include "fault/plan/conditions.h"
@@ -57,6 +58,7 @@ struct run_result {
     struct comeback comeback;
     struct caveat_list caveats;
     struct reach reach;
+    struct buggify_points fired;
 
     struct attempt_list attempts; /* complete after run_result_count_operations() */
     struct tolerance tolerance;

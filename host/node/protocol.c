@@ -101,6 +101,23 @@ static json_t *trial_json(const struct trial_share *share)
                      (json_int_t)(share->order_ns / NS_PER_MS));
 }
 
+static void add_buggify(json_t *ringside, const struct buggify_run *run)
+{
+    if (run == NULL || run->choice == NULL) return;
+
+    const struct buggify_choice *choice = run->choice;
+    if (!choice->disables_others)
+        json_object_set_new(ringside, "buggify_seed", json_integer(run->seed));
+    if (!buggify_choice_is_made(choice)) return;
+
+    json_t *points = json_object();
+    for (size_t i = 0; i < choice->enabled.count; i++)
+        json_object_set_new(points, choice->enabled.names[i], json_true());
+    for (size_t i = 0; i < choice->disabled.count; i++)
+        json_object_set_new(points, choice->disabled.names[i], json_false());
+    json_object_set_new(ringside, "buggify", points);
+}
+
 char *protocol_init(const struct protocol_init *init)
 {
     char name[NAME_SIZE];
@@ -119,6 +136,7 @@ char *protocol_init(const struct protocol_init *init)
         json_object_set_new(ringside, "seed", json_integer((json_int_t)init->seed));
     }
     if (init->trial.start != 0) json_object_set_new(ringside, "trial", trial_json(&init->trial));
+    add_buggify(ringside, init->buggify);
 
     json_t *body = json_pack("{s:s, s:i, s:s, s:o, s:o}", "type", "init", "msg_id", 1, "node_id",
                              name, "node_ids", ids, "ringside", ringside);
@@ -622,6 +640,14 @@ static enum node_problem decode_note(json_t *body, struct protocol_message *mess
     return PROBLEM_NONE;
 }
 
+static enum node_problem decode_buggify(json_t *body, struct protocol_message *message)
+{
+    message->kind = PROTOCOL_BUGGIFY;
+    message->point = json_string_value(json_object_get(body, "point"));
+    if (message->point != NULL && buggify_is_name(message->point)) return PROBLEM_NONE;
+    return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'point' must have " BUGGIFY_NAME_RULE);
+}
+
 static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
                                             struct protocol_message *message)
 {
@@ -634,6 +660,7 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
         message->race = json_object_get(body, "race");
         return PROBLEM_NONE;
     }
+    if (strcmp(message->type, "buggify") == 0) return decode_buggify(body, message);
     if (strcmp(message->type, "wrote") == 0) {
         message->kind = PROTOCOL_WROTE;
         return PROBLEM_NONE;

@@ -12,6 +12,7 @@
 #define HOST_NODE_PROTOCOL_H
 
 #include "base/events/node_problem.h"
+#include "base/raft/buggify.h"
 #include "base/raft/change.h"
 #include "base/raft/node_traits.h"
 #include "base/raft/raft_types.h"
@@ -38,6 +39,7 @@ struct protocol_init {
     /* random seed for virtual time: below 2^53, and different for each node and each start */
     uint64_t seed;
     struct trial_share trial;
+    const struct buggify_run *buggify; /* can be NULL */
 };
 char *protocol_init(const struct protocol_init *init);
 /* Return a client's command as a request to node `self`. `client` is the client's endpoint, and
@@ -72,6 +74,7 @@ enum protocol_kind {
     PROTOCOL_WARNING,  /* a remark for the user, which does not affect the verdict */
     PROTOCOL_NOTE,     /* a line of its source, during a trial */
     PROTOCOL_RACE,     /* a data race, which does not end the run */
+    PROTOCOL_BUGGIFY,  /* a point has fired */
     PROTOCOL_WROTE,    /* a write that has no report of its own */
     PROTOCOL_IDLE      /* the end of a turn in virtual time */
 };
@@ -90,6 +93,7 @@ struct protocol_message {
     bool is_counted, is_note;  /* for WARNING */
     bool is_hint;              /* for WARNING: it is shown only after a failure */
     const char *ignored;       /* for INIT_OK and STATE: a member that means nothing, or NULL */
+    const char *point;         /* for BUGGIFY: a valid name */
     struct node_work work;     /* for BEGIN */
     struct node_note note;     /* for NOTE: what the node has written */
     const char *dest;          /* for REPLY: the name of the client */

@@ -337,6 +337,12 @@ static void process_note(const struct session *session, struct node_note note)
     if (session->config.trial != NULL) node_trial_add(session->config.trial, &note);
 }
 
+static void process_buggify(const struct session *session, const char *point)
+{
+    struct buggify_run *run = session->config.buggify;
+    if (run != NULL) buggify_points_add(&run->fired, point);
+}
+
 static void process_warning(const struct session *session, const struct protocol_message *message)
 {
     struct node_warnings *warnings = session->config.files->warnings;
@@ -400,11 +406,12 @@ static enum node_problem process_message(struct session *session,
                                          const struct protocol_message *message)
 {
     enum protocol_kind kind = message->kind;
-    bool is_remark = kind == PROTOCOL_WARNING || kind == PROTOCOL_NOTE;
+    bool is_remark = kind == PROTOCOL_WARNING || kind == PROTOCOL_NOTE || kind == PROTOCOL_BUGGIFY;
     if (!session->is_ready && kind != PROTOCOL_INIT_OK && !is_remark)
         return protocol_problem(PROBLEM_TOO_EARLY, "%s", message->type);
 
-    bool has_effect = kind != PROTOCOL_IDLE && kind != PROTOCOL_NOTE && kind != PROTOCOL_RACE;
+    bool has_effect = kind != PROTOCOL_IDLE && kind != PROTOCOL_NOTE && kind != PROTOCOL_RACE &&
+                      kind != PROTOCOL_BUGGIFY;
     if (session->is_past_kill_point && has_effect) return PROBLEM_NONE; /* (NS3) */
 
     /* in real time, nothing else marks the end of the first reports */
@@ -432,6 +439,7 @@ static enum node_problem process_message(struct session *session,
     case PROTOCOL_WARNING: process_warning(session, message); break;
     case PROTOCOL_NOTE: process_note(session, message->note); break;
     case PROTOCOL_RACE: return process_race(session, message);
+    case PROTOCOL_BUGGIFY: process_buggify(session, message->point); break;
     case PROTOCOL_WROTE: reach_kill_point(session, KILL_AFTER_WRITE); break;
     case PROTOCOL_IDLE: process_idle(session, message); break;
     }
@@ -501,6 +509,7 @@ static char *encode_init(const struct session *session)
                                                   .is_debugged = config->child.allows_debugger,
                                                   .now_ms = protocol_time(session),
                                                   .trial = session->trial,
+                                                  .buggify = config->buggify,
                                                   .seed = config->disk.seed & SEED_MASK });
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/events/node_problem.h"
 #include "base/events/violation.h"
+#include "base/raft/buggify.h"
 #include "base/raft/kill_point.h"
 #include "base/raft/node_traits.h"
 #include "host/disk/node_disk.h"
@@ -52,6 +53,7 @@ struct session_config {
     struct node_trial *trial; /* can be NULL */
     /* If this is NULL, a data race is only a warning. */
     void (*on_race)(void *context, const struct race *race);
+    struct buggify_run *buggify; /* can be NULL */
     void (*on_problem)(void *context, const struct session_problem *problem);
     void *context;
 };

@@ -4,6 +4,7 @@
 
 #include "base/bounded_log.h"
 #include "base/process/interrupt.h"
+#include "base/rng.h"
 #include "host/node/protocol.h"
 #include "host/node/request_set.h"
 #include "host/process/cpu_pin.h"
@@ -42,6 +43,8 @@ struct virtual_nodes {
     const struct sandbox *sandbox;
     enum program_kind program;
     bool ignores_reset;
+    struct buggify_choice buggify_choice;
+    struct buggify_run buggify;
     struct node_files files;
     struct cpu_pin pin;
     char directory[4200]; /* parent of the nodes' directories */
@@ -97,6 +100,7 @@ err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **
     nodes->program = MAX_OF(program.kind, PROGRAM_NODE);
     nodes->sandbox = program.sandbox;
     nodes->ignores_reset = program.ignores_reset;
+    nodes->buggify_choice = program.buggify;
     *result = nodes;
     return ERR_OK;
 }
@@ -140,6 +144,7 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh)
     nodes->problem.reason = VIOLATION_NONE;
     nodes->has_failed_start = false;
     memset(&nodes->races, 0, sizeof(nodes->races));
+    nodes->buggify = (struct buggify_run){ 0 };
     nodes->members = nodes->traits.members = 0;
     log_hashes_free(nodes->files.hashes);
     nodes->files.hashes = log_hashes_new();
@@ -158,6 +163,19 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh)
     node_disk_forget(nodes->files.root, (uint32_t)nodes->owner);
     mkdir(nodes->directory, 0700);
     cpu_pin_update(&nodes->pin);
+}
+
+void virtual_nodes_allow_buggify(struct virtual_nodes *nodes, uint64_t seed)
+{
+    /* nothing else affects the number, so a plan keeps its points while it loses lines and peers */
+    struct rng rng = { seed };
+    nodes->buggify.seed = (uint32_t)rng_next(&rng);
+    nodes->buggify.choice = &nodes->buggify_choice;
+}
+
+const struct buggify_run *virtual_nodes_buggify(const struct virtual_nodes *nodes)
+{
+    return &nodes->buggify;
 }
 
 void virtual_nodes_log(struct virtual_nodes *nodes, FILE *file, bool errors)
@@ -556,6 +574,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
         .is_virtual = true,
         .trial = nodes->trial,
         .on_race = on_race,
+        .buggify = &nodes->buggify,
         .on_problem = on_problem,
         .context = node,
     };

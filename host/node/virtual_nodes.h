@@ -35,6 +35,7 @@ struct virtual_program {
     const struct sandbox *sandbox; /* must outlive the nodes; can be NULL */
     enum program_kind kind;        /* if it is not set, PROGRAM_NODE */
     bool ignores_reset; /* true if each restart gets a new process, so that no memory survives */
+    struct buggify_choice buggify;
 };
 /* Return ERR_INPUT if the program cannot be executed, or ERR_STORAGE if the directory for the
  * nodes' files cannot be created. */
@@ -44,6 +45,10 @@ enum program_kind virtual_nodes_program(const struct virtual_nodes *nodes);
 /* Begin a run with empty directories. If `is_fresh` is true, start new processes instead of using
  * `reset`. */
 void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);
+/* Let the run that has just begun use buggify points. `seed` is that of its plan. */
+void virtual_nodes_allow_buggify(struct virtual_nodes *nodes, uint64_t seed);
+/* Return the points of the latest run. They are valid until the next run begins. */
+const struct buggify_run *virtual_nodes_buggify(const struct virtual_nodes *nodes);
 /* Set the log file, which receives every message that a node reads or writes, one per line. If
  * `errors` is true, it also receives the nodes' stderr. Only the first and the last 4 MiB
  * are kept. Pass NULL to complete the log. */
