@@ -7,12 +7,14 @@ section of the paper. Then change a line, and let Ringside find out whether the 
     ringside up --node ./raft.py                      # watch five of these nodes in real time
     ringside sim --node ./raft.py --seeds 1..500      # test 500 clusters in virtual time
 """
+import functools
 import json
 import os
 import random
 import select
 import sys
 import time
+import zlib
 
 HEARTBEAT_MS = 100
 ELECTION_MS = 300, 600                          # random, so that votes rarely split [R §5.2]
@@ -252,11 +254,18 @@ def describe(command):
     return " ".join([{"read": "get", "write": "put", "cas": "cas"}[operation], *words])
 
 
+@functools.lru_cache(maxsize=1)                 # most turns apply nothing
+def state_hash(node, applied):
+    """Nodes that have applied the same entries must have equal values, and equally many answers."""
+    contents = repr((sorted(map(repr, node.store.items())), len(node.answers)))
+    return [applied, zlib.crc32(contents.encode())]
+
+
 def report(node, reported):
     """Report the node's state to Ringside's dashboard and safety checker if it has changed."""
     state = {"type": "state", "term": node.current_term, "role": node.role, "leader": node.leader,
              "voted_for": node.voted_for, "commit": node.commit_index, "applied": node.last_applied,
-             "last": len(node.log) - 1}
+             "last": len(node.log) - 1, "state_hash": state_hash(node, node.last_applied)}
     if node.role == LEADER:
         state.update(match_index=dict(node.match_index), next_index=dict(node.next_index))
     if state != reported or node.changed_from < len(node.log):

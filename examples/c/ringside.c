@@ -4,6 +4,7 @@
 #endif
 #include "ringside.h"
 
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -29,6 +30,7 @@
 #define COMMAND_BIT 1           /* in the hash of an entry */
 #define FRAMES_MAX 12           /* in the stack of a crash */
 #define INIT_MAX_BYTES 65536    /* of the first message */
+#define BUGGIFY_ODDS 4          /* against a point being enabled, and against its first firing */
 #define NEVER INT64_MAX
 
 struct task { /* a timer, or deferred work, which is due when Ringside says so */
@@ -46,14 +48,18 @@ static struct {
     bool is_virtual;
     int64_t now_ms, last_task;
     uint64_t random;
-    struct task *tasks;             /* the earliest first */
-    struct rs_buffer input, output; /* of lines */
-    char *next_init;                /* memory that the parent shares, or NULL without a parent */
-    struct rs_buffer outbox;        /* lines that wait for the next report */
-    struct rs_state state;          /* as it was last reported */
-    struct rs_buffer hashes;        /* a uint64_t for each reported entry after the snapshot */
-    struct rs_buffer skipped;       /* an int64_t for each index that rs_apply has just missed */
-    json_t *values, *sessions;      /* the store */
+    json_t *buggify_seed, *chosen_points; /* from `init`, or NULL */
+    json_t *firings;                      /* how often each point has fired */
+    struct task *tasks;                   /* the earliest first */
+    struct rs_buffer input, output;       /* of lines */
+    char *next_init;           /* memory that the parent shares, or NULL without a parent */
+    struct rs_buffer outbox;   /* lines that wait for the next report */
+    struct rs_state state;     /* as it was last reported */
+    struct rs_buffer hashes;   /* a uint64_t for each reported entry after the snapshot */
+    struct rs_buffer skipped;  /* an int64_t for each index that rs_apply has just missed */
+    json_t *values, *sessions; /* the store */
+    uint64_t store_hash;       /* the sum over its members, so their order does not matter */
+    bool has_new_hash;         /* it is not reported yet */
     json_int_t applied;
     json_int_t
         next_command;    /* the first entry after the last snapshot's contents that may be one */
@@ -111,6 +117,14 @@ static uint64_t hash_of(uint64_t hash, const char *data, size_t size)
 {
     for (size_t i = 0; i < size; i++) hash = (hash ^ (unsigned char)data[i]) * 0x100000001b3;
     return hash;
+}
+
+/* Let each bit of the result depend on all bits, as in SplitMix64. */
+static uint64_t mix(uint64_t bits)
+{
+    bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+    bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+    return bits ^ bits >> 31;
 }
 
 static json_t *to_hex(const void *data, size_t size)
@@ -368,11 +382,7 @@ int64_t rs_random(int64_t min, int64_t max)
     REQUIRE_KIT_THREAD();
     require(min <= max, "rs_random got the empty range %" PRId64 " to %" PRId64, min, max);
 
-    uint64_t bits = kit.random += 0x9e3779b97f4a7c15; /* SplitMix64 */
-    bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
-    bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
-    bits ^= bits >> 31;
-
+    uint64_t bits = mix(kit.random += 0x9e3779b97f4a7c15); /* SplitMix64 */
     uint64_t count = (uint64_t)max - (uint64_t)min + 1;
     return (int64_t)((uint64_t)min + (count == 0 ? bits : bits % count));
 }
@@ -447,7 +457,78 @@ static void run_timers(void)
     }
 }
 
+/* ---- Rare paths ---- */
+
+static bool is_enabled(const char *point)
+{
+    const json_t *choice = json_object_get(kit.chosen_points, point);
+    if (choice != NULL || kit.buggify_seed == NULL) return json_is_true(choice);
+
+    uint64_t seed = (uint64_t)json_integer_value(kit.buggify_seed);
+    return mix(hash_of(seed, point, strlen(point))) % BUGGIFY_ODDS == 0;
+}
+
+/* Tell Ringside at once, because the rare path may crash. */
+static void fire(const char *point)
+{
+    int64_t count = number_in(kit.firings, point);
+    json_object_set_new(kit.firings, point, json_integer(count + 1));
+    if (count > 0) return;
+
+    struct rs_buffer line = { NULL, 0, 0 };
+    post(&line, json_string("ringside"), json_pack("{ss ss}", "type", "buggify", "point", point));
+    write_all(kit.output_fd, &line, "stdout");
+    free(line.data);
+}
+
+bool rs_buggify(const char *point)
+{
+    REQUIRE_KIT_THREAD();
+    if (!is_enabled(point)) return false;
+    if (rs_random(1, BUGGIFY_ODDS * (number_in(kit.firings, point) + 1)) != 1) return false;
+
+    fire(point);
+    return true;
+}
+
+bool rs_buggify_always(const char *point)
+{
+    REQUIRE_KIT_THREAD();
+    if (!is_enabled(point)) return false;
+
+    fire(point);
+    return true;
+}
+
 /* ---- The key-value store ---- */
+
+/* The store contains integers, strings, and arrays of integers. An absent member counts as 0. */
+static uint64_t hash_member(const char *key, const json_t *value)
+{
+    if (value == NULL) return 0;
+
+    uint64_t hash = hash_of(json_typeof(value), key, strlen(key) + 1);
+    hash = hash_of(hash, json_string_value(value), json_string_length(value));
+    for (size_t i = 0; i < json_array_size(value); i++)
+        hash = mix(hash) + (uint64_t)json_integer_value(json_array_get(value, i));
+    return mix(mix(hash) + (uint64_t)json_integer_value(value));
+}
+
+static uint64_t hash_members(json_t *object)
+{
+    uint64_t sum = 0;
+    const char *key;
+    json_t *value;
+    json_object_foreach (object, key, value) sum += hash_member(key, value);
+    return sum;
+}
+
+/* Change a value or a session. This takes over the reference to `value`. */
+static void set_in_store(json_t *object, const char *key, json_t *value)
+{
+    kit.store_hash += hash_member(key, value) - hash_member(key, json_object_get(object, key));
+    json_object_set_new(object, key, value);
+}
 
 /* Return 0, or the protocol's code for a missing key or for another value. */
 static int execute(const json_t *parts, const char *key)
@@ -457,7 +538,8 @@ static int execute(const json_t *parts, const char *key)
     if (is_text(type, "cas") && !json_equal(value, json_array_get(parts, 4))) return 22;
 
     if (!is_text(type, "read"))
-        json_object_set(kit.values, key, json_array_get(parts, json_array_size(parts) - 1));
+        set_in_store(kit.values, key,
+                     json_incref(json_array_get(parts, json_array_size(parts) - 1)));
     return 0;
 }
 
@@ -477,7 +559,7 @@ static json_t *execute_once(const json_t *parts)
 
     char *key = json_dumps(json_array_get(parts, 3), JSON_ENCODE_ANY);
     if (id > last_id) code = execute(parts, key);
-    if (!is_read) json_object_set_new(kit.sessions, session, json_pack("[Ii]", id, code));
+    if (!is_read) set_in_store(kit.sessions, session, json_pack("[Ii]", id, code));
     json_t *value = is_read ? json_object_get(kit.values, key) : NULL;
     free(key);
 
@@ -504,6 +586,7 @@ json_t *rs_apply(int64_t index, const char *command)
     for (int64_t skipped = kit.applied + 1; skipped < index; skipped++)
         rs_append(&kit.skipped, &skipped, sizeof(skipped));
     kit.applied = index;
+    kit.has_new_hash = true;
     if (command == NULL) return NULL;
 
     json_t *parts = parse_command(command), *reply = execute_once(parts);
@@ -555,6 +638,9 @@ void rs_restore(const void *data, size_t size)
                         &kit.sessions) == 0,
             "rs_restore got %zu bytes that are not from rs_snapshot", size);
     json_decref(contents);
+
+    kit.store_hash = hash_members(kit.values) + hash_members(kit.sessions);
+    kit.has_new_hash = true;
 }
 
 /* ---- The journal. Each rs_sync adds a line: a hash, and a JSON object with the changes. ---- */
@@ -801,12 +887,26 @@ static json_t *describe_changes(const struct rs_state *state, int64_t next)
     return report;
 }
 
+/* After a gap, the hash waits for the next report, because check_skipped_entries can say more
+ * exactly what is wrong. */
+static bool is_hash_due(void)
+{
+    return kit.has_new_hash && kit.skipped.size == 0;
+}
+
+static void set_hash(json_t *report)
+{
+    json_int_t hash = (json_int_t)(kit.store_hash >> 2); /* numbers are below 2^62 */
+    json_object_set_new(report, "state_hash", json_pack("[II]", kit.applied, hash));
+    kit.has_new_hash = false;
+}
+
 static void report_changes(const struct rs_state *state)
 {
     bool has_new_snapshot = state->snapshot_index != kit.state.snapshot_index ||
                             state->snapshot_term != kit.state.snapshot_term;
     int64_t next = state->last == RS_UNKNOWN ? 0 : find_new_entries(state, has_new_snapshot);
-    bool is_changed = memcmp(state, &kit.state, sizeof(*state)) != 0;
+    bool is_changed = memcmp(state, &kit.state, sizeof(*state)) != 0 || is_hash_due();
 
     for (bool is_first = true; (is_first && is_changed) || next <= state->last; is_first = false) {
         json_t *report = describe_changes(state, next), *rows = json_array();
@@ -824,6 +924,7 @@ static void report_changes(const struct rs_state *state)
         /* even an empty list would claim that the log is known */
         if (state->last != RS_UNKNOWN) json_object_set(report, "entries", rows);
         json_decref(rows);
+        if (next > state->last && is_hash_due()) set_hash(report);
         post(&kit.output, json_string("ringside"), report);
     }
     kit.state = *state;
@@ -909,7 +1010,7 @@ static int find_file(struct dl_phdr_info *file, size_t size, void *argument)
     return 0;
 }
 
-/* Ask addr2line for a line such as "start at node.c:12". Return false if it knows no source. */
+/* Ask addr2line for a line such as "start at node.c:12". It writes ? for what it does not know. */
 static bool find_source(const char *file, const char *address, char *line, size_t size)
 {
     int ends[2];
@@ -929,7 +1030,38 @@ static bool find_source(const char *file, const char *address, char *line, size_
     line[length - 1] = '\0';
     char *remark = strstr(line, " (discriminator");
     if (remark != NULL) *remark = '\0';
-    return strchr(line, '?') == NULL;
+    return true;
+}
+
+static bool has_symbol_table(const char *file)
+{
+    ElfW(Ehdr) header;
+    ElfW(Shdr) section;
+    int fd = open(file, O_RDONLY);
+    bool is_found = false, has_header = read(fd, &header, sizeof(header)) == sizeof(header);
+    for (size_t i = 0; has_header && i < header.e_shnum && !is_found; i++) {
+        off_t offset = (off_t)(header.e_shoff + i * sizeof(section));
+        is_found = pread(fd, &section, sizeof(section), offset) == sizeof(section) &&
+                   section.sh_type == SHT_SYMTAB;
+    }
+    close(fd);
+    return is_found;
+}
+
+/* A stripped file names only its exported functions. For any other, addr2line blames a neighbor. */
+#pragma weak dladdr /* before glibc 2.34, it needs -ldl */
+static bool has_name(const char *file, uintptr_t instruction)
+{
+    Dl_info symbol;
+    if (has_symbol_table(file)) return true;
+    return dladdr != NULL && dladdr((void *)instruction, &symbol) && symbol.dli_sname != NULL;
+}
+
+/* Omit a suffix such as ".isra.0", which depends on the compiler. */
+static int length_of_name(const char *name, const char *end)
+{
+    const char *dot = strchr(name, '.');
+    return (int)((dot != NULL && dot < end ? dot : end) - name);
 }
 
 /* The first line identifies the crash. Omit the C library, which is rarely to blame. */
@@ -942,8 +1074,15 @@ static void print_place(uintptr_t instruction)
         place.file = program;
 
     snprintf(address, sizeof(address), "%#" PRIxPTR, place.address);
-    if (find_source(place.file, address, line, sizeof(line))) fprintf(stderr, "  at %s\n", line);
-    else fprintf(stderr, "  at %s+%s\n", basename(place.file), address);
+    bool has_function = find_source(place.file, address, line, sizeof(line)) && line[0] != '?';
+    const char *file = basename(place.file), *source = has_function ? strstr(line, " at ") : NULL;
+
+    /* The address changes with each build, so it stays out of the first line if possible. */
+    if (source != NULL && strchr(source, '?') == NULL) fprintf(stderr, "  at %s\n", line);
+    else if (source != NULL && has_name(place.file, instruction))
+        fprintf(stderr, "  at %.*s\n     %s+%s\n", length_of_name(line, source), line, file,
+                address);
+    else fprintf(stderr, "  at %s+%s\n", file, address);
 }
 
 /* Skip the handler's frames. In all but the interrupted one, the address follows a call. */
@@ -1115,6 +1254,9 @@ static void start(json_t *init)
     kit.is_virtual = is_text(json_object_get(ringside, "clock"), "virtual");
     read_clock(init);
     kit.random = (uint64_t)(kit.is_virtual ? number_in(ringside, "seed") : kit.now_ms * getpid());
+    kit.buggify_seed = json_object_get(ringside, "buggify_seed");
+    kit.chosen_points = json_object_get(ringside, "buggify");
+    kit.firings = json_object();
     kit.values = json_object();
     kit.sessions = json_object();
     memset(&kit.state, RS_UNKNOWN, sizeof(kit.state));

@@ -11,7 +11,7 @@
  *            process with one line on stderr. Ringside counts an exit after a disk fault as a kill.
  * Restarts   Each start of a node is a new process, so an adapter needs no cleanup. In `sim`, it
  *            may be a fork from inside rs_main, so open files and start threads in `start`.
- * Crashes    A segmentation fault prints a stack. It has lines if you compile with -g.
+ * Crashes    A segmentation fault prints a stack of functions, with lines if you compile with -g.
  * Output     stdin and stdout belong to the kit. After rs_main, printf writes to stderr, the
  *            node's log. */
 #ifndef RINGSIDE_H
@@ -151,6 +151,19 @@ void rs_cancel(int64_t timer);
 enum rs_work { RS_WRITE, RS_APPLY, RS_SNAPSHOT };
 void rs_defer(enum rs_work kind, void (*function)(void *), void *argument);
 
+/* ---- Rare paths ----
+ * A point names a rare path that the library's contract allows (docs/testing-a-library.md), in at
+ * most 40 letters, digits, _ and inner -. Each seed of `sim` enables about a quarter of the points,
+ * the same on all nodes. In real time, none is enabled. A failure names the points that have
+ * returned true, so make these calls the last part of a condition. */
+
+/* Return true now and then if the point is enabled, for example to fail one call. The chance is
+ * 1/4 after each start, then 1/8, 1/12 and so on, so that the cluster still makes progress. */
+bool rs_buggify(const char *point);
+
+/* Return true whenever the point is enabled, to flip an option or to drop a workaround. */
+bool rs_buggify_always(const char *point);
+
 /* ---- Messages ---- */
 
 /* Send at most 500,000 bytes to a node. They may be lost, and unless you declare "ordered_links",
@@ -180,7 +193,8 @@ void rs_reply_change(const struct rs_change *change, const char *reason);
 
 /* ---- The key-value store ----
  * It detects repeated requests and entries, so declare "retries" and "checks_applies". It is empty
- * after each start. To use your own state machine instead, parse the command, which is the JSON
+ * after each start. With `state`, the kit reports its hash, which Ringside compares between nodes.
+ * To use your own state machine instead, parse the command, which is the JSON
  * array [client, msg_id, "read" | "write" | "cas", key, values...], and make your own replies. */
 
 /* Execute a committed entry, on every node. Return a new reply, or NULL if none is due. Pass it to

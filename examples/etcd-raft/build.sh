@@ -1,6 +1,6 @@
 #!/bin/sh
 # Build the node against Debian 12's golang-etcd-server-dev, and print the program's path:
-#     ringside sim --node "$(examples/etcd-raft/build.sh)" --seeds 1..100
+#     ringside sim --node "$(./build.sh)" --seeds 1..100 $(sed 's/#.*//' known-bugs)
 set -eu
 cd "$(dirname "$0")"
 # An installed example is read-only, so each copy of it gets a program in the cache.

@@ -57,6 +57,7 @@ type node struct {
 	disk              *disk
 	nowMs, nextTickMs uint64
 	timers            timers
+	points            points
 
 	isBusy    bool // with saving or applying ready
 	ready     raft.Ready
@@ -127,6 +128,7 @@ func (n *node) start(m message) {
 		id:              idOf(m.word("node_id")),
 		disk:            openDisk(decode[string](m, "dir")),
 		nextTickMs:      m.number("now_ms") + 1 + libraryRandom.Uint64()%tickMs,
+		points:          pointsOf(m),
 		store:           newStore(),
 		snapshotEntries: draw(1, 5, 20, 50, 1000),
 	}
@@ -138,6 +140,7 @@ func (n *node) start(m message) {
 		MaxInflightMsgs: int(draw(1, 2, 16, 256)), MaxUncommittedEntriesSize: draw(1, 200, 2000, math.MaxUint64),
 		Logger: quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
 	}
+	config.DisableProposalForwarding = n.buggifyAlways("no-forwarding")
 	if *useLease {
 		config.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
@@ -163,7 +166,7 @@ func (n *node) restart() {
 
 	n.reportView(n.view())
 	n.reportLog(snapshot, n.disk.entriesAfter(0))
-	n.report("applied", number(n.applied.index))
+	n.reportApplied()
 }
 
 func (n *node) bootstrap(voters []string) {
@@ -190,7 +193,7 @@ func (n *node) accepts(m pb.Message) bool {
 	case pb.MsgTimeoutNow:
 		return n.mayCampaign()
 	case pb.MsgAppResp:
-		return !n.isLateRejection(m)
+		return !n.isLateRejection(m) || n.buggifyAlways("late-rejection")
 	case pb.MsgProp, pb.MsgReadIndex:
 		return !n.avoidsRequests()
 	case pb.MsgSnap: // the library uses its configuration at once, so no older change may follow
@@ -259,12 +262,8 @@ func (n *node) handle(m message) {
 }
 
 func main() {
-	bugs := flag.String("expose", "", "stop avoiding these `bugs`, separated by commas: "+bugNames)
 	flag.Parse()
 	log.SetFlags(0)
-	if *bugs != "" {
-		check(expose(*bugs))
-	}
 	runtime.GOMAXPROCS(1) // Ringside runs one simulation on each CPU
 	// The runtime's monitor thread would wake up at least every 10 ms, and interrupt the only goroutine.
 	syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(time.Second), 0)

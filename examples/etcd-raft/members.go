@@ -194,7 +194,7 @@ func (n *node) nextEntry(c *change, steps []pb.ConfChangeSingle) (next pb.ConfCh
 	}
 
 	next.Changes = steps
-	if len(next.Changes) > 1 && !exposes.autoLeave {
+	if len(next.Changes) > 1 && !n.buggifyAlways("auto-leave") {
 		next.Transition = pb.ConfChangeTransitionJointExplicit
 	}
 	return next, false

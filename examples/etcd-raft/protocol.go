@@ -89,6 +89,12 @@ func (p *port) send(dest string, parts ...string) {
 	write(&p.messages, "}}\n")
 }
 
+// tellAtOnce sends a message to Ringside ahead of the turn's output, so that a panic cannot lose it.
+func (p *port) tellAtOnce(members string) {
+	line := `{"src":"` + p.name + `","dest":"ringside","body":{` + members + "}}\n"
+	must(directFile(syscall.Stdout).Write([]byte(line)))
+}
+
 func (p *port) reply(to request, members string) {
 	p.send(to.client, members, `,"in_reply_to":`, to.msgID)
 }

@@ -40,11 +40,7 @@ func (n *node) saveAndSend() {
 	}
 
 	for _, m := range ready.Messages {
-		n.send(nameOf(m.To), `"type":"`, m.Type.String(), `","term":`, number(m.Term),
-			`,"data":"`, toText(m.Marshal()), `"`)
-		if m.Type == pb.MsgSnap { // if it is lost, the follower rejects the next append
-			n.ReportSnapshot(m.To, raft.SnapshotFinish)
-		}
+		n.transmit(m)
 	}
 
 	if hasSnapshot || len(ready.CommittedEntries) > 0 {
@@ -54,12 +50,28 @@ func (n *node) saveAndSend() {
 	}
 }
 
+// transmit sends a message, and tells the library what a transport would know of its fate.
+func (n *node) transmit(m pb.Message) {
+	status := raft.SnapshotFinish // if it is lost later, the follower rejects the next append
+	if n.buggify("failed-send") {
+		status = raft.SnapshotFailure
+		n.ReportUnreachable(m.To)
+	} else {
+		n.send(nameOf(m.To), `"type":"`, m.Type.String(), `","term":`, number(m.Term),
+			`,"data":"`, toText(m.Marshal()), `"`)
+	}
+
+	if m.Type == pb.MsgSnap {
+		n.ReportSnapshot(m.To, status)
+	}
+}
+
 func (n *node) applyAndAdvance() {
 	n.restore(n.ready.Snapshot)
 	for _, entry := range n.ready.CommittedEntries {
 		n.apply(entry)
 	}
-	n.report("applied", number(n.applied.index))
+	n.reportApplied()
 	n.advance()
 
 	if n.applied.index >= n.snapshotIndex+n.snapshotEntries {
@@ -100,11 +112,12 @@ func (n *node) restore(snapshot pb.Snapshot) {
 	n.members, n.membersAt = snapshot.Metadata.ConfState, n.applied
 	n.store = store{}
 	check(json.Unmarshal(snapshot.Data, &n.store))
+	n.store.rehash()
 }
 
 // takeSnapshot copies the state machine now, and compacts the log when the copy is stored.
 func (n *node) takeSnapshot() {
-	wouldBeRefused := n.isJoint() && !exposes.jointSnapshot // by an outgoing voter
+	wouldBeRefused := n.isJoint() && !n.buggifyAlways("joint-snapshot") // by an outgoing voter
 	if wouldBeRefused || n.applied.index == n.snapshotIndex {
 		return
 	}

@@ -94,6 +94,12 @@ func (n *node) reportView(now view) {
 	}
 }
 
+func (n *node) reportApplied() {
+	index := number(n.applied.index)
+	n.report("applied", index)
+	n.report("state_hash", list(index, number(n.store.hash>>2))) // numbers are below 2^62
+}
+
 func (n *node) reportSnapshot(snapshot pb.Snapshot) {
 	n.report("snapshot", endOf(snapshot).pair())
 	n.report("first", number(snapshot.Metadata.Index+1))

@@ -12,6 +12,7 @@ import (
 type store struct {
 	Values   map[string]string
 	Sessions map[string]session
+	hash     uint64 // the sum over both maps, so their order does not matter. Snapshots omit it
 }
 
 // session is a client's last write, which the client may repeat.
@@ -20,7 +21,33 @@ type session struct {
 	Answer string
 }
 
-func newStore() store { return store{map[string]string{}, map[string]session{}} }
+func newStore() store { return store{Values: map[string]string{}, Sessions: map[string]session{}} }
+
+// hashOf is FNV-1a. The shift lets the low bits also depend on the high ones.
+func hashOf(parts ...string) uint64 {
+	const prime = 0x100000001b3
+	hash := uint64(1)
+	for _, part := range parts {
+		for i := 0; i < len(part); i++ {
+			hash = (hash ^ uint64(part[i])) * prime
+		}
+		hash = (hash ^ hash>>32) * prime
+	}
+	return hash
+}
+
+func (s session) hash(name string) uint64 { return hashOf(name, number(s.MsgID), s.Answer) }
+
+// rehash reads the whole store. Afterwards, each write only corrects the sum.
+func (s *store) rehash() {
+	s.hash = 0
+	for key, value := range s.Values {
+		s.hash += hashOf(key, value)
+	}
+	for name, last := range s.Sessions {
+		s.hash += last.hash(name)
+	}
+}
 
 // request is a client's operation. It is the data of a log entry, or the context of a ReadIndex.
 type request struct {
@@ -39,7 +66,7 @@ func decodeRequest(data []byte) request {
 }
 
 // execute returns the members of the reply.
-func (s store) execute(r request) string {
+func (s *store) execute(r request) string {
 	value, exists := s.Values[r.key]
 	switch {
 	case r.kind != "write" && !exists:
@@ -50,22 +77,30 @@ func (s store) execute(r request) string {
 		return `"type":"error","code":22,"text":"the value differs"`
 	}
 
+	if exists {
+		s.hash -= hashOf(r.key, value)
+	}
 	s.Values[r.key] = r.value
+	s.hash += hashOf(r.key, r.value)
 	return `"type":"` + r.kind + `_ok"`
 }
 
 // executeOnce is like execute, but returns "" if the client has already sent a later request.
-func (s store) executeOnce(r request) string {
+func (s *store) executeOnce(r request) string {
 	id := must(strconv.ParseUint(r.msgID, 10, 64))
 	name := r.client + "/" + number(id>>20)
-	last := s.Sessions[name]
+	last, exists := s.Sessions[name]
 	if id < last.MsgID {
 		return ""
 	}
 
 	if id > last.MsgID {
+		if exists {
+			s.hash -= last.hash(name)
+		}
 		last = session{id, s.execute(r)}
 		s.Sessions[name] = last
+		s.hash += last.hash(name)
 	}
 	return last.Answer
 }

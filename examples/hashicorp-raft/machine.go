@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"time"
 
 	"github.com/hashicorp/raft"
 	"ringside"
@@ -15,6 +16,9 @@ type machine struct {
 
 func (m *machine) Apply(entry *raft.Log) any {
 	m.node.Await("apply")
+	if m.node.Buggify("late-apply") {
+		time.Sleep(timeout / 5)
+	}
 	return m.store.Apply(entry.Index, ringside.Command(entry.Data))
 }
 
@@ -33,6 +37,9 @@ type snapshot struct {
 
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	s.node.Await("snapshot")
+	if s.node.Buggify("failed-snapshot") {
+		return errBuggify // the library cancels the sink
+	}
 	if _, err := sink.Write(s.contents); err != nil {
 		return err
 	}

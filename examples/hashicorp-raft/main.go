@@ -4,6 +4,7 @@
 package main
 
 import (
+	"errors"
 	"math/rand"
 	"os"
 	"time"
@@ -13,6 +14,8 @@ import (
 )
 
 const timeout = 250 * time.Millisecond // the library's timers expire after up to twice this time
+
+var errBuggify = errors.New("buggify fails this call")
 
 type adapter struct {
 	node    *ringside.Node

@@ -57,6 +57,10 @@ func describe(entries []*raft.Log) (described []ringside.Entry) {
 func (s *storage) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
 func (s *storage) StoreLogs(entries []*raft.Log) (err error) {
+	isBootstrap := entries[0].Index == 1
+	if !isBootstrap && s.node.Buggify("failed-write") {
+		return errBuggify
+	}
 	if err = s.BoltStore.StoreLogs(entries); err == nil {
 		s.node.Log.Store(describe(entries)...)
 	}

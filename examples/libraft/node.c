@@ -28,7 +28,6 @@ static raft_io_tick_cb on_tick;
 static raft_io_recv_cb on_message;
 static int prompter; /* the sender of the last TimeoutNow */
 static unsigned snapshot_threshold;
-static bool adds_barriers; /* --barrier: a new leader appends an empty entry */
 
 /* build.sh redirects malloc here, because the library sends entries with uninitialized bytes. */
 void *__wrap_malloc(size_t size)
@@ -133,6 +132,18 @@ static void end_send(void *argument)
     request->cb(request, 0);
 }
 
+static void fail_send(void *argument)
+{
+    struct raft_io_send *request = argument;
+    request->cb(request, RAFT_NOCONNECTION);
+}
+
+/* Return when to call back. The library must expect this even in a later term. */
+static int64_t delay_ms(const char *point)
+{
+    return rs_buggify(point) ? rs_random(1, 2 * (int64_t)raft.election_timeout) : 0;
+}
+
 static int io_send(struct raft_io *self, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb done)
 {
@@ -140,11 +151,13 @@ static int io_send(struct raft_io *self, struct raft_io_send *request,
                                          "vote_result",    "install_snapshot", "timeout_now" };
     raft_term term = message->append_entries.term; /* all messages begin alike */
     struct rs_buffer bytes = encode(message);
-    rs_send((int)message->server_id, types[message->type - 1], term, bytes.data, bytes.size);
+    bool fails = rs_buggify("failed-send");
+    if (!fails)
+        rs_send((int)message->server_id, types[message->type - 1], term, bytes.data, bytes.size);
     free(bytes.data);
 
     request->cb = done;
-    if (done != NULL) rs_after(0, end_send, request);
+    if (done != NULL) rs_after(delay_ms("late-send"), fails ? fail_send : end_send, request);
     return 0;
 }
 
@@ -204,15 +217,21 @@ static void put_entry(const struct raft_entry *entry)
     free(record.data);
 }
 
+static struct raft_io_append *lone_append; /* the newest, if all before it was synced */
+
+/* An append fails only if it can be undone without affecting any other write. */
 static void end_append(void *argument)
 {
     struct raft_io_append *request = argument;
-    request->cb(request, sync_disk());
+    bool fails = request == lone_append && durable < disk.last && rs_buggify("failed-write");
+    if (fails) disk.last = durable;
+    request->cb(request, fails ? RAFT_IOERR : sync_disk());
 }
 
 static int io_append(struct raft_io *self, struct raft_io_append *request,
                      const struct raft_entry entries[], unsigned count, raft_io_append_cb done)
 {
+    lone_append = durable == disk.last ? request : NULL;
     for (unsigned i = 0; i < count; i++) put_entry(&entries[i]);
     request->cb = done;
     rs_defer(RS_WRITE, end_append, request);
@@ -253,13 +272,20 @@ static void end_install(void *argument)
     request->cb(request, sync_disk());
 }
 
-static void end_own_snapshot(void *request)
+static void end_own_snapshot(void *argument)
 {
+    struct raft_io_snapshot_put *request = argument;
+    if (rs_buggify("failed-snapshot")) {
+        request->cb(request, RAFT_IOERR);
+        return;
+    }
+
     put_snapshot(own_snapshot, own_trailing);
     end_install(request);
 }
 
-/* Without trailing entries, the snapshot is the leader's. It replaces the log, in order with appends. */
+/* Without trailing entries, the snapshot is the leader's. It replaces the log, in order with
+ * appends. */
 static int io_snapshot_put(struct raft_io *self, unsigned trailing,
                            struct raft_io_snapshot_put *request,
                            const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb done)
@@ -304,7 +330,7 @@ static int io_snapshot_get(struct raft_io *self, struct raft_io_snapshot_get *re
                            raft_io_snapshot_get_cb done)
 {
     request->cb = done;
-    rs_after(0, end_snapshot_get, request);
+    rs_after(delay_ms("late-snapshot-read"), end_snapshot_get, request);
     return 0;
 }
 
@@ -405,8 +431,10 @@ static void end_event(void)
     LegacyFireCompletedRequests(&raft); /* as the library's own I/O layer does */
     if (raft.state == RAFT_UNAVAILABLE) rs_fail("the library has shut down");
 
+    /* An entry of the leader's own term avoids the most frequent bugs of version 0.15. */
     bool is_leader = raft.state == RAFT_LEADER;
-    if (adds_barriers && is_leader && !was_leader) raft_barrier(&raft, &barrier, NULL);
+    if (is_leader && !was_leader && !rs_buggify_always("no-barrier"))
+        raft_barrier(&raft, &barrier, NULL);
     was_leader = is_leader;
 }
 
@@ -537,7 +565,7 @@ static void start(const struct rs_config *config)
     raft_set_install_snapshot_timeout(&raft, 500);
     raft_set_max_catch_up_round_duration(&raft, 1000);
     raft_set_max_catch_up_rounds(&raft, (unsigned)rs_random(1, 10));
-    raft_set_pre_vote(&raft, true);
+    raft_set_pre_vote(&raft, !rs_buggify_always("no-pre-vote"));
     raft_set_snapshot_threshold(&raft, snapshot_threshold = 1u << rs_random(0, 10));
     raft_set_snapshot_trailing(&raft, 1u << rs_random(0, 8));
 #if IS_0_22
@@ -568,6 +596,5 @@ int main(int argc, char **argv)
         .snapshot = snapshot_soon,
         .change = change_members,
     };
-    adds_barriers = argc > 1 && strcmp(argv[1], "--barrier") == 0;
     rs_main(argv, &adapter);
 }

@@ -8,6 +8,7 @@ import pickle
 import random
 import sys
 import types
+import zlib
 
 from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, replicated, syncobj
 from pysyncobj.node import Node
@@ -73,12 +74,13 @@ class Adapter(Transport):
         syncobj.monotonicTime = lambda: self.now_ms / 1000
         gzip.time = types.SimpleNamespace(time=lambda: 0)   # snapshots contain a timestamp
 
+        splits_entries = self.buggify_always(ringside, "split-entry")
         others = [node_of(name) for name in init["node_ids"] if name != self.name]
         super().__init__(None, node_of(self.name), others)
         self.store = Store(node_of(self.name), others, transport=self, conf=SyncObjConf(
             autoTick=False, useFork=False,
             logCompactionMinEntries=random.choice((2, 10, 20, 50, 5000)),
-            appendEntriesBatchSizeBytes=1 if options.split_entries else random.choice((200, 1 << 16)),
+            appendEntriesBatchSizeBytes=1 if splits_entries else random.choice((200, 1 << 16)),
             logCompactionBatchSize=random.choice((1, 50, 1 << 16)),
             commandsQueueSize=random.choice((0, 2, 100000)),
             journalFile=ringside["dir"] + "/journal", fullDumpFile=ringside["dir"] + "/snapshot"))
@@ -87,6 +89,15 @@ class Adapter(Transport):
 
     def write(self, dest, body):
         print(json.dumps({"src": self.name, "dest": dest, "body": body}))
+
+    def buggify_always(self, ringside, point):
+        """Return whether this run takes a rare path (docs/node-protocol.md, "Buggify")."""
+        seed = ringside.get("buggify_seed")
+        is_drawn = seed is not None and random.Random(f"{seed} {point}").randrange(4) == 0
+        is_enabled = ringside.get("buggify", {}).get(point, is_drawn)
+        if is_enabled:
+            self.write("ringside", {"type": "buggify", "point": point})
+        return is_enabled
 
     def send(self, node, message):
         body = {name: message[name] for name in ("type", "term") if name in message}
@@ -131,7 +142,9 @@ class Adapter(Transport):
         new = log[len(self.reported_log):] if is_extended else log
         if new or state != self.reported_state:
             rows = [[index, term, describe(command)] for command, index, term in new]
-            self.write("ringside", {**state, "entries": rows})
+            contents = repr(sorted(map(repr, store.values.items())))
+            state_hash = [store.raftLastApplied, zlib.crc32(contents.encode())]
+            self.write("ringside", {**state, "entries": rows, "state_hash": state_hash})
         self.reported_state, self.reported_log = state, log
 
     def turn(self, src, body):
@@ -160,8 +173,6 @@ def main():
                         help="report no state, so that a run continues until clients see harm")
     parser.add_argument("--leader-only", action="store_true",
                         help="refuse requests on followers, instead of forwarding them")
-    parser.add_argument("--split-entries", action="store_true",
-                        help="use the smallest batch size, with which followers crash")
     options = parser.parse_args()
     sys.stdout.reconfigure(write_through=False)
 

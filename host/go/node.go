@@ -45,6 +45,8 @@ type Node struct {
 	reported  Body
 	isReading bool // Adapter.State has not returned yet
 
+	firings map[string]int // of each buggify point
+
 	syncTime time.Duration
 	slowWork []string
 	working  int // the number of goroutines that wait for a file operation, or in Await
@@ -62,6 +64,7 @@ func Main(features Body, start func(*Node) Adapter) {
 	sched.HonorsSeeds = true
 	Drive(func(conn *Conn) Driver {
 		n := &Node{Config: conn.Config, conn: conn, unhandled: map[string][]Message{}, calls: map[int64]chan Message{},
+			firings:  map[string]int{},
 			lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
 		conn.Accept(features.with(Body{"defers_writes": true}))
 

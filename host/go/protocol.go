@@ -73,6 +73,9 @@ type ownMembers struct {
 		Now        int64 `json:"now_ms"`
 		Seed       int64
 		Trial      *trial
+
+		Buggify     map[string]bool
+		BuggifySeed *uint64 `json:"buggify_seed"`
 	}
 }
 

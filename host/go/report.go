@@ -61,11 +61,12 @@ func (n *Node) readState() (state Body, isCurrent bool) {
 }
 
 func (n *Node) report(state Body) {
-	if state != nil && (n.Log.isChanged || !state.equals(n.reported)) {
+	hash := stateHash.takeChange()
+	if state != nil && (hash != nil || n.Log.isChanged || !state.equals(n.reported)) {
 		n.reported = state
 		members, entries := n.Log.takeChanges()
 		if n.Log.checkGap(state) {
-			n.conn.Report(state.with(members), entries)
+			n.conn.Report(hash.with(state).with(members), entries)
 		}
 	}
 }

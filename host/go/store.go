@@ -75,7 +75,7 @@ func Error(code int, err error) Body { return Body{"type": "error", "code": code
 const sessionShift = 20
 
 // A Store is the state machine. It detects repeated commands, so the node can declare "retries". The zero value is
-// an empty store.
+// an empty store. After Apply and Restore, the node reports its hash, which Ringside compares between nodes.
 type Store struct {
 	Values   map[string]string
 	Sessions map[string][2]int64 // the last write's msg_id and error code
@@ -87,6 +87,7 @@ type Store struct {
 // Entries without a command may be left out if Node.Log contains them. Otherwise, pass "" for them.
 func (s *Store) Apply(index uint64, c Command) Body {
 	applies.add(s.Index, index, c)
+	stateHash.advance(s, index)
 	if s.Index = index; c == "" {
 		return nil
 	}
@@ -103,6 +104,9 @@ func (s *Store) Execute(c Command) Body {
 	session := fmt.Sprint(client, "/", id>>sessionShift)
 	last, hasSession := s.Sessions[session]
 	value, hasKey := s.Values[operands[0]]
+	if stateHash.store == s && operation != "read" {
+		defer stateHash.beginWrite(operands[0], session)()
+	}
 
 	var code int64
 	switch {
@@ -138,5 +142,7 @@ func (s *Store) Snapshot() []byte {
 // Restore replaces the store's contents with a snapshot.
 func (s *Store) Restore(snapshot []byte) error {
 	*s = Store{}
-	return json.Unmarshal(snapshot, s)
+	err := json.Unmarshal(snapshot, s)
+	stateHash = s.hashAll()
+	return err
 }

@@ -49,7 +49,8 @@ static const struct bug *find_bug(const char *name)
     return bug_find(name);
 }
 
-/* Without a `node`, the bug is one of Ringside's Raft. Otherwise, it is the node's argument. */
+/* Without a `node`, the bug is one of Ringside's Raft. Otherwise, it is the node's argument, or
+ * for etcd a buggify point. */
 static const struct row {
     const char *aim, *bug, *node;
 } rows[] = {
@@ -63,8 +64,8 @@ static const struct row {
     { "overtaken-timeout-now", "late-timeout-now-obeyed", NULL },
     { "figure-8-with-snapshot", "current-term", BACKGROUND },
     { "truncation", "stale-write", BACKGROUND },
-    { "outdated-candidate", "-expose unapplied-change", ETCD },
-    { "removed-candidate", "-expose unapplied-change", ETCD },
+    { "outdated-candidate", "unapplied-change", ETCD },
+    { "removed-candidate", "unapplied-change", ETCD },
 };
 
 /* ---- plans ---- */
@@ -118,11 +119,12 @@ static struct program open_program(const struct row *row, bool has_bug)
         bool has_path = fscanf(build, "%4095[^\n]", path) == 1;
         if (pclose(build) != 0 || !has_path) skip_for_package("golang-etcd-server-dev");
     }
-    snprintf(commands[has_bug], sizeof(commands[0]), is_etcd ? "'%s' %s" : "%s %s",
-             is_etcd ? path : row->node, has_bug ? row->bug : "");
+    snprintf(commands[has_bug], sizeof(commands[0]), is_etcd ? "'%s'%s" : "%s %s",
+             is_etcd ? path : row->node, has_bug && !is_etcd ? row->bug : "");
 
     struct program program = { 0 };
-    struct virtual_program node = { .command = commands[has_bug] };
+    struct virtual_program node = { .command = commands[has_bug], .buggify.disables_others = true };
+    if (is_etcd && has_bug) buggify_points_add(&node.buggify.enabled, row->bug);
     assert_int_equal(virtual_nodes_open(node, &program.config.nodes), ERR_OK);
     program.traits = runner_probe(program.config.nodes);
     return program;

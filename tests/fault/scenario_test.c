@@ -171,11 +171,11 @@ static void scenarios_work_with_etcd(void **state)
 
     struct virtual_nodes *nodes, *repaired;
     char command[PATH_MAX + 64];
-    snprintf(command, sizeof(command), "'%s' -expose unapplied-change", path);
-    struct virtual_program program = { .command = command };
-    assert_int_equal(virtual_nodes_open(program, &nodes), ERR_OK);
     snprintf(command, sizeof(command), "'%s'", path);
+    struct virtual_program program = { .command = command, .buggify.disables_others = true };
     assert_int_equal(virtual_nodes_open(program, &repaired), ERR_OK);
+    buggify_points_add(&program.buggify.enabled, "unapplied-change");
+    assert_int_equal(virtual_nodes_open(program, &nodes), ERR_OK);
 
     check_scenarios(nodes, repaired, 450, 12);
     virtual_nodes_close(repaired);

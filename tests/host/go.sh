@@ -74,6 +74,22 @@ applies() {
     says 'applies entry 3, but has skipped entry 2 (put x 1)'
 }
 
+state_hash() {
+    plan 'put x 1' 'put x 2' 'put y 3' 'get x'
+    passes applies-and-restores sim
+    fails applies-and-restores-no-sessions sim --no-shrink
+    says state-machine-safety/own-state-differs
+}
+
+buggify() {
+    plan 'repeat 30' 'put x 1' end
+    fails applies-rarely-twice sim --seeds 1..40 --no-shrink
+    says 'points that fired: .*twice'
+    passes applies-rarely-twice sim --seeds 1..20 --buggify -twice
+    fails applies-rarely-twice sim --no-shrink --buggify twice --buggify option
+    says 'points that fired: option, twice$'
+}
+
 uncontrolled() {
     plan 'put x 1' 'wait 5s'
     passes warnings sim
@@ -166,5 +182,5 @@ network_errors() {
     done
 }
 
-[ $# -gt 0 ] || set -- slow_sync lock_during_sync conflicting_tail plain_sync standard_library applies uncontrolled panic_stack connections network_errors
+[ $# -gt 0 ] || set -- slow_sync lock_during_sync conflicting_tail plain_sync standard_library applies state_hash buggify uncontrolled panic_stack connections network_errors
 run_tests needs_go "$@"

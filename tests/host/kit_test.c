@@ -114,6 +114,8 @@ static void mistakes_are_named(void **state)
         { "applies-twice", "applies entry 2, but the store has already applied entry 2" },
         { "skips", "the library has skipped entry 2" },
         { "no-restore", "but rs_restore has not loaded that snapshot" },
+        { "loses-sessions", "snapshot-matching/restored-state-differs" },
+        { "changes-value", "snapshot-matching/restored-state-differs" },
         { "no-sync", "store-first" },
         { "no-change", "the features declare changes, but `change` is NULL" },
         { "no-cancel", "the timer has fired" },
@@ -242,6 +244,67 @@ static void each_place_of_a_crash_has_its_own_id(void **state)
     }
 }
 
+static void crash_without_debug_information_names_its_function(void **state)
+{
+    UNUSED(state);
+    shell("cc -rdynamic" FLAGS KIT ADAPTER "-ljansson -o $D/node");
+    assert_contains(run_node("sim", "null-write", plan).out, "(at request)");
+
+    /* an exported function precedes the static one, and is not to blame */
+    shell("strip $D/node");
+    assert_contains(run_node("sim", "null-write", plan).out, "(at node+0x");
+}
+
+static struct output run_points(const char *option)
+{
+    static const char text[] = "cluster 1\nwait 10ms\nput x 1\nkill 1\nrestart 1\nget x\n";
+    char node[PATH_MAX];
+    snprintf(node, sizeof(node), "%s buggify", sandbox_path("node"));
+    return RUN("sim", "--node", node, "--seeds=1..40", "--all", option,
+               sandbox_file("points.plan", text));
+}
+
+static void seed_or_user_enables_points(void **state)
+{
+    UNUSED(state);
+    build_as_c();
+
+    const char *out = run_points("--twice").out;
+    assert_in_range(atoi(value_after(out, "  failed: ")), 2, 20);
+    assert_contains(out, "1 distinct failure");
+
+    assert_passes(run_points("--buggify=none"));
+    assert_passes(run_points("--buggify=-crash"));
+    assert_passes(run_points("--buggify=often-asked"));
+    assert_contains(run_points("--buggify=crsh").out, "the buggify point crsh did not fire");
+    assert_contains(run_points("--buggify=a,b").err, "invalid --buggify 'a,b'");
+    assert_contains(RUN("sim", "--buggify=a", "--buggify=-a").err, "both enables and disables a");
+    assert_contains(RUN("sim", "--buggify=a", "--seeds=1").err, "requires --node or --go");
+
+    out = run_points("--buggify=crash").out;
+    assert_contains(out, "  failed: 40\n");
+    assert_contains(out, "points that fired: crash\n");
+    assert_contains(value_after(out, "in the same way, for "), " --buggify crash ");
+}
+
+static void smallest_plan_repeats_its_points(void **state)
+{
+    UNUSED(state);
+    char record[PATH_MAX], node[PATH_MAX], line[200];
+    build_as_c();
+    snprintf(record, sizeof(record), "--record=%s", sandbox_path("f.rec"));
+    snprintf(node, sizeof(node), "%s buggify", sandbox_path("node"));
+
+    const char *points = value_after(run_points(record).out, "points that fired: ");
+    snprintf(line, sizeof(line), "points that fired: %.*s\n", (int)strcspn(points, "\n"), points);
+    assert_contains(line, "crash");
+
+    struct output again =
+        RUN("sim", "--node", node, "--no-shrink", sandbox_path("f-smallest.plan"));
+    assert_int_equal(again.code, EXIT_UNSAFE);
+    assert_contains(again.out, line);
+}
+
 static void long_reports_fit_in_lines(void **state)
 {
     UNUSED(state);
@@ -287,6 +350,9 @@ int main(void)
         IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),
         IN_SANDBOX(snapshot_may_lack_only_entries_without_a_command),
         IN_SANDBOX_FAILED(each_place_of_a_crash_has_its_own_id),
+        IN_SANDBOX_FAILED(crash_without_debug_information_names_its_function),
+        IN_SANDBOX_FAILED(seed_or_user_enables_points),
+        IN_SANDBOX_FAILED(smallest_plan_repeats_its_points),
         IN_SANDBOX(long_reports_fit_in_lines),
     };
     GROUP_TESTS(tests);

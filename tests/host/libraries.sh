@@ -14,13 +14,16 @@ expect() {
 }
 passes() { expect 0 '^ok 1' "$@"; }
 
-# finds PATTERN NODE PLAN: any seed may find the failure, and the run ends there.
-finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --node "$2" "$3"; }
+# finds PATTERN NODE PLAN [POINT]: any seed may find the failure, and the run ends there.
+finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --buggify "${4:-none}" --node "$2" "$3"; }
+
+# known_bugs: print the options with which the seeds of the adapter in $dir pass.
+known_bugs() { sed 's/#.*//' "$dir/known-bugs"; }
 
 # reports_timeout_now OPTION PROGRAM: the verdict does not matter, because a transfer can show known bugs.
 reports_timeout_now() {
     printf 'cluster 3\nput x 1\ntransfer follower\n' >"$work/transfer.plan"
-    "$bin/ringside" sim --seeds 1..5 --all --no-shrink "$@" "$work/transfer.plan" >"$work/out" 2>&1 || true
+    "$bin/ringside" sim --seeds 1..5 --all --no-shrink --buggify none "$@" "$work/transfer.plan" >"$work/out" 2>&1 || true
     says '^ *timeout-now: '
 }
 
@@ -29,17 +32,18 @@ etcd_raft() {
     needs_version golang-etcd-server-dev 3.4
     dir=examples/etcd-raft
     node=$($dir/build.sh)
-    passes sim --seeds 1..1 --twice --node "$node" $dir/snapshots.plan
-    passes sim --seeds 1..1 --twice --node "$node" $dir/members.plan
-    passes sim --seeds 1..20 --node "$node"
+    passes sim --seeds 1..1 --twice --node "$node" --buggify failed-send $dir/snapshots.plan
+    passes sim --seeds 1..1 --twice --node "$node" --buggify none $dir/members.plan
+    passes sim --seeds 1..20 --node "$node" $(known_bugs)
     reports_timeout_now --node "$node"
-    passes sim --node "$node" $dir/lease.plan
+    passes sim --node "$node" --buggify none $dir/lease.plan
     finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
 
     # exposes BUG CODE PATTERN: the bug's plan fails only if the adapter does not avoid the bug.
     exposes() {
-        passes sim --seeds 1..4 --node "$node" "$dir/$1.plan"
-        expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node -expose $1" "$dir/$1.plan"
+        passes sim --seeds 1..4 --node "$node" --buggify none "$dir/$1.plan"
+        expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node" --buggify "$1" "$dir/$1.plan"
+        says "points that fired: $1\$"
     }
     exposes auto-leave 3 "can't leave a non-joint config"
     exposes joint-snapshot 2 'expect voters 1'
@@ -49,51 +53,68 @@ etcd_raft() {
     exposes late-rejection 3 match-index/next-not-above-match
     exposes removed-leader 2 unmet-expectation/leader
     exposes leaving-leader 2 unmet-expectation/leader
+    expect 2 'points that fired: .*removed-leader' sim --seeds 1..100 --no-shrink --node "$node" $dir/removed-leader.plan
+}
+
+# The followers' state machines never get entry 6. All indexes and logs still agree, so only the hash shows that.
+etcd_skipped_entry() {
+    needs_go
+    needs_version golang-etcd-server-dev 3.4
+    cp -R examples/etcd-raft "$work"
+    sed -i 's/n.apply(entry)/if entry.Index != 6 || n.isLeader() { & }/' "$work/etcd-raft/ready.go"
+    printf '%s\n' 'cluster 3' 'put a 1' 'put b 1' 'put c 1' 'expect logs equal within 5s' >"$work/skip.plan"
+
+    node=$(GOCACHE=$(go env GOCACHE) XDG_CACHE_HOME=$work "$work/etcd-raft/build.sh")
+    finds state-machine-safety/states-differ "$node" "$work/skip.plan"
 }
 
 hashicorp_raft() {
     needs_go
     needs_version golang-github-hashicorp-raft-dev 1.1.2
     dir=examples/hashicorp-raft
-    passes sim --seeds 1..1 --twice --go $dir $dir/features.plan
+    passes sim --seeds 1..1 --twice --buggify late-apply --go $dir $dir/features.plan
     reports_timeout_now --go $dir
 
     # shows CODE PATTERN PLAN [IGNORED]
-    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink ${4:+--ignore "$4"} --go $dir "$dir/$3.plan"; }
+    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --buggify none ${4:+--ignore "$4"} --go $dir "$dir/$3.plan"; }
     shows 3 monotonic-term/term-decreased heartbeat
     shows 3 log-matching/keeps-conflicting-tail stale-suffix
     shows 2 unmet-expectation/logs-equal compacted-entry
     shows 3 state-machine-safety/applies-again old-snapshot log-matching/keeps-conflicting-tail
     shows 3 monotonic-term/term-behind-log old-term monotonic-term/term-decreased
+    expect 2 unmet-expectation/logs-equal sim --seeds 1..100 --no-shrink --buggify failed-write --go $dir $dir/failed-write.plan
 }
 
 libraft() {
     needs_package libraft-dev
     dir=examples/libraft
     node=$($dir/build.sh)
-    passes sim --seeds 1..2 --twice --node "$node --barrier" $dir/features.plan
-    reports_timeout_now --node "$node --barrier"
+    passes sim --seeds 1..2 --twice --node "$node" --buggify none $dir/features.plan
+    reports_timeout_now --node "$node"
 
-    # shows CODE PATTERN PLAN [OPTION]
-    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --node "$node ${4:-}" "$dir/$3.plan"; }
-    shows 3 election-safety/two-winners single-voter
-    shows 2 unmet-expectation/leader pre-vote
-    shows 2 unmet-expectation/leader non-voter --barrier
-    shows 2 unmet-expectation/leader removed-leader --barrier
+    # shows CODE PATTERN PLAN [POINT]
+    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --node "$node" --buggify "${4:-none}" "$dir/$3.plan"; }
+    shows 3 election-safety/two-winners single-voter no-barrier
+    shows 2 unmet-expectation/leader pre-vote no-barrier
+    shows 2 unmet-expectation/leader non-voter
+    shows 2 unmet-expectation/leader removed-leader
     case $(dpkg-query -W -f '${Version}' libraft-dev) in
     0.15.*)
-        shows 3 commit-quorum/commits-old-term old-term
-        shows 3 commit-quorum/too-few-holders stale-suffix
-        shows 3 one-vote/voted-twice second-vote --barrier
-        shows 3 'signal 11' rollback --barrier
-        shows 2 unmet-expectation/logs-equal restored-change --barrier
-        shows 3 'signal 11' log-from-start --barrier
-        shows 3 'rs_send got node 0' late-write --barrier
-        shows 3 match-index/next-not-above-match late-rejection --barrier
+        passes sim --seeds 1..30 --node "$node" $(known_bugs)
+        shows 3 leader-append-only/leader-deletes failed-write failed-write
+        shows 3 commit-quorum/commits-old-term old-term no-barrier
+        shows 3 commit-quorum/too-few-holders stale-suffix no-barrier
+        shows 3 one-vote/voted-twice second-vote
+        shows 3 'at configurationDecode' rollback
+        shows 2 unmet-expectation/logs-equal restored-change
+        shows 3 'at refsDecr' log-from-start
+        shows 3 'rs_send got node 0' late-write
+        shows 3 match-index/next-not-above-match late-rejection
+        expect 2 unmet-expectation/logs-equal sim --seeds 1..100 --no-shrink --node "$node" --buggify none --ignore match-index $dir/compacted-entry.plan
         ;;
     0.22.*)
-        shows 3 commit-quorum/commits-past-end two-snapshots
-        shows 2 unmet-expectation/promote late-change
+        shows 3 commit-quorum/commits-past-end two-snapshots no-barrier
+        shows 2 unmet-expectation/promote late-change no-barrier
         ;;
     esac
 }
@@ -107,7 +128,7 @@ libraft_adapter_bugs() {
     planted() {
         sed "$1" examples/libraft/node.c >"$work/libraft/node.c"
         node=$(XDG_CACHE_HOME=$work CFLAGS=-O0 "$work/libraft/build.sh")
-        finds "$2" "$node --barrier" examples/libraft/features.plan
+        finds "$2" "$node" examples/libraft/features.plan
     }
     planted 's/rs_sync();/if (disk.last < 3) &/' store-first
     planted '/rs_restore(/d' 'rs_restore has not loaded'
@@ -117,15 +138,15 @@ libraft_adapter_bugs() {
 pysyncobj() {
     needs_version python3-pysyncobj 0.3.11
     dir=examples/pysyncobj
-    passes sim --seeds 1..1 --twice --node "$dir/node.py" $dir/replication.plan
-    passes sim --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
+    passes sim --seeds 1..1 --twice --buggify none --node "$dir/node.py" $dir/replication.plan
+    passes sim --buggify none --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
     finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
     finds 'read old' "$dir/node.py --no-reports --leader-only" $dir/lost-write.plan
     finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports --leader-only" $dir/snapshot.plan
-    finds 'exited with code 1' "$dir/node.py --split-entries" $dir/split-entry.plan
+    finds 'exited with code 1' $dir/node.py $dir/split-entry.plan split-entry
 
-    others='--ignore commit-quorum --ignore commit-durability --ignore state-machine-safety'
+    others='--buggify none --ignore commit-quorum --ignore commit-durability --ignore truncation --ignore state-machine-safety'
     finds_only() { expect 3 "$1" sim --seeds 1..100 --no-shrink $others --ignore "$2" --node "$dir/node.py --leader-only" $dir/indexes.plan; }
     finds_only match-index/match-decreased: match-index/next-not-above-match
     finds_only match-index/next-not-above-match: match-index/match-decreased
@@ -147,5 +168,5 @@ nats_server() {
     expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft libraft libraft_adapter_bugs pysyncobj etcd_server nats_server
+[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft libraft libraft_adapter_bugs pysyncobj etcd_server nats_server
 run_tests true "$@"

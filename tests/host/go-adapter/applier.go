@@ -1,6 +1,10 @@
 package main
 
-import "ringside"
+import (
+	"strings"
+
+	"ringside"
+)
 
 // An applier is a leader that puts an entry of its own before each command, and never applies that.
 type applier struct {
@@ -22,8 +26,23 @@ func (a *applier) append(text string) {
 	}
 }
 
+// restore makes the node report a second hash for the same index.
+func (a *applier) restore() {
+	saved := a.store
+	if mode == "applies-and-restores-no-sessions" {
+		saved.Sessions = map[string][2]int64{}
+	}
+	a.store.Restore(saved.Snapshot())
+}
+
 func (a *applier) Handle(message ringside.Message) {
 	command := message.Command()
+	if message.Type == "read" && strings.HasPrefix(mode, "applies-and-restores") {
+		a.restore()
+		a.node.Reply(message, a.store.Execute(command))
+		return
+	}
+
 	a.append("no-op")
 	a.append(command.String())
 
@@ -35,6 +54,10 @@ func (a *applier) Handle(message ringside.Message) {
 		a.store.Apply(a.last, command)
 	case "applies-too-few":
 		a.append(command.String())
+	case "applies-rarely-twice":
+		if a.node.BuggifyAlways("option"); a.node.Buggify("twice") {
+			a.store.Apply(a.last, command)
+		}
 	case "applies-after-restore":
 		a.store.Restore(a.store.Snapshot())
 	}

@@ -121,10 +121,30 @@ static void reply_early(const char *command)
     save();
 }
 
+/* Only the point "crash" does harm. */
+static void take_rare_paths(void)
+{
+    int count = 0;
+    for (int i = 0; i < 1000; i++) count += rs_buggify("often-asked");
+    if (count > 100) rs_fail("a point fires too often for any progress");
+
+    if (rs_buggify_always("crash")) *null_text = 0;
+}
+
+/* A restart must not change which points are enabled. */
+static void check_option(void)
+{
+    bool is_on = rs_buggify_always("option");
+    const bool *was_on = (const bool *)rs_get("option", 0, NULL);
+    if (was_on != NULL && *was_on != is_on) rs_fail("the option has changed");
+    rs_put("option", 0, &is_on, sizeof(is_on));
+}
+
 static void request(const char *command, bool is_read)
 {
     if (is("null-write")) *null_text = 0;
     if (is("null-string")) applied = (int64_t)strlen(null_text);
+    if (is("buggify")) take_rare_paths();
     if (is("exits")) _exit(7);
     if (is("null-call")) null_function();
 
@@ -139,6 +159,8 @@ static void snapshot(void)
     if (applied == disk.snapshot_index) return;
 
     char *text = rs_snapshot();
+    if (is("loses-sessions")) memcpy(strrchr(text, '{'), "{}]", 4);
+    if (is("changes-value")) *strstr(text, "text") = 'n';
     rs_put("snapshot", 0, text, strlen(text));
     free(text);
     disk.snapshot_term = *(const int64_t *)rs_get("term", applied, NULL);
@@ -213,6 +235,7 @@ static void start(const struct rs_config *config)
     if (is("names-process") || is("early-thread"))
         rs_fail("start runs in %s", getpid() == first_pid ? "main's process" : "a fork");
     if (is("fails-after-error") || is("exits-after-error")) open_own_file(config->dir);
+    if (is("buggify")) check_option();
     if (is("prints")) puts("this is not JSON");
 
     int64_t timer = rs_after(100, fail, text);
