@@ -110,7 +110,7 @@ libraft() {
         shows 3 'at refsDecr' log-from-start
         shows 3 'rs_send got node 0' late-write
         shows 3 match-index/next-not-above-match late-rejection
-        expect 2 unmet-expectation/logs-equal sim --seeds 1..100 --no-shrink --node "$node" --buggify none --ignore match-index $dir/compacted-entry.plan
+        shows 3 match-index/next-not-above-match compacted-entry
         ;;
     0.22.*)
         shows 3 commit-quorum/commits-past-end two-snapshots no-barrier
