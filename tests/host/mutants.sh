@@ -53,6 +53,10 @@ cas_that_creates_its_key_is_found() {
 snapshots_are_read_or_named() {
     node=$root/tests/host/programs/background.py
     ! "$bin/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
+    says 'snapshot-matching/restored-state-differs'
+
+    without_hash="${node%/*}/variant.py background state_hash"
+    ! "$bin/ringside" sim --node "$without_hash no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
     says 'not linearizable'
 
     ! "$bin/ringside" sim --node "$node acks-memory" --seeds 1..40 --no-shrink >out 2>&1 || fail 'the bug passes'
