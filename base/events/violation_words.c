@@ -199,8 +199,8 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_WRONG_CONFIGURATION] =
         "peer {peer} uses {configuration}, but its log gives {other_configuration}",
     [VIOLATION_VOTERS_DIFFER] =
-        "peer {peer} uses {configuration}, but with the same log up to index {index}, peer {other} "
-        "has used {other_configuration}",
+        "logs that are equal up to index {index} give {configuration} on peer {peer}, but "
+        "{other_configuration} on peer {other}",
     [VIOLATION_USES_DELETED_CONFIGURATION] =
         "peer {peer} has deleted index {index}, but still uses its {configuration}",
     [VIOLATION_CHANGES_OVERLAP] =

@@ -32,23 +32,6 @@ struct encoded_packet *encode_packet(struct network *network, struct packet *pac
     return encoded;
 }
 
-struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data, size_t bytes)
-{
-    CHECK(encoded->attached_bytes == 0);
-    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + encoded->length + bytes);
-    memcpy((uint8_t *)encoded->bytes + encoded->length, data, bytes);
-    encoded->attached_bytes = bytes;
-    return encoded;
-}
-
-struct encoded_packet *packet_copy(const struct encoded_packet *encoded)
-{
-    size_t bytes = sizeof(*encoded) + encoded->length + encoded->attached_bytes;
-    struct encoded_packet *copy = xmalloc(bytes);
-    memcpy(copy, encoded, bytes);
-    return copy;
-}
-
 static void put_in_flight(struct network *network, struct encoded_packet *encoded,
                           uint64_t deliver_at_ns, struct network_link *link)
 {

@@ -11,18 +11,9 @@
 #ifndef CLUSTER_SIM_NETWORK_H
 #define CLUSTER_SIM_NETWORK_H
 
-#include "node/network/delay_queue.h"
+#include "cluster/sim/encoded_packet.h"
 #include "node/network/link_faults.h"
 #include "node/network/wire.h"
-
-struct encoded_packet {          /* a packet as bytes */
-    struct delayed delayed;      /* must be the first member, because network_take() relies on it */
-    struct encoded_packet *next; /* the next packet in a struct packet_list */
-    uint32_t from, to;
-    size_t length;
-    size_t attached_bytes; /* see packet_attach() */
-    uint64_t bytes[];
-};
 
 struct network_link {
     struct link_rule rule;
@@ -59,17 +50,6 @@ uint32_t network_rule_index(const struct network *network, uint32_t endpoint);
 /* Encode a packet. The caller owns the result. */
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
                                      uint64_t now_ns);
-/* Return a copy, including any attachment. The caller owns it. */
-struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
-/* Attach a checker's data, which no peer sees and no fault changes. Call this at most once. Return
- * the packet, which may move. */
-struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data,
-                                     size_t bytes);
-/* Return that data, which is not aligned. */
-static inline const void *packet_attachment(const struct encoded_packet *encoded)
-{
-    return (const uint8_t *)encoded->bytes + encoded->length;
-}
 /* Send a packet, and return whether and when it will be delivered. The network takes ownership of
  * the packet. */
 struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,

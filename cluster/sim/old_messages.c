@@ -1,7 +1,7 @@
 /* cluster/sim/old_messages.c - keeps a reservoir sample of each type of message (Vitter 1985). */
 #include "cluster/sim/old_messages.h"
 
-#include "cluster/sim/network.h"
+#include "node/network/wire.h"
 
 #include <stdlib.h>
 

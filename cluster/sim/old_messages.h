@@ -14,10 +14,10 @@
 #define CLUSTER_SIM_OLD_MESSAGES_H
 
 #include "base/rng.h"
+#include "cluster/sim/encoded_packet.h"
 
 enum { OLD_TYPES_MAX = 16 }; /* a link forgets messages of further types */
 
-struct encoded_packet;
 struct old_messages { /* a zeroed struct is empty */
     uint32_t count;
     struct old_type {

@@ -1,0 +1,29 @@
+/* cluster/sim/encoded_packet.h - a packet of the simulated network, as one block of memory.
+ * Leaves the meaning of its bytes to node/network/wire.h. */
+#ifndef CLUSTER_SIM_ENCODED_PACKET_H
+#define CLUSTER_SIM_ENCODED_PACKET_H
+
+#include "node/network/delay_queue.h"
+
+struct encoded_packet {          /* a packet as bytes */
+    struct delayed delayed;      /* must be the first member, because network_take() relies on it */
+    struct encoded_packet *next; /* the next packet in a struct packet_list */
+    uint32_t from, to;
+    size_t length;
+    size_t attached_bytes; /* see packet_attach() */
+    uint64_t bytes[];
+};
+
+/* Return a copy, including any attachment. The caller owns it. */
+struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
+/* Attach a checker's data, which no peer sees and no fault changes. Call this at most once. Return
+ * the packet, which may move. */
+struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data,
+                                     size_t bytes);
+/* Return that data, which is not aligned. */
+static inline const void *packet_attachment(const struct encoded_packet *encoded)
+{
+    return (const uint8_t *)encoded->bytes + encoded->length;
+}
+
+#endif
