@@ -580,6 +580,7 @@ static enum node_problem decode_idle(json_t *body, struct protocol_message *mess
     message->wake_ms = TIME_NEVER;
     message->failure = json_string_value(json_object_get(body, "failure"));
     message->is_strict = json_is_true(json_object_get(body, "strict"));
+    message->racers = json_string_value(json_object_get(body, "race"));
     if (wake == NULL || json_is_null(wake)) return PROBLEM_NONE;
     if (!json_is_number(wake))
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'wake_ms' is not a number");

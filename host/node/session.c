@@ -64,6 +64,9 @@ bool session_is_reusable(const struct session *session)
 {
     if (!session->traits.can_reset || !session->is_idle) return false;
 
+    /* a race detector may report each race only once */
+    if (session->failure.reason == VIOLATION_DATA_RACE) return false;
+
     /* a failed write may still be in a buffer of the process */
     return node_disk_failures(session->disk) == 0 && child_stderr(session->child)->panic[0] == '\0';
 }
@@ -317,10 +320,20 @@ static void process_init_ok(struct session *session, const struct protocol_messa
                           self(session));
 }
 
+/* A race in `idle` ends the run, as in version 1.4. No fault excuses it, not even a kill earlier in
+ * the turn. */
+static void fail_with_race(struct session *session, const struct protocol_message *message)
+{
+    struct violation race = VIOLATION(DATA_RACE, .signature = panic_signature(message->racers, ""));
+    snprintf(race.headline, sizeof(race.headline), "node n%u", self(session));
+    fail(session, race, message->failure);
+}
+
 static void process_idle(struct session *session, const struct protocol_message *message)
 {
     session->is_idle = true;
-    if (message->failure != NULL && !session->is_past_kill_point)
+    if (message->failure != NULL && message->racers != NULL) fail_with_race(session, message);
+    else if (message->failure != NULL && !session->is_past_kill_point)
         report_own_failure(session, "has failed", message->failure, message->is_strict);
     if (!session_has_virtual_time(session)) return;
 

@@ -300,7 +300,8 @@ static void set_problem(const struct node *node, const struct violation *failure
 
     struct last_words *words = &node->nodes->last_words;
     *words = node->session.last_words;
-    bool explains_itself = failure->reason == VIOLATION_NODE_FAILED;
+    bool explains_itself =
+        failure->reason == VIOLATION_NODE_FAILED || failure->reason == VIOLATION_DATA_RACE;
     if (node->input == NULL || explains_itself) return;
 
     out_add(&(struct out){ words->input, sizeof(words->input), 0 }, "%.*s", NODE_QUOTE_MAX,

@@ -13,6 +13,7 @@
 
 #define SAMPLES "tests/compatibility/1.0/"
 #define SAMPLES_1_1 "tests/compatibility/1.1/"
+#define SAMPLES_1_4 "tests/compatibility/1.4/"
 
 /* The exit codes are numbers here, because the numbers must not change. */
 static const struct row {
@@ -53,6 +54,18 @@ static const struct row {
       { "run", "--node", SAMPLES_1_1 "counted.py", SAMPLES_1_1 "counted.plan" },
       0,
       "note: slow: a (2 times)" },
+    { "a race in idle gives 3",
+      { "sim", "--node", SAMPLES_1_4 "race.py", SAMPLES_1_4 "race.plan" },
+      3,
+      "data-race/" },
+    { "a kill does not excuse it",
+      { "sim", "--node", SAMPLES_1_4 "race.py", SAMPLES_1_4 "race-after-kill.plan" },
+      3,
+      "data-race/" },
+    { "a disk error does not excuse it",
+      { "sim", "--node", SAMPLES_1_4 "race.py", SAMPLES_1_4 "race-after-disk-error.plan" },
+      3,
+      "data-race/" },
     { "shards can be merged",
       { "sim", "--merge", SAMPLES "shard-1.json", SAMPLES "shard-2.json" },
       2,
