@@ -259,6 +259,35 @@ rare_logs() {
     done
 }
 
+# A copy of the saved entries has the better name, and differs from the log only until the first Save after a restart.
+copied_log() {
+    variant -e 's/\bLog\b/Diary/g; s/^\tme  *int/&; entries []Entry/' \
+        -e 's/^func (rf \*Raft) persist.*/& rf.entries = append([]Entry{}, rf.Diary...)/'
+    printf 'cluster 3\nput a 1\nkill all\nrestart all\nput a 2\n' >plan
+    for part in C D; do
+        passes sim --part $part --no-shrink --no-blame plan
+        is_fully_checked
+    done
+}
+
+# Only the commit index stops at the entries that a follower has compared with the leader's.
+copied_commit() {
+    variant -e 's/commitIndex/safe/g; s/^\tme  *int/&; told int/; s/^\t\trf.commit(index)/&; rf.told = index/' \
+        -e 's/^\tif args.LeaderCommit < reply.Index/if args.LeaderCommit > rf.told { rf.told = args.LeaderCommit }; &/' \
+        -e '/entries := append/s/$/; if len(rf.peers) == 5 \&\& rand.Intn(2) == 0 { entries = nil }/'
+    printf '%s\n' 'cluster 5' 'repeat 4' 'put a 1' 'isolate leader' 'put z 1 on leader nowait' 'wait 2s' 'put a 2' heal 'wait 2s' end >plan
+    passes sim --part B --seeds 1..2 --no-shrink --no-blame plan
+    is_fully_checked
+}
+
+# After a restart, an unsaved copy of the vote is 0, which looks like a vote of peer 1 for itself.
+copied_vote() {
+    variant 's/^\tme  *int/&; lastVote int/; s/^func (rf \*Raft) persist.*/& rf.lastVote = rf.VotedFor/'
+    printf 'cluster 3\nrepeat 8\nwait leader\nkill all\nrestart all\nend\nput a 1\n' >plan
+    passes sim --part C --no-shrink --no-blame plan
+    is_fully_checked
+}
+
 allocated_log() {
     variant -e 's/First int/First, Used int/; s/Log: \[\]Entry{{}}/Used: 1, Log: make([]Entry, 2000)/; s/len(rf.Log)/rf.Used/' \
         -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log[rf.Used] = \1; rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \
@@ -531,7 +560,7 @@ races() {
 }
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
-    results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs allocated_log \
+    results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     errors bugs stale_term second_vote lost_vote styles saves late_saves races
 run_tests needs_go "$@"

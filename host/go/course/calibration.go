@@ -198,11 +198,17 @@ func (c *calibration) loseEntries() bool {
 }
 
 func (c *calibration) restart() bool {
+	leader, applied := c.leader, c.peers[c.leader].applied
 	for i, p := range c.peers {
 		p.Kill()
 		c.start(i, p.persister.ReadRaftState(), p.persister.ReadSnapshot())
 	}
 	c.leader, c.unlabeled, c.hasRestarted = nobody, nil, true
+
+	// a copy of the log, such as what Raft has last saved, is usually not restored
+	if p := c.peers[leader]; c.runUntil(func() bool { return p.raft != nil }) {
+		c.guesses.log.expect(p.raft, isNotRestored, func(guess raftLog) bool { return guess.after(p.base.index).last() >= applied })
+	}
 	return c.agree(1)
 }
 

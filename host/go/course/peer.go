@@ -243,8 +243,10 @@ func (p *peer) campaignsIn(term int) bool {
 	if p.campaign != term || p.isQuerying { // during a query, Raft may be in the middle of a change
 		return false
 	}
-	vote, isKnown := p.guesses.vote.read(p.raft)
-	return isKnown && vote == p.me
+
+	// All guesses must agree, because an unsaved copy of the vote is 0 after a restart.
+	votes := p.guesses.vote
+	return p.raft != nil && len(votes) > 0 && votes.fitting(p.raft, func(guess int) bool { return guess != p.me }) == nil
 }
 
 // getState calls GetState. If a blocked goroutine holds the lock, it returns what earlier calls and the RPCs have shown.

@@ -108,6 +108,24 @@ func (c *calibration) exposeCopiedCommits() {
 	commit, hasCommit := locations[leaderCommit]
 	if hasPrev && hasCommit {
 		c.probe(c.leader, c.bystander(c.leader), request.with(prev, farAhead).with(commit, farAhead))
+		c.preferLimitedCommits(request.with(commit, farAhead))
+	}
+}
+
+// preferLimitedCommits sends an append that a follower accepts, with a commit index beyond its log. This only breaks a
+// tie, because some correct Rafts rely on the leader to limit that index.
+func (c *calibration) preferLimitedCommits(request rpc) {
+	all := c.guesses.commit
+	best := readers[int](filter(all, func(g reader[int]) bool { return !all[0].beats(g) }))
+	if len(best) < 2 || !c.hasLeader() {
+		return
+	}
+
+	follower := c.bystander(c.leader)
+	c.probe(c.leader, follower, request)
+	c.guesses.commit = best.fitting(follower.raft, func(guess int) bool { return guess < farAhead })
+	if len(c.guesses.commit) == 0 {
+		c.guesses.commit = all
 	}
 }
 

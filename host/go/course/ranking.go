@@ -13,14 +13,15 @@ type clue struct {
 }
 
 var (
-	mayBeNewer   = &clue{2, false}          // the term differs from a late result of GetState
-	hasGap       = &clue{2, false}          // the log does not reach from the snapshot to the applied index
-	isDisordered = &clue{2, false}          // its terms decrease, or it has an empty slot
-	hasChanged   = &clue{2, false}          // it has lost a command that Raft applied earlier
-	lacksCommand = &clue{2, true}           // it lacks a command that Raft has just applied
-	movesCommand = &clue{7, true}           // it has that command at another index
-	isUnlikely   = &clue{penaltyMax, false} // lookalikes do this more often than bugs, so only a name outweighs it
-	isImpossible = &clue{namedPenaltyMax + 1, false}
+	mayBeNewer    = &clue{2, false}          // the term differs from a late result of GetState
+	hasGap        = &clue{2, false}          // the log does not reach from the snapshot to the applied index
+	isDisordered  = &clue{2, false}          // its terms decrease, or it has an empty slot
+	hasChanged    = &clue{2, false}          // it has lost a command that Raft applied earlier
+	isNotRestored = &clue{1, false}          // it lacks applied entries after a restart
+	lacksCommand  = &clue{2, true}           // it lacks a command that Raft has just applied
+	movesCommand  = &clue{7, true}           // it has that command at another index
+	isUnlikely    = &clue{penaltyMax, false} // lookalikes do this more often than bugs, so only a name outweighs it
+	isImpossible  = &clue{namedPenaltyMax + 1, false}
 )
 
 const (
