@@ -208,6 +208,7 @@ static const struct script steps[] = {
     { SCRIPTED "deletes-despite-next-leader", "<<DELETES_ACKNOWLEDGED peer=2>>" },
     { SCRIPTED "deletes-unacknowledged", NULL },
     { SCRIPTED "deletes-for-next-leader", NULL },
+    { SCRIPTED "deletes-own-last-entry", NULL },
     { SCRIPTED "votes-for-older-log", "<<VOTES_FOR_OLDER_LOG peer=2 other=3>>" },
     { SCRIPTED "votes-in-own-words", "<<VOTES_FOR_OLDER_LOG peer=2 other=3>>" },
     { SCRIPTED "notes-refused-candidate", NULL },

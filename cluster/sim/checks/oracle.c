@@ -293,11 +293,16 @@ void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *sa
     }
 }
 
+/* The entries need not be the leader's: a former leader may report its own last entry together with
+ * its new role. */
 void oracle_note_received(struct oracle *oracle, uint32_t id)
 {
     const struct disk_contents *disk = &oracle->disks[id];
-    if (disk->term == oracle->newest_term)
-        oracle->followers[id].received = entry_at(disk, disk->count);
+    const struct disk_contents *leader = &oracle->disks[oracle->newest_leader];
+    struct entry_id last = entry_at(disk, disk->count);
+
+    bool follows = disk->term == oracle->newest_term && id != oracle->newest_leader;
+    if (follows && has_entry(leader, last)) oracle->followers[id].received = last;
 }
 
 /* Replace the log of a disk with the committed entries up to `index`. */
@@ -485,6 +490,8 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
     const struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[event->self];
     if (event->kind != TRACE_BECAME_LEADER) return;
     oracle->newest_term = MAX_OF(oracle->newest_term, event->term);
+    if (event->term == oracle->newest_term) oracle->newest_leader = event->self;
+
     /* a node's events precede its write, so rely on check/safety/safety.h if the disk lags
      * behind */
     if (!program_has(oracle->program, SHOWS_ALL_STATE) &&

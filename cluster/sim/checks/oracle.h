@@ -87,7 +87,8 @@ struct oracle {
     uint8_t *leaders; /* the leader of each term, or 0 if there has been none yet */
     uint64_t leader_capacity;
     uint64_t newest_term; /* the newest term that has a leader */
-    struct votes *votes;  /* by peer */
+    uint32_t newest_leader;
+    struct votes *votes; /* by peer */
     struct follower_log followers[PEER_MAX + 1];
     struct configuration initial;
     struct configuration in_use[PEER_MAX + 1]; /* the last one that each peer was seen to use */
@@ -115,7 +116,7 @@ void oracle_report(struct oracle *oracle, const struct violation *violation);
 #define ORACLE_REPORT(oracle, ...) oracle_report(oracle, &VIOLATION(__VA_ARGS__))
 /* Record a write by peer `id`, and check it. */
 void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *save);
-/* Record that the last write of a user's node had entries from its leader. */
+/* Record that the last write of a user's node had entries, and that it does not lead. */
 void oracle_note_received(struct oracle *oracle, uint32_t id);
 /* Peer `id` has lost its unsynced entries from index `from` on, as a crash allows. Forget those
  * that no other peer has. For example, a sole voter that resumes its term may put another entry at

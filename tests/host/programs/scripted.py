@@ -283,6 +283,8 @@ SCRIPTS |= {
     "deletes-unacknowledged": SENT + [(3, 2, log(X)), (5, 2, log())],
     "deletes-for-next-leader": ACKNOWLEDGED + [(4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 2, log())],
     "deletes-despite-next-leader": ACKNOWLEDGED + [(3, 3, log(X)), (4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 2, log())],
+    "deletes-own-last-entry": ELECTED + [(3, 2, FOR_N3), (4, 3, LEAD_N3), (5, 1, dict(term=2, role="follower") | log(X)),
+                                         (5, 1, tells(3)), (6, 1, log(Z))],
     "votes-for-older-log": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS)],
     "votes-in-own-words": BEHIND + [(5, 2, FOR_N3), (5, 2, tells(3))],
     "notes-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False))],
