@@ -190,12 +190,29 @@ static bool may_have_disk_faults(const struct test *test)
     return test->plan == NULL;
 }
 
+/* Nodes that started after an edit have run other code than the fingerprint says. A program that
+ * Ringside has built does not change with its sources. */
+static void note_changed_files(const struct suite_run *run, struct totals *totals)
+{
+    if (program_has(run->suite->options->shared.program.kind, IS_BUILT)) return;
+
+    const char *path = fingerprint_find_change(&run->summary.fingerprint);
+    if (path == NULL) return;
+
+    char text[CAVEAT_TEXT_SIZE];
+    snprintf(text, sizeof(text), "%.256s has changed while the shard ran; run it again", path);
+    struct caveat caveat = caveat_make(CAVEAT_CHANGED_FILES, NULL, text);
+    caveat_list_add(&totals->caveats, &caveat);
+}
+
 static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
 {
     struct suite_run *run = context;
     const struct suite *suite = run->suite;
     const struct test *test = &run->tests[index];
     struct totals *totals = &run->summary.tests[index];
+
+    if (run->summary.shards > 1) note_changed_files(run, totals);
 
     /* the simulator's workers collect these in one place, for all tests */
     if (suite->nodes != NULL && totals->runs > 0) {

@@ -33,6 +33,9 @@ static const struct row {
     { "a log of the nodes does not count",
       "node 1/2 './raft.py 2>>log' && node 2/2 './raft.py 2>>log' && merges 0 passed" },
     { "only old results are a warning", BOTH_SHARDS EDIT "merges 2 'raft.py has changed since'" },
+    { "a change during a shard counts even if the merge cannot see it",
+      "node 1/2 'echo >>raft.py; python3 raft.py' && rm raft.py && "
+      "merges 1 'raft.py has changed while'" },
     { "a changed plan is a warning",
       "shard 1/1 good && echo heal >>good && merges 2 'good has changed since'" },
     { "a changed plan hides no failure",
