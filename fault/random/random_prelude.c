@@ -56,7 +56,7 @@ static void print_late_rejection(struct plan_generator *plan)
 /* A follower is about to take the same snapshot as its leader when it gets a later one. */
 static void print_overtaken_snapshots(struct plan_generator *plan)
 {
-    emit(plan, "load put 200/s keys 1 clients 4\nrepeat 12");
+    emit(plan, "load put 200/s keys 1 clients 4\nrepeat 36");
     emit(plan, "await snapshot within 60ms\npause follower\nwait 70ms\nresume all\nwait 10ms");
     emit(plan, "end\nload off");
 }
