@@ -74,15 +74,15 @@ static uint64_t find_durable_index(const struct oracle *oracle, uint32_t id,
     return index;
 }
 
-/* A restart may lose unsynced entries, and with them the commit index. So may a leader that has
- * stepped down (Y11). */
+/* A restart may lose unsynced entries, and with them the commit index. A running node may drop
+ * them too, as after a failed write, because no commit has counted them. check/safety/safety.h
+ * still objects if the node leads, or knew of their commit (except for Y11). */
 static void accept_loss(struct machine *machine, const struct node_log *log,
                         const struct report_effect *effect)
 {
     struct oracle *oracle = &machine->world->oracle;
     uint64_t from = effect->is_new_log ? log->base + 1 : effect->log.deleted_from;
-    bool is_like_crash = safety_has_stepped_down(oracle->safety, machine->id) &&
-                         from >= oracle->disks[machine->id].unsynced_from;
+    bool is_like_crash = from >= oracle->disks[machine->id].unsynced_from;
     if (!effect->is_new_log && !is_like_crash) return;
 
     oracle_lose_unsynced(oracle, machine->id, from);

@@ -24,7 +24,8 @@ struct contacts {
     uint64_t term;
     uint32_t voted_for, reply_count;
     /* only for a user's node */
-    bool has_answered; /* true if it has sent `leader` a message since `heard_ns` */
+    bool has_answered;     /* true if it has sent `leader` a message since `heard_ns` */
+    uint64_t offered_term; /* the highest term that it has received and need not ignore */
     /* the sender and the term of a message from before its election that the leader is handling,
      * or 0, and the leader's commit index before that message */
     uint32_t old_sender;

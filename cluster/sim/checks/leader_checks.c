@@ -105,7 +105,12 @@ static void note_request_to_node(struct machine *machine, const struct frame *fr
     bool follows = contacts->has_answered && status->leader == contacts->leader;
     bool is_rival = frame->from != contacts->leader && frame->term > status->term;
     bool is_transfer = machine->world->oracle.votes[frame->from].take_over_term >= status->term;
-    contacts->has_request = (follows || contacts->was_leader) && is_rival && !is_transfer;
+    bool must_refuse = (follows || contacts->was_leader) && is_rival && !is_transfer;
+    if ((!is_rival || is_transfer) && !frame->node.is_pre_vote)
+        contacts->offered_term = MAX_OF(contacts->offered_term, frame->term);
+
+    /* in a node that works in batches, an earlier message may be about to end the leader's term */
+    contacts->has_request = must_refuse && contacts->offered_term <= status->term;
     contacts->request = *frame;
 }
 
@@ -125,6 +130,7 @@ static void receive_from_node(struct machine *machine, const struct frame *frame
     }
 
     bool may_ask = frame->node.kind == MESSAGE_VOTE_REQUEST || frame->node.is_pre_vote;
+    if (!may_ask) contacts->offered_term = MAX_OF(contacts->offered_term, frame->term);
     if (may_ask && traits_of(machine)->checks_quorum) note_request_to_node(machine, frame, &status);
 }
 

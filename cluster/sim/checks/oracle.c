@@ -245,23 +245,24 @@ static void check_acknowledged_entries(struct oracle *oracle, uint32_t id,
 
 /* Truncate a peer's log, and check that the truncation is allowed. `term` is the peer's term before
  * this write. A peer may delete an entry that was committed in a later term: that commit did not
- * depend on this peer, and its current leader may not have the entry. However, the same write must
- * store other entries in its place, because a conflict is the only reason to delete an entry [R
- * §5.3]. */
+ * depend on this peer, and its current leader may not have the entry. Our own Raft must store other
+ * entries in the same write, because a conflict is the only reason to delete an entry [R §5.3]. A
+ * user's node may already delete when it rejects an append, which has the term of this write. */
 static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_save *save,
                          uint64_t term)
 {
     struct disk_contents *disk = &oracle->disks[id];
     const struct disk_contents *committed = &oracle->committed;
     uint64_t from = save->truncate_from;
-    bool replaced = save->count > 0;
+    bool may_conflict = save->count > 0 || !program_has(oracle->program, SHOWS_ALL_STATE);
+    uint64_t leader_term = save->count > 0 ? term : disk->term;
     if (from > disk->count + 1)
         ORACLE_REPORT(oracle, DELETES_PAST_END, .peer = id, .index = from,
                       .last_index = disk->count);
     for (uint64_t i = from; i <= MIN_OF(committed->count, disk->count); i++) {
         bool is_rewritten =
             i - from < save->count && save->entries[i - from].term == stored_term(disk, i);
-        bool may_be_overwritten = replaced && oracle->commits[i].term > term;
+        bool may_be_overwritten = may_conflict && oracle->commits[i].term > leader_term;
         if (stored_term(committed, i) == stored_term(disk, i) && !is_rewritten &&
             !may_be_overwritten)
             ORACLE_REPORT(oracle, DELETES_COMMITTED, .peer = id, .entry = name_index(disk, i),
@@ -445,6 +446,10 @@ static void check_voted_log(struct oracle *oracle, uint32_t id, uint32_t candida
     bool is_open = oracle->newest_term != 0 && oracle->newest_term < disk->term;
     if (!is_open || disk->voted_for != candidate || votes->candidacy_term != disk->term) return;
 
+    /* a write that ends after the vote can no longer be acknowledged in its term */
+    if (oracle->votes[id].granted_term == disk->term) return;
+    oracle->votes[id].granted_term = disk->term;
+
     struct entry_id own = entry_at(disk, last_synced_index(disk)), theirs = votes->candidacy_end;
     bool is_term_unknown = theirs.term == 0 && theirs.index != 0;
     bool is_older = theirs.term != own.term ? theirs.term < own.term : theirs.index < own.index;
@@ -460,7 +465,13 @@ static void check_node_message(struct oracle *oracle, const struct frame *frame)
     if (oracle->disks[frame->from].voted_for == frame->from) note_candidacy(oracle, frame->from);
     if (frame->node.is_pre_vote) return; /* it promises nothing */
 
-    if (may_grant(frame, MESSAGE_VOTE_REPLY)) check_voted_log(oracle, frame->from, frame->to);
+    /* if we can recognize a node's votes, its other messages are not votes */
+    struct votes *votes = &oracle->votes[frame->from];
+    bool is_vote_reply = frame->node.kind == MESSAGE_VOTE_REPLY;
+    votes->has_known_replies |= is_vote_reply;
+    if (may_grant(frame, MESSAGE_VOTE_REPLY) && (is_vote_reply || !votes->has_known_replies))
+        check_voted_log(oracle, frame->from, frame->to);
+
     if (may_grant(frame, MESSAGE_APPEND_REPLY)) note_acknowledgment(oracle, frame->from);
 }
 

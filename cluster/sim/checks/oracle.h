@@ -62,6 +62,8 @@ struct votes { /* the votes of a peer, by term */
     uint64_t take_over_term;       /* the highest term in which TimeoutNow was sent to this peer */
     uint64_t candidacy_term;       /* the last term in which it has asked for votes */
     struct entry_id candidacy_end; /* the last entry of its log at that time */
+    uint64_t granted_term;         /* the last term in which a user's node has sent its vote */
+    bool has_known_replies;        /* true once we have recognized a vote reply of that node */
 };
 struct follower_log { /* each index is 0 if there is no such entry */
     /* the last entry that a user's node has got from the newest leader; its replies don't say */

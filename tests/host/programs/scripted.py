@@ -268,6 +268,10 @@ LED = ELECTED + [(2, 2, UNDER_N1), (3, 1, BEATS), ("append", 2, ACCEPTS), ("requ
 PRE_ASKS, PRE_GRANTS = ASKS | dict(type="pre_vote"), GRANTS | dict(type="pre_vote_reply")
 # the plan delays the reply of n2 until n1 leads again
 REELECTED = ELECTED + COPIED + [(3, 2, ACCEPTS), (4, 3, VOTE_2), (5, 1, LEAD_2 | tracks(0, 2))]
+# n1 commits X in term 3, while n2 still follows the leader of term 2, which lacked X
+OWN = (2, 3, "noop")
+OVERTAKEN = ELECTED + COPIED + [(4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 3, VOTE | dict(term=3)),
+                                (7, 1, LEAD | dict(term=3) | log(OWN)), (8, 3, log(X, OWN)), (9, 1, BOTH)]
 SCRIPTS |= {
     "matches-missing-entry": ELECTED + [(3, 1, log(X)), (4, 1, tracks(1, 2))],
     "matches-past-end": ELECTED + [(4, 1, tracks(1, 2))],
@@ -285,9 +289,17 @@ SCRIPTS |= {
     "deletes-despite-next-leader": ACKNOWLEDGED + [(3, 3, log(X)), (4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 2, log())],
     "deletes-own-last-entry": ELECTED + [(3, 2, FOR_N3), (4, 3, LEAD_N3), (5, 1, dict(term=2, role="follower") | log(X)),
                                          (5, 1, tells(3)), (6, 1, log(Z))],
+    "follower-drops-unwritten": COMMITTED + [(3, 3, log(X) | dict(durable=0)), (5, 3, log())],
+    "follower-drops-written": COMMITTED + [(3, 3, log(X) | dict(durable=1)), (5, 3, log() | dict(durable=0))],
+    "deletes-for-deposed-leader": OVERTAKEN + [(10, 2, log())],
+    "deletes-in-term-of-commit": OVERTAKEN + [(10, 2, dict(term=3) | log())],
     "votes-for-older-log": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS)],
     "votes-in-own-words": BEHIND + [(5, 2, FOR_N3), (5, 2, tells(3))],
     "notes-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False))],
+    "talks-to-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False)), (6, 2, tells(3))],
+    "votes-after-refusal": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False)), (6, 2, GRANTS)],
+    "repeats-vote-after-write": ELECTED + [(3, 2, log(X) | dict(durable=0)), (4, 3, RIVAL), (4, 3, ASKS), (5, 2, FOR_N3),
+                                           (5, 2, GRANTS), (6, 2, dict(durable=1)), (7, 2, GRANTS)],
     "ignores-unwritten-in-vote": ELECTED + [(3, 2, log(X) | dict(durable=0)), (4, 3, RIVAL), (4, 3, ASKS),
                                             (5, 2, FOR_N3), (5, 2, GRANTS)],
     "deserts-leader": LED + [(4, 3, RIVAL), (4, 3, ASKS)],
@@ -296,6 +308,9 @@ SCRIPTS |= {
     "refuses-pre-vote": LED + [(4, 3, PRE_ASKS), ("pre_vote", 2, PRE_GRANTS | dict(granted=False))],
     "leader-yields": LED + [(7, 3, PRE_ASKS | dict(dest="n1")), ("pre_vote", 1, PRE_GRANTS)],
     "lonely-leader-yields": LED + [(13, 3, PRE_ASKS | dict(dest="n1")), ("pre_vote", 1, PRE_GRANTS)],
+    "learns-term-in-batch": LED + [(4, 3, RIVAL), (4, 3, rpc(2, "appended", 2, success=False)), (5, 3, ASKS)],
+    "is-deposed-in-batch": LED + [(6, 3, RIVAL), (6, 3, rpc(1, "appended", 2, success=False)), (7, 3, ASKS | dict(dest="n1")),
+                                  ("request_vote", 1, FOR_N3), ("request_vote", 1, GRANTS)],
     "helps-successor": LED + [(4, 3, RIVAL | dict(timeout_now="n1")), (4, 3, ASKS)],
     "helps-unreported-successor": LED + [(3, 1, tells(3)), (4, 3, RIVAL), (4, 3, ASKS)],
     "states-differ": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (5, 2, COMMIT | dict(state_hash=[1, 0]))],
