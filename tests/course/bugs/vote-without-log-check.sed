@@ -1,3 +1,3 @@
 # A node votes for a candidate that lacks committed entries [R §5.4.1].
-# Expect: <<WINNER_LACKS>>
+# Expect: <<VOTES_FOR_OLDER_LOG>>
 s/isUpToDate := /&true || /
