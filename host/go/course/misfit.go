@@ -57,7 +57,19 @@ func (r *reporter) misreads(p *peer, log raftLog) bool {
 
 	index := log.disorder()
 	hasEmptySlot := index != 0 && log.at(index) == entry{}
-	return log.isUnreadable && len(r.log.entries) > 0 || hasEmptySlot || r.hasMoved(p, log) || r.lacksApplied(p, log)
+	return log.isUnreadable && len(r.log.entries) > 0 || hasEmptySlot || r.hasMoved(p, log) || r.lacksApplied(p, log) ||
+		len(log.entries) == 0 && r.growsInsideSnapshot(p)
+}
+
+// growsInsideSnapshot returns true if the guess ends before the snapshot does, and with a new entry. If its first index
+// is much too low, all entries seem to vanish in this way. An old entry only means that Raft trims its log later.
+func (r *reporter) growsInsideSnapshot(p *peer) bool {
+	whole, _ := p.guesses.log.read(p.raft)
+	end := whole.at(whole.last())
+	if end == r.log.at(whole.last()) || whole.last() >= p.base.index || r.role == "" {
+		r.coveredEnd = end
+	}
+	return end.command != "" && end != r.coveredEnd
 }
 
 // hasMoved returns true if an entry has left the index at which it was reported, and appears at another one.

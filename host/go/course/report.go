@@ -17,7 +17,8 @@ type status struct {
 type reporter struct {
 	status
 	log        raftLog
-	hasNewSave bool // Raft has persisted something since the last report
+	coveredEnd entry // the last entry of a log that the snapshot covers completely
+	hasNewSave bool  // Raft has persisted something since the last report
 }
 
 // readRole updates the term, role, vote and leader. It returns false if the term is unknown.
