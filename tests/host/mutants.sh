@@ -36,7 +36,7 @@ repeated_cas_is_found_despite_sessions() {
 }
 
 old_reply_is_found_despite_a_clamp() {
-    is_found 'commit' '/if self.role != LEADER or term < self.current_term:/c\
+    is_found 'match-index' '/if self.role != LEADER or term < self.current_term:/c\
         index = min(index, len(self.log) - 1)\
         if self.role != LEADER:'
 }
