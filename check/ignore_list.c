@@ -39,6 +39,8 @@ static bool leaves_logs_intact(const struct violation *violation)
     case FAILURE_DEFINITE_FAILURE:
     case FAILURE_LEADER_STABILITY:
     case FAILURE_CONFIGURATION:
+    case FAILURE_ELECTION_RESTRICTION:
+    case FAILURE_TRUNCATION:
     case FAILURE_PRE_VOTE:
     case FAILURE_READ_FRESHNESS:
     case FAILURE_LEASE_SAFETY: return true;
