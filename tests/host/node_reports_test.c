@@ -302,7 +302,7 @@ static void unusable_indexes_are_unchecked(void **state)
     struct output output = RUN("sim", "--node", SCRIPTED "lists-indexes", plan);
     assert_verdict(output, NULL);
     assert_contains(output.out, "'match_index' of `state` is ignored");
-    assert_contains(output.out, "no `match_index` and `next_index` in the reports");
+    assert_contains(output.out, "no `match_index`, `next_index` and `state_hash` in the reports");
 }
 
 /* Without roles, each term seems to have no leader. */

@@ -851,8 +851,30 @@ static void shrink_with_other_seeds(struct shrink *shrink)
     shrink->seeds = 1;
 }
 
+/* If a failure needs a certain old message, removing any line changes the dice that bring it back.
+ * With more old messages, it depends less on luck, so more lines can go. */
+static void raise_old_messages(struct shrink *shrink)
+{
+    struct plan plan;
+    if (!parse_plan(shrink->text, &plan)) return;
+
+    bool has_old = false;
+    for (size_t i = 0; i < plan.count; i++) {
+        struct command *command = command_of(&plan.steps[i]);
+        if (command == NULL || !command->rule.dups_old) continue;
+
+        command->rule.dup_ppm = PPM;
+        has_old = true;
+    }
+
+    if (has_old) try_plan(shrink, print_plan(&plan));
+    plan_free(&plan);
+}
+
 static void shrink_all(struct shrink *shrink)
 {
+    raise_old_messages(shrink);
+
     /* first remove the faults but keep their delays, because correct Raft may need that time to
      * make progress */
     if (shrink->correct == NULL) remove_commands(shrink);
