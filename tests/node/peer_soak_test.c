@@ -187,7 +187,7 @@ static void set_rules(struct soak *soak)
             bool among_peers = a <= peers && b <= peers;
             if (among_peers == (what == 0)) continue;
             if (what == 1 && a != id && b != id) continue;
-            uint16_t cut = network_link(network, a, b)->rule.cut;
+            uint8_t cut = network_link(network, a, b)->rule.cut;
             network_link(network, a, b)->rule = rule;
             network_link(network, a, b)->rule.cut = cut;
         }

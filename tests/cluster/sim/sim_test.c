@@ -312,14 +312,13 @@ static void look_for_late_vote(void *context, const struct trace_event *event)
     vote_was_late |= event->kind == TRACE_VOTE_STALE && event->term >= event->stale_term + 4;
 }
 
-/* In many random plans, a vote arrives several terms late. This happens in a third of the plans
- * that delay messages to a candidate, but only in a tenth of the others. */
+/* In many random plans, a vote arrives several terms late. Old messages cause this. */
 static void votes_arrive_several_terms_late(void **state)
 {
     UNUSED(state);
     const struct runner_config config = { .observer.each_event = look_for_late_vote };
-    regex_t delayed_candidate;
-    assert_int_equal(regcomp(&delayed_candidate, "until [0-9]+ms timeout", REG_EXTENDED), 0);
+    regex_t old_messages;
+    assert_int_equal(regcomp(&old_messages, "dup [0-9]+% old", REG_EXTENDED), 0);
 
     uint32_t plans = 0, late = 0;
     for (uint64_t seed = 1; plans < 140; seed++) {
@@ -330,7 +329,7 @@ static void votes_arrive_several_terms_late(void **state)
         assert_in_range(seed, 1, 2000);
         assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
         vote_was_late = false;
-        if (plan.peers >= 3 && regexec(&delayed_candidate, text, 0, NULL, 0) == 0) {
+        if (plan.peers >= 3 && regexec(&old_messages, text, 0, NULL, 0) == 0) {
             runner_run(&config, &plan, NULL, &outcome);
             plans++;
         }
@@ -339,7 +338,7 @@ static void votes_arrive_several_terms_late(void **state)
         free(text);
     }
 
-    regfree(&delayed_candidate);
+    regfree(&old_messages);
     if (late < plans / 4) fail_msg("a vote arrives late in only %u of %u plans", late, plans);
 }
 
