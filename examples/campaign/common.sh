@@ -172,19 +172,31 @@ show_progress() {
     shown=$line
 }
 
-wait_for_job() {
+# Follow the job until it ends, or until standard input is closed.
+poll_job() {
     local tasks
-    while tasks=$(states 2>/dev/null) || tasks=unanswered-request; [[ -n $tasks ]]; do
-        collect
+    trap '' INT
+    while tasks=$(states </dev/null 2>/dev/null) || tasks=unanswered-request; [[ -n $tasks ]]; do
+        collect </dev/null
         show_progress "$tasks"
-        sleep "${POLL_SECONDS:-5}"
+        read -rt "${POLL_SECONDS:-5}" || (($? > 128)) || break
     done
+}
+
+# Bash 5.2 fails to run a trap if the signal arrives just before a $(...). So a child polls, and this shell only waits.
+wait_for_job() {
+    exec 9> >(poll_job)
+    poller=$!
+    wait "$poller"
+    poller=""
 }
 
 # Merge whatever has arrived, and exit with the verdict.
 finish() {
     local code=0 files failed
     trap '' INT TERM
+    exec 9>&-
+    [[ -z ${poller:-} ]] || wait "$poller" || true
     [[ ! -t 2 ]] || printf '\r\e[K' >&2
     collect
     remove || say "cannot remove the job $name"
