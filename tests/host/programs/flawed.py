@@ -142,6 +142,7 @@ def write_message(src, dest, body, write=raft.write_message):
     if body["type"] == "state" and "reports-late" in sys.argv:
         write(src, "n2" if src == "n1" else "n1", {"type": "timeout_now", "term": -1})
     if body["type"] == "state" and "claims-empty-log" in sys.argv:
+        body = {name: value for name, value in body.items() if name != "match_index"}
         body = {**body, "commit": 0, "applied": 0, "last": 0, "entries": []}
     if body["type"] != "state" or "hides-state" not in sys.argv:
         write(src, dest, body)
