@@ -12,6 +12,8 @@ struct converter {
     uint64_t time_ns; /* the time of the current event */
     enum { KEYS_UNKNOWN, KEYS_ABSENT, KEYS_PRESENT } keys;
     bool is_string_store; /* true if an operation has had one of Porcupine's names */
+    char *refusal;        /* why the first invalid event was refused, or NULL */
+    uint32_t refused_line;
 };
 
 bool history_is_edn(struct edn_input input)
@@ -122,9 +124,6 @@ static err_t read_function(struct converter *converter, const json_t *event,
         return ERR_OK;
     }
 
-    if (has_member(event, ":f", ":txn"))
-        return err_set(ERR_INPUT, "this is a history of transactions, which Elle can check "
-                                  "(expected :read, :write or :cas)");
     return err_set(ERR_INPUT, "invalid :f (expected :read, :write, :cas, :get, :put or :append)");
 }
 
@@ -252,9 +251,8 @@ static err_t complete(struct converter *converter, const json_t *event, enum his
     return err;
 }
 
-static err_t convert_event(void *context, const json_t *event, uint32_t line)
+static err_t convert_event(struct converter *converter, const json_t *event, uint32_t line)
 {
-    struct converter *converter = context;
     if (!json_is_object(event)) return err_set(ERR_INPUT, "not a map (expected {:type ...})");
     if (has_member(event, ":process", ":nemesis")) return ERR_OK;
 
@@ -271,6 +269,36 @@ static err_t convert_event(void *context, const json_t *event, uint32_t line)
     if (has_member(event, ":type", ":fail")) return complete(converter, event, HISTORY_FAIL);
     if (has_member(event, ":type", ":info")) return complete(converter, event, HISTORY_UNKNOWN);
     return err_set(ERR_INPUT, "invalid :type (expected :invoke, :ok, :fail or :info)");
+}
+
+/* Whatever its :f is, a transaction is a list of steps such as [:append KEY VALUE]. */
+static bool is_transaction(const json_t *event)
+{
+    const json_t *first_step = json_array_get(json_object_get(event, ":value"), 0);
+    const char *name = json_string_value(json_array_get(first_step, 0));
+    bool has_steps =
+        json_array_size(first_step) == 3 && name != NULL && strchr(":\"", name[0]) != NULL;
+    return has_member(event, ":f", ":txn") || (has_steps && has_member(event, ":type", ":invoke"));
+}
+
+/* Read on after an invalid event. It may be the set-up for transactions, and then repairing it
+ * would not help the user. */
+static err_t visit_event(void *context, const json_t *event, uint32_t line)
+{
+    struct converter *converter = context;
+    if (converter->refusal == NULL) {
+        err_t err = convert_event(converter, event, line);
+        if (err != ERR_INPUT) return err;
+
+        converter->refusal = xstrdup(err_context());
+        converter->refused_line = line;
+    }
+    if (!is_transaction(event)) return ERR_OK;
+
+    free(converter->refusal);
+    converter->refusal = NULL;
+    return err_set(ERR_INPUT, "this is a history of transactions, which Elle can check "
+                              "(expected :read, :write or :cas)");
 }
 
 /* ---- strings ---- */
@@ -354,8 +382,13 @@ err_t history_read_events(struct history *history, edn_reader *read, struct edn_
     struct converter converter = { .history = history, .open = json_object() };
     size_t first = history->count;
     history->has_literals = true;
-    err_t err = read(input, convert_event, &converter, line);
+    err_t err = read(input, visit_event, &converter, line);
     json_decref(converter.open);
+    if (converter.refusal != NULL) {
+        *line = converter.refused_line;
+        err = err_set(ERR_INPUT, "%s", converter.refusal);
+        free(converter.refusal);
+    }
     if (err != ERR_OK) return err;
 
     unquote_keys(history, first);

@@ -10,6 +10,17 @@ static bool ends_with(const char *value, const char *suffix)
     return bytes >= suffix_bytes && memcmp(value + bytes - suffix_bytes, suffix, suffix_bytes) == 0;
 }
 
+bool operation_only_reads(const struct operation *operation)
+{
+    return operation->op == OPERATION_GET ||
+           (operation->op == OPERATION_CAS && operation->expect == operation->value);
+}
+
+static bool may_change(const struct operation *operation)
+{
+    return operation_may_write(operation) && !operation_only_reads(operation);
+}
+
 /* Return true if the key could hold this value immediately after the write. Equal strings have the
  * same address (history.h H2). */
 static bool can_produce(const struct operation *write, const char *value)
@@ -46,7 +57,7 @@ static const struct operation *last_write(const struct operation *const *operati
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write->status != HISTORY_OK || !operation_may_write(write)) continue;
+        if (write->status != HISTORY_OK || !may_change(write)) continue;
         if (write->return_ns >= suspect->call_ns || can_produce(write, value) != produces) continue;
         /* the result of an append depends on the previous value */
         if (produces && write->op == OPERATION_APPEND) continue;
@@ -55,8 +66,8 @@ static const struct operation *last_write(const struct operation *const *operati
     return last;
 }
 
-/* Among the gets that returned something other than `value` before `suspect` was called, return the
- * one that was called last. */
+/* Among the reads that returned something other than `value` before `suspect` was called, return
+ * the one that was called last. */
 static const struct operation *last_other_read(const struct operation *const *operations,
                                                size_t count, const struct operation *suspect,
                                                const char *value)
@@ -64,8 +75,11 @@ static const struct operation *last_other_read(const struct operation *const *op
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *read = operations[i];
-        if (read->op != OPERATION_GET || read->status != HISTORY_OK) continue;
-        if (read->return_ns >= suspect->call_ns || read->output == value) continue;
+        const char *seen;
+        bool is_equal;
+        if (!operation_only_reads(read) || !read_answer(read, &seen, &is_equal) || !is_equal)
+            continue;
+        if (read->return_ns >= suspect->call_ns || seen == value) continue;
         if (last == NULL || read->call_ns > last->call_ns) last = read;
     }
     return last;
@@ -86,7 +100,7 @@ static const struct operation *last_writer(const struct operation *const *operat
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == reader || !operation_may_write(write) || !can_produce(write, value)) continue;
+        if (write == reader || !may_change(write) || !can_produce(write, value)) continue;
         if (write->call_ns > reader->return_ns) continue;
         if (last == NULL || write->return_ns > last->return_ns) last = write;
     }
@@ -101,7 +115,7 @@ static struct reason explain_unwritten(const struct operation *const *operations
     struct reason reason = { .kind = REASON_NEVER_WRITTEN, .suspect = suspect };
     for (size_t i = 0; i < count && reason.kind != REASON_WRITE_FAILED; i++) {
         const struct operation *write = operations[i];
-        if (write == suspect || write->op == OPERATION_GET || !can_produce(write, value)) continue;
+        if (write == suspect || operation_only_reads(write) || !can_produce(write, value)) continue;
 
         bool is_later = write->call_ns > suspect->return_ns;
         reason.kind = is_later ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
@@ -122,7 +136,8 @@ static struct reason explain_equal(const struct operation *const *operations, si
     if (!is_before(writer, change)) {
         change = last_other_read(operations, count, suspect, value);
         if (!is_before(writer, change)) return reason;
-        reason.source = last_writer(operations, count, change, change->output);
+        reason.source = last_writer(operations, count, change,
+                                    change->op == OPERATION_GET ? change->output : change->expect);
     }
     reason.kind = REASON_OVERWRITTEN;
     reason.other = change;

@@ -28,10 +28,12 @@ struct reason {
     const struct operation *other; /* the other operation that the reason involves, or NULL */
     /* for REASON_OVERWRITTEN: the write whose value `suspect` saw, or NULL */
     const struct operation *before;
-    /* for REASON_OVERWRITTEN: if `other` is a get, the write whose value that get saw */
+    /* for REASON_OVERWRITTEN: if `other` only reads, the write whose value it saw */
     const struct operation *source;
 };
 
+/* Return true for a get, and for a cas that would store the very value that it expects. */
+bool operation_only_reads(const struct operation *operation);
 /* Determine what the answer of `suspect` reveals about the previous value: it equaled *value if
  * *is_equal is true, and differed from it otherwise. Return false if the answer reveals nothing. */
 bool read_answer(const struct operation *suspect, const char **value, bool *is_equal);

@@ -71,7 +71,9 @@ bool json_events_detect(struct edn_input input)
 
     json_error_t error;
     json_auto_t *event = read_event(&source, &error);
-    return json_object_get(event, "type") != NULL && json_object_get(event, "f") != NULL &&
+    bool is_jepsen =
+        json_object_get(event, "f") != NULL || json_object_get(event, "process") != NULL;
+    return is_jepsen && json_object_get(event, "type") != NULL &&
            json_object_get(event, "op") == NULL;
 }
 

@@ -12,7 +12,7 @@ static const struct operation *ignored_write(const struct reason *reason)
     if (!ignores_other || reason->other == NULL) return NULL;
 
     const struct operation *write =
-        reason->other->op == OPERATION_GET ? reason->source : reason->other;
+        operation_only_reads(reason->other) ? reason->source : reason->other;
     bool is_acknowledged =
         write != NULL && write->status == HISTORY_OK && write->return_ns < reason->suspect->call_ns;
     return is_acknowledged ? write : NULL;

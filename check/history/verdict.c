@@ -172,16 +172,16 @@ static void write_claim(const struct report *report, const struct operation *sus
     write_text(report, observed);
 }
 
-/* Write what had changed, for example " line 2 had already replaced it with b". If only a get shows
- * that something had changed, write " line 2 had already read b". */
+/* Write what had changed, for example " line 2 had already replaced it with b". If only a read
+ * shows that something had changed, write " line 2 had already read b". */
 static void write_change(const struct report *report, const struct operation *change,
                          bool was_absent)
 {
     write_number(report, change);
-    if (change->op == OPERATION_GET) {
-        fprintf(report->file, " had already %s",
-                change->output != NULL ? "read" : "found no value");
-        if (change->output != NULL) write_text(report, change->output);
+    if (operation_only_reads(change)) {
+        const char *seen = change->op == OPERATION_GET ? change->output : change->expect;
+        fprintf(report->file, " had already %s", seen != NULL ? "read" : "found no value");
+        if (seen != NULL) write_text(report, seen);
         return;
     }
     fprintf(report->file, " had already %s",

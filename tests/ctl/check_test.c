@@ -50,6 +50,9 @@ static void size_is_parsed(void **state)
 #define UNKNOWN_PUT                                                                                \
     "{\"key\":\"k\",\"op\":\"put\",\"status\":\"unknown\",\"value\":\"v\",\"call\":1}\n"
 #define FAILED_PUT "{\"key\":\"k\",\"op\":\"put\",\"status\":\"fail\",\"value\":\"v\",\"call\":1}\n"
+#define IDLE_CAS                                                                                   \
+    OP("cas", "\"expect\":\"b\",\"value\":\"b\",\"output\":true,\"call\":5,\"return\":6")
+#define STALE_GET OP("get", "\"output\":\"v\",\"call\":7,\"return\":8")
 #define FAILED_GET                                                                                 \
     "{\"key\":\"k\",\"op\":\"get\",\"status\":\"fail\",\"error\":\"no table\",\"call\":1}\n"
 #define EDN_READ "{:process 0 :type :invoke :f :read} {:process 0 :f :read :type "
@@ -94,6 +97,12 @@ static const struct check_row {
               OP("get", "\"output\":\"a\",\"call\":11,\"return\":12")
                   OP("get", "\"output\":\"b\",\"call\":13,\"return\":14"),
       NULL, EXIT_UNSAFE, "line 4 read b, but line 3 had already read a\n" },
+    { "a cas that changes nothing has replaced nothing",
+      PUT OP("put", "\"value\":\"b\",\"call\":3,\"return\":4") IDLE_CAS STALE_GET, NULL,
+      EXIT_UNSAFE, "line 4 read v, but line 2 had already replaced it with b\n" },
+    { "a cas that changes nothing is a witness",
+      PUT OP("put", "\"value\":\"b\",\"call\":3,\"return\":40") IDLE_CAS STALE_GET, NULL,
+      EXIT_UNSAFE, "line 4 read v, but line 3 had already read b\n" },
     { "a value disappears",
       UNKNOWN_PUT OP("get", "\"output\":\"v\",\"call\":3,\"return\":4")
           OP("get", "\"output\":null,\"call\":5,\"return\":6"),
@@ -124,6 +133,18 @@ static const struct check_row {
     { "an array is named", "[" PUT "]", NULL, EXIT_INPUT, "a JSON array" },
     { "CSV is named", "op,key,value\n", NULL, EXIT_INPUT, "CSV" },
     { "transactions are named", "{:process 0 :type :invoke :f :txn}", NULL, EXIT_INPUT, "Elle" },
+    { "transactions are named after a set-up",
+      "{:process :setup :type :info}\n{:process 0 :type :invoke :f :init}\n"
+      "{:process 0 :type :invoke :f :txn}",
+      NULL, EXIT_INPUT, ":3: this is a history of transactions" },
+    { "transactions are named under any name",
+      "{:process 0 :type :invoke :f :read :value [[:r 1 nil] [:r 2 nil]]}", NULL, EXIT_INPUT,
+      "Elle" },
+    { "transactions in JSON are named",
+      "{\"process\":0,\"type\":\"invoke\",\"value\":[[\"append\",1,2]]}", NULL, EXIT_INPUT,
+      "Elle" },
+    { "without transactions, the first error counts",
+      "{:process 0 :type :invoke :f :init}\n{:process :x}\n{", NULL, EXIT_INPUT, ":1: invalid :f" },
     { "undecided", PUT, "--memory=1", EXIT_UNMET, "undecided" },
     { "an invalid line", PUT "{}\n", NULL, EXIT_INPUT, ":2: \"op\" is missing" },
     { "no such file", NULL, NULL, EXIT_INPUT, "/nowhere: No such file or directory" },
