@@ -26,7 +26,7 @@ struct contacts {
     /* only for a user's node */
     bool has_answered;     /* true if it has sent `leader` a message since `heard_ns` */
     uint64_t offered_term; /* the highest term that it has received and need not ignore */
-    /* the sender and the term of a message from before its election that the leader is handling,
+    /* the sender and the term of a message from before its election that the leader has read last,
      * or 0, and the leader's commit index before that message */
     uint32_t old_sender;
     uint64_t old_term, commit_index;

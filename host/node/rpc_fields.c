@@ -2,6 +2,7 @@
 #include "host/node/rpc_fields.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <string.h>
 
 enum { NAME_SIZE = 64 };
@@ -61,6 +62,18 @@ static bool read_vote_reply(json_t *body, const char *type, struct node_rpc *rpc
            (strstr(type, "vote") != NULL && read_result(body, "granted", rpc));
 }
 
+/* Return true if a member such as `match_term` or `LastLogTerm` is set. */
+static bool names_entry_term(json_t *body)
+{
+    char letters[NAME_SIZE];
+    for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {
+        letters_of(json_object_iter_key(at), letters);
+        bool is_entry_term = fnmatch("*@(match|last|log|entry)*term", letters, FNM_EXTMATCH) == 0;
+        if (is_entry_term && json_integer_value(json_object_iter_value(at)) > 0) return true;
+    }
+    return false;
+}
+
 static enum message_kind read_rpc(json_t *body, const char *type, struct node_rpc *rpc)
 {
     /* a pre-vote has the fields of a vote, but is not one [T §9.6] */
@@ -86,6 +99,7 @@ struct node_rpc rpc_fields_read(json_t *body)
     char letters[NAME_SIZE];
     struct node_rpc rpc = { 0 };
     rpc.kind = read_rpc(body, letters_of(type, letters), &rpc);
+    rpc.names_entry_term = rpc.kind == MESSAGE_APPEND_REPLY && names_entry_term(body);
     if (rpc.kind != MESSAGE_NODE) return rpc;
     uint64_t words[2];
     message_type_pack(type, words);

@@ -39,7 +39,8 @@ const char *reply_text(uint32_t status);
 struct node_rpc {
     struct entry_id prev;
     uint64_t kind, count, commit_index;
-    uint32_t granted;
+    uint16_t granted;
+    uint16_t names_entry_term; /* true if a reply has the term of the entry that it acknowledges */
     /* Traces show a pre-vote like any unknown message, so only these two flags describe it. */
     uint16_t is_pre_vote, grants_pre_vote;
 };

@@ -63,7 +63,8 @@ void leader_checks_start(struct machine *machine)
 
 /* Many followers fill in their reply before they adopt the leader's term, so a reply is old only if
  * it was also sent before the election. Once a newer message has come, a leader that works in
- * batches may be acting on that one. */
+ * batches may be acting on that one. A reply that names its entry's term can be verified by Log
+ * Matching, whatever its age. */
 static void note_reply_to_node(struct machine *machine, const struct frame *frame,
                                const struct peer_status *leader)
 {
@@ -71,7 +72,8 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
     bool is_success = frame->node.kind == MESSAGE_APPEND_REPLY && frame->node.granted;
     if (is_success && frame->term == leader->term)
         contacts->replied_ns[frame->from] = local_now_ns(machine);
-    if (frame->sent_ns >= contacts->elected_ns) contacts->replied |= peer_bit(frame->from);
+    bool is_usable = frame->sent_ns >= contacts->elected_ns || frame->node.names_entry_term;
+    if (is_usable) contacts->replied |= peer_bit(frame->from);
 
     bool has_old_term = frame->term != 0 && frame->term < leader->term;
     if (!has_old_term || peer_in(contacts->replied, frame->from)) return;
@@ -119,6 +121,10 @@ static void receive_from_node(struct machine *machine, const struct frame *frame
     struct contacts *contacts = &machine->contacts;
     const struct peer_status status = machine_status(machine);
     if (is_unrecognized(frame)) allow_take_over(machine->world, machine->id, status.term);
+
+    /* a node may queue its input, so an old reply is the suspect until it hears any news */
+    if (frame->term == 0 || frame->term >= status.term || frame->sent_ns >= contacts->elected_ns)
+        contacts->old_sender = PEER_NONE;
 
     bool may_be_reply = is_unrecognized(frame) || frame->node.kind == MESSAGE_APPEND_REPLY;
     if (may_be_reply && status.role == LEADER) note_reply_to_node(machine, frame, &status);
@@ -210,7 +216,6 @@ void leader_checks_handled(struct machine *machine)
     struct contacts *before = &machine->contacts;
     bool has_own_request = before->has_request && before->request.kind != MESSAGE_NODE;
     before->has_request = false;
-    before->old_sender = PEER_NONE;
     if (!has_own_request) return; /* a user's node is judged by its answer */
 
     const struct peer_status status = peer_status(&machine->peer);

@@ -247,7 +247,7 @@ static void check_acknowledged_entries(struct oracle *oracle, uint32_t id,
  * this write. A peer may delete an entry that was committed in a later term: that commit did not
  * depend on this peer, and its current leader may not have the entry. Our own Raft must store other
  * entries in the same write, because a conflict is the only reason to delete an entry [R §5.3]. A
- * user's node may already delete when it rejects an append, which has the term of this write. */
+ * user's node may already delete when it rejects an append. */
 static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_save *save,
                          uint64_t term)
 {
@@ -255,14 +255,13 @@ static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_s
     const struct disk_contents *committed = &oracle->committed;
     uint64_t from = save->truncate_from;
     bool may_conflict = save->count > 0 || !program_has(oracle->program, SHOWS_ALL_STATE);
-    uint64_t leader_term = save->count > 0 ? term : disk->term;
     if (from > disk->count + 1)
         ORACLE_REPORT(oracle, DELETES_PAST_END, .peer = id, .index = from,
                       .last_index = disk->count);
     for (uint64_t i = from; i <= MIN_OF(committed->count, disk->count); i++) {
         bool is_rewritten =
             i - from < save->count && save->entries[i - from].term == stored_term(disk, i);
-        bool may_be_overwritten = may_conflict && oracle->commits[i].term > leader_term;
+        bool may_be_overwritten = may_conflict && oracle->commits[i].term > term;
         if (stored_term(committed, i) == stored_term(disk, i) && !is_rewritten &&
             !may_be_overwritten)
             ORACLE_REPORT(oracle, DELETES_COMMITTED, .peer = id, .entry = name_index(disk, i),

@@ -279,6 +279,10 @@ SCRIPTS |= {
     "matches-inherited-entry": INHERITED + [(6, 2, tracks(1, 2, "n3"))],
     "matches-replaced-entry": ELECTED + COPIED + [(4, 2, FOR_N3 | log(Z)), (5, 1, tracks(1, 2))],
     "counts-old-reply": REELECTED + [("appended", 1, tracks(1, 2))],
+    "counts-old-reply-on-timer": REELECTED + [(9, 1, tracks(1, 2))],
+    "counts-relayed-reply": REELECTED + [(8, 3, tells(1)), (10, 1, tracks(1, 2))],
+    "verifies-old-reply": [row for row in REELECTED if row[2] != ACCEPTS] +
+                          [(3, 2, ACCEPTS | dict(match_term=1)), ("appended", 1, tracks(1, 2))],
     "uses-old-reply-below-commit": REELECTED + [(3, 3, log(X)), (3, 3, tells(1)), (4, 1, COMMIT),
                                                 ("appended", 1, tracks(1, 2))],
     "replies-before-adopting-term": [row for row in REELECTED if row[2] != ACCEPTS] +
@@ -292,7 +296,8 @@ SCRIPTS |= {
     "follower-drops-unwritten": COMMITTED + [(3, 3, log(X) | dict(durable=0)), (5, 3, log())],
     "follower-drops-written": COMMITTED + [(3, 3, log(X) | dict(durable=1)), (5, 3, log() | dict(durable=0))],
     "deletes-for-deposed-leader": OVERTAKEN + [(10, 2, log())],
-    "deletes-in-term-of-commit": OVERTAKEN + [(10, 2, dict(term=3) | log())],
+    "deletes-in-term-of-commit": OVERTAKEN + [(10, 2, dict(term=3)), (11, 2, log())],
+    "deletes-and-learns-term-in-batch": OVERTAKEN + [(10, 2, dict(term=3) | log())],
     "votes-for-older-log": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS)],
     "votes-in-own-words": BEHIND + [(5, 2, FOR_N3), (5, 2, tells(3))],
     "notes-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False))],
