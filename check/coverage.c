@@ -50,7 +50,7 @@ state_set coverage_withdrawn(struct coverage coverage)
     if (!(coverage.problems >> PROBLEM_LOG_WITHDRAWN & 1)) return 0;
 
     /* a lab's applied index comes from applyCh */
-    return program_has(coverage.program, HAS_PARTS) ? log : log | STATE_BIT(APPLIED);
+    return program_has(coverage.program, IS_INSPECTED) ? log : log | STATE_BIT(APPLIED);
 }
 
 bool coverage_tolerates(struct coverage coverage, enum failure_kind kind)
@@ -75,10 +75,10 @@ state_set coverage_missing(struct coverage coverage, state_set needs)
 
 static bool is_impossible(struct coverage coverage, const struct rule *rule)
 {
-    bool needs_hash_of_lab =
-        (rule->needs & STATE_BIT(STATE_HASH)) && program_has(coverage.program, HAS_PARTS);
+    bool needs_own_service =
+        (rule->needs & STATE_BIT(STATE_HASH)) && program_has(coverage.program, RUNS_IN_OUR_PROGRAM);
     bool lacks_order = rule->needs_simulator && !coverage.is_simulated;
-    return rule->is_impossible || needs_hash_of_lab || lacks_order ||
+    return rule->is_impossible || needs_own_service || lacks_order ||
            !program_has(coverage.program, REPORTS_EACH_CHANGE);
 }
 
@@ -170,14 +170,15 @@ void coverage_explain_missing(struct out *out, struct coverage coverage, state_s
         return;
     }
 
-    bool is_course = program_has(coverage.program, HAS_PARTS);
+    bool is_inspected = program_has(coverage.program, IS_INSPECTED);
     bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
-    if (is_course) out_add(out, "%s your Raft's ", lab_reason(coverage, missing));
+    if (is_inspected) out_add(out, "%s your Raft's ", lab_reason(coverage, missing));
     else
         out_add(out, is_withdrawn ? "a withdrawn or ambiguous log hides "
                                   : "the nodes have not reported ");
     coverage_name_members(out, missing);
-    out_add(out, is_course ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
+    out_add(out,
+            is_inspected ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
 }
 
 static void begin_clause(struct out *out)
@@ -202,23 +203,23 @@ static bool name_rules(struct out *out, struct coverage coverage, enum listing l
 
 static void name_missing_state(struct out *out, struct coverage coverage)
 {
-    bool is_course = program_has(coverage.program, HAS_PARTS);
+    bool is_inspected = program_has(coverage.program, IS_INSPECTED);
     if (name_rules(out, coverage, LACKS_MEMBERS)) {
         state_set missing = coverage_missing_for_all_rules(coverage);
         bool is_withdrawn = (missing & ~coverage_withdrawn(coverage)) == 0;
-        if (is_course) out_add(out, ": %s ", lab_reason(coverage, missing));
+        if (is_inspected) out_add(out, ": %s ", lab_reason(coverage, missing));
         else
             out_add(out, is_withdrawn ? ": a withdrawn or ambiguous log hides "
                                       : ": the nodes must report ");
         coverage_name_members(out, missing);
     }
     if (name_rules(out, coverage, NOT_DECLARED))
-        out_add(out, is_course ? ": not visible in this run" : ": not declared by the nodes");
+        out_add(out, is_inspected ? ": not visible in this run" : ": not declared by the nodes");
     if (name_rules(out, coverage, LACKS_LATER_MEMBERS)) {
-        state_set possible = is_course ? STATE_FOLLOWER_INDEXES : STATE_LATER_MEMBERS;
+        state_set possible = is_inspected ? STATE_FOLLOWER_INDEXES : STATE_LATER_MEMBERS;
         out_add(out, ": no ");
         coverage_name_members(out, coverage_missing(coverage, possible));
-        out_add(out, is_course ? " seen in this run" : " in the reports");
+        out_add(out, is_inspected ? " seen in this run" : " in the reports");
     }
 }
 
@@ -261,7 +262,7 @@ static const char *describe(struct coverage coverage, bool names_impossible,
 
 const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT])
 {
-    return describe(coverage, !program_has(coverage.program, HAS_PARTS), text);
+    return describe(coverage, !program_has(coverage.program, IS_INSPECTED), text);
 }
 
 const char *coverage_describe_in_full(struct coverage coverage, char text[COVERAGE_TEXT])

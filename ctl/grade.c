@@ -125,7 +125,7 @@ static void end_grading(struct grading *grading)
 static err_t allow_program(struct sandbox *sandbox, const struct shared_options *options,
                            const char *executable)
 {
-    if (!program_has(options->program.kind, HAS_PARTS))
+    if (!program_has(options->program.kind, RUNS_IN_OUR_PROGRAM))
         return sandbox_allow_command(sandbox, options->program.command);
     return sandbox_allow(sandbox, executable);
 }

@@ -189,9 +189,8 @@ static err_t parse_buggify(const char *text, void *choice)
 static err_t check_buggify(const struct command_line *line)
 {
     const struct shared_options *options = &line->options.shared;
-    enum program_kind kind = options->program.kind;
-    bool has_adapter = program_has(kind, RUNS_PROGRAM) && !program_has(kind, HAS_PARTS);
-    if (has_adapter || !buggify_choice_is_made(&options->buggify)) return ERR_OK;
+    bool may_have_points = program_has(options->program.kind, DECLARES_TRAITS);
+    if (may_have_points || !buggify_choice_is_made(&options->buggify)) return ERR_OK;
     return err_set(ERR_INPUT, "--buggify requires --node or --go");
 }
 

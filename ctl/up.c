@@ -351,7 +351,7 @@ static int run(struct up *up, char *plan_path)
     config->cluster.program = up->shared.program;
     config->cluster.adopts_size = !up->has_size;
     config->cluster.offers_clock =
-        wants_slow_motion(up) && !program_has(up->shared.program.kind, SENDS_PACKETS);
+        wants_slow_motion(up) && !program_has(up->shared.program.kind, NEEDS_REAL_TIME);
     if (err == ERR_OK) err = start_cluster(up, &supervisor);
     if (err != ERR_OK) return subcommand_fail("up");
 

@@ -95,9 +95,9 @@ static err_t check_declarations(const struct command *command, struct coverage c
 {
     char names[64];
     state_set missing = coverage_missing(coverage, needed_declarations(command));
-    if (missing != 0 && program_has(coverage.program, SENDS_PACKETS))
+    if (missing != 0 && program_has(coverage.program, USES_SCRIPT))
         return err_set(ERR_INPUT, "%s (docs/server-scripts.md)", serve_reason(missing));
-    if (missing != 0 && program_has(coverage.program, HAS_PARTS))
+    if (missing != 0 && program_has(coverage.program, HAS_FIXED_FEATURES))
         return err_set(ERR_INPUT, "the course's Raft does not have this feature");
 
     coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);

@@ -342,8 +342,8 @@ const struct region_config *region_config(const struct region *region)
 
 enum program_kind region_program(const struct region *region)
 {
-    if (region->config.sends_packets) return PROGRAM_SERVER;
-    if (region->config.is_course) return PROGRAM_COURSE;
+    if (region->config.program == PROGRAM_SERVER) return PROGRAM_SERVER;
+    if (region->config.program == PROGRAM_COURSE) return PROGRAM_COURSE;
     return region->config.node_files[0] != '\0' ? PROGRAM_NODE : PROGRAM_OWN;
 }
 

@@ -47,8 +47,7 @@ struct region_config {
     /* directory for the files of a user's nodes, such as peer-2/log, which contains peer 2's
      * stderr. Empty if the peers are Ringside's own */
     char node_files[256];
-    uint32_t sends_packets; /* 1 if the program has SENDS_PACKETS, otherwise 0 */
-    uint32_t is_course;     /* the same for HAS_PARTS */
+    uint32_t program; /* an enum program_kind; read it with region_program() */
 };
 struct region; /* a process's own mapping of the shared memory */
 

@@ -65,12 +65,12 @@ struct status_page {
     struct follower_progress followers[PEER_MAX + 1];
 };
 /* Return true if a leader's claim is newer than another leader's. Servers may have no terms, so
- * `is_server` lets the time decide between equal ones. */
+ * `is_polled` lets the time decide between equal ones. */
 static inline bool status_page_has_newer_claim(const struct status_page *page,
-                                               const struct status_page *other, bool is_server)
+                                               const struct status_page *other, bool is_polled)
 {
     if (page->term != other->term) return page->term > other->term;
-    return is_server && page->claimed_ns > other->claimed_ns;
+    return is_polled && page->claimed_ns > other->claimed_ns;
 }
 /* Forget everything that a dead peer had on its disk, because the disk has been wiped. */
 static inline void status_page_wipe(struct status_page *page)

@@ -25,7 +25,8 @@ struct node_traits {
     bool is_undeclared : 1;     /* it declares nothing but `clock` and `reset` */
     bool lacks_cas : 1;         /* it has refused a cas as not supported */
     bool answers_anywhere : 1;  /* each peer has answered a read of ABSENT_KEY */
-    bool is_lab : 1;            /* it must repair logs as quickly as the course's tester demands */
+    bool replies_once : 1;      /* its transport returns at most one reply for each call */
+    bool must_be_fast : 1;      /* it must repair logs as quickly as the course's tester demands */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
     uint8_t peers_min;          /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
     bool checks_quorum;         /* it behaves as with `check_quorum` in struct features */

@@ -46,10 +46,29 @@ enum program_capability {
     SENDS_PACKETS = 1 << 7,
     /* The program must first be built from a folder of Go code (host/go_build.h). */
     IS_BUILT = 1 << 8,
-    /* It is a lab, with the parts A to D and the course's own tests. */
+    /* It is written in the parts A to D, each with the course's own tests. */
     HAS_PARTS = 1 << 9,
     /* A simulated turn is a function call, so runs can be long, large and many. */
     HAS_CHEAP_TURNS = 1 << 10,
+    /* The user's code answers `init`, so a hint may ask for another declaration there. */
+    DECLARES_TRAITS = 1 << 11,
+    /* A script passes the clients' requests on (docs/server-scripts.md). It answers even if the
+     * program is down, and has one refusal for all reasons. */
+    USES_SCRIPT = 1 << 12,
+    /* Its timers cannot follow Ringside's clock, so a busy machine disturbs it. */
+    NEEDS_REAL_TIME = 1 << 13,
+    /* Ringside finds the state in the program's memory, so a gap in it is not the user's fault. */
+    IS_INSPECTED = 1 << 14,
+    /* It is only a Raft. The executable, the state machine and the snapshots are Ringside's. */
+    RUNS_IN_OUR_PROGRAM = 1 << 15,
+    /* An assignment prescribes its features, so it can neither add nor waive one. */
+    HAS_FIXED_FEATURES = 1 << 16,
+    /* It must elect, repair logs and compact them as well as the course's tester demands. */
+    MEETS_COURSE_LIMITS = 1 << 17,
+    /* Its own code and output number the peers from 0, but Ringside numbers them from 1. */
+    COUNTS_FROM_ZERO = 1 << 18,
+    /* A call returns only once, as in the course's labrpc, so no old reply can come again. */
+    REPLIES_ONCE = 1 << 19,
 };
 
 struct program_row {

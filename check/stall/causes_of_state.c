@@ -334,7 +334,7 @@ void cause_unrepeated_write(struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     uint32_t receiver = diagnosis->question.lone_receiver;
-    if (receiver == PEER_NONE || program_has(facts->coverage.program, SENDS_PACKETS)) return;
+    if (receiver == PEER_NONE || program_has(facts->coverage.program, USES_SCRIPT)) return;
 
     bool has_roles = coverage_has(facts->coverage, STATE_BIT(ROLE));
     if (has_roles ? !diagnosis->can_commit : diagnosis->has_obstacle) return;

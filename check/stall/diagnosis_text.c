@@ -176,7 +176,7 @@ static void add_last_error(struct diagnosis_text *text, const struct diagnosis *
 static void add_lack_of_retries(struct diagnosis_text *text, const struct diagnosis *diagnosis)
 {
     struct coverage coverage = diagnosis->facts.coverage;
-    bool can_declare = !program_has(coverage.program, SERVES_SESSIONS | HAS_PARTS | SENDS_PACKETS);
+    bool can_declare = program_has(coverage.program, DECLARES_TRAITS);
     if (!can_declare || coverage_has(coverage, STATE_BIT(RETRIES))) return;
 
     for (uint32_t i = 0; i < diagnosis->count; i++) {

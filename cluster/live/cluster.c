@@ -131,7 +131,7 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm)
 
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 {
-    bool is_server = program_has(cluster->config.program.kind, SENDS_PACKETS);
+    bool is_polled = !program_has(cluster->config.program.kind, REPORTS_EACH_CHANGE);
     struct status_page newest = { 0 };
     *view = (struct cluster_view){ .slots = cluster->peers,
                                    .actor = cluster->watch.actor,
@@ -148,7 +148,7 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
         if (view->leader == PEER_NONE)
             configuration_keep_newer(&view->configuration, &page.configuration);
         bool is_newest =
-            view->leader == PEER_NONE || status_page_has_newer_claim(&page, &newest, is_server);
+            view->leader == PEER_NONE || status_page_has_newer_claim(&page, &newest, is_polled);
         if (page.role != LEADER || !is_newest) continue;
 
         view->configuration = page.configuration;
@@ -181,8 +181,7 @@ static err_t create_region(struct cluster *cluster)
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
         .settings = config->settings,
-        .sends_packets = program_has(config->program.kind, SENDS_PACKETS),
-        .is_course = program_has(config->program.kind, HAS_PARTS),
+        .program = config->program.kind,
     };
     snprintf(region.name, sizeof(region.name), "%s", config->name);
     snprintf(region.bug, sizeof(region.bug), "%s", config->bug != NULL ? config->bug->name : "");

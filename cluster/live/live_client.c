@@ -92,7 +92,7 @@ static void report_peers(struct live_client *live)
 
     /* A dead server would refuse the connection. Only the load keeps asking a paused one, where a
      * write stays pending until `resume`, and could then undo a later line of the plan. */
-    if (program_has(region_program(live->region), SENDS_PACKETS))
+    if (program_has(region_program(live->region), USES_SCRIPT))
         retired |= live->self == SUPERVISOR ? stopped : dead;
     client_set_retired(live->client, retired);
     client_set_unreachable(live->client, dead | find_cut_off(live));

@@ -42,7 +42,7 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
     struct status_page page = { 0 };
     bool is_current =
         cluster_read_status(cluster, id, &page) && page.published_ns >= child->started_ns;
-    bool is_server = program_has(cluster->config.program.kind, SENDS_PACKETS);
+    bool is_polled = !program_has(cluster->config.program.kind, REPORTS_EACH_CHANGE);
     bool is_failing_node =
         !program_has(cluster->config.program.kind, USES_STORE) && faults->fail_disk != 0;
 
@@ -64,7 +64,7 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
                                 .commit_index = page.commit_index,
                                 .last_applied = page.last_applied,
                                 .state_hash = page.state_hash,
-                                .claimed_ns = is_server ? page.claimed_ns : 0,
+                                .claimed_ns = is_polled ? page.claimed_ns : 0,
                                 .configuration = page.configuration,
                                 .transfer_target = page.transfer_target };
     facts_set_runs(&facts, page.term_runs, MIN_OF(page.term_run_count, COUNT(page.term_runs)));
@@ -119,7 +119,7 @@ void live_diagnose(const struct supervisor *supervisor, struct question question
 {
     *diagnosis = (struct diagnosis){ .facts = live_facts(supervisor), .question = question };
     bool awaits_change = question.promotes || question.knows_outcome;
-    if (awaits_change && program_has(diagnosis->facts.coverage.program, SENDS_PACKETS))
+    if (awaits_change && program_has(diagnosis->facts.coverage.program, USES_SCRIPT))
         quote_open_change(supervisor->cluster, &diagnosis->facts.error);
 
     diagnose(diagnosis);

@@ -83,11 +83,12 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .sandbox = cluster->config.sandbox,
         .files = &cluster->node_files,
         .seed = cluster->config.seed,
-        .is_server = program_has(cluster->config.program.kind, SENDS_PACKETS),
+        .program = cluster->config.program.kind,
         .offers_clock = cluster->config.offers_clock,
     };
     node_files_paths(&cluster->node_files, peer, &bridge.paths);
-    return bridge.is_server ? server_run(&bridge, cluster->switch_socket) : bridge_run(&bridge);
+    return program_has(bridge.program, SENDS_PACKETS) ? server_run(&bridge, cluster->switch_socket)
+                                                      : bridge_run(&bridge);
 }
 
 static int run_peer(struct cluster *cluster, uint32_t peer)

@@ -166,7 +166,7 @@ static bool count_answers(struct starvation_watch *watch, const struct superviso
 
     /* An error such as "connection refused" comes from a server's script, so only a success shows
      * that the server itself has run. */
-    if (program_has(cluster->config.program.kind, SENDS_PACKETS))
+    if (program_has(cluster->config.program.kind, USES_SCRIPT))
         is_prompt &= count_successes(watch, supervisor);
     return is_prompt;
 }

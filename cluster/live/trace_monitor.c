@@ -37,7 +37,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->safety = safety_new();
     CHECK_ALLOCATED(monitor->safety);
     safety_ignore(monitor->safety, config->ignored);
-    if (program_has(cluster->config.program.kind, HAS_PARTS))
+    if (program_has(cluster->config.program.kind, HAS_FIXED_FEATURES))
         safety_set_rules(monitor->safety, (struct safety_rules){ .are_fixed = true });
     if (program_has(cluster->config.program.kind, OBEYS_SETTINGS))
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,

@@ -362,12 +362,12 @@ struct coverage sim_backend_coverage(const struct world *world)
     if (program_has(world->program, SHOWS_ALL_STATE)) return (struct coverage){ 0 };
 
     const struct node_traits *traits = world->node_driver->traits(world->nodes);
-    bool is_course = program_has(world->program, HAS_PARTS);
+    bool has_parts = program_has(world->program, HAS_PARTS);
     return (struct coverage){ .program = world->program,
                               .is_simulated = true,
                               .problems = safety_node_problems(world->oracle.safety),
                               .election_ms = traits->election_ms,
-                              .only_elects = is_course && traits->only_elects,
+                              .only_elects = has_parts && traits->only_elects,
                               .reported = world->node_driver->members(world->nodes) };
 }
 

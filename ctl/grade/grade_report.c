@@ -215,7 +215,7 @@ static void keep_row(struct grade_report *report, const struct grade_test *test,
 /* Such a test passes (GR2), although the rules that find most bugs were not checked. */
 static bool lacks_log(struct coverage coverage)
 {
-    bool should_have_log = program_has(coverage.program, HAS_PARTS) && !coverage.only_elects;
+    bool should_have_log = program_has(coverage.program, IS_INSPECTED) && !coverage.only_elects;
     return should_have_log && !coverage_has(coverage, STATE_BIT(ENTRIES) | STATE_BIT(COMMIT));
 }
 
@@ -288,7 +288,8 @@ static void print_brief_remarks(struct grade_report *report, const struct summar
     if (!has_failed && summary->stop == STOP_NONE)
         report_unchecked(report->submission.coverage, &report->tap);
 
-    bool may_lack_files = report->sandbox != NULL && !program_has(report->program->kind, HAS_PARTS);
+    bool may_lack_files =
+        report->sandbox != NULL && !program_has(report->program->kind, RUNS_IN_OUR_PROGRAM);
     if (has_failed && total[GRADE_PASSED] == 0 && may_lack_files)
         printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
 
@@ -325,9 +326,9 @@ static void print_races(struct grade_report *report, const struct summary *summa
 static void print_totals(struct grade_report *report, const struct summary *summary,
                          const int *total)
 {
-    bool is_course = program_has(report->program->kind, HAS_PARTS);
+    bool counts_from_zero = program_has(report->program->kind, COUNTS_FROM_ZERO);
     bool has_failed = total[GRADE_FAILED] > 0;
-    if (is_course && has_failed) printf("\n%s\n", COURSE_NUMBERS);
+    if (counts_from_zero && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
     print_races(report, summary);
     grade_printer_of(report)->remarks(report, summary, total);

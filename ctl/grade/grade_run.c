@@ -53,7 +53,7 @@ static void end_with_error(struct job_outcome *outcome, err_t err)
 static bool limits_files(const struct grade_runner *runner)
 {
     return runner->test->file_bytes_max != 0 &&
-           program_has(options_of(runner)->program.kind, HAS_PARTS);
+           program_has(options_of(runner)->program.kind, MEETS_COURSE_LIMITS);
 }
 
 /* Measure the files from outside, because a node can report a shorter log than it has. */

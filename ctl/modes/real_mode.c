@@ -51,7 +51,7 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
     struct run_config config = { .name = *name,
                                  .shared = *options,
                                  .checks_machine =
-                                     program_has(options->program.kind, SENDS_PACKETS),
+                                     program_has(options->program.kind, NEEDS_REAL_TIME),
                                  .hides_stderr = hides_stderr(suite),
                                  .times = job->times,
                                  .job = job };

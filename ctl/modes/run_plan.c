@@ -120,7 +120,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     run_result_count_operations(result, &history, conditions);
     run_result_check_comeback(result, &history, conditions);
     run_result_latency(result, &history);
-    if (program_has(result->coverage.program, SENDS_PACKETS) &&
+    if (!program_has(result->coverage.program, REPORTS_EACH_CHANGE) &&
         !run_result_knows_leaderless(result))
         run_result_infer_leaderless(result, &history, real_now_ns());
     if (config->times != NULL) run_times_add(config->times, result, &history);
@@ -344,7 +344,8 @@ static err_t keep_logs_for_warnings(const struct live_backend *live, uint64_t se
 {
     struct caveat_list *caveats = &run->result.caveats;
     bool has_warning = caveat_list_with(caveats, NEEDS_LOGS) != NULL;
-    if (!has_warning || !program_has(run->result.coverage.program, SENDS_PACKETS)) return ERR_OK;
+    if (!has_warning || program_has(run->result.coverage.program, REPORTS_EACH_CHANGE))
+        return ERR_OK;
 
     err_t err = make_folder(live, seed, run);
     if (err == ERR_OK)
@@ -522,7 +523,7 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
     result_print_limits(result, plan, tap);
     result_print_caveats(&result->caveats, MODE_RUN, 0, tap);
     result_print_logs(&outcome->artifacts, tap);
-    if (!is_ok && program_has(config->shared.program.kind, HAS_PARTS))
+    if (!is_ok && program_has(config->shared.program.kind, COUNTS_FROM_ZERO))
         tap_comment(tap, COURSE_NUMBERS);
     if (!is_ok && result->end != PLAN_DONE) result_print_failure("failed", result, tap);
     result_print_recording(&outcome->artifacts, tap);

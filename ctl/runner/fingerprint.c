@@ -121,7 +121,7 @@ struct fingerprint fingerprint_of(const struct program_under_test *program)
 
     if (program_has(program->kind, IS_BUILT)) {
         add(&fingerprint, program->source, hash_file_or_folder(program->source));
-        if (!program_has(program->kind, HAS_PARTS) && program->command != NULL)
+        if (!program_has(program->kind, RUNS_IN_OUR_PROGRAM) && program->command != NULL)
             shell_command_each_word(program->command, add_go_packages, &fingerprint);
         if (program->arguments != NULL)
             shell_command_each_word(program->arguments, add_word, &fingerprint);

@@ -229,7 +229,8 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
     struct coverage coverage = totals->coverage;
-    bool is_chosen = point->summary->plan[0] != '\0' || program_has(coverage.program, HAS_PARTS);
+    bool is_chosen =
+        point->summary->plan[0] != '\0' || program_has(coverage.program, HAS_FIXED_FEATURES);
     if (is_chosen || !program_has(coverage.program, RUNS_PROGRAM)) return coverage;
 
     char text[160];
@@ -240,11 +241,11 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 
     uint64_t snapshots =
         totals->counts[COUNT_SNAPSHOTS_TAKEN] + totals->counts[COUNT_SNAPSHOTS_INSTALLED];
-    bool is_server = program_has(coverage.program, SENDS_PACKETS);
+    bool uses_script = program_has(coverage.program, USES_SCRIPT);
     if (snapshots == 0 && !coverage_has(coverage, STATE_BIT(SNAPSHOTS)))
-        add_item(&list, is_server ? "forced snapshots (pass `snapshot` to serve())"
-                                  : "snapshots (declare `snapshots`)");
-    else if (snapshots == 0 && !is_server && coverage_has(coverage, STATE_BIT(ENTRIES)))
+        add_item(&list, uses_script ? "forced snapshots (pass `snapshot` to serve())"
+                                    : "snapshots (declare `snapshots`)");
+    else if (snapshots == 0 && !uses_script && coverage_has(coverage, STATE_BIT(ENTRIES)))
         add_item(&list, "snapshots (the node reported none)");
 
     if (list.length > 0) tap_comment(tap, "not tested: %s", text);
@@ -264,8 +265,8 @@ void report_last_remarks(const struct test_point *point, struct tap *tap)
     result_print_ignored(&totals->ignored, totals->runs, tap);
     if (point->summary->has_seeds && !point->summary->is_merged) print_range_remarks(point, tap);
 
-    bool is_course = program_has(point->options->shared.program.kind, HAS_PARTS);
-    if (is_course && totals->failures.seed_count > 0) tap_comment(tap, COURSE_NUMBERS);
+    bool counts_from_zero = program_has(point->options->shared.program.kind, COUNTS_FROM_ZERO);
+    if (counts_from_zero && totals->failures.seed_count > 0) tap_comment(tap, COURSE_NUMBERS);
     if (report_is_single_run(point)) result_print_logs(&point->outcome->artifacts, tap);
 }
 

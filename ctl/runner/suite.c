@@ -87,7 +87,8 @@ char *suite_plan_text(const struct suite *suite, const struct test *test, uint64
 
     bool has_traits = program_has(suite->options->shared.program.kind, RUNS_PROGRAM);
     struct node_traits known = suite->traits;
-    known.is_lab = program_has(suite->options->shared.program.kind, HAS_PARTS);
+    known.replies_once = program_has(suite->options->shared.program.kind, REPLIES_ONCE);
+    known.must_be_fast = program_has(suite->options->shared.program.kind, MEETS_COURSE_LIMITS);
 
     const struct node_traits *traits = has_traits ? &known : NULL;
     if (suite->mode->is_real_time) return random_plan_in_real_time(seed, traits);

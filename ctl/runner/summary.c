@@ -69,7 +69,7 @@ static void add_futile_attempts(struct totals *totals)
  * A lab's author only implements GetState; the rest is up to Ringside (GR2). */
 static state_set owed_members(const struct totals *totals)
 {
-    if (program_has(totals->coverage.program, HAS_PARTS)) return READS_ROLES;
+    if (program_has(totals->coverage.program, IS_INSPECTED)) return READS_ROLES;
     return totals->only_elects ? READS_ROLES | STATE_BIT(VOTED_FOR) : ~(state_set)0;
 }
 

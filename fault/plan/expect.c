@@ -77,7 +77,7 @@ static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
 /* Return true for a lab whose progress shows only on applyCh, as it does to the course's tester. */
 static bool shows_only_applies(const struct expect_view *view)
 {
-    return program_has(view->coverage.program, HAS_PARTS) &&
+    return program_has(view->coverage.program, IS_INSPECTED) &&
            !coverage_has(view->coverage, STATE_BIT(LOG) | STATE_BIT(COMMIT));
 }
 
@@ -217,9 +217,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
                                                 coverage_has_half_commits(view->coverage));
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
 
-    bool can_declare = !program_has(view->coverage.program, OBEYS_SETTINGS) &&
-                       !program_has(view->coverage.program, HAS_PARTS) &&
-                       program_has(view->coverage.program, REPORTS_EACH_CHANGE);
+    bool can_declare = program_has(view->coverage.program, DECLARES_TRAITS);
     bool half_would_do =
         can_declare && !is_followed &&
         configuration_can_commit(&view->peer[leader].configuration, followers, true);
@@ -618,7 +616,7 @@ bool expect_has_compacted_log(const struct expect_view *view)
 /* Return true if the nodes can lack `snapshot` only because they have taken none. */
 static bool shows_each_snapshot(const struct expect_view *view)
 {
-    if (program_has(view->coverage.program, HAS_PARTS)) return true;
+    if (program_has(view->coverage.program, RUNS_IN_OUR_PROGRAM)) return true;
     return coverage_has(view->coverage, STATE_BIT(FIRST)) && !expect_has_compacted_log(view);
 }
 

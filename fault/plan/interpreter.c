@@ -335,7 +335,7 @@ static void run_last_check(struct interpreter *run)
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     bool lingers =
-        run->result.end == PLAN_RUNNING && program_has(view.coverage.program, SENDS_PACKETS);
+        run->result.end == PLAN_RUNNING && program_has(view.coverage.program, USES_SCRIPT);
     run->last_events_ns = run->now_ns + (lingers ? EXIT_DELAY_NS : 0);
     interpreter_wake_at(run, run->now_ns);
 }

@@ -138,7 +138,7 @@ static bool run_burst(struct interpreter *run, const struct step *step)
     char text[MESSAGE_SIZE];
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    bool may_be_too_large = !program_has(view.coverage.program, HAS_PARTS) &&
+    bool may_be_too_large = !program_has(view.coverage.program, HAS_FIXED_FEATURES) &&
                             left == step->command->load.burst &&
                             step->command->load.bytes > LOAD_BYTES;
     snprintf(text, sizeof(text), "the burst has stopped with %llu of %u operations left%s", U(left),

@@ -98,7 +98,7 @@ static bool may_try_again(struct interpreter *run, const struct step *step,
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     bool is_pinned = step->command->groups > 0;
-    if (!program_has(view.coverage.program, SENDS_PACKETS) || is_pinned) return false;
+    if (!program_has(view.coverage.program, USES_SCRIPT) || is_pinned) return false;
 
     bool has_time =
         run->now_ns - run->step_start_ns < interpreter_patience_ns(run, COMMAND_GIVE_UP_NS);

@@ -175,7 +175,8 @@ static bool may_elect_slowly(const struct interpreter *run)
     bool is_known =
         program_has(view.coverage.program, OBEYS_SETTINGS) || view.coverage.election_ms != 0;
     bool has_terms = coverage_has(view.coverage, STATE_BIT(TERM));
-    if (is_known || !has_terms || program_has(view.coverage.program, HAS_PARTS)) return false;
+    if (is_known || !has_terms || program_has(view.coverage.program, MEETS_COURSE_LIMITS))
+        return false;
 
     for (uint32_t id = 1; id <= view.slots; id++)
         if (peer_in(view.live, id) && view.peer[id].term > 0) return false;
@@ -188,7 +189,7 @@ static bool may_only_elect(const struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     enum program_kind program = facts->coverage.program;
-    bool can_declare = !program_has(program, OBEYS_SETTINGS | HAS_PARTS | SENDS_PACKETS);
+    bool can_declare = program_has(program, DECLARES_TRAITS);
     bool client_waits = diagnosis->question.wait.kind == LIMIT_CLIENT && !diagnosis->has_obstacle;
     if (!can_declare || !client_waits || !diagnosis->can_commit || facts->evidence == NULL)
         return false;
@@ -308,7 +309,7 @@ void interpreter_skip_step(struct interpreter *run, const struct step *step, con
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    bool is_lab = program_has(view.coverage.program, HAS_PARTS);
+    bool is_inspected = program_has(view.coverage.program, IS_INSPECTED);
 
     /* the key is not the line, so that a range of random plans gets few warnings */
     char name[160], key[16];
@@ -316,7 +317,7 @@ void interpreter_skip_step(struct interpreter *run, const struct step *step, con
     snprintf(key, sizeof(key), "%.*s", (int)strcspn(words, " "), words);
     interpreter_name_step(run, step, name, sizeof(name));
     caveat_add_formatted(&run->result.caveats,
-                         is_lab ? CAVEAT_UNKNOWN_LAB_STEP : CAVEAT_UNKNOWN_STEP, key,
+                         is_inspected ? CAVEAT_UNKNOWN_LAB_STEP : CAVEAT_UNKNOWN_STEP, key,
                          "not checked: %s: %s", name, reason);
 
     interpreter_trace_step(run, step, "unknown");

@@ -46,7 +46,7 @@ uint32_t plan_traits_of(const struct node_traits *node)
     if (!node->can_retry) lacks |= RETRIES;
     if (node->is_volatile) lacks |= RESTARTS;
     if (node->needs_order) lacks |= DISORDER | OLD_MESSAGES;
-    if (node->is_lab) lacks |= OLD_MESSAGES; /* a call in the course's labrpc returns only once */
+    if (node->replies_once) lacks |= OLD_MESSAGES;
     if (node->removes_for_good) lacks |= REJOINS;
     if (node->only_elects) lacks |= CLIENTS | LOGS | INSTALLS | SNAPSHOTS | ALL_CHANGES;
     if (node->peers_min > 1) lacks |= ALL_CHANGES; /* they can leave any number of voters */

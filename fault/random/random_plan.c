@@ -75,7 +75,8 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed, const stru
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
 
     out_add(&settings, " faults optional");
-    bool must_be_fast = program_has(plan->kind, OBEYS_SETTINGS) || node->is_lab || node->is_graded;
+    bool must_be_fast =
+        program_has(plan->kind, OBEYS_SETTINGS) || node->must_be_fast || node->is_graded;
     if (!must_be_fast && !node->is_polled) out_add(&settings, " deadlines renewed");
     emit(plan, "cluster %u seed %llu %s", plan->peers, U(seed), text);
 }

@@ -82,13 +82,16 @@ static void write_event(void *context, const struct trace_event *event)
 {
     struct bridge *bridge = context;
     /* a polled status can contradict itself */
-    if (event->kind == TRACE_ILLEGAL_STATE && bridge->config->is_server) return;
+    if (event->kind == TRACE_ILLEGAL_STATE &&
+        !program_has(bridge->config->program, REPORTS_EACH_CHANGE))
+        return;
     if (event->kind == TRACE_NODE_PROBLEM) { /* (BR2) */
         bridge->page.node_problems++;
         if (++bridge->problems[event->extra] > 1) return;
     }
 
-    if (event->kind == TRACE_BECAME_LEADER && bridge->config->is_server)
+    if (event->kind == TRACE_BECAME_LEADER &&
+        !program_has(bridge->config->program, REPORTS_EACH_CHANGE))
         bridge->page.claimed_ns = bridge->now_ns;
 
     ring_net_trace(bridge->ring_net, *event);
@@ -166,7 +169,7 @@ static bool is_running(const struct bridge *bridge, uint32_t peer)
 static void send_packet(void *state, struct packet *packet)
 {
     struct bridge *bridge = state;
-    if (packet->frame.kind == MESSAGE_NODE && bridge->config->is_server) {
+    if (packet->frame.kind == MESSAGE_NODE && program_has(bridge->config->program, SENDS_PACKETS)) {
         report_problem(bridge, PROBLEM_NO_SUCH_DEST, "this needs --node");
         return;
     }
@@ -365,7 +368,7 @@ static struct session_peer describe_peer(struct bridge *bridge)
                       .voters = voters,
                       .observer = { .on_event = write_event, .context = bridge },
                       .incarnation = config->incarnation,
-                      .is_polled = config->is_server },
+                      .is_polled = !program_has(config->program, REPORTS_EACH_CHANGE) },
         .net = { .state = bridge, .send = send_packet, .receive = receive_packet },
         .is_restart = config->incarnation > 1,
         .on_kill_point = reach_kill_point,
@@ -423,8 +426,9 @@ static err_t bridge_open(struct bridge *bridge, const struct bridge_config *conf
     bridge->page.timer_deadline_ns = bridge->page.heartbeat_deadline_ns = TIME_NEVER;
     err_t err = region_protect(config->region, config->self);
     if (err != ERR_OK) return err;
-    bridge->ring_net = ring_net_open_share(config->region, config->self, config->supervisor_eventfd,
-                                           config->is_server ? SHARE_CLIENTS : SHARE_ALL);
+    bridge->ring_net = ring_net_open_share(
+        config->region, config->self, config->supervisor_eventfd,
+        program_has(config->program, SENDS_PACKETS) ? SHARE_CLIENTS : SHARE_ALL);
     bridge->net = ring_net_interface(bridge->ring_net);
     return start_program(bridge);
 }
@@ -437,14 +441,14 @@ static void check_init(struct bridge *bridge, bool is_held_up)
 
     bool has_ever_read_init =
         bridge->config->incarnation > 1 || child_is_ready(bridge->session.child);
-    bool starts_server = bridge->config->is_server && has_ever_read_init;
+    bool starts_server = program_has(bridge->config->program, USES_SCRIPT) && has_ever_read_init;
     uint64_t limit_ns = starts_server ? SERVER_START_NS : INIT_TIMEOUT_NS;
     if (bridge->turn_ns <= bridge->started_ns + limit_ns) return;
 
-    bool is_bare_server = bridge->config->is_server && !starts_server;
-    const char *hint = is_bare_server ? "; either the machine is overloaded, or this is no script "
-                                        "for --server (docs/servers.md)"
-                                      : bridge->last_problem;
+    bool may_lack_script = program_has(bridge->config->program, USES_SCRIPT) && !starts_server;
+    const char *hint = may_lack_script ? "; either the machine is overloaded, or this is no script "
+                                         "for --server (docs/servers.md)"
+                                       : bridge->last_problem;
     char text[256];
     snprintf(text, sizeof(text), "did not answer `init` within %llu s%s", U(limit_ns / NS_PER_S),
              hint);
@@ -509,7 +513,9 @@ static uint64_t end_turn(struct bridge *bridge)
         reported_state_start(&bridge->session.reported);
 
     /* a plan must not begin before a server's first status, or its start event */
-    if (bridge->config->is_server && !bridge->session.reported.reporter.has_started) return wake_ns;
+    if (!program_has(bridge->config->program, REPORTS_EACH_CHANGE) &&
+        !bridge->session.reported.reporter.has_started)
+        return wake_ns;
 
     uint64_t publish_ns = publish(bridge);
     if (bridge->throttled_until_ns > bridge->turn_ns)
@@ -545,7 +551,7 @@ int bridge_run(const struct bridge_config *config)
         bool was_paused = elapsed_ns > 2 * NS_PER_S;
         bool is_held_up = was_paused || was_blocked || bridge->is_stopped;
         check_init(bridge, is_held_up);
-        if (!config->is_server) check_silence(bridge, is_held_up);
+        if (program_has(config->program, REPORTS_EACH_CHANGE)) check_silence(bridge, is_held_up);
         check_unread_input(bridge, is_held_up);
 
         write_lines(bridge);

@@ -27,8 +27,8 @@ struct bridge_config {
     struct node_paths paths;
     const struct node_files *files;
     uint64_t seed;
-    bool is_server;    /* see host/server/server.h */
-    bool offers_clock; /* see struct session_config */
+    enum program_kind program; /* with RUNS_PROGRAM */
+    bool offers_clock;         /* see struct session_config */
 };
 
 /* Run until the process is killed or the program exits. Call this in the child after fork. */

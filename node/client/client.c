@@ -489,7 +489,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
 
     /* a server's script rejects a read after any error, which may pass */
-    bool may_pass = program_has(client->config.program, SENDS_PACKETS) && !slot->is_write;
+    bool may_pass = program_has(client->config.program, USES_SCRIPT) && !slot->is_write;
     bool follows_other = frame->client.status == REPLY_NOT_LEADER && leader != 0 && !may_pass;
     if (slot->only_peer != 0) return follows_other;
     if (leader == 0 || was_tried || (slot->send_once && slot->uncertain_sends > 0)) return false;
@@ -592,7 +592,7 @@ static struct peer_error decode_error(const struct client *client, const struct 
         /* a free slot keeps its request until it is reused */
         if (slot->generation == frame->client.request >> 32 && slot->length == sizeof(error.change))
             memcpy(&error.change, slot->bytes, sizeof(error.change));
-    } else if (!program_has(client->config.program, SERVES_SESSIONS | HAS_PARTS) &&
+    } else if (!program_has(client->config.program, SERVES_SESSIONS | RUNS_IN_OUR_PROGRAM) &&
                frame->flag != 0) {
         /* only a user who has written the code knows its meaning */
         error.has_code = true;
@@ -664,7 +664,7 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     if (is_operation && (!is_routine || kept->count == 0)) {
         *kept = decode_error(client, slot);
         /* a server has only one kind of refusal, whatever its reason is */
-        kept->is_redirection = is_routine && !program_has(client->config.program, SENDS_PACKETS);
+        kept->is_redirection = is_routine && !program_has(client->config.program, USES_SCRIPT);
     }
 
     bool knows_more = last.count > 0 && !client->is_error_routine;
@@ -674,8 +674,7 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     if (knows_more && is_needless(&error) && !is_needless(&last)) return;
 
     client->error = error;
-    client->error.is_redirection =
-        is_routine && !program_has(client->config.program, SENDS_PACKETS);
+    client->error.is_redirection = is_routine && !program_has(client->config.program, USES_SCRIPT);
     client->error_ns = now_ns;
     client->is_error_routine = is_routine;
     client->is_error_of_write = is_operation && slot->is_write && !is_routine;

@@ -105,7 +105,7 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 uint16_t recording_traits_of(enum program_kind program)
 {
     if (program_has(program, SENDS_PACKETS)) return RECORDS_PACKETS;
-    return program_has(program, HAS_PARTS) ? RECORDS_COURSE : 0;
+    return program_has(program, COUNTS_FROM_ZERO) ? RECORDS_COURSE : 0;
 }
 
 struct recording_header recording_header_of(const struct region *region)
@@ -127,7 +127,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     state->slots = header->slots;
     state->is_simulated = header->is_simulated != 0;
     state->sends_packets = (header->traits & RECORDS_PACKETS) != 0;
-    state->is_course = (header->traits & RECORDS_COURSE) != 0;
+    state->counts_from_zero = (header->traits & RECORDS_COURSE) != 0;
     state->initial_voters = MIN_OF(header->settings.voters, header->slots);
     state->settings = header->settings;
     state->features = header->settings.features;

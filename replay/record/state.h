@@ -45,7 +45,7 @@ struct model_link {
 };
 struct cluster_state {
     char name[64], bug[32];
-    bool is_simulated, sends_packets, is_course;
+    bool is_simulated, sends_packets, counts_from_zero;
     uint32_t slots;           /* grows when a new peer starts */
     uint32_t initial_voters;  /* 0 stands for all slots */
     struct settings settings; /* as in the recording's header */

@@ -42,7 +42,7 @@ static void assert_tolerated(const struct command *command, const struct node_tr
         assert_false(verb == VERB_KILL || verb == VERB_POWER_CUT || verb == VERB_FAIL_DISK);
     if (traits->only_elects) assert_false(verb == VERB_LOAD || verb_is_operation(verb));
     if (traits->needs_order) assert_int_equal(command->rule.dup_ppm + command->rule.reorder_ppm, 0);
-    if (traits->is_lab) assert_false(command->rule.dups_old);
+    if (traits->replies_once) assert_false(command->rule.dups_old);
 }
 
 static void plans_suit_any_combination_of_traits(void **state)
@@ -58,7 +58,8 @@ static void plans_suit_any_combination_of_traits(void **state)
                                       .is_volatile = bits & 8,
                                       .removes_for_good = bits & 16,
                                       .checks_quorum = bits & 32,
-                                      .is_lab = (bits & 64) != 0,
+                                      .replies_once = (bits & 64) != 0,
+                                      .must_be_fast = (bits & 64) != 0,
                                       .only_elects = seed % 7 == 0,
                                       .election_ms = (uint32_t[]){ 0, 10, 30000 }[seed % 3],
                                       .members = (uint32_t)(bits >> 32) | (seed % 2 ? PAPER : 0) };

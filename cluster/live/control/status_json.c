@@ -518,7 +518,8 @@ void status_print(json_t *status, FILE *file)
         print_numbers(peer, file);
     }
 
-    if (!program_has(coverage.program, SENDS_PACKETS) || coverage_has(coverage, STATE_BIT(VOTERS)))
+    if (program_has(coverage.program, REPORTS_EACH_CHANGE) ||
+        coverage_has(coverage, STATE_BIT(VOTERS)))
         print_configurations(json_object_get(status, "peers"), &configuration, file);
     print_settings(json_object_get(status, "settings"), file);
     print_problems(json_object_get(status, "peers"), file);

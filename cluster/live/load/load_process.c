@@ -184,8 +184,8 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     if (process->config->is_burst) advance_burst(process, client, result, now_ns);
 
     /* without a rate, a server's quick errors would leave too many open writes to check */
-    bool is_server = program_has(region_program(process->config->region), SENDS_PACKETS);
-    if (is_server && process->period_ns == 0 && result->status == RESULT_UNKNOWN)
+    bool fails_quickly = program_has(region_program(process->config->region), USES_SCRIPT);
+    if (fails_quickly && process->period_ns == 0 && result->status == RESULT_UNKNOWN)
         process->next_ns = now_ns + LOAD_RETRY_NS;
     return true;
 }

@@ -44,8 +44,8 @@ void oracle_set_program(struct oracle *oracle, enum program_kind program)
     oracle->program = program;
     if (!program_has(program, SHOWS_ALL_STATE)) oracle->knowledge = knowledge_new(oracle->slots);
     if (!program_has(program, OBEYS_SETTINGS))
-        safety_set_rules(oracle->safety,
-                         (struct safety_rules){ .are_fixed = program_has(program, HAS_PARTS) });
+        safety_set_rules(oracle->safety, (struct safety_rules){ .are_fixed = program_has(
+                                                                    program, HAS_FIXED_FEATURES) });
 }
 
 void oracle_close(struct oracle *oracle)
