@@ -1,12 +1,6 @@
 /* fault/electable.c - counts the votes that each peer could get. */
 #include "fault/electable.h"
 
-static bool is_newer(const struct candidacy *a, const struct candidacy *b)
-{
-    if (a->last_term != b->last_term) return a->last_term > b->last_term;
-    return a->last_index > b->last_index;
-}
-
 /* [T §4.2.2] A removed peer may be needed until its removal is committed. */
 static bool may_campaign(const struct candidacy *own, uint32_t id)
 {
@@ -29,7 +23,7 @@ struct prospects electable_judge(const struct candidacy *candidacies, uint32_t s
 
         peer_set voters = configuration_voters(&own->configuration) & running, newer = 0;
         for (uint32_t voter = 1; voter <= slots; voter++)
-            if (peer_in(voters, voter) && is_newer(&candidacies[voter], own))
+            if (peer_in(voters, voter) && log_end_is_newer(candidacies[voter].last, own->last))
                 newer |= peer_bit(voter);
 
         prospects.newer[id] = newer;

@@ -8,7 +8,8 @@
 #include "base/raft/configuration.h"
 
 struct candidacy { /* what a running peer would enter an election with */
-    uint64_t last_term, last_index, commit_index;
+    struct entry_id last;
+    uint64_t commit_index;
     struct configuration configuration;
 };
 struct prospects {

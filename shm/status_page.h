@@ -64,6 +64,13 @@ struct status_page {
     /* the state of each follower, by peer ID; only leaders set this */
     struct follower_progress followers[PEER_MAX + 1];
 };
+/* See log_end_is_newer(). */
+static inline bool status_page_has_newer_log(const struct status_page *page,
+                                             const struct status_page *other)
+{
+    return log_end_is_newer((struct entry_id){ page->last_term, page->last_index },
+                            (struct entry_id){ other->last_term, other->last_index });
+}
 /* Return true if a leader's claim is newer than another leader's. Servers may have no terms, so
  * `is_polled` lets the time decide between equal ones. */
 static inline bool status_page_has_newer_claim(const struct status_page *page,

@@ -109,9 +109,9 @@ static bool find_fact(const struct trace_event *event, struct template_name name
 {
     bool has_waited = event->waited_ns != 0, was_candidate = event->extra != 0;
     bool has_change_failed = event->extra != CHANGE_PENDING && event->extra != CHANGE_DONE;
-    bool is_candidate_newer = event->candidate_last_term != event->voter_last_term
-                                  ? event->candidate_last_term > event->voter_last_term
-                                  : event->candidate_last_index > event->voter_last_index;
+    bool is_candidate_newer = log_end_is_newer(
+        (struct entry_id){ event->candidate_last_term, event->candidate_last_index },
+        (struct entry_id){ event->voter_last_term, event->voter_last_index });
 
     const struct named_value facts[] = {
         { "own", event->other == event->self },

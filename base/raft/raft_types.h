@@ -89,6 +89,15 @@ struct entry { /* a log entry, which does not own its payload */
 struct entry_id {
     uint64_t term, index;
 };
+
+/* Return true if a log that ends in `last` is more up to date than one that ends in `other` [R
+ * §5.4.1]. The core has its own rule in node/core/rules.c, so that the checkers don't share a
+ * mistake with it. */
+static inline bool log_end_is_newer(struct entry_id last, struct entry_id other)
+{
+    return last.term != other.term ? last.term > other.term : last.index > other.index;
+}
+
 struct term_run { /* consecutive log entries with the same term */
     uint64_t first_index, term;
 };

@@ -129,10 +129,8 @@ bool facts_has_newer_log(const struct cluster_facts *facts, uint32_t id, uint32_
 {
     const struct peer_facts *own = &facts->peer[id], *theirs = &facts->peer[other];
     bool is_known = own->last_term != 0 && (theirs->last_term != 0 || theirs->last_index == 0);
-    if (!is_known) return false;
-
-    if (own->last_term != theirs->last_term) return own->last_term > theirs->last_term;
-    return own->last_index > theirs->last_index;
+    return is_known && log_end_is_newer((struct entry_id){ own->last_term, own->last_index },
+                                        (struct entry_id){ theirs->last_term, theirs->last_index });
 }
 
 static uint64_t average_delay_ns(const struct cluster_facts *facts, uint32_t from, uint32_t to)

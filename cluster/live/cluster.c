@@ -324,8 +324,7 @@ static struct configuration best_configuration(const struct cluster *cluster)
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!read_started_peer(cluster, id, &page)) continue;
 
-        bool is_longer = page.last_term == best.last_term && page.last_index > best.last_index;
-        if (page.last_term > best.last_term || is_longer) best = page;
+        if (status_page_has_newer_log(&page, &best)) best = page;
     }
     return best.configuration;
 }

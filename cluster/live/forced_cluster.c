@@ -87,11 +87,6 @@ static bool read_intact_peer(const struct peer_stores *stores, uint32_t id,
     return err == ERR_OK;
 }
 
-static bool is_newer(struct entry_id a, struct entry_id b)
-{
-    return a.term != b.term ? a.term > b.term : a.index > b.index;
-}
-
 /* Return ERR_INPUT if the other peers' data offers a better way to continue. */
 static err_t compare_peers(const struct peer_stores *stores, uint32_t survivor,
                            const struct stored_peer *own)
@@ -103,7 +98,7 @@ static err_t compare_peers(const struct peer_stores *stores, uint32_t survivor,
         if (id == survivor || !read_intact_peer(stores, id, &other)) continue;
 
         intact |= peer_bit(id);
-        if (!is_newer(other.last, newest.last)) continue;
+        if (!log_end_is_newer(other.last, newest.last)) continue;
         newest = other;
         newest_id = id;
     }

@@ -29,8 +29,7 @@ static bool get_candidacy(void *state, uint32_t peer, struct candidacy *candidac
     if (!cluster_peer_is_alive(cluster, peer) || !cluster_read_status(cluster, peer, &page))
         return false;
 
-    *candidacy = (struct candidacy){ .last_term = page.last_term,
-                                     .last_index = page.last_index,
+    *candidacy = (struct candidacy){ .last = { page.last_term, page.last_index },
                                      .commit_index = page.commit_index,
                                      .configuration = page.configuration };
     return true;

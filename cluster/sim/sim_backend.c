@@ -96,8 +96,8 @@ static bool get_candidacy(void *state, uint32_t id, struct candidacy *candidacy)
     if (!machine->up) return false;
 
     struct peer_status status = machine_status(machine);
-    *candidacy = (struct candidacy){ log_last(&status.log).term, status.log.last_index,
-                                     status.commit_index, status.configuration };
+    *candidacy =
+        (struct candidacy){ log_last(&status.log), status.commit_index, status.configuration };
     return true;
 }
 

@@ -32,10 +32,10 @@ static uint32_t last_term(struct known_log log)
     return log.count > 0 ? log.terms[log.count - 1] : 0;
 }
 
-/* [R §5.4.1] */
 static bool is_newer(struct known_log a, struct known_log b)
 {
-    return last_term(a) != last_term(b) ? last_term(a) > last_term(b) : a.count > b.count;
+    return log_end_is_newer((struct entry_id){ last_term(a), a.count },
+                            (struct entry_id){ last_term(b), b.count });
 }
 
 /* The logs must have passed check_common_terms(). */

@@ -33,9 +33,9 @@ bool election_is_answer(uint32_t kind)
 bool election_is_wrong_refusal(const struct trace_event *event)
 {
     if (event->kind != TRACE_VOTE_REJECTED_LOG || event->voter_last_term == 0) return false;
-    return event->candidate_last_term != event->voter_last_term
-               ? event->candidate_last_term > event->voter_last_term
-               : event->candidate_last_index >= event->voter_last_index;
+    return !log_end_is_newer(
+        (struct entry_id){ event->voter_last_term, event->voter_last_index },
+        (struct entry_id){ event->candidate_last_term, event->candidate_last_index });
 }
 
 peer_set election_bystanders(const struct cluster_state *state)

@@ -403,9 +403,7 @@ static bool has_newer_log(const struct cluster_state *state, peer_set voters, ui
     for (uint32_t id = 1; id <= state->slots && candidate <= state->slots; id++) {
         const struct status_page *own = &state->peer[id].page,
                                  *other = &state->peer[candidate].page;
-        bool is_newer = own->last_term != other->last_term ? own->last_term > other->last_term
-                                                           : own->last_index > other->last_index;
-        if (peer_in(voters, id) && is_newer) return true;
+        if (peer_in(voters, id) && status_page_has_newer_log(own, other)) return true;
     }
     return false;
 }

@@ -45,9 +45,7 @@ static const char *find_obstacle(const struct cluster_state *state, peer_set vot
 /* Return true if the candidate's log is at least as up to date as the voter's [R §5.4.1]. */
 static bool is_up_to_date(const struct cluster_state *state, uint32_t candidate, uint32_t voter)
 {
-    const struct status_page *a = &state->peer[candidate].page, *b = &state->peer[voter].page;
-    if (a->last_term != b->last_term) return a->last_term > b->last_term;
-    return a->last_index >= b->last_index;
+    return !status_page_has_newer_log(&state->peer[voter].page, &state->peer[candidate].page);
 }
 
 /* Remove the peer with the best log from `peers` and return it. Return 0 if there is none. */

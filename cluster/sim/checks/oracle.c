@@ -451,8 +451,7 @@ static void check_voted_log(struct oracle *oracle, uint32_t id, uint32_t candida
 
     struct entry_id own = entry_at(disk, last_synced_index(disk)), theirs = votes->candidacy_end;
     bool is_term_unknown = theirs.term == 0 && theirs.index != 0;
-    bool is_older = theirs.term != own.term ? theirs.term < own.term : theirs.index < own.index;
-    if (is_older && !is_term_unknown)
+    if (log_end_is_newer(own, theirs) && !is_term_unknown)
         ORACLE_REPORT(oracle, VOTES_FOR_OLDER_LOG, .peer = id, .other = candidate,
                       .term = disk->term, .entry = name_index(disk, own.index),
                       .other_index = theirs.index, .other_term = theirs.term);

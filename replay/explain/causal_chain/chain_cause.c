@@ -144,7 +144,9 @@ static const struct raft_rule *check_vote(const struct suspect *now)
     if (!find_candidacy(now, &earlier)) return NULL;
     uint64_t term = earlier.candidate_last_term, index = earlier.candidate_last_index;
     if (term == 0 && index != 0) return NULL; /* a node has not reported its snapshot's term */
-    if (term > own->last_term || (term == own->last_term && index >= own->last_index)) return NULL;
+    if (!log_end_is_newer((struct entry_id){ own->last_term, own->last_index },
+                          (struct entry_id){ term, index }))
+        return NULL;
 
     bool is_tie = term == own->last_term;
     explanation_clause(now->out, "peer", vote);

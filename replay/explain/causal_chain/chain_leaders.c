@@ -99,9 +99,7 @@ static peer_set find_voters(const struct cluster_state *state, uint32_t candidat
     peer_set voters = 0;
     for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *own = &state->peer[id].page;
-        bool is_up_to_date = theirs->last_term != own->last_term
-                                 ? theirs->last_term > own->last_term
-                                 : theirs->last_index >= own->last_index;
+        bool is_up_to_date = !status_page_has_newer_log(own, theirs);
         if (id != candidate && state->peer[id].published && is_up_to_date) voters |= peer_bit(id);
     }
     return voters;

@@ -470,8 +470,7 @@ static void describe_refusal(struct summary *summary, const struct cluster_state
 
     for (uint32_t voter = 1; voter <= state->slots && state_knows(state, STATE_LOG); voter++) {
         const struct status_page *page = &state->peer[voter].page;
-        bool is_longer = page->last_term == own->last_term && page->last_index > own->last_index;
-        if (page->last_term > own->last_term || is_longer) newer |= peer_bit(voter);
+        if (status_page_has_newer_log(page, own)) newer |= peer_bit(voter);
     }
     if ((refusers & ~newer) != 0) return;
 
