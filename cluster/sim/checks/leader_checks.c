@@ -76,7 +76,7 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
     if (is_usable) contacts->replied |= peer_bit(frame->from);
 
     bool has_old_term = frame->term != 0 && frame->term < leader->term;
-    if (!has_old_term || peer_in(contacts->replied, frame->from)) return;
+    if (!has_old_term) return;
 
     contacts->old_sender = frame->from;
     contacts->old_term = frame->term;
@@ -394,7 +394,9 @@ static void check_node_reply(struct machine *machine, const struct trace_event *
     machine->match_seen[indexes->other] = indexes->match_index;
 
     bool has_risen = indexes->match_index > MAX_OF(before, contacts->commit_index);
-    if (has_risen && indexes->other == contacts->old_sender)
+    bool has_only_old =
+        indexes->other == contacts->old_sender && !peer_in(contacts->replied, indexes->other);
+    if (has_risen && has_only_old)
         ORACLE_REPORT(&machine->world->oracle, MATCH_FROM_OLD_REPLY, .peer = machine->id,
                       .term = indexes->term, .other = indexes->other,
                       .other_term = contacts->old_term, .index = indexes->match_index);
