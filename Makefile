@@ -322,6 +322,7 @@ lint: tidy
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE) $(SCRIPTS)
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
+	@scripts/lint_scripts.sh
 	@printf '%s\n' $(SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }

@@ -20,6 +20,7 @@ for suite in $suites; do
     [ ! -d "$build" ] || find "$build" -name '*.gcda' -delete
     # environment_test limits the size of files, which would cut off gcov's own.
     make -s $suite VARIANT=coverage SKIP="environment ${SKIP:-}" || verdict=1
+    # shellcheck disable=SC2046 # one word for each folder
     gcovr --exclude tests/ --csv "$build/$suite.csv" $(printf "$build/%s " "$@")
 done
 

@@ -4,6 +4,7 @@
 cgroup=${1:-/sys/fs/cgroup}
 cpus=$(nproc)
 
+# shellcheck disable=SC2046 # the quota and the period
 set -- $(cat "$cgroup/cpu.max" "$cgroup/cpu/cpu.cfs_quota_us" "$cgroup/cpu/cpu.cfs_period_us" 2>/dev/null)
 case ${1:-max} in
 max | -1) allowed=$cpus ;;

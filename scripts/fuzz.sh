@@ -34,4 +34,4 @@ printf '%s\n' "$@" | xargs -P "$jobs" -I{} sh -c '
         grep "Test unit written to" "$log" | sed "s/.*written to/  input:/"
         echo "  log: $log"
     fi'
-[ -z "$(ls "$folder" | grep '\.failed$')" ]
+[ -z "$(find "$folder" -maxdepth 1 -name '*.failed')" ]

@@ -7,7 +7,8 @@ ringside=$1
 shift
 SEEDS=${SEEDS:-10000}
 EXPLORE_S=${EXPLORE_S:-60}
-export TMPDIR="$(mktemp -d)" || exit 1
+TMPDIR=$(mktemp -d) || exit 1
+export TMPDIR
 trap 'rm -rf "$TMPDIR"' EXIT
 trap 'exit 130' INT TERM
 names=${*:-$("$ringside" bugs --json | sed 's/^{"name":"\([^"]*\)".*/\1/')}

@@ -1,6 +1,7 @@
 #!/bin/sh
 # scripts/tidy.sh - check the lengths of lines and functions, the includes between folders, include guards, and
 # references to invariants. Prints each violation and exits with 1 if there is any. Run by `make tidy`.
+# shellcheck disable=SC2046 # the names of our files have no spaces
 cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C.UTF-8
 found=$(mktemp) || exit 1

@@ -1,6 +1,7 @@
 # tests/harness/script.sh - lets a shell script report its tests to scripts/run_tests.py. Each test is a function.
 # Source this file in the top folder, which becomes $root. $work is a temporary directory, and $work/out a test's output.
 # $bin is the folder of the `ringside` to test.
+# shellcheck shell=sh disable=SC2034 # the scripts use the variables
 set -eu
 root=$PWD
 bin=$(realpath "${TEST_BUILD:-build/release}")

@@ -1,4 +1,5 @@
 # tests/harness/wording.sh - lets scripts name a violation instead of quoting it. Source it in the top folder.
+# shellcheck shell=sh
 # One line for each violation: its name, and its text as string literals.
 violations=$(tr -d '\n' <base/events/violation_words.c | sed 's/\[VIOLATION_\([A-Z_]*\)\] = */\n\1 /g' | sed 's/",[^"]*$/"/')
 

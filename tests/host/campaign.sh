@@ -157,15 +157,10 @@ bad_options_start_nothing_and_leave_no_old_verdict() {
     [ ! -e ringside-campaigns ]
 }
 
-scripts_pass_shellcheck() {
-    needs_package shellcheck
-    shellcheck "$root"/examples/campaign/*.sh "$root/scripts/dist.sh"
-}
-
 [ $# -gt 0 ] || set -- killed_shard_is_retried only_missing_and_damaged_shards_run_again \
     changed_module_is_tested_and_its_failure_comes_back result_of_other_code_is_refused \
     broken_worker_does_not_blame_the_node lost_sync_is_found_without_process_vm_readv \
     unseen_settings_do_not_pass go_library_counts_and_copies_leave_the_cache \
     plans_need_no_seeds_and_no_number_of_shards \
-    bad_options_start_nothing_and_leave_no_old_verdict scripts_pass_shellcheck
+    bad_options_start_nothing_and_leave_no_old_verdict
 run_tests setup "$@"

@@ -4,7 +4,8 @@
 # Arguments select tests.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 . tests/harness/wording.sh
-export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/the cache"
+GOCACHE=$(go env GOCACHE) || true # without Go, the tests skip themselves
+export GOCACHE XDG_CACHE_HOME="$work/the cache"
 cp "$bin/ringside" "$work" # the program needs no other files
 cd "$work"
 

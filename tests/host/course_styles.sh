@@ -5,7 +5,8 @@
 # Needs Go. Run by `make test-long`. STYLE_SEEDS="$(seq 100)" tries more variants.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 . tests/harness/wording.sh
-export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/cache"
+GOCACHE=$(go env GOCACHE) || true # without Go, the tests skip themselves
+export GOCACHE XDG_CACHE_HOME="$work/cache"
 cd "$work"
 
 bugs='unsaved-entries forget-vote vote-without-log-check no-backup empty-snapshot'

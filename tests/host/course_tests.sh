@@ -2,7 +2,8 @@
 # tests/host/course_tests.sh - test sim --tests with tests/course and the small tester in tests/course_tester.
 # Needs Go. Run by `make test-long`. Arguments select tests.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
-export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/cache"
+GOCACHE=$(go env GOCACHE) || true # without Go, the tests skip themselves
+export GOCACHE XDG_CACHE_HOME="$work/cache"
 PATH=$bin:$PATH
 cd "$work"
 
@@ -250,6 +251,7 @@ replay() {
     [ "$(ls picture-* | wc -l)" = 1 ] || fail 'expected the files of one run'
     grep -q 'a debug line' "$(sed -n 's/^# output: //p' out)" || fail 'the output is lost'
     mv out whole
+    # shellcheck disable=SC2046 # a whole command
     exits 2 $(sed -n 's/^# to run it again: //p' whole)
     says "$(grep '^  failure:' whole)"
 

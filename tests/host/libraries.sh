@@ -34,6 +34,7 @@ etcd_raft() {
     node=$($dir/build.sh)
     passes sim --seeds 1..1 --twice --node "$node" --buggify failed-send $dir/snapshots.plan
     passes sim --seeds 1..1 --twice --node "$node" --buggify none $dir/members.plan
+    # shellcheck disable=SC2046 # several options
     passes sim --seeds 1..20 --node "$node" $(known_bugs)
     reports_timeout_now --node "$node"
     passes sim --node "$node" --buggify none $dir/lease.plan
@@ -100,6 +101,7 @@ libraft() {
     shows 2 unmet-expectation/leader removed-leader
     case $(dpkg-query -W -f '${Version}' libraft-dev) in
     0.15.*)
+        # shellcheck disable=SC2046 # several options
         passes sim --seeds 1..30 --node "$node" $(known_bugs)
         shows 3 leader-append-only/leader-deletes failed-write failed-write
         shows 3 commit-quorum/commits-old-term old-term no-barrier

@@ -2,7 +2,8 @@
 # tests/host/race.sh - test --race with the programs in tests/host/go-races, and with tests/course. Needs Go.
 # Run by `make test-long`. Arguments select tests.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
-export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/cache"
+GOCACHE=$(go env GOCACHE) || true # without Go, the tests skip themselves
+export GOCACHE XDG_CACHE_HOME="$work/cache"
 PATH=$bin:$PATH
 cd "$work"
 printf 'cluster 1\nexpect leader within 1s\nwait 2s\n' >plan
@@ -78,7 +79,7 @@ racy_programs() {
         grep -n "// $name " programs/racy.go | sed 's/:.* / /' >accesses
         [ "$(wc -l <accesses)" = 2 ] || fail "$name needs two marked lines"
         while read -r line verb; do
-            says "$name (racy.go:$line[,)][^(]* $verb"
+            says "$name (racy.go:${line}[,)][^(]* $verb"
         done <accesses
     done
 }
