@@ -36,7 +36,7 @@ void help_plans(FILE *file)
     }
     print_left_column(file, "put|get|del|append|cas ...", "expect no answer [for TIME]");
     fprintf(file, "fail if the operation succeeds within TIME (default: until its client gives up "
-                  "after 8s)\n");
+                  "after 8s, or later with long election timeouts)\n");
     print_left_column(file, "put|get|del|append|cas ...", "expect any result");
     fprintf(file, "continue when the operation has ended, even if it has failed\n");
     print_left_column(file, "put|get|del|append|cas ...", "nowait");
