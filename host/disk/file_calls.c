@@ -455,6 +455,7 @@ static enum file_call_kind decode(const struct call_row *row, const struct secco
 
     bool is_inside = path_is_inside(call->path, watch->directory);
     if (crosses_border(row, request, watch->directory, is_inside)) return FILE_CALL_UNKNOWN;
+    if (!is_inside && row->kind == FILE_CALL_WRITE) return FILE_CALL_OUTSIDE_WRITE;
     if (!is_inside)
         return row->kind == FILE_CALL_SYNC ? FILE_CALL_OUTSIDE_SYNC : FILE_CALL_UNRELATED;
 

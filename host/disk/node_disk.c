@@ -29,6 +29,9 @@ static const uint64_t SHUTDOWN_NS = 10 * NS_PER_S;
 #define MARK_WIPE "wipe"       /* the next start must find an empty directory */
 #define MARK_DELAYED "delayed" /* in NODE_DISK_FOLDER; cancels GAP_NO_SYNC */
 #define MARK_SEEN "seen"       /* an operation in the node's directory has been intercepted */
+/* These two are in NODE_DISK_FOLDER, and say where any node has written after its start. */
+#define MARK_WROTE_INSIDE "wrote-inside"
+#define MARK_WROTE_OUTSIDE "wrote-outside"
 
 /* A gap's mark is in a disk's backup if the reason applies, and in NODE_DISK_FOLDER if it has
  * affected a fault. */
@@ -54,6 +57,7 @@ struct node_disk {
     struct slow_sync *slow_syncs; /* the oldest comes first */
     enum disk_gap gap, reported_gap;
     bool has_begun, has_seen_call, has_synced, was_slow, has_delayed, has_outside_data;
+    bool has_written_inside, has_written_outside;
 };
 
 /* ---- marks and gaps ---- */
@@ -101,6 +105,14 @@ static void report_gap(struct node_disk *disk, enum disk_gap gap)
     disk->config.log(disk->config.context, text);
 }
 
+/* Return true if the power was cut, but the nodes keep their data where it cannot be lost. A write
+ * outside the directory is not enough to tell, because the file may be a log for people. */
+static bool have_power_cuts_missed_data(const char *root)
+{
+    return has_shared_mark(root, MARK_POWER_CUT) && has_shared_mark(root, MARK_WROTE_OUTSIDE) &&
+           !has_shared_mark(root, MARK_WROTE_INSIDE);
+}
+
 uint8_t node_disk_gaps(const char *root)
 {
     uint8_t gaps = 0;
@@ -108,6 +120,7 @@ uint8_t node_disk_gaps(const char *root)
         if (gap == GAP_NO_SYNC && has_shared_mark(root, MARK_DELAYED)) continue;
         if (has_shared_mark(root, disk_gap_rows[gap].key)) gaps |= (uint8_t)(1u << gap);
     }
+    if (root != NULL && have_power_cuts_missed_data(root)) gaps |= 1u << GAP_UNSEEN;
     return gaps;
 }
 
@@ -203,6 +216,7 @@ static bool lose_unsynced_data(struct node_disk *disk)
     /* for example, a container daemon runs the node outside the filter */
     if (!disk->has_seen_call && node_files_bytes(disk->directory) > 0) add_gap(disk, GAP_UNSEEN);
     report_gap(disk, disk->gap);
+    if (disk->gap == GAP_NONE) set_shared_mark(disk, MARK_POWER_CUT);
 
     bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call, has_spared = false;
     if (can_lose && !synced_files_restore(disk->synced, &has_spared)) return false;
@@ -421,11 +435,32 @@ void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults
     }
 }
 
-static void warn_about_outside_data(struct node_disk *disk, char *path)
+static bool is_regular_file(const char *path)
 {
     struct stat status;
-    if (!disk->has_begun || disk->has_outside_data) return;
-    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode)) return;
+    return stat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+/* Writes during the start don't count, because they include configurations and PID files. A bypass
+ * always counts, because it hides the later writes. */
+static void note_place_of_write(struct node_disk *disk, const struct file_call *call)
+{
+    bool bypasses = call->kind == FILE_CALL_BYPASS || call->kind == FILE_CALL_SYNC_BYPASS;
+    if (disk->has_written_inside || (!disk->has_begun && !bypasses)) return;
+
+    if (bypasses || call->kind == FILE_CALL_WRITE || call->kind == FILE_CALL_SYNC_WRITE) {
+        disk->has_written_inside = true;
+        set_shared_mark(disk, MARK_WROTE_INSIDE);
+    } else if (call->kind == FILE_CALL_OUTSIDE_WRITE && !disk->has_written_outside &&
+               is_regular_file(call->path)) {
+        disk->has_written_outside = true;
+        set_shared_mark(disk, MARK_WROTE_OUTSIDE);
+    }
+}
+
+static void warn_about_outside_data(struct node_disk *disk, char *path)
+{
+    if (!disk->has_begun || disk->has_outside_data || !is_regular_file(path)) return;
 
     disk->has_outside_data = true;
     text_make_printable(path);
@@ -440,8 +475,10 @@ bool node_disk_serve(struct node_disk *disk, int listener)
     if (!file_calls_receive(listener, &disk->watch, &call)) return true;
     if (call.kind == FILE_CALL_UNKNOWN) add_gap(disk, GAP_UNKNOWN_CALL);
     if (call.kind == FILE_CALL_OUTSIDE_SYNC) warn_about_outside_data(disk, call.path);
+    note_place_of_write(disk, &call);
 
-    bool is_outside = call.kind == FILE_CALL_UNRELATED || call.kind == FILE_CALL_OUTSIDE_SYNC;
+    bool is_outside = call.kind == FILE_CALL_UNRELATED || call.kind == FILE_CALL_OUTSIDE_SYNC ||
+                      call.kind == FILE_CALL_OUTSIDE_WRITE;
     if (call.kind == FILE_CALL_UNKNOWN || is_outside) {
         file_calls_execute(listener, &call);
         return true;

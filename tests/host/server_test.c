@@ -169,6 +169,20 @@ static void data_outside_the_directory_causes_a_warning(void **state)
                     "disk faults do not reach");
 }
 
+static void power_cut_that_reaches_no_data_causes_a_warning(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *warning = "did not see the node write";
+    const char *server = SERVER " steady elsewhere no-sync pid-file";
+    assert_contains(run(server, RESTART_AFTER("power-cut"), EXIT_OK).out, warning);
+    assert_null(strstr(run(server, RESTART_AFTER("kill"), EXIT_OK).out, warning));
+
+    /* a log file may be anywhere, and the power may fail before the first write */
+    const char *early_cut = "cluster 1\nget k\npower-cut 1\nrestart 1\nput k 1\n";
+    assert_null(strstr(run(SERVER " steady audits", early_cut, EXIT_OK).out, warning));
+}
+
 static void wrong_types_cause_warnings(void **state)
 {
     UNUSED(state);
@@ -465,6 +479,7 @@ int main(void)
         IN_SANDBOX_FAILED(unknown_voters_give_no_majority),
         IN_SANDBOX_FAILED(power_cut_loses_only_unsynced_writes),
         IN_SANDBOX(data_outside_the_directory_causes_a_warning),
+        IN_SANDBOX(power_cut_that_reaches_no_data_causes_a_warning),
         IN_SANDBOX(wrong_types_cause_warnings),
         IN_SANDBOX(exceptions_are_counted_and_quoted),
         IN_SANDBOX(function_that_never_works_is_a_warning),

@@ -8,18 +8,26 @@ import threading
 def serve(connection):
     for line in connection.makefile():
         key, *value = line.split()
+        path = "../" + key if "elsewhere" in sys.argv else key
+        if "audits" in sys.argv:
+            with open("../audit", "a") as file:
+                file.write(line)
         if value:
-            with open(("../" if "elsewhere" in sys.argv else "") + key, "w") as file:
+            with open(path, "w") as file:
                 print(*value, end="", file=file, flush=True)
                 if "no-sync" not in sys.argv:
                     os.fsync(file)
-        connection.sendall((open(key, "rb").read() if os.path.exists(key) else b"") + b"\n")
+        connection.sendall((open(path, "rb").read() if os.path.exists(path) else b"") + b"\n")
 
 
 def echo():
     while True:
         udp.sendto(*udp.recvfrom(1 << 16))
 
+
+if "pid-file" in sys.argv:
+    with open("pid", "w") as pid_file:
+        print(os.getpid(), file=pid_file)
 
 if "daemon" in sys.argv:
     if os.fork():
