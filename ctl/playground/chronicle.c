@@ -13,6 +13,7 @@
 #include <string.h>
 
 enum { EVENTS_MAX = 10000, TEXT_BYTES = 256 };
+static const char GIVEN_UP[] = "the client has given up; the outcome is unknown";
 
 struct followed_write {
     /* The dashboard forgets old writes to make room for new ones, so each gets its own list. */
@@ -112,12 +113,26 @@ static void update_write(const struct chronicle *chronicle, struct followed_writ
     }
 
     if (write->has_given_up && tracked->index == 0)
-        snprintf(status, sizeof(status), "the client has given up; the outcome is unknown");
+        snprintf(status, sizeof(status), "%s", GIVEN_UP);
 
     json_t *text = web_text(status),
            *last = json_array_get(write->notes, json_array_size(write->notes) - 1);
     if (json_equal(text, json_object_get(last, "text"))) json_decref(text);
     else add_note(chronicle, write->notes, "waiting", text);
+}
+
+/* Add a note if the client has given up since the previous event. That has no event of its own, and
+ * if all peers are dead or paused, the next event can come much later. */
+static void note_giving_up(const struct client_write *called, struct followed_write *write,
+                           uint64_t position, uint64_t now_ns)
+{
+    if (write->notes == NULL || write->has_given_up || now_ns < called->gave_up_ns) return;
+
+    write->has_given_up = true;
+    if (write->list.write[0].index != 0) return; /* the logs say more */
+
+    struct chronicle then = { .event.time_ns = called->gave_up_ns, .position = position - 1 };
+    add_note(&then, write->notes, "waiting", web_text(GIVEN_UP));
 }
 
 static void follow_write(struct chronicle *chronicle, const struct client_write *called,
@@ -129,9 +144,7 @@ static void follow_write(struct chronicle *chronicle, const struct client_write 
     if (write->notes == NULL) return;
 
     /* timers only show that time has passed, and are too many to look at the logs for each */
-    bool gives_up = !write->has_given_up && event->time_ns >= called->gave_up_ns;
-    if (event->kind == TRACE_TIMER_RESET && !gives_up) return;
-    write->has_given_up |= gives_up;
+    if (event->kind == TRACE_TIMER_RESET) return;
 
     enum answer_kind answer = is_own ? operation_event_decode(event).answer : ANSWER_NONE;
     bool is_stored = write->list.write[0].index != 0;
@@ -154,6 +167,9 @@ json_t *chronicle_json(const struct simulation *simulation)
 
     const struct trace_event *event = &chronicle.event;
     for (; recording_event(recording, chronicle.position, &chronicle.event); chronicle.position++) {
+        for (size_t i = 0; i < simulation->write_count; i++)
+            note_giving_up(&simulation->writes[i], &writes[i], chronicle.position,
+                           MIN_OF(event->time_ns, simulation->end_ns));
         if (event->time_ns > simulation->end_ns) break;
         if (trace_is_message(event->kind)) continue;
 

@@ -2,7 +2,9 @@
  * explanations. Their texts about Raft come from the engine. */
 const EVENTS_SHOWN = 60, MARKS_SHOWN = 300;
 const timeText = ns => clock(ns / 1e9);
-const notesUntil = (notes, {position}) => notes.filter(note => note.position <= position);
+/* A note can lie between two events. It then has the position of the first, and a later time. */
+const notesUntil = (notes, {position, time}) => notes.filter(
+    note => note.position < position || (note.position === position && note.time <= time));
 
 /* Return the writes that have begun, each with its newest note. */
 const writesAt = (run, frame) => run.writes.flatMap(
