@@ -74,7 +74,7 @@ static void list_omissions(const struct recording *recording, const struct plan 
     add_caveat(saved, is_before_election(recording),
                "no peer has led yet, so there is little to test");
     add_caveat(saved, omits_holding,
-               "messages that were held or delivered by hand are not repeated");
+               "messages that were held, as by V or in step mode, are not repeated");
     add_caveat(saved, omits_burst, "bursts of operations are not repeated");
     add_caveat(saved, has_drift(commands, traits & RECORDS_NO_ROLES),
                "overlapping faults may hit other peers, so only safety is tested while they last");
