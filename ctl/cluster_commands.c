@@ -331,8 +331,8 @@ int do_main(int argc, char **argv)
 }
 
 static const char key_description[] =
-    "Execute one operation on the cluster's key-value store. Every operation is "
-    "linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
+    "Execute one operation on the cluster's key-value store. With a correct Raft, every operation "
+    "is linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
     "is 2 if no leader replies in time, if `get` does not find the key, or if `cas` finds "
     "another value.";
 const struct syntax put_syntax = { "KEY VALUE [on PEER]",
@@ -347,7 +347,7 @@ const struct syntax get_syntax = { "KEY [on PEER]",
                                    1,
                                    3,
                                    .examples = { "ringside get color",
-                                                 "ringside get color on follower" },
+                                                 "ringside get color on leader" },
                                    .options = get_option_rows };
 const struct syntax del_syntax = { "KEY [on PEER]",
                                    key_description,

@@ -236,9 +236,10 @@ const struct syntax sim_syntax = {
     "code as on real processes, but the network and the disks are simulated. That is usually "
     "hundreds of times faster than real time, and the same seed always gives the same run.\v"
     "If PLAN is -, the plan is read from standard input. A folder stands for its plans. If a plan "
-    "fails, the smallest plan that fails for the same reason is kept with its trace and its "
-    "recording, in $TMPDIR or /tmp, or next to the file of --record. Options such as --record and "
-    "--log then save the run of that plan." EXIT_CODES_HELP,
+    "fails, the smallest plan that fails for the same reason is kept in $TMPDIR or /tmp, or next "
+    "to the file of --record. So are a trace and a recording. These, and the files of options such "
+    "as --log, show your PLAN as you wrote it, but a random plan in its smallest "
+    "form." EXIT_CODES_HELP,
     0,
     INT_MAX,
     .examples = { "ringside sim my.plan", "ringside sim --seeds 1..1000",

@@ -419,7 +419,9 @@ const struct syntax up_syntax = {
     "Start a Raft cluster and open the dashboard. Each peer "
     "is a process. The cluster stops when this command ends.\v"
     "A plan sets the size and the settings, and runs first. The cluster is then yours, even if "
-    "the plan has failed.",
+    "the plan has failed.\n\nFor a verdict, use run or sim. This command exits with 3 if it sees a "
+    "broken safety rule, but checks reads only if a plan says `expect linearizable`. A peer's "
+    "crash changes the exit code only while a plan runs.",
     0,
     1,
     .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",
