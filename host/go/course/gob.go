@@ -88,8 +88,9 @@ func cutNumber(data []byte) (number int, rest []byte) {
 	return number, data[1+count:]
 }
 
-// numberTypes covers the RPCs that a calibration has not reached. It takes nil if Make has failed.
+// numberTypes covers the snapshots and RPCs that a calibration has not reached. It takes nil if Make has failed.
 func numberTypes(r raft) {
+	sched.NumberType(reflect.TypeOf([]any{}))
 	for i := 0; r != nil && i < reflect.TypeOf(r).NumMethod(); i++ {
 		method := reflect.ValueOf(r).Method(i).Type()
 		if isHandler := method.NumIn() == 2 && method.In(1).Kind() == reflect.Pointer; isHandler {

@@ -95,7 +95,7 @@ func (p *peer) apply(message applyMsg) {
 		sched.Warn("Raft applies an empty snapshot")
 	case message.SnapshotValid && p.isWanted(message):
 		p.restore(message.Snapshot)
-	case message.CommandValid:
+	case message.CommandValid && !message.SnapshotValid:
 		text, _ := message.Command.(string)
 		p.applyCommand(message.CommandIndex, asCommand(text))
 	}

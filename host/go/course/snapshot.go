@@ -48,9 +48,12 @@ type snapshotContents struct {
 	Hash uint32 // see agreement.go
 }
 
+// newSnapshot begins as the course's testers do, because some solutions decode that: with a number, and since 2022
+// with a list that has an element for each index.
 func newSnapshot(contents snapshotContents, last position) []byte {
+	start := append(encode("Snapshot", last.index), encode("Snapshot", make([]any, last.index+1))...)
 	text, _ := json.Marshal(contents)
-	return append([]byte(fmt.Sprintf(snapshotHeader, last.index, last.term)), text...)
+	return append(fmt.Appendf(start, snapshotHeader, last.index, last.term), text...)
 }
 
 // parseSnapshot returns index 0 if there is no snapshot. Some solutions wrap it in their own format.
