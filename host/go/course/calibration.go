@@ -8,7 +8,6 @@ package course
 
 import (
 	"encoding/json"
-	"reflect"
 	"time"
 
 	"ringside"
@@ -103,15 +102,16 @@ func (f *findings) narrowCommits(lab Lab) {
 		f.noteFailure()
 		c.exposeCopiedCommits()
 	}
-	f.commit = c.guesses.commit
+	f.commit = c.guesses.commit.winners(c.running(), isSameNumber)
 }
 
-// conclude lets the names decide what the run has not tested.
+// conclude takes the winners. The names decide what the run has not tested.
 func (c *calibration) conclude() {
 	g := &c.guesses
 	if len(c.reigns) == 0 {
 		g.term, g.vote, g.roles = g.term.named(), g.vote.named(), nil
 	}
+	g.term, g.vote = g.term.winners(c.running(), isSameNumber), g.vote.winners(c.running(), isSameNumber)
 
 	// If the RPCs show some votes but too few, Raft has miscounted them.
 	if g.showsVotes = g.showsVotes && hasResults(voteRPC) && (c.hasGrants || !c.lacksVotes); !g.showsVotes {
@@ -121,19 +121,17 @@ func (c *calibration) conclude() {
 	if !g.isLogTested {
 		g.log, g.commit, g.onlyLeadersAppend = g.log.named(), g.commit.named(), false
 	}
-	if c.lastStarted == 0 {
-		g.log.expect(c.peers[0].raft, isImpossible, func(guess raftLog) bool { return guess.last() == 0 })
+	for _, p := range c.running() {
+		g.log.expect(p.raft, differs, func(guess raftLog) bool { return c.lastStarted != 0 || guess.last() == 0 })
 	}
-	if g.log = g.log.winners(c.showSameLogs); len(g.log) == 0 || !c.lab.part.hasLog() { // Raft may count its entries differently
+	if g.log = g.log.winners(c.running(), isSameLog); len(g.log) == 0 || !c.lab.part.hasLog() { // Raft may count its entries differently
 		g.log, g.commit = nil, nil
 	}
 }
 
-func (c *calibration) showSameLogs(a, b reader[raftLog]) bool {
-	differing := filter(c.peers[:], func(p *peer) bool {
-		return p.raft != nil && !reflect.DeepEqual(a.read(p.raft).after(p.base.index), b.read(p.raft).after(p.base.index))
-	})
-	return len(differing) == 0
+// running returns the peers whose Make has returned.
+func (c *calibration) running() []*peer {
+	return filter(c.peers[:], func(p *peer) bool { return p.raft != nil })
 }
 
 // newCalibration starts a cluster.
@@ -184,16 +182,19 @@ func (c *calibration) passSnapshot() bool {
 
 // loseEntries gives commands to an isolated leader, and fewer to its successor.
 func (c *calibration) loseEntries() bool {
+	const count = 6
 	old, shared := c.peers[c.leader], c.lastStarted
 	c.isolated = old.me
-	lost := c.propose(6)
+	lost := c.propose(count)
 	if c.leader = nobody; !c.agree(2) {
 		return false
 	}
 
 	// a queue of messages for applyCh also has terms and commands, but never these entries
-	c.guesses.log.expect(old.raft, isImpossible, func(guess raftLog) bool { return guess.last() > shared || c.started[lost].index == 0 })
-	c.guesses.commit.expect(old.raft, isImpossible, func(guess int) bool { return guess >= old.applied && guess <= larger(shared, old.applied) })
+	for index := shared + 1; index <= shared+count && c.started[lost].index != 0; index++ {
+		c.guesses.log.expect(old.raft, lacksProposal, func(guess raftLog) bool { return guess.last() >= index })
+	}
+	c.guesses.commit.expect(old.raft, movesAlone, func(guess int) bool { return guess >= old.applied && guess <= larger(shared, old.applied) })
 	return true
 }
 

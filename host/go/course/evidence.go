@@ -13,7 +13,7 @@ func (c *calibration) check() {
 		term, isLeader, isKnown := p.getState()
 		c.label(p, isKnown)
 		if isKnown {
-			c.guesses.term.expect(p.raft, isImpossible, func(guess int) bool { return guess == term })
+			c.guesses.term.expect(p.raft, differs, func(guess int) bool { return guess == term })
 			c.guesses.roles = filter(c.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
 		}
 		if isLeader && p.me != c.isolated && term > leader.Term {
@@ -104,7 +104,7 @@ func (c *calibration) checkVote(p *peer) {
 
 	switch term, _, isKnown := p.getState(); {
 	case !isKnown || term == p.vote.Term:
-		c.guesses.vote.expect(p.raft, isImpossible, func(guess int) bool { return guess == p.vote.Peer })
+		c.guesses.vote.expect(p.raft, differs, func(guess int) bool { return guess == p.vote.Peer })
 	case term < p.vote.Term: // a pre-vote that looks like a vote
 		c.guesses.showsVotes = false
 	}
@@ -120,7 +120,7 @@ func (c *calibration) checkLog(p *peer) {
 		clues = append(clues, hasGap.unless(log.first <= larger(base, p.applied)+1 && log.last() >= p.applied)...)
 		clues = append(clues, isDisordered.unless(log.disorder() == 0)...)
 		clues = append(clues, isUnlikely.unless(guess.at(0).command == "" && c.agreesWithStart(log))...)
-		return append(clues, isImpossible.unless(odd.command == "" || odd.term >= 1)...)
+		return append(clues, differs.unless(odd.command == "" || odd.term >= 1)...)
 	})
 	c.checked[p] = p.applied
 }
@@ -138,7 +138,7 @@ func (p *peer) compareApplied(log raftLog, checked int) (clues []*clue) {
 		case index <= checked:
 			clues = append(clues, hasChanged)
 		case filter(log.entries, func(e entry) bool { return e.command == applied }) != nil:
-			clues = append(clues, movesCommand)
+			clues = append(clues, differs)
 		default:
 			clues = append(clues, lacksCommand)
 		}
@@ -158,7 +158,7 @@ func (c *calibration) agreesWithStart(log raftLog) bool {
 // checkCommit expects that applied entries are committed, and that committed ones are also on another peer.
 func (c *calibration) checkCommit(p *peer) {
 	copied := 0
-	for _, other := range filter(c.peers[:], func(other *peer) bool { return other != p && other.raft != nil }) {
+	for _, other := range filter(c.running(), func(other *peer) bool { return other != p }) {
 		for _, log := range c.guesses.log { // a wrong log that leads for now must not discredit the commit index
 			if copied = larger(copied, larger(log.read(other.raft).last(), other.snapshotIndex())); log.isNamed {
 				break

@@ -221,7 +221,7 @@ func guessNumber(sample reflect.Value, usual hint) (list readers[int]) {
 		isNamed := usual.matches(name) && !foreignHint.matches(name)
 		g := reader[int]{read: func(r raft) int { return integer(f.of(r), -1) }, isNamed: isNamed}
 		if !isNamed && appliedHint.matches(name) { // only if nothing else is left
-			g.penalty = penaltyMax
+			g.penalty = isUnlikely.penalty
 		}
 		list = append(list, g)
 	}

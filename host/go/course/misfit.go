@@ -2,6 +2,7 @@ package course
 
 // A guess that has survived the calibration can still be wrong. This file drops a guess for the log when it shows
 // what a misreading explains better than a bug. Entries that are overwritten or deleted remain failures.
+// Unlike the calibration, a run cannot wait for more evidence, because the next report would already blame Raft.
 
 import (
 	"os"
@@ -21,7 +22,11 @@ func (n *node) checkGuesses() {
 		return
 	}
 
-	for log, isKnown := p.readLog(); isKnown && n.reporter.misreads(p, log); log, isKnown = p.readLog() {
+	for len(p.guesses.log) > 0 {
+		if whole, _ := p.guesses.log.read(p.raft); !n.reporter.misreads(p, whole) {
+			n.reporter.whole = whole
+			return
+		}
 		if p.guesses.log = p.guesses.log[1:]; len(p.guesses.log) == 0 {
 			n.withdrawLog()
 		}
@@ -49,7 +54,8 @@ func (n *node) withdrawLog() {
 	}
 }
 
-func (r *reporter) misreads(p *peer, log raftLog) bool {
+func (r *reporter) misreads(p *peer, whole raftLog) bool {
+	log := whole.after(p.snapshotIndex())
 	mayBeTrimmed := p.base.index > 0 || p.part.hasSnapshots() && p.applied+1 >= snapshotInterval && log.last() < p.applied
 	if mayBeTrimmed && !p.guesses.isLogTested { // no name tells how Raft counts after a snapshot
 		return true
@@ -57,23 +63,13 @@ func (r *reporter) misreads(p *peer, log raftLog) bool {
 
 	index := log.disorder()
 	hasEmptySlot := index != 0 && log.at(index) == entry{}
-	return log.isUnreadable && len(r.log.entries) > 0 || hasEmptySlot || r.hasMoved(p, log) || r.lacksApplied(p, log) ||
-		len(log.entries) == 0 && r.growsInsideSnapshot(p)
+	return log.isUnreadable && len(r.log.entries) > 0 || hasEmptySlot || r.misplaces(p, whole) || r.lacksApplied(p, log)
 }
 
-// growsInsideSnapshot returns true if the guess ends before the snapshot does, and with a new entry. If its first index
-// is much too low, all entries seem to vanish in this way. An old entry only means that Raft trims its log later.
-func (r *reporter) growsInsideSnapshot(p *peer) bool {
-	whole, _ := p.guesses.log.read(p.raft)
-	end := whole.at(whole.last())
-	if end == r.log.at(whole.last()) || whole.last() >= p.base.index || r.role == "" {
-		r.coveredEnd = end
-	}
-	return end.command != "" && end != r.coveredEnd
-}
-
-// hasMoved returns true if an entry has left the index at which it was reported, and appears at another one.
-func (r *reporter) hasMoved(p *peer, log raftLog) bool {
+// misplaces returns true if an entry appears where Raft cannot have appended it: it has left another index, or the
+// snapshot already covers this one. A wrong first index has that effect.
+func (r *reporter) misplaces(p *peer, whole raftLog) bool {
+	log := whole.after(p.base.index)
 	hasLeft := map[entry]bool{}
 	for index := larger(r.log.first, p.firstKept(log)); index <= r.log.last(); index++ {
 		if e := r.log.at(index); e.command != "" && e != log.at(index) {
@@ -81,8 +77,10 @@ func (r *reporter) hasMoved(p *peer, log raftLog) bool {
 		}
 	}
 
-	for index := log.first; index <= log.last() && len(hasLeft) > 0; index++ {
-		if e := log.at(index); hasLeft[e] && e != r.log.at(index) {
+	for index := whole.first; index <= whole.last() && r.role != ""; index++ {
+		e := whole.at(index)
+		isCovered := index < p.base.index && e.command != "" && e.command != p.commands[index]
+		if e != r.whole.at(index) && (isCovered || hasLeft[e] && log.has(index)) {
 			return true
 		}
 	}

@@ -116,17 +116,14 @@ func (c *calibration) exposeCopiedCommits() {
 // tie, because some correct Rafts rely on the leader to limit that index.
 func (c *calibration) preferLimitedCommits(request rpc) {
 	all := c.guesses.commit
-	best := readers[int](filter(all, func(g reader[int]) bool { return !all[0].beats(g) }))
-	if len(best) < 2 || !c.hasLeader() {
+	if len(all) < 2 || all[0].beats(all[1]) || !c.hasLeader() {
 		return
 	}
 
 	follower := c.bystander(c.leader)
 	c.probe(c.leader, follower, request)
-	c.guesses.commit = best.fitting(follower.raft, func(guess int) bool { return guess < farAhead })
-	if len(c.guesses.commit) == 0 {
-		c.guesses.commit = all
-	}
+	c.guesses.commit = all // the usual checks do not apply after this request
+	c.guesses.commit.expect(follower.raft, isUnlimited, func(guess int) bool { return guess < farAhead })
 }
 
 // indexFields has the fields of a successful append reply that say how much the follower has saved, by name. The

@@ -2,9 +2,13 @@ package course
 
 // This file ranks guesses by the evidence against them. A contradiction means that either the guess or Raft is wrong.
 // If each one ruled a guess out, the labs with bugs would go unchecked. So it only adds a penalty, which is small if a
-// bug explains it well. A wrong guess would blame correct code, so even the best one must stay within a limit.
+// bug explains it well. A wrong guess would blame correct code, so even the best one needs more support than
+// penalty. Support comes from its name, and from the observations that it fits.
 
-import "sort"
+import (
+	"reflect"
+	"sort"
+)
 
 // A clue is a kind of contradiction. Most count once, because a bug's effect can last for any number of steps.
 type clue struct {
@@ -13,20 +17,22 @@ type clue struct {
 }
 
 var (
-	mayBeNewer    = &clue{2, false}          // the term differs from a late result of GetState
-	hasGap        = &clue{2, false}          // the log does not reach from the snapshot to the applied index
-	isDisordered  = &clue{2, false}          // its terms decrease, or it has an empty slot
-	hasChanged    = &clue{2, false}          // it has lost a command that Raft applied earlier
-	isNotRestored = &clue{1, false}          // it lacks applied entries after a restart
-	lacksCommand  = &clue{2, true}           // it lacks a command that Raft has just applied
-	movesCommand  = &clue{7, true}           // it has that command at another index
-	isUnlikely    = &clue{penaltyMax, false} // lookalikes do this more often than bugs, so only a name outweighs it
-	isImpossible  = &clue{namedPenaltyMax + 1, false}
+	isUnlimited   = &clue{0, false}  // the commit index passes the end of the log, as in some correct Rafts
+	mayBeNewer    = &clue{2, false}  // the term differs from a late result of GetState
+	hasGap        = &clue{2, false}  // the log does not reach from the snapshot to the applied index
+	isDisordered  = &clue{2, false}  // its terms decrease, or it has an empty slot
+	hasChanged    = &clue{2, false}  // it has lost a command that Raft applied earlier
+	isNotRestored = &clue{1, false}  // it lacks applied entries after a restart
+	lacksCommand  = &clue{2, true}   // it lacks a command that Raft has just applied
+	lacksProposal = &clue{4, true}   // it lacks an entry that Start has accepted
+	differs       = &clue{7, true}   // Raft has shown another term, vote or index
+	isUnlikely    = &clue{10, false} // lookalikes do this more often than bugs, so it takes a name to outweigh it
+	movesAlone    = &clue{10, false} // likewise: the commit index of an isolated leader is not where it was
 )
 
 const (
-	penaltyMax      = 10 // exclusive
-	namedPenaltyMax = 20
+	nameSupport = 10
+	fitsMax     = 10 // each fit is one point of support. More prove nothing, because lookalikes also fit most of the time
 )
 
 // A reader is one guess for a value.
@@ -35,6 +41,7 @@ type reader[T any] struct {
 	isNamed bool // as in Figure 2
 	clues   []*clue
 	penalty int
+	fits    int // the number of observations without a contradiction
 	misfits int // the number of all contradictions, which breaks ties
 }
 
@@ -47,6 +54,15 @@ func (g reader[T]) beats(other reader[T]) bool {
 		return g.isNamed
 	}
 	return g.misfits < other.misfits
+}
+
+// isCredible returns true if so many fits, and the name, outweigh the contradictions.
+func (g reader[T]) isCredible(fits int) bool {
+	support := smaller(fits, fitsMax)
+	if g.isNamed {
+		support += nameSupport
+	}
+	return g.misfits == 0 || g.penalty < support
 }
 
 // readers contains the guesses for one value, the best first. Incarnations share a list, so it is never changed in place.
@@ -69,9 +85,7 @@ func (list readers[T]) named() readers[T] {
 
 // ranked omits the guesses that can no longer win.
 func (list readers[T]) ranked() readers[T] {
-	list = filter(list, func(g reader[T]) bool {
-		return g.penalty < penaltyMax || g.misfits == 0 || g.isNamed && g.penalty <= namedPenaltyMax
-	})
+	list = filter(list, func(g reader[T]) bool { return g.isCredible(fitsMax) })
 	sort.SliceStable(list, func(i, j int) bool { return list[i].beats(list[j]) })
 	return list
 }
@@ -80,7 +94,11 @@ func (list readers[T]) ranked() readers[T] {
 func (list *readers[T]) weigh(r raft, examine func(T) []*clue) {
 	var weighed readers[T]
 	for _, g := range *list {
-		for _, found := range examine(g.read(r)) {
+		clues := examine(g.read(r))
+		if len(clues) == 0 {
+			g.fits++
+		}
+		for _, found := range clues {
 			others := filter(g.clues, func(old *clue) bool { return old != found || old.isCumulative })
 			if g.misfits++; len(others) == len(g.clues) {
 				g.clues, g.penalty = append(others, found), g.penalty+found.penalty
@@ -102,15 +120,23 @@ func (c *clue) unless(fits bool) []*clue {
 	return []*clue{c}
 }
 
-// winners returns the guesses that fit as well as the best one. If they are contradicted and also disagree with each
-// other, there is no clear winner, and it returns nil.
-func (list readers[T]) winners(agree func(a, b reader[T]) bool) readers[T] {
+// winners returns the credible guesses that fit as well as the best one. If they are contradicted and also disagree
+// about a peer, there is no clear winner, and it returns nil.
+func (list readers[T]) winners(peers []*peer, agree func(p *peer, a, b T) bool) readers[T] {
+	list = filter(list, func(g reader[T]) bool { return g.isCredible(g.fits) })
 	for _, rival := range list {
-		if rival.misfits > 0 && !list[0].beats(rival) && !agree(list[0], rival) {
+		isDisputed := func(p *peer) bool { return !agree(p, list[0].read(p.raft), rival.read(p.raft)) }
+		if rival.misfits > 0 && !list[0].beats(rival) && filter(peers, isDisputed) != nil {
 			return nil
 		}
 	}
 	return filter(list, func(g reader[T]) bool {
 		return g.penalty <= list[0].penalty && g.misfits <= list[0].misfits
 	})
+}
+
+func isSameNumber(_ *peer, a, b int) bool { return a == b }
+
+func isSameLog(p *peer, a, b raftLog) bool {
+	return reflect.DeepEqual(a.after(p.base.index), b.after(p.base.index))
 }

@@ -4,23 +4,29 @@ import "testing"
 
 func TestOnlyClearWinnerIsRead(t *testing.T) {
 	const unknown, named, unnamed, other = 0, 1, 2, 3
-	out := []*clue{isImpossible}
+	out := []*clue{differs, differs, differs}
 	for name, row := range map[string]struct {
 		clues  [3][]*clue
+		fits   int
 		winner int
 	}{
-		"a name breaks a tie":       {[3][]*clue{}, named},
-		"behavior beats a name":     {[3][]*clue{{isDisordered}, nil, out}, unnamed},
-		"a bug hides nothing":       {[3][]*clue{out, {hasGap, lacksCommand}, out}, unnamed},
-		"contradicted rivals tie":   {[3][]*clue{out, {hasGap}, {isDisordered}}, unknown},
-		"the last one may be wrong": {[3][]*clue{{movesCommand, movesCommand, movesCommand}, out, {isUnlikely}}, unknown},
+		"a name breaks a tie":       {[3][]*clue{}, 50, named},
+		"behavior beats a name":     {[3][]*clue{{isDisordered}, nil, out}, 50, unnamed},
+		"a bug hides nothing":       {[3][]*clue{out, {hasGap, lacksCommand}, out}, 50, unnamed},
+		"contradicted rivals tie":   {[3][]*clue{out, {hasGap}, {isDisordered}}, 50, unknown},
+		"the last one may be wrong": {[3][]*clue{{isUnlikely, movesAlone}, out, {isUnlikely}}, 50, unknown},
+		"fits outweigh a misfit":    {[3][]*clue{out, {differs}, out}, 8, unnamed},
+		"too few fits do not":       {[3][]*clue{out, {differs}, out}, 4, unknown},
 	} {
 		list := readers[int]{{read: func(raft) int { return unnamed }}, {read: func(raft) int { return other }},
 			{read: func(raft) int { return named }, isNamed: true}}
 		list.weigh(nil, func(guess int) []*clue { return row.clues[guess-1] })
+		for i := 0; i < row.fits; i++ {
+			list.weigh(nil, func(int) []*clue { return nil })
+		}
 
 		winner := unknown
-		if list = list.winners(func(a, b reader[int]) bool { return a.read(nil) == b.read(nil) }); list != nil {
+		if list = list.winners([]*peer{{}}, isSameNumber); list != nil {
 			winner = list[0].read(nil)
 		}
 		if winner != row.winner {

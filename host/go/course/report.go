@@ -17,8 +17,8 @@ type status struct {
 type reporter struct {
 	status
 	log        raftLog
-	coveredEnd entry // the last entry of a log that the snapshot covers completely
-	hasNewSave bool  // Raft has persisted something since the last report
+	whole      raftLog // the same, with the entries that the snapshot covers
+	hasNewSave bool    // Raft has persisted something since the last report
 }
 
 // readRole updates the term, role, vote and leader. It returns false if the term is unknown.
