@@ -271,7 +271,7 @@ static err_t compile_in_sandbox(const struct build *build)
     const struct script script = {
         build->module,
         "export GOROOT=\"$1\" PATH=\"${2%/*}:$PATH\" GOCACHE=\"$PWD/cache\" "
-        "GOMAXPROCS=2; " WITH_TMP "exec ../../builder compile",
+        "GOMAXPROCS=2; " WITH_TMP "exec ../../builder compile untrusted",
         { root, go },
         &sandbox,
     };

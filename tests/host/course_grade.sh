@@ -158,7 +158,17 @@ submissions() {
     : >secret.h
     echo "#include \"$work/secret.h\"" >lab/raft/peek.s
     grade plan
-    expect 'secret.h: no such file'
+    expect 'raft/peek.s is assembly'
+
+    # An installed library may have assembly, but a submission cannot bring that library along.
+    variant 's|"sort"|&; _ "example.org/fast"|'
+    mkdir -p gopath/src/example.org/fast
+    printf 'package fast\nfunc nothing()\nfunc init() { nothing() }\n' >gopath/src/example.org/fast/fast.go
+    printf 'TEXT ·nothing(SB), 4, $0\nRET\n' >gopath/src/example.org/fast/fast.s
+    (export GOPATH="$work/gopath"; passes --part A "$plans/a1-first-election.plan")
+    mv gopath/src lab/vendor
+    grade plan
+    expect 'fast/fast.s is assembly'
 
     # The node's command ends with the part of the lab, which is no path.
     mkdir A

@@ -30,7 +30,7 @@ type program struct {
 	flags     []string                  // for each go command
 }
 
-func compile(isForDebugger bool) error {
+func compile(isForDebugger, isUntrusted bool) error {
 	if installed >= 24 { // this module's old version would otherwise turn off generic aliases
 		os.Setenv("GODEBUG", "gotypesalias=1")
 	}
@@ -62,7 +62,7 @@ func compile(isForDebugger bool) error {
 	if err := writeFiles(map[string]string{"lab/main.go": kinds[p.Kind].mainSource(p)}); err != nil {
 		return err
 	}
-	if err := p.refuseUncheckedFiles(); err != nil {
+	if err := p.refuseUncheckedFiles(isUntrusted); err != nil {
 		return err
 	}
 	_, err = p.runGo("build", append(arguments, "./lab")...)
@@ -85,24 +85,36 @@ func loadProgram() (*program, error) {
 }
 
 // refuseUncheckedFiles asks Go what it would compile. That can be more than the sources whose imports were checked,
-// because go:embed copies files of any kind, and the race detector turns cgo on. Only Go's assembler gets other files.
-func (p *program) refuseUncheckedFiles() error {
+// because go:embed copies files of any kind, and the race detector turns cgo on.
+// Assembly is never checked, and can include any file. So untrusted code gets only that of installed libraries.
+func (p *program) refuseUncheckedFiles(isUntrusted bool) error {
+	listing := func(kind string) string {
+		return "{{range ." + kind + "Files}}" + kind + " {{$.ImportPath}}/{{.}}\n{{end}}"
+	}
 	format := "-f="
 	for _, kind := range strings.Fields("Go Cgo C CXX M F Swig SwigCXX Syso") {
-		format += "{{range ." + kind + "Files}}" + kind + " {{$.ImportPath}}/{{.}}\n{{end}}"
+		format += listing(kind)
+	}
+	if isUntrusted {
+		format += "{{if .SFiles}}" + listing("S") + listing("H") + "{{end}}"
 	}
 
 	arguments, isChecked := []string{"-e", "-find", format, "./lab"}, map[string]bool{labPrefix + "main.go": true}
 	for _, copied := range p.Packages {
 		arguments = append(arguments, copied.Path)
-		for _, name := range copied.Sources {
+		for _, name := range append(copied.TrustedAssembly, copied.Sources...) {
 			isChecked[modulePrefix+name] = true
 		}
 	}
 
 	list, err := p.runGo("list", arguments...)
 	for _, line := range strings.Split(list, "\n") {
-		if kind, name, _ := strings.Cut(line, " "); line != "" && (kind != "Go" || !isChecked[name]) {
+		switch kind, name, _ := strings.Cut(line, " "); {
+		case line == "" || isChecked[name] && kind != "Cgo":
+		case kind == "S" || kind == "H":
+			return fmt.Errorf("%s is assembly, which a submission cannot contain (expected Go, or an installed library)",
+				copyPrefix.ReplaceAllString(name, ""))
+		default:
 			return fmt.Errorf("%s is embedded, but Go would also compile it (expected a name such as *.txt)",
 				copyPrefix.ReplaceAllString(name, ""))
 		}

@@ -140,6 +140,9 @@ func (c *copier) readPackage(from origin) error {
 			err = c.readSource(from, name, copied)
 		case path.Ext(name) == ".s" || path.Ext(name) == ".h":
 			c.files[from.copyOf(name)], err = c.read(from, name)
+			if from.isTrusted {
+				copied.TrustedAssembly = append(copied.TrustedAssembly, from.copyOf(name))
+			}
 		}
 	}
 

@@ -2,7 +2,7 @@
 // this module (host/go_build.c), in two steps, so that the second one can run in a sandbox:
 //
 //	build copy KIND DIR STAMP [race]
-//	build compile [debug]
+//	build compile [debug|untrusted]
 //
 // The first step copies all packages outside the standard library into the module, and describes them in
 // job.json. It writes nothing if the file STAMP already has that text. The second step rewrites the copies,
@@ -73,7 +73,8 @@ type copiedPackage struct {
 	Sources []string // the names of its Go files in this module
 	Folder  string   // of the originals
 
-	IsDaemon bool // a program that the tester starts
+	TrustedAssembly []string // the names of its *.s and *.h files, if it is an installed library
+	IsDaemon        bool     // a program that the tester starts
 }
 
 func (j *job) top() *copiedPackage {
@@ -95,7 +96,8 @@ func main() {
 	if os.Args[1] == "cache" {
 		exit(fillCache())
 	}
-	exit(compile(len(os.Args) > 2))
+	mode := os.Args[len(os.Args)-1]
+	exit(compile(mode == "debug", mode == "untrusted"))
 }
 
 func exit(err error) {
