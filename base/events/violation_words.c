@@ -32,7 +32,8 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_OLD_TERM_STORED] =
         "peer {peer} stores term {term}, but had stored term {other_term}",
     [VIOLATION_LEADER_DELETES] =
-        "peer {peer} won term {term}, but deletes index {index}..{last_index} in that term",
+        "peer {peer} won term {term}, but changes or deletes index {index}..{last_index} in that "
+        "term",
     [VIOLATION_LOG_HASHES_DIFFER] =
         "the entries up to index {index} term {term} differ: peer {peer} had hash {hash.hex}, "
         "and peer {other} has {other_hash.hex}",

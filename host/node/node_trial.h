@@ -19,7 +19,7 @@
     X(ROLE, "role", "last changed its role")                                                       \
     X(COMMIT, "commit", "last changed its commit index")                                           \
     X(ENTRY, "entry", "added entry")                                                               \
-    X(DELETION, "deletion", "deleted entry")                                                       \
+    X(DELETION, "deletion", "changed or deleted entry")                                            \
     X(FAILURE, "failure", "showed this")
 #define NOTE_ENUM(kind, word, action) NOTE_##kind,
 enum note_kind { NOTE_LIST(NOTE_ENUM) NOTE_KIND_COUNT };

@@ -312,17 +312,22 @@ static void emit_candidacy(struct reporter *reporter, const struct node_state *b
 }
 
 /* Emit BECAME_LEADER. The event describes the log at the time of the election, so it excludes
- * entries of the leader's own term. */
-static void emit_leadership(struct reporter *reporter)
+ * entries of the leader's own term, and includes those that they have wrongly replaced. */
+static void emit_leadership(struct reporter *reporter, const struct node_state *before)
 {
     const struct node_log *log = &reporter->log;
     uint64_t last = log->last;
     if (log->run_count > 0 && log->runs[log->run_count - 1].term == reporter->now.term)
         last = log->runs[log->run_count - 1].first_index - 1;
+
+    struct entry_id end = { .index = last, .term = node_log_term(log, last) };
+    bool was_candidate = before->role == CANDIDATE && before->term == reporter->now.term;
+    if (was_candidate && before->end.index > last && before->end.term < before->term)
+        end = before->end;
     emit(reporter, (struct trace_event){ .kind = TRACE_BECAME_LEADER,
                                          .voters = count_voters(&reporter->now),
-                                         .leader_last_index = last,
-                                         .leader_last_term = node_log_term(log, last) });
+                                         .leader_last_index = end.index,
+                                         .leader_last_term = end.term });
 }
 
 static void emit_roles(struct reporter *reporter, const struct state_report *report,
@@ -351,7 +356,8 @@ static void emit_roles(struct reporter *reporter, const struct state_report *rep
         emit(reporter, (struct trace_event){ .kind = TRACE_BECAME_PRE_CANDIDATE,
                                              .candidate_last_term = now->end.term,
                                              .candidate_last_index = now->end.index });
-    if (now->role == LEADER && (before->role != LEADER || is_new_term)) emit_leadership(reporter);
+    if (now->role == LEADER && (before->role != LEADER || is_new_term))
+        emit_leadership(reporter, before);
     if (now->voted_for != PEER_NONE && now->voted_for != reporter->config.self &&
         (is_new_term || now->voted_for != before->voted_for))
         emit(reporter,

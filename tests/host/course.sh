@@ -388,6 +388,21 @@ matching_snapshot() {
     never_says 'conflict with'
 }
 
+# Raft decodes snapshots as the testers write them. It also marks them as commands, which the testers ignore.
+decoded_snapshot() {
+    variant -e 's/^func (rf \*Raft) discard.*/& decode(snapshot)/' \
+        -e 's/^\t\tapplyCh <- message/if message.SnapshotValid { applyCh <- ApplyMsg{true, 0, 99, true, message.Snapshot, 0, 0} }; &/'
+    cat >>lab/raft/raft.go <<END
+func (rf *Raft) CondInstallSnapshot(term, index int, snapshot []byte) bool { return index > 0 }
+func decode(snapshot []byte) {
+	d, index, commands := labgob.NewDecoder(bytes.NewReader(snapshot)), 0, []interface{}{}
+	if d.Decode(&index) != nil || d.Decode(&commands) != nil || len(commands) != index+1 { panic("unknown format") }
+}
+END
+    passes sim --seeds 1 --twice --no-shrink --no-blame "$root/plans/course/d1-catch-up.plan"
+    is_fully_checked
+}
+
 small_letters() {
     calm_plan
     variant 's/LeaderCommit/leaderCommit/g; s/VotedFor/votedFor/g; s/^\tSuccess  *bool/&; why string; At time.Time; done chan int/'
@@ -445,6 +460,16 @@ stale_term() {
     fails sim --seeds 1..20 --no-shrink --no-blame plan
     says "InstallSnapshot adopts the sender's term"
     ! grep -q 'must discard' out || fail 'the check for conflicts is blamed'
+}
+
+# A new leader gives its own term to the entries that it has inherited. The calibration has fewer peers.
+rewritten_terms() {
+    variant 's/^\trf.role = leader$/&; for i := rf.last(); len(rf.peers) == 5 \&\& i > rf.commitIndex; i-- { rf.Log[i-rf.First].Term = rf.Term }/'
+    printf 'cluster 5\nput a 1\nload put 100/s\nwait 100ms\nkill leader\nput a 2\n' >plan
+    fails sim --seeds 1..10 --no-shrink plan
+    never_says 'peer . delete'
+    says 'failed: leader-append-only'
+    says 'changed or deleted entry [0-9]* at raft.go:197'
 }
 
 second_vote() {
@@ -563,5 +588,5 @@ races() {
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
-    errors bugs stale_term second_vote lost_vote styles saves late_saves races
+    decoded_snapshot errors bugs stale_term rewritten_terms second_vote lost_vote styles saves late_saves races
 run_tests needs_go "$@"

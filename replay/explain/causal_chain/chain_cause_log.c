@@ -271,10 +271,25 @@ static void put_deletion(const struct suspect *now, uint64_t index)
     explanation_clause(now->out, "peer", &event);
 }
 
+/* Return true if a leader's own entry at once takes the place of the deleted one. A node that only
+ * changes the term of an entry causes the same two events. */
+static bool is_rewritten(const struct suspect *now)
+{
+    struct trace_event next;
+    return recording_event(now->recording, now->position + 1, &next) &&
+           next.kind == TRACE_PROPOSED && next.self == now->event->self &&
+           next.first_index == now->event->first_index;
+}
+
 static const struct raft_rule *check_deletion(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     uint64_t term = state_term_at(now->state, event->other, now->chain->index);
+    if (event->other == event->self && is_rewritten(now)) {
+        out_add(now->out, "leader %u overwrites entry %llu with one of its own term", event->self,
+                U(event->first_index));
+        return &raft_rules[MUST_APPEND_ONLY];
+    }
     if (event->other == event->self) {
         put_deletion(now, event->first_index);
         out_add(now->out, ", although no leader has asked for that");
