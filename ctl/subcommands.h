@@ -8,7 +8,7 @@
 #include "base/exit_code.h"
 #include <stddef.h>
 
-#define RINGSIDE_VERSION "1.4" /* the newest version in CHANGELOG.md */
+#define RINGSIDE_VERSION "1.5" /* the newest version in CHANGELOG.md */
 /* Help text footer shared by all subcommands that run plans. */
 #define EXIT_CODES_HELP                                                                            \
     "\n\nExit codes: 0 success, 1 bad input or environment, 2 an expectation was not met, 3 "      \
