@@ -60,6 +60,7 @@ static struct {
     json_t *values, *sessions; /* the store */
     uint64_t store_hash;       /* the sum over its members, so their order does not matter */
     bool has_new_hash;         /* it is not reported yet */
+    int64_t hashed_index;      /* of the last hash that was reported */
     json_int_t applied;
     json_int_t
         next_command;    /* the first entry after the last snapshot's contents that may be one */
@@ -437,13 +438,13 @@ void rs_defer(enum rs_work kind, void (*function)(void *), void *argument)
          json_pack("{ss ss sI}", "type", "begin", "work", names[kind], "id", id));
 }
 
-static void add_report(void);
+static void add_report(bool is_end_of_event);
 
 /* The output of a turn's last event waits for `idle`, so that one write carries both. */
 static void end_event(void)
 {
     if (kit.adapter.end_event != NULL) kit.adapter.end_event();
-    add_report();
+    add_report(true);
 }
 
 /* Timers that these timers start have to wait, so that a loop of them cannot block the input. */
@@ -894,10 +895,11 @@ static bool is_hash_due(void)
     return kit.has_new_hash && kit.skipped.size == 0;
 }
 
-static void set_hash(json_t *report)
+static void set_hash(json_t *report, json_int_t index)
 {
     json_int_t hash = (json_int_t)(kit.store_hash >> 2); /* numbers are below 2^62 */
-    json_object_set_new(report, "state_hash", json_pack("[II]", kit.applied, hash));
+    json_object_set_new(report, "state_hash", json_pack("[II]", index, hash));
+    kit.hashed_index = index;
     kit.has_new_hash = false;
 }
 
@@ -924,7 +926,7 @@ static void report_changes(const struct rs_state *state)
         /* even an empty list would claim that the log is known */
         if (state->last != RS_UNKNOWN) json_object_set(report, "entries", rows);
         json_decref(rows);
-        if (next > state->last && is_hash_due()) set_hash(report);
+        if (next > state->last && is_hash_due()) set_hash(report, kit.applied);
         post(&kit.output, json_string("ringside"), report);
     }
     kit.state = *state;
@@ -959,8 +961,36 @@ static void check_skipped_entries(void)
     kit.skipped.size = 0;
 }
 
+/* Return true if deferred work is unfinished, or a timer is due. */
+static bool has_waiting_work(void)
+{
+    for (const struct task *task = kit.tasks; task != NULL; task = task->next)
+        if (task->due_ms <= kit.now_ms || task->due_ms == NEVER) return true;
+    return false;
+}
+
+/* The library claims that the store has its state at `applied`, so report the hash for that
+ * index. At its own index, a store that has missed a snapshot or its last commands looks
+ * correct. An untouched store proves nothing, because the adapter may have its own. */
+static void report_trailing_store(void)
+{
+    bool is_used = kit.applied > 0 || kit.is_in_snapshot;
+    int64_t index = kit.hashed_index > kit.applied ? kit.hashed_index : kit.applied;
+    if (!is_used || kit.has_new_hash || index >= kit.state.applied || has_waiting_work()) return;
+
+    /* The library's own entries change nothing, and other nodes may have no hash for them. */
+    int64_t first = kit.state.applied;
+    while (first > index + 1 && is_own_entry(first)) first--;
+
+    for (index = first; index <= kit.state.applied; index++) {
+        json_t *report = json_pack("{ss}", "type", "state");
+        set_hash(report, index);
+        post(&kit.output, json_string("ringside"), report);
+    }
+}
+
 /* Add the report to the output, and then the messages that have waited for it. */
-static void add_report(void)
+static void add_report(bool is_end_of_event)
 {
     if (kit.adapter.state != NULL) {
         struct rs_state state;
@@ -977,6 +1007,7 @@ static void add_report(void)
         report_changes(&state);
     }
     check_skipped_entries();
+    if (is_end_of_event) report_trailing_store();
 
     rs_append(&kit.output, kit.outbox.data, kit.outbox.size);
     kit.outbox.size = 0;
@@ -985,7 +1016,7 @@ static void add_report(void)
 void rs_report(void)
 {
     REQUIRE_KIT_THREAD();
-    add_report();
+    add_report(false);
     flush_output();
 }
 

@@ -56,7 +56,7 @@ static void describe_state(struct rs_state *state)
     state->role = RS_LEADER;
     state->voted_for = state->leader = 1;
     state->commit = state->durable = durable;
-    state->applied = applied;
+    state->applied = is("queues-applies") || is("applies-in-timer") ? durable : applied;
     state->last = disk.last;
     state->snapshot_index = disk.snapshot_index;
     state->snapshot_term = disk.snapshot_term;
@@ -87,6 +87,7 @@ static void apply(void *unused)
     while (applied < durable) {
         const char *command = (const char *)rs_get("command", ++applied, NULL);
         bool is_skipped = command == NULL || (is("skips") && applied == 2);
+        if (is("skips-after-restart") && disk.term > 1 && applied == 3) is_skipped = true;
         if (is_skipped && hides("entry")) rs_apply(applied, NULL);
         if (is_skipped) continue;
 
@@ -100,7 +101,8 @@ static void apply(void *unused)
 static void end_write(void *unused)
 {
     save();
-    rs_defer(RS_APPLY, apply, unused);
+    if (is("applies-in-timer")) rs_after(0, apply, unused);
+    else rs_defer(RS_APPLY, apply, unused);
 }
 
 /* An empty message is the entry of a new term. */
@@ -161,7 +163,8 @@ static void snapshot(void)
     char *text = rs_snapshot();
     if (is("loses-sessions")) memcpy(strrchr(text, '{'), "{}]", 4);
     if (is("changes-value")) *strstr(text, "text") = 'n';
-    rs_put("snapshot", 0, text, strlen(text));
+    bool keeps_old = is("stale-snapshot") && disk.snapshot_index > 0;
+    if (!keeps_old) rs_put("snapshot", 0, text, strlen(text));
     free(text);
     disk.snapshot_term = *(const int64_t *)rs_get("term", applied, NULL);
     disk.snapshot_index = applied;
