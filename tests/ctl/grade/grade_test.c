@@ -20,6 +20,8 @@ static const struct verdict_row {
     { "reads through the log pass", "examples/raft.py", "b8-stale-reads", "passed", NULL },
     { "reads from memory fail", FLAWED "reads-memory", "b8-stale-reads", "failed",
       "<<WRONG_ANSWER>>" },
+    { "a cas that creates its key fails", FLAWED "cas-creates-key", "b1-agreement", "failed",
+      "<<WRONG_ANSWER>>" },
     { "a deadlock under load fails", FLAWED "deadlocks", "b1-agreement", "failed", "value 99" },
     { "heartbeats that commit nothing fail", FLAWED "commits-with-entries", "b1-agreement",
       "failed", "caught up" },

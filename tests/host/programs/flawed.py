@@ -78,6 +78,11 @@ class Raft(raft.Raft):
         if command != NO_OP:
             super().apply(term, command)
 
+    def execute(self, operation, key, **values):
+        if "cas-creates-key" in sys.argv and operation == "cas":
+            self.store.setdefault(key, values["from"])
+        return super().execute(operation, key, **values)
+
     def must_interrupt(self):
         """Return true if a leader ends its reign after REIGN_MS."""
         if "is-stopped" in sys.argv or "resigns" in sys.argv:
