@@ -585,8 +585,26 @@ races() {
     done
 }
 
+# Only the first leader adds a no-op, so the calibration sees the same shift of all indexes, as with a second placeholder.
+hidden_no_op() {
+    variant -e 's/^\trf.role = leader/&; if rf.last() == 0 { rf.Log = append(rf.Log, Entry{Term: rf.Term}); rf.persist() }/' \
+        -e 's/rf.heard\[i\] = rf.last()+1,/rf.heard[i] = rf.last(),/' \
+        -e 's/return rf.last(), rf.Term, true/return rf.last() - 1, rf.Term, true/' \
+        -e 's/CommandIndex: rf.lastApplied/& - 1/' -e 's/applyCh <- message/if message.CommandIndex > 0 { & }/'
+    passes sim --part B --seeds 1 --no-shrink --no-blame
+    says 'has not found.*entries'
+}
+
+entry_without_term() {
+    variant 's/^\trf.Log = append(rf.Log, Entry{rf.Term, command})/&; if len(rf.peers) == 5 { rf.Log[1].Term = 0 }/' # after the calibration
+    printf 'cluster 5\nput 0 0\n' >plan
+    fails sim --part B --no-shrink --no-blame plan
+    says "entry 1 of Raft's log has term 0"
+}
+
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
-    decoded_snapshot errors bugs stale_term rewritten_terms second_vote lost_vote styles saves late_saves races
+    decoded_snapshot errors bugs stale_term rewritten_terms second_vote lost_vote styles saves late_saves races hidden_no_op \
+    entry_without_term
 run_tests needs_go "$@"

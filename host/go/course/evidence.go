@@ -120,6 +120,7 @@ func (c *calibration) checkLog(p *peer) {
 		clues = append(clues, hasGap.unless(log.first <= larger(base, p.applied)+1 && log.last() >= p.applied)...)
 		clues = append(clues, isDisordered.unless(log.disorder() == 0)...)
 		clues = append(clues, isUnlikely.unless(guess.at(0).command == "" && c.agreesWithStart(log))...)
+		clues = append(clues, differs.unless(!guess.hidesEntry())...)
 		return append(clues, differs.unless(odd.command == "" || odd.term >= 1)...)
 	})
 	c.checked[p] = p.applied
@@ -169,6 +170,10 @@ func (c *calibration) checkCommit(p *peer) {
 		return (guess >= p.applied || p.applied <= p.base.index) && guess <= copied
 	})
 }
+
+// hidesEntry returns true if the next entry would get index 0, like a no-op that Start does not count. Such a guess
+// fits only until the next leader adds its no-op, which a calibration may never reach.
+func (log raftLog) hidesEntry() bool { return log.has(-1) && !log.has(0) }
 
 // disorder returns the first index whose term is impossible, or 0.
 func (log raftLog) disorder() int {

@@ -79,7 +79,10 @@ func (s *status) readProgress(p *peer) {
 // report writes the reports that lead to the state next.
 func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	log, hasLog := p.readLog()
-	if index := log.disorder(); index != 0 {
+	if index := log.disorder(); index != 0 && log.at(index).term < 1 {
+		sched.Fail("entry %d of Raft's log has term %d, but no leader has a term below 1", index, log.at(index).term)
+		return
+	} else if index != 0 {
 		sched.Fail("the terms in Raft's log decrease: entry %d has term %d, and entry %d has term %d",
 			index-1, log.at(index-1).term, index, log.at(index).term)
 		p.witness.blame(p.witness.origin(log, index-1))
