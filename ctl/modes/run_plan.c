@@ -17,6 +17,7 @@
 #include "fault/plan/interpreter.h"
 #include "host/disk/node_disk.h"
 #include "host/node/node_warnings.h"
+#include "host/server/server.h"
 #include "replay/explain/causal_chain/chain_steps.h"
 
 #include <errno.h>
@@ -46,6 +47,20 @@ static void sum_links(const struct cluster *cluster, uint64_t *counts)
             counts[COUNT_DELAYED] += counter_read(&link->delayed);
             counts[COUNT_RPCS] += counter_read(&link->requests);
             counts[COUNT_FULL] += counter_read(&ring.producer->refused);
+        }
+}
+
+/* A majority can pass a plan while another server hangs in its recovery. That server may also be
+ * waiting for a quorum, so only the end of the run shows that it has never come back. */
+static void note_silent_servers(const struct cluster *cluster, struct run_result *result)
+{
+    if (result->end != PLAN_DONE || !program_has(cluster->config.program.kind, USES_SCRIPT)) return;
+
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (cluster_peer_is_alive(cluster, id) && server_is_silent(&cluster->node_files, id)) {
+            caveat_add_formatted(&result->caveats, CAVEAT_SILENT_NODE, NULL,
+                                 "server n%u has accepted no connection since its restart", id);
+            return;
         }
 }
 
@@ -399,6 +414,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     run->result = *interpreter_result(interpreter);
     if (!interruption.has_verdict) run->result.end = PLAN_RUNNING;
     summarize(&live, &run->result);
+    note_silent_servers(supervisor->cluster, &run->result);
     run->is_interrupted = supervisor->stop;
     if (was_starved) blame_busy_machine(&run->result);
     if (config->traits != NULL)

@@ -79,6 +79,8 @@ def serve(start, read, write, cas=None, status=None, setup=None,
             node.warn("a server restarts with an empty directory: it was wiped, or the data is "
                       "elsewhere")
         node.await_connection(start_timeout_s, admin.has_exited)
+    else:
+        _silence_mark(node.name).unlink(missing_ok=True)  # a removed server need not listen
 
     node.send("c0", "init_ok", in_reply_to=init["msg_id"], ringside={
         "syncs": True, "election_timeout_ms": election_timeout_ms, "min_nodes": min_nodes,
@@ -201,6 +203,11 @@ def _finds_no_listener(error):
     # A Unix socket does not exist until its server listens.
     return any(isinstance(each, (ConnectionRefusedError, FileNotFoundError))
                or "connection refused" in str(each).lower() for each in chain)
+
+
+def _silence_mark(name):
+    """This file exists while a restarted server is overdue. host/server/server.c also reads it."""
+    return pathlib.Path(os.environ["RINGSIDE_SERVED"]).with_name(f"not-listening-{name}")
 
 
 def _is_anything_listening():
@@ -379,7 +386,7 @@ class _Node:
                     return True
             return False
 
-        mark = pathlib.Path(os.environ["RINGSIDE_SERVED"]).with_name(f"not-listening-{self.name}")
+        mark = _silence_mark(self.name)
         has_timed_out, is_refused = mark.exists(), threading.Event()
         knocker = _spawn(knock)
         if wait(min(timeout_s, _RETRY_S) if has_timed_out else timeout_s):

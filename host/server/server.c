@@ -53,6 +53,13 @@ err_t server_create_files(const struct node_files *files, uint32_t peers)
     return write_file(shared_path(files, "ringside.py", path), embedded_python_module);
 }
 
+bool server_is_silent(const struct node_files *files, uint32_t peer)
+{
+    char path[PATH_MAX], name[32];
+    snprintf(name, sizeof(name), "not-listening-n%u", peer); /* see host/server/ringside.py */
+    return access(shared_path(files, name, path), F_OK) == 0;
+}
+
 /* The old network must stay connected until the old server has closed its connections. */
 static void wait_for_previous_incarnation(const struct node_paths *paths)
 {

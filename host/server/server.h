@@ -13,5 +13,8 @@
 err_t server_create_files(const struct node_files *files, uint32_t peers);
 /* Like bridge_run(), but in the peer's own network. `switch_socket` is for packet_switch_join(). */
 int server_run(const struct bridge_config *config, int switch_socket);
+/* Return true if the script has given up waiting for the peer's restarted server, and has not seen
+ * it accept a connection since. A kill does not change the result. */
+bool server_is_silent(const struct node_files *files, uint32_t peer);
 
 #endif

@@ -59,6 +59,9 @@ static const struct row {
       "accepts no connection within 1 s" },
     { "a server that never listens again fails", "dead", RESTART "expect value k 1 within 2s\n",
       EXIT_UNMET, "accepts no connection within 1 s" },
+    { "a pass names the server that never listens again", "dead",
+      "cluster 2\nput k 1\nkill 2\nrestart 2\nget k on 1\n", EXIT_OK,
+      "warning: server n2 has accepted no connection since its restart" },
     { "the whole wait is not repeated for a server that does not listen", "dead",
       RESTART "kill 1\nrestart 1\nexpect value k 1 within 1s\n", EXIT_UNMET,
       "(start_timeout_s) (1 time)" },
@@ -85,6 +88,22 @@ static void restart_waits_for_the_boot(void **state)
     for (size_t i = 0; i < COUNT(behaviors); i++) {
         start(behaviors[i], RESTART "get k\n", NULL);
         assert_null(strstr(finish(EXIT_OK).out, "read raises"));
+    }
+}
+
+static void late_or_killed_server_is_not_silent(void **state)
+{
+    UNUSED(state);
+    static const char *const plans[] = {
+        RESTART "put go 1 expect any result\nexpect value k 1 within 60s\n",
+        RESTART "kill 1\n",
+    };
+    for (size_t i = 0; i < COUNT(plans); i++) {
+        unlink(sandbox_path("store/k"));
+        start("late", plans[i], NULL);
+        struct output output = finish(EXIT_OK);
+        assert_contains(output.out, "accepts no connection within 1 s");
+        assert_null(strstr(output.out, "since its restart"));
     }
 }
 
@@ -167,6 +186,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(restart_waits_for_the_boot),
+        KEEPING_FILES(late_or_killed_server_is_not_silent),
         KEEPING_FILES(starved_boot_is_inconclusive),
         KEEPING_FILES(signal_does_not_hide_a_lost_write),
         IN_SANDBOX(signal_keeps_nothing_of_a_correct_run),
