@@ -6,9 +6,7 @@ package ringside
 // can carry it along.
 type storeHash struct {
 	store *Store
-	index uint64
-	sum   uint64 // over all values and sessions, so their order does not matter
-	isNew bool   // it is not reported yet
+	isNew bool // it is not reported yet
 }
 
 var stateHash storeHash
@@ -23,52 +21,24 @@ func hashOf(hash uint64, text string) uint64 {
 	return hash ^ hash>>31
 }
 
-func (s *Store) hashValue(key string) uint64 {
-	if value, exists := s.Values[key]; exists {
-		return hashOf(hashOf(1, key), value)
+// hash reads the whole store, because an adapter may also change the maps directly. It is a sum, so that their order
+// does not matter.
+func (s *Store) hash() (sum uint64) {
+	for key, value := range s.Values {
+		sum += hashOf(hashOf(1, key), value)
 	}
-	return 0
-}
-
-func (s *Store) hashSession(name string) uint64 {
-	if last, exists := s.Sessions[name]; exists {
-		return hashOf(hashOf(uint64(last[0]), name)+uint64(last[1]), "")
+	for name, last := range s.Sessions {
+		sum += hashOf(hashOf(uint64(last[0]), name)+uint64(last[1]), "")
 	}
-	return 0
-}
-
-// hashAll reads the whole store. Afterwards, each command only corrects the sum.
-func (s *Store) hashAll() storeHash {
-	hash := storeHash{store: s, index: s.Index, isNew: true}
-	for key := range s.Values {
-		hash.sum += s.hashValue(key)
-	}
-	for name := range s.Sessions {
-		hash.sum += s.hashSession(name)
-	}
-	return hash
-}
-
-// advance is called before the store applies an entry.
-func (h *storeHash) advance(s *Store, index uint64) {
-	if h.store != s || h.index != s.Index { // the adapter has replaced the store without Restore
-		*h = s.hashAll()
-	}
-	h.index, h.isNew = index, true
-}
-
-// beginWrite takes a value and a session out of the sum. Its result puts them back.
-func (h *storeHash) beginWrite(key, session string) (end func()) {
-	h.sum -= h.store.hashValue(key) + h.store.hashSession(session)
-	return func() { h.sum += h.store.hashValue(key) + h.store.hashSession(session) }
+	return sum
 }
 
 // takeChange returns the member of a report, or nil. A store that only uses Execute has no index. After a wrong
 // step, applyChecker says more exactly what has happened.
 func (h *storeHash) takeChange() Body {
-	if !h.isNew || h.index == 0 || applies.violation != nil {
+	if !h.isNew || h.store.Index == 0 || applies.violation != nil {
 		return nil
 	}
 	h.isNew = false
-	return Body{"state_hash": []uint64{h.index, h.sum >> 2}} // numbers are below 2^62
+	return Body{"state_hash": []uint64{h.store.Index, h.store.hash() >> 2}} // numbers are below 2^62
 }

@@ -87,7 +87,7 @@ type Store struct {
 // Entries without a command may be left out if Node.Log contains them. Otherwise, pass "" for them.
 func (s *Store) Apply(index uint64, c Command) Body {
 	applies.add(s.Index, index, c)
-	stateHash.advance(s, index)
+	stateHash = storeHash{store: s, isNew: true}
 	if s.Index = index; c == "" {
 		return nil
 	}
@@ -104,9 +104,6 @@ func (s *Store) Execute(c Command) Body {
 	session := fmt.Sprint(client, "/", id>>sessionShift)
 	last, hasSession := s.Sessions[session]
 	value, hasKey := s.Values[operands[0]]
-	if stateHash.store == s && operation != "read" {
-		defer stateHash.beginWrite(operands[0], session)()
-	}
 
 	var code int64
 	switch {
@@ -143,6 +140,6 @@ func (s *Store) Snapshot() []byte {
 func (s *Store) Restore(snapshot []byte) error {
 	*s = Store{}
 	err := json.Unmarshal(snapshot, s)
-	stateHash = s.hashAll()
+	stateHash = storeHash{store: s, isNew: true}
 	return err
 }
