@@ -153,10 +153,16 @@ static void add_entry(struct out *out, const struct named_entry *entry, bool has
     if (entry->command.text[0] != '\0') out_add(out, " (%s)", entry->command.text);
 }
 
+/* Abbreviate a hash, unless the violation's two hashes would then look equal. */
+static void add_hash(struct out *out, uint64_t hash, const struct violation *violation)
+{
+    bool look_equal = (uint32_t)violation->hash == (uint32_t)violation->other_hash;
+    out_add(out, "%08llx", U(look_equal ? hash : hash & UINT32_MAX));
+}
+
 static void add_number(struct out *out, uint64_t value, struct template_name unit)
 {
-    if (name_is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
-    else if (name_is(unit, "votes")) out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
+    if (name_is(unit, "votes")) out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
     else if (name_is(unit, "vote"))
         out_add(out, value != PEER_NONE ? "a vote for %llu" : "no vote", U(value));
     else if (unit.length == 0) out_add(out, "%llu", U(value));
@@ -215,6 +221,7 @@ static void put_member(struct out *out, const void *context, struct template_nam
     else if (name_is(name, "configuration")) configuration_print(out, &violation->configuration);
     else if (name_is(name, "other_configuration"))
         configuration_print(out, &violation->other_configuration);
+    else if (name_is(unit, "hex")) add_hash(out, find_number(filling, name), violation);
     else add_number(out, find_number(filling, name), unit);
 }
 

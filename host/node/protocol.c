@@ -680,14 +680,30 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
     return protocol_problem(PROBLEM_NOT_A_MESSAGE, "to ringside: %s", message->type);
 }
 
+/* The parser also refuses some valid JSON, such as a hash with 64 bits. */
+static enum node_problem explain_unparsed(const char *line, size_t length,
+                                          const json_error_t *error)
+{
+    switch (json_error_code(error)) {
+    case json_error_numeric_overflow:
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "numbers must be below 2^62");
+    case json_error_stack_overflow:
+    case json_error_null_byte_in_key:
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "%s", error->text);
+    default: return protocol_problem(PROBLEM_NOT_JSON, "%.*s", (int)MIN_OF(length, 100), line);
+    }
+}
+
 enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *line, size_t length,
                                   struct protocol_message *message)
 {
     *message = (struct protocol_message){ .line = plain_json_parse(line, length) };
-    if (message->line == NULL) message->line = json_loadb(line, length, JSON_ALLOW_NUL, NULL);
     if (length == 0) return protocol_problem(PROBLEM_NOT_JSON, "the line is empty");
-    if (message->line == NULL)
-        return protocol_problem(PROBLEM_NOT_JSON, "%.*s", (int)MIN_OF(length, 100), line);
+
+    json_error_t error;
+    if (message->line == NULL) message->line = json_loadb(line, length, JSON_ALLOW_NUL, &error);
+    if (message->line == NULL) return explain_unparsed(line, length, &error);
+
     json_t *body = json_object_get(message->line, "body");
     const char *dest = json_string_value(json_object_get(message->line, "dest"));
     message->type = json_string_value(json_object_get(body, "type"));

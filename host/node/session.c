@@ -467,7 +467,7 @@ static void warn_about_member(struct session *session, const struct protocol_mes
 
     node_warnings_add(session->config.files->warnings, CAVEAT_PROGRAM_WARNING,
                       "the member '%.64s' of `%s` is ignored: it is unknown, or has the wrong type "
-                      "(docs/node-protocol.md)",
+                      "or range (docs/node-protocol.md)",
                       message->ignored, message->type);
 }
 

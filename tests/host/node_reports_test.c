@@ -237,6 +237,8 @@ static const struct script steps[] = {
     { SCRIPTED "helps-unreported-successor check_quorum", NULL },
     { SCRIPTED "states-differ", "<<STATES_DIFFER index=1>>" },
     { SCRIPTED "restores-other-state", "<<RESTORED_STATE_DIFFERS peer=1 index=1>>" },
+    { SCRIPTED "high-bits-differ", "00000000 and 10000000000" },
+    { SCRIPTED "hashes-64-bits", "numbers must be below 2^62" },
     { SCRIPTED "hashes-late", NULL },
     { SCRIPTED "hashes-in-own-way", NULL },
     { SCRIPTED "ignores-change thesis_membership", "<<VOTERS_DIFFER peer=2 other=1>>" },

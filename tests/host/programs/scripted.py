@@ -320,6 +320,8 @@ SCRIPTS |= {
     "helps-unreported-successor": LED + [(3, 1, tells(3)), (4, 3, RIVAL), (4, 3, ASKS)],
     "states-differ": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (5, 2, COMMIT | dict(state_hash=[1, 0]))],
     "restores-other-state": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (9, 1, RESTORED | dict(state_hash=[1, 8]))],
+    "high-bits-differ": COMMITTED + [(4, 1, dict(state_hash=[1, 1 << 40])), (5, 2, COMMIT | dict(state_hash=[1, 0]))],
+    "hashes-64-bits": COMMITTED + [(4, 1, dict(state_hash=[1, 1 << 63]))],
     "hashes-late": COMMITTED + [(4, 1, dict(state_hash=[1, 7])), (5, 2, COMMIT | dict(state_hash=[0, 5]))],
     "hashes-in-own-way": COMMITTED + [(4, 1, dict(state_hash="a")), (5, 2, COMMIT | dict(state_hash="b"))],
     "ignores-change": REMOVING + [(6, 2, log(Y))],
