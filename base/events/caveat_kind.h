@@ -50,6 +50,8 @@ enum caveat_trait {
       "a node has not reported its state since its restart")                                       \
     X(AMBIGUOUS_REPORT, "ambiguous-report", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,           \
       "a snapshot conflicts with a node's log, and its reports lack `last`")                       \
+    X(UNCOMPARED_STATE, "uncompared-state", NOTE, NOTE, NOTE, 0,                                   \
+      "a node has applied the entry of the newest `state_hash`, but has no hash for it")           \
     X(LATE_REPORTS, "late-reports", NOTE, NEVER, NOTE, ONLY_IN_JSON,                               \
       "a node sends before it reports, so what its leader can know is not checked")                \
     X(MISSED_EVENTS, "incomplete", NEVER, NOTE, NOTE, 0, "the safety checker missed events")       \
@@ -64,6 +66,8 @@ enum caveat_trait {
       "the host prevents something, such as disk faults")                                          \
     X(UNSEEN_WRITES, "unseen-writes", WARNING, WARNING, WARNING, NEEDS_LOGS | HIDES_VIOLATIONS,    \
       "disk faults do not reach a node's writes")                                                  \
+    X(MISSED_FAULT, "missed-fault", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,     \
+      "a step expected the harm of a disk fault that may not have reached the node")               \
     X(NO_EFFECT, "no-effect", WARNING, WARNING, WARNING, 0,                                        \
       "a line of the plan, or a kind of fault, request or operation, never worked")                \
     X(NEEDLESS_LINE, "needless-line", NOTE, NOTE, NOTE, ONLY_IN_JSON,                              \

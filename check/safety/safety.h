@@ -79,6 +79,7 @@
 #ifndef CHECK_SAFETY_SAFETY_H
 #define CHECK_SAFETY_SAFETY_H
 
+#include "base/events/caveat.h"
 #include "base/events/violation.h"
 #include "base/raft/features.h"
 #include "check/ignore_list.h"
@@ -104,6 +105,8 @@ void safety_set_rules(struct safety *safety, struct safety_rules rules);
 void safety_ignore(struct safety *safety, struct ignore_list *ignored);
 /* Return a bit for each enum node_problem in the events so far. */
 uint32_t safety_node_problems(const struct safety *safety);
+/* At the end of a run, add a caveat if a node's `state_hash` has not kept up with the others'. */
+void safety_note_uncompared_state(const struct safety *safety, struct caveat_list *caveats);
 /* Return true if the run continues past the violation, because it may rest on a log that a node has
  * withdrawn, or because its rule is ignored. Every checker asks this before it reports one. */
 bool safety_tolerates(const struct safety *safety, const struct violation *violation);

@@ -464,6 +464,7 @@ const struct node_driver machine_node_driver = {
     .warnings = virtual_nodes_warnings,
     .add_panic = virtual_nodes_add_panic,
     .cut_power = virtual_nodes_cut_power,
+    .disk_gaps = virtual_nodes_disk_gaps,
     .is_writing = is_node_writing,
 };
 

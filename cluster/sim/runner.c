@@ -53,7 +53,7 @@ static struct violation explain_failed_check(void)
 
 /* ---- running ---- */
 
-static void collect_result(struct run_result *result)
+static void collect_result(const struct plan *plan, struct run_result *result)
 {
     const struct world *world = &run.world;
     *result = *interpreter_result(run.interpreter);
@@ -74,6 +74,11 @@ static void collect_result(struct run_result *result)
         violation.line = result->violation.line; /* the oracle knows nothing of the plan */
         run_result_set_unsafe(result, &violation);
     }
+
+    if (result->end == PLAN_DONE)
+        safety_note_uncompared_state(world->oracle.safety, &result->caveats);
+    else if (world->nodes != NULL)
+        run_result_excuse_missed_fault(result, plan, world->node_driver->disk_gaps(world->nodes));
 
     memcpy(result->counts, world->counts, sizeof(result->counts));
     result->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;
@@ -189,7 +194,7 @@ static void run_world(const struct runner_config *config, const struct plan *pla
         if (has_ended) {
             const struct history *history = &run.backend.workload.history;
             workload_end(&run.backend.workload);
-            collect_result(outcome);
+            collect_result(plan, outcome);
             run_result_count_operations(outcome, history, interpreter_conditions(run.interpreter));
             run_result_check_comeback(outcome, history, interpreter_conditions(run.interpreter));
             if (tap != NULL) run_result_latency(outcome, history);
@@ -200,7 +205,7 @@ static void run_world(const struct runner_config *config, const struct plan *pla
     } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
         struct violation violation = explain_failed_check();
         run.backend.backend.record_failure(&run.backend, &violation);
-        collect_result(outcome);
+        collect_result(plan, outcome);
         run_result_set_unsafe(outcome, &violation);
     }
 

@@ -89,6 +89,8 @@ static void summarize(struct live_backend *live, struct run_result *result)
     /* the checker can find a violation during the interpreter's last poll */
     if (supervisor->violated && result->end != PLAN_UNSAFE)
         run_result_set_unsafe(result, &supervisor->violation);
+    if (result->end == PLAN_DONE)
+        safety_note_uncompared_state(trace_monitor_safety(supervisor->monitor), &result->caveats);
 
     result->counts[COUNT_KILLS] = live->kills;
     /* a peer forgets its commit index when it restarts */
@@ -415,6 +417,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (!interruption.has_verdict) run->result.end = PLAN_RUNNING;
     summarize(&live, &run->result);
     note_silent_servers(supervisor->cluster, &run->result);
+    run_result_excuse_missed_fault(&run->result, plan, run->result.coverage.disk_gaps);
     run->is_interrupted = supervisor->stop;
     if (was_starved) blame_busy_machine(&run->result);
     if (config->traits != NULL)

@@ -1,6 +1,7 @@
 /* fault/plan/run_result.c - computes latencies, and names failures. */
 #include "fault/plan/run_result.h"
 
+#include "base/events/disk_gap.h"
 #include "base/suggestion.h"
 #include "check/history/history_attempts.h"
 
@@ -225,4 +226,45 @@ bool run_result_has_real_enospc(const struct run_result *result)
     bool has_enospc = strcasestr(words->cause, strerror(ENOSPC)) != NULL ||
                       strcasestr(words->lines, strerror(ENOSPC)) != NULL;
     return has_enospc && !result->has_planned_enospc;
+}
+
+static bool disturbs_writes(const struct command *command)
+{
+    return command->verb == VERB_FAIL_DISK || command->verb == VERB_SLOW_DISK ||
+           (command->verb == VERB_KILL && command->kill_point != KILL_NOWHERE);
+}
+
+/* Return true if a cluster can fail this step by working well. */
+static bool expects_harm(const struct step *step)
+{
+    bool has_expectation =
+        step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
+    if (!has_expectation) return step->no_answer;
+
+    switch (step->expect) {
+    case EXPECT_DEAD:
+    case EXPECT_NO_LEADER:
+    case EXPECT_CANDIDATE:
+    case EXPECT_TERM:
+    case EXPECT_COMMITS: return true;
+    case EXPECT_LEADER: return step->number != PEER_NONE;
+    default: return false;
+    }
+}
+
+void run_result_excuse_missed_fault(struct run_result *result, const struct plan *plan,
+                                    uint8_t disk_gaps)
+{
+    const unsigned missing_writes = 1u << GAP_FORBIDDEN | 1u << GAP_UNKNOWN_CALL | 1u << GAP_UNSEEN;
+    if (result->violation.reason != VIOLATION_STEP_FAILED || !(disk_gaps & missing_writes)) return;
+
+    uint32_t fault_line = 0;
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        if (step->command != NULL && disturbs_writes(step->command)) fault_line = step->line;
+        if (step->line == result->line && fault_line != 0 && expects_harm(step))
+            caveat_add_formatted(
+                &result->caveats, CAVEAT_MISSED_FAULT, NULL,
+                "line %u has failed, but the fault in line %u may have missed the nodes' writes",
+                step->line, fault_line);
+    }
 }

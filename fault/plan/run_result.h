@@ -126,6 +126,10 @@ void run_result_count_operations(struct run_result *result, const struct history
 /* Record a caveat if the history of a run that has passed ends with an outage. */
 void run_result_check_comeback(struct run_result *result, const struct history *history,
                                const struct conditions *conditions);
+/* Excuse a failed step of `plan` that relies on a disk fault, if `disk_gaps`, which has a bit for
+ * each enum disk_gap, says that such faults miss the nodes. */
+void run_result_excuse_missed_fault(struct run_result *result, const struct plan *plan,
+                                    uint8_t disk_gaps);
 /* If --ignore names a failure that stops the run, count it in `ignored`, which may be NULL. Then
  * end the run as passed, unless it has failed earlier, and return true. */
 bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,

@@ -123,6 +123,9 @@ def report_only_first_start(node, reported, report=raft.report):
 
 if "falls-silent" in sys.argv:
     raft.report = report_only_first_start
+if "stops-hashing" in sys.argv:
+    state_hash = raft.state_hash
+    raft.state_hash = lambda node, applied: [0, 0] if node.name == "n3" or applied == 0 else state_hash(node, applied)
 if "is-slow" in sys.argv:
     raft.HEARTBEAT_MS, raft.ELECTION_MS = 5000, (15000, 30000)
 if "lacks-heartbeats" in sys.argv:
