@@ -70,15 +70,33 @@ err_t child_check_path(const char *command)
     return err_set(ERR_INPUT, "cannot run %s: %s", path, strerror(errno));
 }
 
-/* Run the command in a shell. If it is a single command, the program replaces the shell, which
+/* Return whether `command` only names a program, with its assignments and arguments. Operators need
+ * the shell, and so do the builtins that run other commands. */
+static bool is_single_program(const char *command)
+{
+    static const char *const builtins[] = { "exec", "command", "eval", "." };
+    if (strpbrk(command, ";&|(){}`\n") != NULL) return false;
+
+    const char *word = command;
+    size_t length = 0;
+    do {
+        word += length + strspn(word + length, " \t");
+        length = strcspn(word, " \t");
+    } while (memchr(word, '=', length) != NULL);
+
+    for (size_t i = 0; i < COUNT(builtins); i++)
+        if (strlen(builtins[i]) == length && memcmp(word, builtins[i], length) == 0) return false;
+    return true;
+}
+
+/* Run the command in a shell. If it is a single program, that program replaces the shell, which
  * would otherwise keep the pipes open and receive signals that are meant for the program. `env`
  * accepts assignments such as DEBUG=1 before the program's name. */
 static void run_shell(const struct child_config *config)
 {
     const char *command = config->command;
     char *script;
-    bool is_single = strpbrk(command, ";&|(){}`\n") == NULL;
-    int length = asprintf(&script, "%s%s", is_single ? "exec env " : "", command);
+    int length = asprintf(&script, "%s%s", is_single_program(command) ? "exec env " : "", command);
     if (length > 0 && config->sandbox != NULL)
         sandbox_exec(config->sandbox, config->directory, script);
     if (length > 0) execl("/bin/sh", "sh", "-c", script, (char *)NULL);

@@ -321,6 +321,25 @@ static void wait_sleeps_if_stderr_is_closed(void **state)
     child_stop(child);
 }
 
+static void command_may_begin_with_a_builtin(void **state)
+{
+    UNUSED(state);
+    static const char *const commands[] = {
+        "exec echo yes", " A=1\tB=2 exec echo yes", "command echo yes",
+        "eval echo yes", "A=yes printenv A",
+    };
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        struct node_child *child;
+        const char *line;
+        size_t length;
+        struct child_config config = { .command = commands[i] };
+        assert_int_equal(child_start(&config, &child), ERR_OK);
+        WAIT_UNTIL(child_read(child, &line, &length) == CHILD_LINE);
+        assert_memory_equal(line, "yes", strlen("yes"));
+        child_stop(child);
+    }
+}
+
 /* If a node crashes at startup, the error quotes only one line of its stderr, so the full output
  * must be saved. */
 static void crash_at_startup_keeps_the_log(void **state)
@@ -448,6 +467,7 @@ int main(void)
         NODE_TEST(failure_quotes_the_panic_of_a_thread),
         NODE_TEST(missing_program_is_reported_once),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
+        NODE_TEST(command_may_begin_with_a_builtin),
         NODE_TEST(crash_at_startup_keeps_the_log),
         NODE_TEST(course_plan_survives_a_lost_first_request),
         NODE_TEST(unknown_sender_is_not_named),
