@@ -59,13 +59,19 @@ func openDisk(directory string) *disk {
 
 	var h recordHeader
 	for rest := bytes.NewBuffer(data); binary.Read(rest, binary.LittleEndian, &h) == nil; {
-		r := record{rest.Next(int(h.State)), rest.Next(int(h.Snapshot)), fact{int(h.VoteTerm), int(h.Vote)}, h.IsVoteInField}
+		r := record{nextOrNil(rest, h.State), nextOrNil(rest, h.Snapshot), fact{int(h.VoteTerm), int(h.Vote)}, h.IsVoteInField}
 		if r.header() != h {
 			break
 		}
 		d.last = r
 	}
 	return d
+}
+
+// nextOrNil returns a copy of the next bytes, or nil if there are none. Until 2020, the course's Persister returns nil
+// for what was never saved, and solutions rely on that.
+func nextOrNil(data *bytes.Buffer, size uint32) []byte {
+	return append([]byte(nil), data.Next(int(size))...)
 }
 
 func (r record) hasDataOf(other record) bool {
