@@ -602,9 +602,15 @@ entry_without_term() {
     says "entry 1 of Raft's log has term 0"
 }
 
+# Retries have the same text as the entries that Snapshot has discarded.
+retried_commands() {
+    variant 's/rf.role == leader && !rf.reachesMajority()/false \&\& !rf.reachesMajority()/'
+    passes sim --no-shrink --no-blame lab/retries.plan
+}
+
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     decoded_snapshot errors bugs stale_term rewritten_terms second_vote lost_vote styles saves late_saves races hidden_no_op \
-    entry_without_term
+    entry_without_term retried_commands
 run_tests needs_go "$@"

@@ -31,7 +31,10 @@ func (n *node) currentRecord() record {
 func (n *node) onSave() {
 	n.peer.witness.noteSave()
 	n.savedTerm, _ = n.peer.guesses.term.read(n.peer.raft)
-	if r, count := n.currentRecord(), len(n.saves); count == 0 || !r.hasDataOf(n.saves[count-1]) {
+
+	r := n.currentRecord()
+	n.peer.noteSavedState(r.state)
+	if count := len(n.saves); count == 0 || !r.hasDataOf(n.saves[count-1]) {
 		n.saves = append(n.saves, r)
 	}
 }

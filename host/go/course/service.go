@@ -41,6 +41,7 @@ type service struct {
 
 	watched      int // the index of an entry that Snapshot should discard, or 0
 	watchedSince time.Time
+	savedBytes   int // of the state in the last call of Save
 
 	choosePause func() time.Duration // returns how long the service is busy with an ApplyMsg; or nil
 	wake        chan bool            // ends that pause
@@ -249,6 +250,15 @@ func (p *peer) checkDiscarded() {
 			"if part D is not written yet, use --part C", p.watched, p.applied)
 	}
 	p.watched, p.watchedSince = p.applied, sched.Now()
+}
+
+// noteSavedState ends the watch if Raft has discarded something. The texts alone can mislead, because the entries that
+// are not applied yet may be retries of all the old ones.
+func (s *service) noteSavedState(state []byte) {
+	if len(state) < s.savedBytes {
+		s.watched = 0
+	}
+	s.savedBytes = len(state)
 }
 
 func (p *peer) countSince(first int, c command) (count int) {
