@@ -279,7 +279,7 @@ int main(void)
     GROUP_ROWS_WITH(declarations, name, runner_understands_the_declaration, sandbox_setup,
                     sandbox_teardown);
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
-    group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(museum_explores_a_bug_in_the_core));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(plain_make_names_what_is_missing));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(missing_sudo_is_not_advised));
