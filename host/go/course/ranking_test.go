@@ -1,6 +1,10 @@
 package course
 
-import "testing"
+import (
+	"testing"
+
+	"ringside/sched"
+)
 
 func TestOnlyClearWinnerIsRead(t *testing.T) {
 	const unknown, named, unnamed, other = 0, 1, 2, 3
@@ -32,5 +36,25 @@ func TestOnlyClearWinnerIsRead(t *testing.T) {
 		if winner != row.winner {
 			t.Errorf("%s: the winner is %d", name, winner)
 		}
+	}
+}
+
+// lateRaft has a bug: GetState shows a copy of the term, which it updates too late.
+type lateRaft struct{ term, shown int }
+
+func (r *lateRaft) GetState() (int, bool) { return r.shown, false }
+
+func TestRunRanksTheGuessesForTheTerm(t *testing.T) {
+	sched.Reset(0, 1)
+	r := &lateRaft{term: 2, shown: 1}
+	p := &peer{raft: r}
+	defer p.Kill()
+	p.guesses.term = readers[int]{{read: func(raft) int { return 1 }}, {read: func(raft) int { return r.term }}}
+
+	for _, r.shown = range []int{1, 2, 2} {
+		new(status).readRole(p)
+	}
+	if term, isKnown := p.guesses.term.read(r); !isKnown || term != r.term || len(p.guesses.term) != 1 {
+		t.Errorf("%d guesses remain, and the best reads term %d", len(p.guesses.term), term)
 	}
 }

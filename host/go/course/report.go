@@ -25,10 +25,11 @@ type reporter struct {
 func (s *status) readRole(p *peer) bool {
 	term, isLeader, isKnown := p.getState()
 	if isKnown {
-		p.guesses.term = p.guesses.term.fitting(p.raft, func(guess int) bool { return guess == term })
+		p.guesses.term.expect(p.raft, differs, func(guess int) bool { return guess == term })
 	} else {
 		shown := term
 		term, isKnown = p.guesses.term.read(p.raft)
+		isKnown = isKnown && term >= p.answer.term // the guess may be a copy that lags behind
 		hasLed := isLeader && shown == term || s.role == "leader" && s.term == term
 		isLeader = hasLed && p.resigned != term
 	}
