@@ -62,15 +62,27 @@ static bool read_vote_reply(json_t *body, const char *type, struct node_rpc *rpc
            (strstr(type, "vote") != NULL && read_result(body, "granted", rpc));
 }
 
-/* Return true if a member such as `match_term` or `LastLogTerm` is set. */
-static bool names_entry_term(json_t *body)
+/* Return true if `value` could be a term up to `newest`, or contain one, as encoded bytes can. */
+static bool may_hold_term(const json_t *value, json_int_t newest)
 {
+    if (json_is_integer(value))
+        return json_integer_value(value) >= 1 && json_integer_value(value) <= newest;
+
+    bool is_text = json_string_length(value) > 0;
+    bool is_node = is_text && fnmatch("n+([0-9])", json_string_value(value), FNM_EXTMATCH) == 0;
+    return (is_text && !is_node) || json_array_size(value) > 0 || json_object_size(value) > 0;
+}
+
+/* Return true if a member whose meaning is unknown could hold the term of an entry. */
+static bool may_name_entry_term(json_t *body)
+{
+    static const char known[] = "@(type|term|msgid|inreplyto|*index)";
+    json_int_t term = json_integer_value(json_object_get(body, "term"));
     char letters[NAME_SIZE];
-    for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {
-        letters_of(json_object_iter_key(at), letters);
-        bool is_entry_term = fnmatch("*@(match|last|log|entry)*term", letters, FNM_EXTMATCH) == 0;
-        if (is_entry_term && json_integer_value(json_object_iter_value(at)) > 0) return true;
-    }
+    for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at))
+        if (may_hold_term(json_object_iter_value(at), term) &&
+            fnmatch(known, letters_of(json_object_iter_key(at), letters), FNM_EXTMATCH) != 0)
+            return true;
     return false;
 }
 
@@ -99,12 +111,14 @@ struct node_rpc rpc_fields_read(json_t *body)
     char letters[NAME_SIZE];
     struct node_rpc rpc = { 0 };
     rpc.kind = read_rpc(body, letters_of(type, letters), &rpc);
-    rpc.names_entry_term = rpc.kind == MESSAGE_APPEND_REPLY && names_entry_term(body);
+    bool may_acknowledge = rpc.kind == MESSAGE_APPEND_REPLY || rpc.kind == MESSAGE_NODE;
+    rpc.may_name_entry_term = may_acknowledge && may_name_entry_term(body);
     if (rpc.kind != MESSAGE_NODE) return rpc;
     uint64_t words[2];
     message_type_pack(type, words);
     return (struct node_rpc){ .kind = MESSAGE_NODE,
                               .granted = json_object_get(body, "in_reply_to") != NULL,
+                              .may_name_entry_term = rpc.may_name_entry_term,
                               .is_pre_vote = rpc.is_pre_vote,
                               .grants_pre_vote = rpc.grants_pre_vote,
                               .prev = { .index = words[0], .term = words[1] } };

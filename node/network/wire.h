@@ -40,7 +40,7 @@ struct node_rpc {
     struct entry_id prev;
     uint64_t kind, count, commit_index;
     uint16_t granted;
-    uint16_t names_entry_term; /* true if a reply has the term of the entry that it acknowledges */
+    uint16_t may_name_entry_term; /* true if it may hold the term of an acknowledged entry */
     /* Traces show a pre-vote like any unknown message, so only these two flags describe it. */
     uint16_t is_pre_vote, grants_pre_vote;
 };

@@ -64,7 +64,7 @@ void leader_checks_start(struct machine *machine)
 /* Many followers fill in their reply before they adopt the leader's term, so a reply is old only if
  * it was also sent before the election. Once a newer message has come, a leader that works in
  * batches may be acting on that one. A reply that names its entry's term can be verified by Log
- * Matching, whatever its age. */
+ * Matching, whatever its age. A lab's replies are encoded, but must be those of [R Fig.2]. */
 static void note_reply_to_node(struct machine *machine, const struct frame *frame,
                                const struct peer_status *leader)
 {
@@ -72,7 +72,10 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
     bool is_success = frame->node.kind == MESSAGE_APPEND_REPLY && frame->node.granted;
     if (is_success && frame->term == leader->term)
         contacts->replied_ns[frame->from] = local_now_ns(machine);
-    bool is_usable = frame->sent_ns >= contacts->elected_ns || frame->node.names_entry_term;
+
+    bool may_be_verified = frame->node.may_name_entry_term &&
+                           !program_has(machine->world->program, HAS_FIXED_FEATURES);
+    bool is_usable = frame->sent_ns >= contacts->elected_ns || may_be_verified;
     if (is_usable) contacts->replied |= peer_bit(frame->from);
 
     bool has_old_term = frame->term != 0 && frame->term < leader->term;

@@ -268,6 +268,13 @@ LED = ELECTED + [(2, 2, UNDER_N1), (3, 1, BEATS), ("append", 2, ACCEPTS), ("requ
 PRE_ASKS, PRE_GRANTS = ASKS | dict(type="pre_vote"), GRANTS | dict(type="pre_vote_reply")
 # the plan delays the reply of n2 until n1 leads again
 REELECTED = ELECTED + COPIED + [(3, 2, ACCEPTS), (4, 3, VOTE_2), (5, 1, LEAD_2 | tracks(0, 2))]
+
+
+def counts_old(reply):
+    """n1 is elected again, and raises a match index when this reply from its first term arrives."""
+    return [row for row in REELECTED if row[2] != ACCEPTS] + [(3, 2, reply), (reply["type"], 1, tracks(1, 2))]
+
+
 # n1 commits X in term 3, while n2 still follows the leader of term 2, which lacked X
 OWN = (2, 3, "noop")
 OVERTAKEN = ELECTED + COPIED + [(4, 2, FOR_N3), (5, 3, LEAD_N3), (6, 3, VOTE | dict(term=3)),
@@ -281,8 +288,12 @@ SCRIPTS |= {
     "counts-old-reply": REELECTED + [("appended", 1, tracks(1, 2))],
     "counts-old-reply-on-timer": REELECTED + [(9, 1, tracks(1, 2))],
     "counts-relayed-reply": REELECTED + [(8, 3, tells(1)), (10, 1, tracks(1, 2))],
-    "verifies-old-reply": [row for row in REELECTED if row[2] != ACCEPTS] +
-                          [(3, 2, ACCEPTS | dict(match_term=1)), ("appended", 1, tracks(1, 2))],
+    "counts-old-reply-with-more-fields": counts_old(ACCEPTS | dict(index=1, follower="n2", conflict_term=0, round=7)),
+    "counts-old-reply-with-own-names": counts_old(rpc(1, "ack", 1, ok=True)),
+    "verifies-old-reply": counts_old(ACCEPTS | dict(match_term=1)),
+    "verifies-old-reply-by-own-name": counts_old(ACCEPTS | dict(mt=1)),
+    "verifies-old-reply-by-pair": counts_old(ACCEPTS | dict(match=[1, 1])),
+    "may-verify-encoded-old-reply": counts_old(rpc(1, "ack", 1, data="AQE=")),
     "uses-old-reply-below-commit": REELECTED + [(3, 3, log(X)), (3, 3, tells(1)), (4, 1, COMMIT),
                                                 ("appended", 1, tracks(1, 2))],
     "replies-before-adopting-term": [row for row in REELECTED if row[2] != ACCEPTS] +
