@@ -43,21 +43,26 @@ static bool duplicates_on_clients(const struct command *command)
            (command->group[0].has_clients || command->group[1].has_clients);
 }
 
-/* Return the reasons that differ from those for nodes, which would advise the impossible. */
-static const char *server_reason(const struct command *command)
+/* Return why no report or declaration could make a command work, or else `reason`. */
+static const char *lasting_reason(const struct command *command, enum program_kind program,
+                                  const char *reason)
 {
+    bool is_polled = !program_has(program, REPORTS_EACH_CHANGE);
     enum kill_point point = command->kill_point;
     bool is_visible = point == KILL_NOWHERE || point == KILL_OFF || point == KILL_BEFORE_WRITE;
     bool sets_speed =
         command->verb == VERB_RATE && command->rate_ppm != 0 && command->rate_ppm != PPM;
+    bool changes_clock = command->verb == VERB_SKEW || command->verb == VERB_STEP || sets_speed;
 
-    if (command->verb == VERB_KILL && !is_visible)
+    if (command->verb == VERB_KILL && !is_visible && is_polled)
         return "the only kill point that Ringside sees in a server is `before-write`";
-    if (command->verb == VERB_SKEW || command->verb == VERB_STEP || sets_speed)
+    if (changes_clock && program_has(program, NEEDS_REAL_TIME))
         return "servers use the machine's clock, which only `rate 0` and `rate 1` affect";
-    if (command->verb == VERB_ELECTABLE) return "Ringside cannot see the logs of servers";
-    if (duplicates_on_clients(command)) return "a server would execute a repeated write twice";
-    return NULL;
+    if (command->verb == VERB_ELECTABLE && is_polled)
+        return "Ringside cannot see the logs of servers";
+    if (duplicates_on_clients(command) && program_has(program, USES_SCRIPT))
+        return "a server would execute a repeated write twice";
+    return reason;
 }
 
 static bool may_name_several(const struct selector *selector)
@@ -148,8 +153,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
     if (command->verb == VERB_ELECTABLE && !coverage_has(coverage, STATE_BIT(LOG)))
         reason = "Ringside cannot see the peers' logs";
-    if (program_has(coverage.program, SENDS_PACKETS) && server_reason(command) != NULL)
-        reason = server_reason(command);
+    reason = lasting_reason(command, coverage.program, reason);
     if (reason == NULL) return check_declarations(command, coverage);
     return err_set(ERR_INPUT, "this command does not work with --%s: %s",
                    program_rows[coverage.program].option, reason);

@@ -197,7 +197,8 @@ static err_t make_plan(const struct recording *recording, struct saved_plan *sav
 
     const char *options = recording_reproducer(recording, REPRODUCER_OPTIONS);
     struct out command = { saved->command, sizeof(saved->command), 0 };
-    out_add(&command, "ringside %s%s ", state->sends_packets ? "run" : "sim", options);
+    const char *mode = program_has(state->program, NEEDS_REAL_TIME) ? "run" : "sim";
+    out_add(&command, "ringside %s%s ", mode, options);
     if (options[0] == '\0' && state->bug[0] != '\0') out_add(&command, "--bug %s ", state->bug);
     add_caveat(saved, options[0] == '\0' && !is_own,
                "the command lacks the option that names your program");

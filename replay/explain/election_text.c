@@ -351,7 +351,7 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
         out_add(out, " once it has %s votes, a majority",
                 quorum_share(state, win->self, votes).text);
     out_add(out, ".");
-    if (!state->sends_packets) put_advantage(out, groups, win, state); /* their votes are unknown */
+    if (!state_is_polled(state)) put_advantage(out, groups, win, state); /* a poll shows no votes */
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
             win->extra == 1 ? "appends a noop (an empty entry) and " : "");
 }

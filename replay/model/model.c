@@ -143,7 +143,7 @@ struct stall_report model_stall(const struct model *model)
 enum program_kind model_live_program(const struct model *model)
 {
     bool has_output = model->output[1].path[0] != '\0';
-    return has_output ? PROGRAM_NODE : PROGRAM_OWN;
+    return has_output ? MAX_OF(model->cluster.program, PROGRAM_NODE) : PROGRAM_OWN;
 }
 
 enum failure_kind model_broken_rule(const struct model *model)

@@ -70,8 +70,8 @@ struct model *model_new(const struct recording_header *header);
 void model_free(struct model *model);
 /* Return true if the model shows a live cluster whose clock is stopped. */
 bool model_is_stopped(const struct model *model);
-/* Return PROGRAM_NODE for a live cluster of any user's nodes, and otherwise PROGRAM_OWN. For what
- * the peers of a recording have reported, see state_coverage(). */
+/* Return the kind of a live cluster's program, and PROGRAM_OWN for a recording. For what the peers
+ * of a recording have reported, see state_coverage(). */
 enum program_kind model_live_program(const struct model *model);
 /* Return the safety rule that has been broken at the moment that is shown, or NULL. */
 enum failure_kind model_broken_rule(const struct model *model);

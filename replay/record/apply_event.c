@@ -168,7 +168,7 @@ static void become_leader(struct model_peer *peer, const struct trace_event *eve
 {
     struct status_page *page = &peer->page;
     uint32_t peers = state->slots;
-    if (state->sends_packets) page->claimed_ns = event->time_ns;
+    if (state_is_polled(state)) page->claimed_ns = event->time_ns;
     page->role = LEADER;
     page->term = event->term;
     page->leader = event->self;

@@ -111,7 +111,7 @@ static bool concerns_leader(const struct trace_event *event)
 static void update_leader(struct numbers *numbers, const struct cluster_state *state)
 {
     struct expect_view view = { .slots = state->slots };
-    if (state->sends_packets) view.coverage = state_coverage(state);
+    if (state_is_polled(state)) view.coverage = state_coverage(state);
     for (uint32_t id = 1; id <= state->slots; id++) {
         if (!state->peer[id].published) continue;
 

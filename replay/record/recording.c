@@ -108,6 +108,12 @@ uint16_t recording_traits_of(enum program_kind program)
     return program_has(program, COUNTS_FROM_ZERO) ? RECORDS_COURSE : 0;
 }
 
+static enum program_kind program_of(uint16_t traits)
+{
+    if (traits & RECORDS_PACKETS) return PROGRAM_SERVER;
+    return traits & RECORDS_COURSE ? PROGRAM_COURSE : PROGRAM_OWN;
+}
+
 struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
@@ -126,8 +132,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     CHECK(header->slots <= PEER_MAX);
     state->slots = header->slots;
     state->is_simulated = header->is_simulated != 0;
-    state->sends_packets = (header->traits & RECORDS_PACKETS) != 0;
-    state->counts_from_zero = (header->traits & RECORDS_COURSE) != 0;
+    state->program = program_of(header->traits);
     state->initial_voters = MIN_OF(header->settings.voters, header->slots);
     state->settings = header->settings;
     state->features = header->settings.features;

@@ -191,7 +191,7 @@ bool state_is_outdated(const struct cluster_state *state, uint32_t id)
 bool state_has_newer_claim(const struct cluster_state *state, uint32_t id, uint32_t other)
 {
     return status_page_has_newer_claim(&state->peer[id].page, &state->peer[other].page,
-                                       state->sends_packets);
+                                       state_is_polled(state));
 }
 
 void state_derive(struct cluster_state *state)
@@ -224,7 +224,7 @@ static struct coverage peer_coverage(const struct model_peer *peer)
 
 struct coverage state_coverage(const struct cluster_state *state)
 {
-    struct coverage sum = { .program = state->sends_packets ? PROGRAM_SERVER : PROGRAM_OWN,
+    struct coverage sum = { .program = state->program,
                             .problems = (uint32_t)state->page.node_problems };
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));

@@ -45,7 +45,10 @@ struct model_link {
 };
 struct cluster_state {
     char name[64], bug[32];
-    bool is_simulated, sends_packets, counts_from_zero;
+    bool is_simulated;
+    /* What a recording's header tells. That is PROGRAM_OWN also for a user's nodes, which only
+     * their reports reveal: see state_coverage(). */
+    enum program_kind program;
     uint32_t slots;           /* grows when a new peer starts */
     uint32_t initial_voters;  /* 0 stands for all slots */
     struct settings settings; /* as in the recording's header */
@@ -79,11 +82,16 @@ static inline bool state_shows_commits(const struct cluster_state *state)
 {
     return state_knows(state, STATE_COMMIT) && state_knows(state, STATE_LOG);
 }
+/* Return true if the peers are asked for their state from time to time, so changes are missed. */
+static inline bool state_is_polled(const struct cluster_state *state)
+{
+    return !program_has(state->program, REPORTS_EACH_CHANGE);
+}
 /* Return true if it is known when a majority follows a leader. */
 static inline bool state_shows_leader_gaps(const struct cluster_state *state)
 {
     return state_knows(state, STATE_ROLE) &&
-           (state->sends_packets || state_knows(state, STATE_LEADER));
+           (state_is_polled(state) || state_knows(state, STATE_LEADER));
 }
 /* Return what a user's nodes have reported. */
 struct coverage state_coverage(const struct cluster_state *state);

@@ -33,7 +33,7 @@ struct peer_facts state_peer_facts(const struct cluster_state *state, uint32_t i
                                 .commit_index = page->commit_index,
                                 .last_applied = page->last_applied,
                                 .state_hash = page->state_hash,
-                                .claimed_ns = state->sends_packets ? page->claimed_ns : 0,
+                                .claimed_ns = state_is_polled(state) ? page->claimed_ns : 0,
                                 .configuration = state_configuration(state, id),
                                 .transfer_target = page->transfer_target };
     facts_set_runs(&facts, page->term_runs, MIN_OF(page->term_run_count, COUNT(page->term_runs)));

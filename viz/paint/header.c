@@ -251,7 +251,7 @@ static void add_fields(struct header *header, const struct model *model, const s
     header->bar.right = header->bar.spans.count;
     if (strcmp(model->cluster.name, "main") != 0 && !is_brief)
         add(header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
-    if (model->cluster.counts_from_zero) {
+    if (program_has(model->cluster.program, COUNTS_FROM_ZERO)) {
         out_add(begin(header, RANK_BUG, RANK_NUMBERING_IN_FULL, INK_BAR_QUIET), "in your code, ");
         add(header, RANK_BUG, INK_BAR_QUIET, COURSE_NUMBERING);
     }

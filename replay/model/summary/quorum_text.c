@@ -23,7 +23,7 @@ static struct quorum_text describe_set(const struct configuration *configuration
 
 bool quorum_is_known(const struct cluster_state *state)
 {
-    return !state->sends_packets || state_knows(state, STATE_VOTERS);
+    return !state_is_polled(state) || state_knows(state, STATE_VOTERS);
 }
 
 struct quorum_text quorum_share(const struct cluster_state *state, uint32_t id, peer_set set)

@@ -194,8 +194,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     json_object_set_new(json, "role",
                         json_string(role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT))));
     json_object_set_new(json, "condition", json_string(condition_name(cluster, id)));
-    bool is_silent_server = model->cluster.sends_packets && !peer->published;
-    if (!state_peer_knows(peer, STATE_TERM) || is_silent_server)
+    bool awaits_first_poll = state_is_polled(cluster) && !peer->published;
+    if (!state_peer_knows(peer, STATE_TERM) || awaits_first_poll)
         json_object_set_new(json, "term", json_string("?"));
     if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
     json_decref(faulty);

@@ -108,7 +108,7 @@ static void paint_heading(const struct card *card, const struct area *area)
                           : snprintf(name, sizeof(name), "peer %u", card->id);
 
     /* the course counts from 0 */
-    bool names_me = card->model->cluster.counts_from_zero && vote == 0;
+    bool names_me = program_has(card->model->cluster.program, COUNTS_FROM_ZERO) && vote == 0;
     if (names_me && width + (int)strlen(" (me 0)") + 2 * PADDING <= room)
         width = snprintf(name, sizeof(name), "peer %u (me %u)", card->id, card->id - 1);
 

@@ -204,7 +204,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     lost = lost || (diagram->common_rule != NULL && diagram->common_rule->loss_ppm > 0);
 
     const char *traffic = diagram->is_busy ? "entries" : "heartbeat";
-    if (diagram->model->cluster.sends_packets) traffic = "packet";
+    if (program_has(diagram->model->cluster.program, SENDS_PACKETS)) traffic = "packet";
     const struct {
         bool is_drawn;
         enum ink ink;

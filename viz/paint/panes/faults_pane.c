@@ -44,7 +44,7 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     slider_target(slider, view, target, sizeof(target));
     if (!program_has(model_live_program(model), OBEYS_SETTINGS) && slider == SLIDER_SKEW)
         put_text(area, y, TARGET, INK_QUIET, "not with --%s",
-                 model->cluster.sends_packets ? "server" : "node");
+                 program_rows[model_live_program(model)].option);
     /* the slider shows only the selected peers */
     else if (slider_describe_others(slider, model, view,
                                     &(struct out){ others, sizeof(others), 0 }))
