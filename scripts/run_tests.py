@@ -38,7 +38,7 @@ SIZES_OF_SUITE = {"test": {SHORT}, "test-all": {SHORT, MEDIUM}, "test-long": {LO
 # These start first, so that no CPU is idle while the last programs sleep. The list has no effect on which tests run.
 LONGEST = """transcripts endings course server_plans course_grade race libraries mutants virtual_nodes lab2c lab2d lab2b server
     server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live
-    run_seeds stall_sentence""".split()
+    run_seeds stall_sentence viz_random_keys viz_slow_motion viz_split_vote viz_terminal power_cut journal_refusal""".split()
 
 running = set()  # the programs to kill if this script is interrupted
 
