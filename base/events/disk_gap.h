@@ -17,7 +17,7 @@
     X(NO_BACKUP, "no-backup", CAVEAT_HOST_LIMIT,                                                   \
       "loss of unsynced data, because Ringside could not copy the node's files")                   \
     X(UNSEEN, "unseen", CAVEAT_UNSEEN_WRITES,                                                      \
-      "disk faults, because Ringside did not see the node write its files")                        \
+      "disk faults, because Ringside did not see the node write all its data to its directory")    \
     X(NO_SYNC, "no-sync", CAVEAT_SPARED_DISK,                                                      \
       "slow disks in at least one run, in which no node synced a file while its disk was slow")    \
     X(EXEMPT, "exempt", CAVEAT_SPARED_DISK,                                                        \

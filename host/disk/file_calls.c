@@ -434,6 +434,28 @@ static bool is_harmless(const struct seccomp_notif *request, const struct file_w
     }
 }
 
+static enum file_call_kind kind_outside(const struct call_row *row,
+                                        const struct seccomp_notif *request)
+{
+    const __u64 *arguments = request->data.args;
+    switch (row->number) {
+    case SCMP_SYS(mmap):
+        return (arguments[2] & PROT_WRITE) != 0 ? FILE_CALL_OUTSIDE_WRITE_MAP
+                                                : FILE_CALL_OUTSIDE_READ_MAP;
+    case SCMP_SYS(rename):
+    case SCMP_SYS(renameat):
+    case SCMP_SYS(renameat2): return FILE_CALL_OUTSIDE_RENAME;
+    case SCMP_SYS(dup2): /* a shell writes files in this way (FO2) */
+    case SCMP_SYS(dup3):
+        return arguments[1] == STDOUT_FILENO ? FILE_CALL_OUTSIDE_WRITE : FILE_CALL_UNRELATED;
+    default: break;
+    }
+
+    if (row->kind == FILE_CALL_SYNC) return FILE_CALL_OUTSIDE_SYNC;
+    bool writes = row->kind == FILE_CALL_WRITE || row->kind == FILE_CALL_TRUNCATE;
+    return writes ? FILE_CALL_OUTSIDE_WRITE : FILE_CALL_UNRELATED;
+}
+
 static enum file_call_kind decode(const struct call_row *row, const struct seccomp_notif *request,
                                   struct file_watch *watch, struct file_call *call)
 {
@@ -455,9 +477,7 @@ static enum file_call_kind decode(const struct call_row *row, const struct secco
 
     bool is_inside = path_is_inside(call->path, watch->directory);
     if (crosses_border(row, request, watch->directory, is_inside)) return FILE_CALL_UNKNOWN;
-    if (!is_inside && row->kind == FILE_CALL_WRITE) return FILE_CALL_OUTSIDE_WRITE;
-    if (!is_inside)
-        return row->kind == FILE_CALL_SYNC ? FILE_CALL_OUTSIDE_SYNC : FILE_CALL_UNRELATED;
+    if (!is_inside) return kind_outside(row, request);
 
     uint64_t flags = row->flags != NONE ? request->data.args[row->flags] : 0;
     if (row->number == SCMP_SYS(creat)) flags = O_WRONLY | O_CREAT | O_TRUNC;

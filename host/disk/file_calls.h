@@ -16,12 +16,15 @@
 #include <sys/types.h>
 
 enum file_call_kind {
-    FILE_CALL_UNRELATED,     /* does not change the directory or its files */
-    FILE_CALL_OUTSIDE_SYNC,  /* syncs something outside the directory */
-    FILE_CALL_OUTSIDE_WRITE, /* writes to something outside it, which may be a socket or pipe */
-    FILE_CALL_UNKNOWN,       /* has effects that cannot be followed, such as io_uring */
-    FILE_CALL_BYPASS,        /* lets the program change a file without being stopped (FO2, mmap) */
-    FILE_CALL_SYNC_BYPASS,   /* the same, with O_SYNC or O_DSYNC */
+    FILE_CALL_UNRELATED,         /* does not change the directory or its files */
+    FILE_CALL_OUTSIDE_SYNC,      /* syncs something outside the directory */
+    FILE_CALL_OUTSIDE_WRITE,     /* writes to something outside it, which may be a socket or pipe */
+    FILE_CALL_OUTSIDE_RENAME,    /* gives a file this name outside it */
+    FILE_CALL_OUTSIDE_READ_MAP,  /* maps a file outside it with MAP_SHARED */
+    FILE_CALL_OUTSIDE_WRITE_MAP, /* the same, with PROT_WRITE */
+    FILE_CALL_UNKNOWN,           /* has effects that cannot be followed, such as io_uring */
+    FILE_CALL_BYPASS,            /* lets the program change a file unseen (FO2, mmap) */
+    FILE_CALL_SYNC_BYPASS,       /* the same, with O_SYNC or O_DSYNC */
     FILE_CALL_CREATE,
     FILE_CALL_WRITE,
     FILE_CALL_SYNC_WRITE, /* a write with O_SYNC, O_DSYNC, RWF_SYNC or RWF_DSYNC */

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "host/disk/file_calls.h"
 #include "host/disk/file_damage.h"
+#include "host/disk/outside_files.h"
 #include "host/disk/synced_files.h"
 #include "host/node/node_files.h"
 #include "host/node/node_warnings.h"
@@ -29,9 +30,7 @@ static const uint64_t SHUTDOWN_NS = 10 * NS_PER_S;
 #define MARK_WIPE "wipe"       /* the next start must find an empty directory */
 #define MARK_DELAYED "delayed" /* in NODE_DISK_FOLDER; cancels GAP_NO_SYNC */
 #define MARK_SEEN "seen"       /* an operation in the node's directory has been intercepted */
-/* These two are in NODE_DISK_FOLDER, and say where any node has written after its start. */
-#define MARK_WROTE_INSIDE "wrote-inside"
-#define MARK_WROTE_OUTSIDE "wrote-outside"
+#define MARK_OUTSIDE "outside" /* in NODE_DISK_FOLDER; a warning has named a file outside */
 
 /* A gap's mark is in a disk's backup if the reason applies, and in NODE_DISK_FOLDER if it has
  * affected a fault. */
@@ -47,6 +46,7 @@ struct node_disk {
     char directory[PATH_MAX];
     int backup; /* descriptor of the directory with the marks and the synced data */
     struct synced_files *synced;
+    struct outside_files *outside;
     struct file_watch watch;
     struct node_disk_faults faults;
     struct rng rng;
@@ -57,7 +57,6 @@ struct node_disk {
     struct slow_sync *slow_syncs; /* the oldest comes first */
     enum disk_gap gap, reported_gap;
     bool has_begun, has_seen_call, has_synced, was_slow, has_delayed, has_outside_data;
-    bool has_written_inside, has_written_outside;
 };
 
 /* ---- marks and gaps ---- */
@@ -105,12 +104,28 @@ static void report_gap(struct node_disk *disk, enum disk_gap gap)
     disk->config.log(disk->config.context, text);
 }
 
-/* Return true if the power was cut, but the nodes keep their data where it cannot be lost. A write
- * outside the directory is not enough to tell, because the file may be a log for people. */
-static bool have_power_cuts_missed_data(const char *root)
+/* One file is enough, because the other nodes and seeds have the same under other names. */
+static void warn_about_outside_file(struct node_disk *disk, const char *verb, const char *path)
 {
-    return has_shared_mark(root, MARK_POWER_CUT) && has_shared_mark(root, MARK_WROTE_OUTSIDE) &&
-           !has_shared_mark(root, MARK_WROTE_INSIDE);
+    if (has_shared_mark(disk->config.id.root, MARK_OUTSIDE)) return;
+
+    char name[161];
+    snprintf(name, sizeof(name), "%.160s", path);
+    text_make_printable(name);
+    node_warnings_add(disk->config.warnings, CAVEAT_UNSEEN_WRITES,
+                      "disk faults do not reach a file that a node %s outside its directory: %s",
+                      verb, name);
+    set_shared_mark(disk, MARK_OUTSIDE);
+}
+
+static void check_outside_data(struct node_disk *disk)
+{
+    const char *path = outside_files_find_data(disk->outside);
+    if (path == NULL || disk->has_outside_data) return;
+
+    disk->has_outside_data = true;
+    set_shared_mark(disk, disk_gap_rows[GAP_UNSEEN].key);
+    warn_about_outside_file(disk, "writes and reads back", path);
 }
 
 uint8_t node_disk_gaps(const char *root)
@@ -120,7 +135,6 @@ uint8_t node_disk_gaps(const char *root)
         if (gap == GAP_NO_SYNC && has_shared_mark(root, MARK_DELAYED)) continue;
         if (has_shared_mark(root, disk_gap_rows[gap].key)) gaps |= (uint8_t)(1u << gap);
     }
-    if (root != NULL && have_power_cuts_missed_data(root)) gaps |= 1u << GAP_UNSEEN;
     return gaps;
 }
 
@@ -216,12 +230,24 @@ static bool lose_unsynced_data(struct node_disk *disk)
     /* for example, a container daemon runs the node outside the filter */
     if (!disk->has_seen_call && node_files_bytes(disk->directory) > 0) add_gap(disk, GAP_UNSEEN);
     report_gap(disk, disk->gap);
-    if (disk->gap == GAP_NONE) set_shared_mark(disk, MARK_POWER_CUT);
 
     bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call, has_spared = false;
     if (can_lose && !synced_files_restore(disk->synced, &has_spared)) return false;
     if (has_spared) report_gap(disk, GAP_EXEMPT);
     return unlinkat(disk->backup, MARK_POWER_CUT, 0) == 0;
+}
+
+/* Call this before the marks of a wipe and a power cut are removed. */
+static void watch_outside_files(struct node_disk *disk)
+{
+    bool loses_power = has_mark(disk->backup, MARK_POWER_CUT) && disk->gap == GAP_NONE;
+    bool is_wiped = has_mark(disk->backup, MARK_WIPE);
+    disk->outside = outside_files_open(disk->backup, loses_power || is_wiped);
+
+    if (outside_files_misses_reads(disk->outside))
+        node_warnings_add(disk->config.warnings, CAVEAT_HOST_LIMIT,
+                          "not checked: whether a node keeps data outside its directory, because "
+                          "inotify has failed (see the limits in /proc/sys/fs/inotify)");
 }
 
 err_t node_disk_open(const struct node_disk_config *config, struct node_disk **result)
@@ -235,9 +261,11 @@ err_t node_disk_open(const struct node_disk_config *config, struct node_disk **r
         snprintf(disk->directory, sizeof(disk->directory), "%s", config->directory);
     disk->synced = synced_files_open(disk->directory, backup);
     disk->watch = (struct file_watch){ .directory = disk->directory, .info = -1 };
+    while (disk->gap < GAP_NONE && !has_mark(backup, disk_gap_rows[disk->gap].key)) disk->gap++;
+
+    watch_outside_files(disk);
     if (has_mark(backup, MARK_WIPE)) finish_wipe(disk);
     disk->has_seen_call = has_mark(backup, MARK_SEEN);
-    while (disk->gap < GAP_NONE && !has_mark(backup, disk_gap_rows[disk->gap].key)) disk->gap++;
     rng_seed(&disk->rng, config->seed, config->id.peer, 0);
 
     if (has_mark(backup, MARK_POWER_CUT) && !lose_unsynced_data(disk)) {
@@ -262,6 +290,8 @@ void node_disk_close(struct node_disk *disk)
     if (disk == NULL) return;
 
     while (disk->slow_syncs != NULL) drop_oldest_sync(disk);
+    check_outside_data(disk);
+    outside_files_close(disk->outside);
     synced_files_close(disk->synced);
     if (disk->watch.info >= 0) close(disk->watch.info);
     close(disk->backup);
@@ -419,6 +449,7 @@ void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults
 {
     disk->faults = faults;
     disk->now_ns = now_ns;
+    check_outside_data(disk); /* reads are not stopped, so no call announces them */
 
     bool is_slow = faults.sync_delay_ns > 0;
     bool has_fault = faults.error != 0 || faults.is_kill_pending || is_slow;
@@ -441,45 +472,32 @@ static bool is_regular_file(const char *path)
     return stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
-/* Writes during the start don't count, because they include configurations and PID files. A bypass
- * always counts, because it hides the later writes. */
-static void note_place_of_write(struct node_disk *disk, const struct file_call *call)
+/* Take note of a call that no fault can hit. Return false for any other call. */
+static bool note_spared_call(struct node_disk *disk, const struct file_call *call)
 {
-    bool bypasses = call->kind == FILE_CALL_BYPASS || call->kind == FILE_CALL_SYNC_BYPASS;
-    if (disk->has_written_inside || (!disk->has_begun && !bypasses)) return;
-
-    if (bypasses || call->kind == FILE_CALL_WRITE || call->kind == FILE_CALL_SYNC_WRITE) {
-        disk->has_written_inside = true;
-        set_shared_mark(disk, MARK_WROTE_INSIDE);
-    } else if (call->kind == FILE_CALL_OUTSIDE_WRITE && !disk->has_written_outside &&
-               is_regular_file(call->path)) {
-        disk->has_written_outside = true;
-        set_shared_mark(disk, MARK_WROTE_OUTSIDE);
+    switch (call->kind) {
+    case FILE_CALL_UNRELATED: return true;
+    case FILE_CALL_UNKNOWN: add_gap(disk, GAP_UNKNOWN_CALL); return true;
+    case FILE_CALL_OUTSIDE_SYNC:
+        if (disk->has_begun && is_regular_file(call->path))
+            warn_about_outside_file(disk, "syncs", call->path);
+        return true;
+    case FILE_CALL_OUTSIDE_WRITE:
+    case FILE_CALL_OUTSIDE_RENAME:
+    case FILE_CALL_OUTSIDE_READ_MAP:
+    case FILE_CALL_OUTSIDE_WRITE_MAP:
+        outside_files_note(disk->outside, call, !disk->has_begun);
+        check_outside_data(disk);
+        return true;
+    default: return false;
     }
-}
-
-static void warn_about_outside_data(struct node_disk *disk, char *path)
-{
-    if (!disk->has_begun || disk->has_outside_data || !is_regular_file(path)) return;
-
-    disk->has_outside_data = true;
-    text_make_printable(path);
-    node_warnings_add(
-        disk->config.warnings, CAVEAT_UNSEEN_WRITES,
-        "disk faults do not reach a file that a node syncs outside its directory: %.160s", path);
 }
 
 bool node_disk_serve(struct node_disk *disk, int listener)
 {
     struct file_call call;
     if (!file_calls_receive(listener, &disk->watch, &call)) return true;
-    if (call.kind == FILE_CALL_UNKNOWN) add_gap(disk, GAP_UNKNOWN_CALL);
-    if (call.kind == FILE_CALL_OUTSIDE_SYNC) warn_about_outside_data(disk, call.path);
-    note_place_of_write(disk, &call);
-
-    bool is_outside = call.kind == FILE_CALL_UNRELATED || call.kind == FILE_CALL_OUTSIDE_SYNC ||
-                      call.kind == FILE_CALL_OUTSIDE_WRITE;
-    if (call.kind == FILE_CALL_UNKNOWN || is_outside) {
+    if (note_spared_call(disk, &call)) {
         file_calls_execute(listener, &call);
         return true;
     }

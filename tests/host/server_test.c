@@ -177,10 +177,11 @@ static void power_cut_that_reaches_no_data_causes_a_warning(void **state)
     const char *server = SERVER " steady elsewhere no-sync pid-file";
     assert_contains(run(server, RESTART_AFTER("power-cut"), EXIT_OK).out, warning);
     assert_null(strstr(run(server, RESTART_AFTER("kill"), EXIT_OK).out, warning));
+    assert_contains(run(SERVER " steady maps", RESTART_AFTER("power-cut"), EXIT_OK).out, "/mapped");
 
-    /* a log file may be anywhere, and the power may fail before the first write */
+    /* logs and settings may be anywhere, and the power may fail before the first write */
     const char *early_cut = "cluster 1\nget k\npower-cut 1\nrestart 1\nput k 1\n";
-    assert_null(strstr(run(SERVER " steady audits", early_cut, EXIT_OK).out, warning));
+    assert_null(strstr(run(SERVER " steady audits configures", early_cut, EXIT_OK).out, warning));
 }
 
 static void wrong_types_cause_warnings(void **state)

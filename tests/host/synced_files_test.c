@@ -4,6 +4,7 @@
 #include "base/events/disk_gap.h"
 #include "base/process/descriptor_message.h"
 #include "base/rng.h"
+#include "base/text.h"
 #include "host/disk/file_calls.h"
 #include "host/disk/node_disk.h"
 #include "host/node/node_files.h"
@@ -512,6 +513,121 @@ static void synced_write_to_a_received_descriptor_survives(void **state)
     close(fd);
 }
 
+/* ---- files outside the directory ---- */
+
+static const struct outside_row {
+    const char *path;
+    const char *steps; /* see take_outside_steps(); "kill", "cut" and "wipe" end an incarnation */
+    bool is_data;
+} outside_rows[] = {
+    { "../data", "append cut read", true },
+    { "../data", "append write-inside cut read", true },
+    { "../data", "append cut append read", true },
+    { "../data", "append cut read overwrite", true },
+    { "../data", "append cut map-to-read", true },
+    { "../data", "append kill cut kill read", true },
+    { "../data", "append churn cut read", true },
+    { "../data", "append wipe read", true },
+    { "../data", "map cut map", true },
+    { "../data", "replace cut read", true },
+    { "../data", "redirect cut read", true },
+    { "../data", "append kill read", false },
+    { "../log", "append cut append", false },
+    { "../input", "read map-to-read cut read map-to-read", false },
+    { "../scratch", "cut append read", false },
+    { "../scratch", "overwrite read cut overwrite read kill read", false },
+    { "../scratch", "replace cut replace map", false },
+    { "../scratch", "map cut remove append map", false },
+    { "../scratch", "append read remove cut append read", false },
+    { "../module.pyc", "replace cut read", false },
+    { "../members.json", "replace cut read", false },
+    { "/dev/null", "append cut read", false },
+};
+static const char *outside_path;
+static char outside_steps[128];
+
+/* Many loggers also use O_RDWR, so that flag must not count as a read. */
+static void write_byte(const char *path, int flags)
+{
+    int fd = open(path, O_RDWR | O_CREAT | flags, 0600);
+    CHECK(write(fd, "x", 1) == 1);
+    close(fd);
+}
+
+static void use_temporary_files(void)
+{
+    for (int i = 0; i < 300; i++) {
+        char path[32];
+        snprintf(path, sizeof(path), "../temporary-%d", i);
+        write_byte(path, 0);
+        unlink(path);
+    }
+}
+
+static void take_outside_steps(void)
+{
+    write_byte("/dev/null", 0); /* waits until the helper has opened the disk */
+    for (char *step = strtok(outside_steps, " "); step != NULL; step = strtok(NULL, " ")) {
+        int fd = open(outside_path, O_RDWR);
+        if (strcmp(step, "append") == 0) write_byte(outside_path, O_APPEND);
+        else if (strcmp(step, "overwrite") == 0) write_byte(outside_path, O_TRUNC);
+        else if (strcmp(step, "write-inside") == 0) write_byte("inside", 0);
+        else if (strcmp(step, "remove") == 0) unlink(outside_path);
+        else if (strcmp(step, "churn") == 0) use_temporary_files();
+        else if (strcmp(step, "redirect") == 0) dup2(fd, STDOUT_FILENO);
+        else if (strcmp(step, "read") == 0) CHECK(read(fd, &(char){ 0 }, 1) >= 0);
+        else if (strcmp(step, "replace") == 0) {
+            write_byte("../new", 0);
+            CHECK(rename("../new", outside_path) == 0);
+        } else {
+            int protection = strcmp(step, "map") == 0 ? PROT_READ | PROT_WRITE : PROT_READ;
+            CHECK(mmap(NULL, 1, protection, MAP_SHARED, fd, 0) != MAP_FAILED);
+        }
+        close(fd);
+    }
+    write_byte("/dev/null", 0); /* the helper wakes up only for a call */
+}
+
+static void run_outside_row(const struct outside_row *row)
+{
+    char steps[128], path[sizeof(directory) + 32];
+    struct node_disk_id id = { root, 0, 1 };
+    snprintf(steps, sizeof(steps), "%s kill", row->steps);
+    snprintf(path, sizeof(path), "%s/%s", directory, row->path);
+    if (row->path[0] != '/') write_byte(path, 0);
+    outside_path = row->path;
+
+    struct out out = { outside_steps, sizeof(outside_steps), 0 };
+    for (char *step = strtok(steps, " "); step != NULL; step = strtok(NULL, " ")) {
+        bool ends_incarnation = strstr("kill cut wipe", step) != NULL;
+        out_add(&out, "%s ", ends_incarnation ? "" : step);
+        if (!ends_incarnation) continue;
+
+        run_incarnation(take_outside_steps, 0);
+        out = (struct out){ outside_steps, sizeof(outside_steps), 0 };
+        if (strcmp(step, "cut") == 0) node_disk_cut_power(id);
+        if (strcmp(step, "wipe") == 0) assert_int_equal(node_disk_wipe(id, directory), ERR_OK);
+    }
+}
+
+static void outside_file_is_data_if_it_is_read_after_a_loss(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    unsigned failures = 0;
+    for (const struct outside_row *row = outside_rows; row < outside_rows + COUNT(outside_rows);
+         row++) {
+        begin_seed(1);
+        node_files_clear(directory);
+        run_outside_row(row);
+        if (node_disk_gaps(root) == (row->is_data ? 1u << GAP_UNSEEN : 0)) continue;
+
+        print_error("wrong gaps for %s: %s\n", row->path, row->steps);
+        failures++;
+    }
+    assert_int_equal(failures, 0);
+}
+
 /* ---- concurrent operations ---- */
 
 struct record {
@@ -643,6 +759,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(power_cut_leaves_exactly_what_was_synced),
         IN_SANDBOX(synced_write_to_a_received_descriptor_survives),
+        IN_SANDBOX(outside_file_is_data_if_it_is_read_after_a_loss),
         IN_SANDBOX(synced_records_survive_other_threads_and_a_killed_helper),
         IN_SANDBOX(syncs_read_only_the_blocks_that_were_written),
     };

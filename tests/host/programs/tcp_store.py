@@ -1,4 +1,5 @@
 """A tiny server for tests/host/programs/server.py. It stores each key in a file, and echoes UDP."""
+import mmap
 import os
 import socket
 import sys
@@ -28,6 +29,17 @@ def echo():
 if "pid-file" in sys.argv:
     with open("pid", "w") as pid_file:
         print(os.getpid(), file=pid_file)
+
+if "maps" in sys.argv:
+    with open("../mapped", "a+") as mapped_file:
+        mapped_file.truncate(1)
+        memory = mmap.mmap(mapped_file.fileno(), 1)
+
+if "configures" in sys.argv:
+    with open("../configuration", "a+") as configuration:
+        print("a setting", file=configuration)
+        configuration.seek(0)
+        configuration.read()
 
 if "daemon" in sys.argv:
     if os.fork():
