@@ -51,7 +51,7 @@ enum caveat_trait {
     X(AMBIGUOUS_REPORT, "ambiguous-report", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,           \
       "a snapshot conflicts with a node's log, and its reports lack `last`")                       \
     X(UNCOMPARED_STATE, "uncompared-state", NOTE, NOTE, NOTE, 0,                                   \
-      "a node has applied the entry of the newest `state_hash`, but has no hash for it")           \
+      "a node has applied the entry of a `state_hash`, but has no hash for it or a later one")     \
     X(LATE_REPORTS, "late-reports", NOTE, NEVER, NOTE, ONLY_IN_JSON,                               \
       "a node sends before it reports, so what its leader can know is not checked")                \
     X(MISSED_EVENTS, "incomplete", NEVER, NOTE, NOTE, 0, "the safety checker missed events")       \

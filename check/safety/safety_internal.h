@@ -110,6 +110,7 @@ struct safety {
      * different terms, starting at 2 * (index % SAFETY_STORED_MAX). */
     struct trace_event *stored;
     uint64_t hashed_index[PEER_MAX + 1]; /* of each node's last hash since its start, or 0 */
+    uint64_t highest_hashed_index;       /* of all hashes in the run */
     /* the first STATE_HASHED event for each recent index, at index % SAFETY_STORED_MAX */
     struct trace_event *hashed;
     struct observed_peer peers[PEER_MAX + 1];

@@ -348,22 +348,28 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
     return check_is_quorum(safety, event, VIOLATION_TOO_FEW_HOLDERS, holders, event->peers);
 }
 
+/* Return the last index that a node has applied since its own last hash, and for which any node
+ * has reported one, also before a restart. Return 0 if there is none. */
+static uint64_t find_unhashed_index(const struct safety *safety, uint32_t id)
+{
+    uint64_t index = MIN_OF(safety->peers[id].applied.applied_index, safety->highest_hashed_index);
+    for (unsigned i = 0; i < SAFETY_STORED_MAX && index > safety->hashed_index[id]; i++, index--)
+        if (safety->hashed[index % SAFETY_STORED_MAX].applied_index == index) return index;
+    return 0;
+}
+
 /* Only hashes of one index are compared. So a follower that raises `applied` but executes nothing
- * would pass in silence. It may also just hash rarely, so it is not blamed. */
+ * would pass in silence. It may also just hash rarely or late, so it is not blamed. */
 void safety_note_uncompared_state(const struct safety *safety, struct caveat_list *caveats)
 {
-    uint64_t newest = 0;
-    for (uint32_t id = 1; id <= PEER_MAX; id++) newest = MAX_OF(newest, safety->hashed_index[id]);
-
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
-        const struct observed_peer *peer = &safety->peers[id];
-        bool has_applied = peer->has_all_events && peer->applied.applied_index >= newest;
-        if (!has_applied || safety->hashed_index[id] == newest) continue;
+        uint64_t index = find_unhashed_index(safety, id);
+        if (index == 0 || !safety->peers[id].has_all_events) continue;
 
         caveat_add_formatted(caveats, CAVEAT_UNCOMPARED_STATE, NULL,
                              "not checked: the state machine of peer %u, which has applied index "
                              "%llu without a `state_hash`",
-                             id, U(newest));
+                             id, U(index));
         return;
     }
 }
@@ -375,6 +381,7 @@ bool check_node_state(struct safety *safety, const struct trace_event *event)
     if (event->kind == TRACE_STARTED) safety->hashed_index[event->self] = 0;
     if (event->kind != TRACE_STATE_HASHED) return false;
     safety->hashed_index[event->self] = event->applied_index;
+    safety->highest_hashed_index = MAX_OF(safety->highest_hashed_index, event->applied_index);
 
     struct trace_event *slot = &safety->hashed[event->applied_index % SAFETY_STORED_MAX];
     if (slot->self == PEER_NONE || slot->applied_index < event->applied_index) *slot = *event;

@@ -172,6 +172,7 @@ func (l *Log) takeChanges() (members Body, entries []Entry) {
 	members = Body{"last": l.reported}
 	if l.hasNewSnapshot {
 		members["snapshot"] = l.Position(l.snapshot.Index)
+		members["entries"] = []any{} // otherwise, a log that ends with its snapshot is unknown after a restart
 	}
 	l.isChanged, l.hasNewSnapshot = false, false
 	return members, entries

@@ -51,3 +51,11 @@ func TestGapIsNotCalledTheEnd(t *testing.T) {
 	}
 	applies = applyChecker{}
 }
+
+func TestLogWithOnlyASnapshotIsKnown(t *testing.T) {
+	var log Log
+	log.SetSnapshot(4, 2)
+	if members, _ := log.takeChanges(); members["entries"] == nil {
+		t.Errorf("the report lacks `entries`: %v", members)
+	}
+}

@@ -471,22 +471,32 @@ static void emit_snapshot(struct reporter *reporter, const struct node_state *be
                                          .snapshot_term = node_log_term(&reporter->log, index) });
 }
 
-static void emit_state_hash(struct reporter *reporter, const struct state_report *report,
-                            const struct report_effect *effect)
+/* A hash may come before the report that completes the node's first state. */
+static void copy_state_hash(struct reporter *reporter, const struct state_report *report)
+{
+    if (!state_has(report, STATE_STATE_HASH)) return;
+
+    reporter->has_new_hash = true;
+    reporter->hashed_index = report->hashed_index;
+    reporter->state_hash = report->state_hash;
+}
+
+static void emit_state_hash(struct reporter *reporter, const struct report_effect *effect)
 {
     if (effect->is_new_log || effect->log.snapshot.index != 0)
         reporter->restored_index = reporter_has_log(reporter) ? reporter->now.snapshot : 0;
-    if (!state_has(report, STATE_STATE_HASH)) return;
+    if (!reporter->has_new_hash) return;
+    reporter->has_new_hash = false;
 
     /* the state machine may get the snapshot some time after the log has */
     bool is_restored =
-        reporter->restored_index != 0 && report->hashed_index >= reporter->restored_index;
+        reporter->restored_index != 0 && reporter->hashed_index >= reporter->restored_index;
     if (is_restored) reporter->restored_index = 0;
 
     emit(reporter, (struct trace_event){ .kind = TRACE_STATE_HASHED,
                                          .extra = is_restored,
-                                         .applied_index = report->hashed_index,
-                                         .state_hash = report->state_hash });
+                                         .applied_index = reporter->hashed_index,
+                                         .state_hash = reporter->state_hash });
 }
 
 /* ---- a leader's view of its followers ---- */
@@ -743,6 +753,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
     copy_members(reporter, report);
     copy_configuration(&reporter->now, report);
     copy_followers(reporter, report, &before);
+    copy_state_hash(reporter, report);
     store_entry_texts(reporter, report);
 
     if (is_first && expects_more(reporter, report)) return effect;
@@ -762,7 +773,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
                                              .unreported = (uint32_t)~members,
                                              .reported = members });
     if (effect.log.kept.term == 0) check_state(reporter, report, &before);
-    emit_state_hash(reporter, report, &effect);
+    emit_state_hash(reporter, &effect);
     return effect;
 }
 

@@ -78,6 +78,9 @@ struct reporter { /* other modules only read the members */
     bool has_emitted[VIOLATION_REASON_COUNT]; /* a wrong state lasts, but has only one event */
     uint64_t
         restored_index; /* of a snapshot that it has loaded or installed, until a hash follows */
+
+    uint64_t hashed_index, state_hash; /* the last `state_hash` */
+    bool has_new_hash;                 /* true until it is emitted */
     struct node_state now;
     struct node_followers followers;
     struct node_log log;

@@ -242,6 +242,7 @@ static const struct script steps[] = {
     { SCRIPTED "helps-unreported-successor check_quorum", NULL },
     { SCRIPTED "states-differ", "<<STATES_DIFFER index=1>>" },
     { SCRIPTED "restores-other-state", "<<RESTORED_STATE_DIFFERS peer=1 index=1>>" },
+    { SCRIPTED "restores-before-its-log", "<<RESTORED_STATE_DIFFERS peer=1 index=1>>" },
     { SCRIPTED "high-bits-differ", "00000000 and 10000000000" },
     { SCRIPTED "hashes-64-bits", "numbers must be below 2^62" },
     { SCRIPTED "hashes-late", NULL },
@@ -314,6 +315,16 @@ static void unusable_indexes_are_unchecked(void **state)
     assert_verdict(output, NULL);
     assert_contains(output.out, "'match_index' of `state` is ignored");
     assert_contains(output.out, "no `match_index`, `next_index` and `state_hash` in the reports");
+}
+
+/* If a plan ends with a write, the followers have not yet applied the leader's last entry. */
+static void lagging_follower_without_a_hash_is_named(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\n");
+    struct output output = RUN("sim", "--node", SCRIPTED "lags-without-hash", plan);
+    assert_verdict(output, NULL);
+    assert_contains(output.out, "the state machine of peer 2");
 }
 
 /* Without roles, each term seems to have no leader. */
@@ -578,6 +589,7 @@ int main(void)
         IN_SANDBOX_FAILED(removed_leader_must_step_down),
         IN_SANDBOX_FAILED(removed_leader_must_not_resume_its_term),
         IN_SANDBOX_FAILED(unusable_indexes_are_unchecked),
+        IN_SANDBOX(lagging_follower_without_a_hash_is_named),
         IN_SANDBOX_FAILED(situations_need_their_reports),
     };
     GROUP_TESTS(fixed);
