@@ -52,15 +52,17 @@ static struct {
     json_t *firings;                      /* how often each point has fired */
     struct task *tasks;                   /* the earliest first */
     struct rs_buffer input, output;       /* of lines */
-    char *next_init;           /* memory that the parent shares, or NULL without a parent */
-    struct rs_buffer outbox;   /* lines that wait for the next report */
-    struct rs_state state;     /* as it was last reported */
-    struct rs_buffer hashes;   /* a uint64_t for each reported entry after the snapshot */
-    struct rs_buffer skipped;  /* an int64_t for each index that rs_apply has just missed */
-    json_t *values, *sessions; /* the store */
-    uint64_t store_hash;       /* the sum over its members, so their order does not matter */
-    bool has_new_hash;         /* it is not reported yet */
-    int64_t hashed_index;      /* of the last hash that was reported */
+    char *next_init;            /* memory that the parent shares, or NULL without a parent */
+    struct rs_buffer outbox;    /* lines that wait for the next report */
+    struct rs_state state;      /* as it was last reported */
+    struct rs_buffer hashes;    /* a uint64_t for each reported entry after the snapshot */
+    struct rs_buffer skipped;   /* an int64_t for each index that rs_apply has just missed */
+    json_t *values, *sessions;  /* the store */
+    uint64_t store_hash;        /* the sum over its members, so their order does not matter */
+    bool has_new_hash;          /* it is not reported yet */
+    int64_t hashed_index;       /* of the last hash that was reported */
+    bool is_just_restored;      /* rs_restore was called in this event */
+    int64_t old_snapshot_index; /* before this event */
     json_int_t applied;
     json_int_t
         next_command;    /* the first entry after the last snapshot's contents that may be one */
@@ -630,7 +632,7 @@ char *rs_snapshot(void)
 void rs_restore(const void *data, size_t size)
 {
     REQUIRE_KIT_THREAD();
-    kit.is_in_snapshot = true;
+    kit.is_in_snapshot = kit.is_just_restored = true;
     json_decref(kit.values);
     json_decref(kit.sessions);
 
@@ -961,32 +963,33 @@ static void check_skipped_entries(void)
     kit.skipped.size = 0;
 }
 
-/* Return true if deferred work is unfinished, or a timer is due. */
-static bool has_waiting_work(void)
+static void report_hash(int64_t index)
 {
-    for (const struct task *task = kit.tasks; task != NULL; task = task->next)
-        if (task->due_ms <= kit.now_ms || task->due_ms == NEVER) return true;
-    return false;
+    json_t *report = json_pack("{ss}", "type", "state");
+    set_hash(report, index);
+    post(&kit.output, json_string("ringside"), report);
 }
 
-/* The library claims that the store has its state at `applied`, so report the hash for that
- * index. At its own index, a store that has missed a snapshot or its last commands looks
- * correct. An untouched store proves nothing, because the adapter may have its own. */
+/* Report the hash for the later indexes at which the store must be the same. `applied` alone does
+ * not tell, because a library may count commands that still wait in a queue. */
 static void report_trailing_store(void)
 {
+    int64_t snapshot_index = kit.state.snapshot_index;
+    bool has_loaded_snapshot = kit.is_just_restored && snapshot_index != kit.old_snapshot_index;
+    kit.is_just_restored = false;
+    kit.old_snapshot_index = snapshot_index;
+
+    /* an untouched store proves nothing, because the adapter may have its own */
     bool is_used = kit.applied > 0 || kit.is_in_snapshot;
-    int64_t index = kit.hashed_index > kit.applied ? kit.hashed_index : kit.applied;
-    if (!is_used || kit.has_new_hash || index >= kit.state.applied || has_waiting_work()) return;
+    if (!is_used || kit.has_new_hash || kit.state.applied < snapshot_index) return;
 
-    /* The library's own entries change nothing, and other nodes may have no hash for them. */
-    int64_t first = kit.state.applied;
-    while (first > index + 1 && is_own_entry(first)) first--;
+    /* at its own index, a stale snapshot looks correct */
+    bool must_match_snapshot = has_loaded_snapshot || snapshot_index < kit.next_command;
+    if (must_match_snapshot && kit.hashed_index < snapshot_index) report_hash(snapshot_index);
 
-    for (index = first; index <= kit.state.applied; index++) {
-        json_t *report = json_pack("{ss}", "type", "state");
-        set_hash(report, index);
-        post(&kit.output, json_string("ringside"), report);
-    }
+    /* the library's own entries change nothing, and another node's snapshot may end with one */
+    while (kit.hashed_index < kit.state.applied && is_own_entry(kit.hashed_index + 1))
+        report_hash(kit.hashed_index + 1);
 }
 
 /* Add the report to the output, and then the messages that have waited for it. */

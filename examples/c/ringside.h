@@ -47,8 +47,8 @@ struct rs_state {
     int64_t term, voted_for; /* as they are stored; no vote is 0, not -1 */
     int64_t role, leader;    /* an enum rs_role, and an ID or 0 */
     int64_t commit;
-    int64_t applied; /* the store has all commands up to here, unless deferred work waits */
-    int64_t last;    /* the last index; without `entry`, it is ignored */
+    int64_t applied;                       /* may include commands that still wait for rs_apply */
+    int64_t last;                          /* the last index; without `entry`, it is ignored */
     int64_t snapshot_index, snapshot_term; /* of the last entry that the snapshot replaces, or 0 */
 
     /* Only with deferred work: */
@@ -212,8 +212,9 @@ json_t *rs_read(const char *command);
 char *rs_snapshot(void);
 
 /* Replace the store's contents with such a string, when the library loads or installs a snapshot.
- * `size` may include the final zero byte. If a snapshot bypasses both functions, the run fails
- * when the hashes differ, or for an untouched store at its first entry. */
+ * `size` may include the final zero byte. If snapshot_index changes in the same event, the
+ * contents must reach that index. If a snapshot bypasses both functions, the run fails at a later
+ * entry. */
 void rs_restore(const void *data, size_t size);
 
 /* ---- The journal ----

@@ -229,7 +229,7 @@ static void snapshot_may_lack_only_entries_without_a_command(void **state)
     assert_contains(run_node("sim", "early-snapshot", text).out, "may have lost a command");
 }
 
-static void store_may_trail_the_library_only_while_work_waits(void **state)
+static void store_may_trail_the_library_but_not_its_snapshot(void **state)
 {
     UNUSED(state);
     static const char text[] = "cluster 1\nput a 1\nsnapshot 1\nput a 2\nsnapshot 1\nwait 1s\n"
@@ -239,12 +239,17 @@ static void store_may_trail_the_library_only_while_work_waits(void **state)
     assert_passes(run_node("sim", "", text));
     assert_passes(run_node("sim", "queues-applies", plan));
     assert_passes(run_node("sim", "applies-in-timer", plan));
+    assert_passes(run_node("sim", "applies-later", plan));
 
     /* No command follows the restart, so rs_apply never sees the gap. */
     assert_contains(run_node("sim", "stale-snapshot", text).out, "restored-state-differs");
-    struct output output = run_node("sim", "skips-after-restart",
-                                    "cluster 1\nput a 1\nput a 2\nkill 1\nrestart 1\nwait 1s\n");
-    assert_int_equal(output.code, EXIT_UNSAFE);
+
+    /* Until another command follows, a skipped one looks like a late one. */
+#define RESTART "cluster 1\nput a 1\nput a 2\nkill 1\nrestart 1\nwait 1s\n"
+    const char *note = "the state machine of peer 1";
+    assert_contains(run_node("sim", "skips-after-restart", RESTART).out, note);
+    assert_null(strstr(run_node("sim", "applies-later", RESTART).out, note));
+    assert_int_equal(run_node("sim", "skips-after-restart", RESTART "put a 3\n").code, EXIT_UNSAFE);
 }
 
 static void each_place_of_a_crash_has_its_own_id(void **state)
@@ -367,7 +372,7 @@ int main(void)
         IN_SANDBOX_FAILED(start_is_forked_unless_a_thread_would_be_lost),
         IN_SANDBOX_FAILED(reply_before_its_sync_is_caught),
         IN_SANDBOX(snapshot_may_lack_only_entries_without_a_command),
-        IN_SANDBOX_FAILED(store_may_trail_the_library_only_while_work_waits),
+        IN_SANDBOX_FAILED(store_may_trail_the_library_but_not_its_snapshot),
         IN_SANDBOX_FAILED(each_place_of_a_crash_has_its_own_id),
         IN_SANDBOX_FAILED(crash_without_debug_information_names_its_function),
         IN_SANDBOX_FAILED(seed_or_user_enables_points),

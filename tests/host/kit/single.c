@@ -56,7 +56,8 @@ static void describe_state(struct rs_state *state)
     state->role = RS_LEADER;
     state->voted_for = state->leader = 1;
     state->commit = state->durable = durable;
-    state->applied = is("queues-applies") || is("applies-in-timer") ? durable : applied;
+    bool counts_queue = is("queues-applies") || is("applies-in-timer") || is("applies-later");
+    state->applied = counts_queue ? durable : applied;
     state->last = disk.last;
     state->snapshot_index = disk.snapshot_index;
     state->snapshot_term = disk.snapshot_term;
@@ -102,6 +103,7 @@ static void end_write(void *unused)
 {
     save();
     if (is("applies-in-timer")) rs_after(0, apply, unused);
+    else if (is("applies-later")) rs_after(5, apply, unused);
     else rs_defer(RS_APPLY, apply, unused);
 }
 
