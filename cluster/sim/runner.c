@@ -75,9 +75,10 @@ static void collect_result(const struct plan *plan, struct run_result *result)
         run_result_set_unsafe(result, &violation);
     }
 
-    if (result->end == PLAN_DONE)
+    /* an ignored violation may have stopped the run between `applied` and its hash */
+    if (result->end == PLAN_DONE && !world->oracle.violated)
         safety_note_uncompared_state(world->oracle.safety, &result->caveats);
-    else if (world->nodes != NULL)
+    if (result->end != PLAN_DONE && world->nodes != NULL)
         run_result_excuse_missed_fault(result, plan, world->node_driver->disk_gaps(world->nodes));
 
     memcpy(result->counts, world->counts, sizeof(result->counts));

@@ -89,7 +89,7 @@ static void summarize(struct live_backend *live, struct run_result *result)
     /* the checker can find a violation during the interpreter's last poll */
     if (supervisor->violated && result->end != PLAN_UNSAFE)
         run_result_set_unsafe(result, &supervisor->violation);
-    if (result->end == PLAN_DONE)
+    if (result->end == PLAN_DONE && !supervisor->violated)
         safety_note_uncompared_state(trace_monitor_safety(supervisor->monitor), &result->caveats);
 
     result->counts[COUNT_KILLS] = live->kills;

@@ -103,6 +103,7 @@ libraft() {
     0.15.*)
         # shellcheck disable=SC2046 # several options
         passes sim --seeds 1..30 --node "$node" $(known_bugs)
+        never_says 'the state machine of peer'
         shows 3 leader-append-only/leader-deletes failed-write failed-write
         shows 3 commit-quorum/commits-old-term old-term no-barrier
         shows 3 commit-quorum/too-few-holders stale-suffix no-barrier
