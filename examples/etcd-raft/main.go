@@ -266,7 +266,8 @@ func main() {
 	log.SetFlags(0)
 	runtime.GOMAXPROCS(1) // Ringside runs one simulation on each CPU
 	// The runtime's monitor thread would wake up at least every 10 ms, and interrupt the only goroutine.
-	syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(time.Second), 0)
+	// A panic sleeps several times, so much more slack would make it look like a hang.
+	syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(50*time.Millisecond), 0)
 
 	var n node
 	lines := bufio.NewScanner(directFile(syscall.Stdin))
