@@ -112,7 +112,7 @@ libraft() {
         shows 2 unmet-expectation/logs-equal restored-change
         shows 3 'at refsDecr' log-from-start
         shows 3 'rs_send got node 0' late-write
-        shows 3 match-index/next-not-above-match late-rejection
+        shows 3 match-index/next-not-above-match unstored-snapshot
         shows 3 match-index/next-not-above-match compacted-entry
         ;;
     0.22.*)
