@@ -88,9 +88,9 @@ static void files_go_next_to_the_recording(void **state)
 static void failed_seed_keeps_its_counters_and_makes_one_recording(void **state)
 {
     UNUSED(state);
-    const char *out =
-        RUN("sim", "--bug", "vote-forgotten", "--seeds", "1..9", "--record", sandbox_path("f.rec"))
-            .out;
+    const char *out = RUN("sim", "--bug", "vote-forgotten", "--seeds", "20..29", "--record",
+                          sandbox_path("f.rec"))
+                          .out;
     assert_contains(out, sandbox_path("f-smallest.plan"));
     assert_contains(out, "\n  kills: "); /* programs read these keys */
     assert_null(strstr(out, "ringside-recording"));
