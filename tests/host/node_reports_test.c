@@ -321,7 +321,7 @@ static void unusable_indexes_are_unchecked(void **state)
 static void lagging_follower_without_a_hash_is_named(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\n");
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nexpect leader\n");
     struct output output = RUN("sim", "--node", SCRIPTED "lags-without-hash", plan);
     assert_verdict(output, NULL);
     assert_contains(output.out, "the state machine of peer 2");
