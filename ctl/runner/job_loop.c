@@ -18,6 +18,8 @@
 #include <unistd.h>
 
 enum { POLL_MS = 100, ERROR_SIZE = 1024, NO_TEST = -1 };
+/* How far each worker may get ahead of a slow job. A held outcome takes about 450 KB. */
+enum { HELD_PER_WORKER = 64 };
 /* After a signal, a run in real time still checks its history and saves its files (IR1). */
 static const uint64_t LAST_CHECK_NS = 6 * NS_PER_S;
 
@@ -37,10 +39,11 @@ struct worker {
     int socket; /* the end of this process */
     bool is_busy, has_hung;
     ssize_t test;        /* of its latest job, or NO_TEST */
+    uint64_t number;     /* of that job: how many have started before it */
     uint64_t started_ns; /* of that job, by job_clock_ns() */
 };
 struct test_state {
-    uint64_t started, running; /* numbers of jobs */
+    uint64_t started, pending; /* numbers of jobs; a pending one is running or held */
     uint64_t began_ns;
     bool has_ended_early;
     struct job_outcome *worst;
@@ -52,6 +55,9 @@ struct state {
     struct worker *workers;
     size_t worker_count;
     struct test_state *tests;
+    uint64_t started, settled; /* numbers of jobs */
+    struct exchange **held;    /* a ring of ended jobs that wait for an earlier one (SR5) */
+    size_t held_size;
     size_t ended;             /* number of tests for which end_test() has been called */
     struct progress progress; /* knows when the loop began */
     uint64_t interrupted_ns;  /* when the workers were first told to stop, or 0 */
@@ -146,29 +152,75 @@ static void keep_if_worst(struct test_state *test, const struct exchange *exchan
     test->worst_seed = exchange->job.seed;
 }
 
-static void end_job(struct state *state, struct worker *worker)
+static bool ends_test(const struct job_loop *loop, const struct job_outcome *outcome)
 {
-    const struct exchange *exchange = worker->exchange;
-    struct test_state *test = &state->tests[worker->test];
-    worker->is_busy = false;
-    test->running--;
-    if (exchange->err != ERR_OK) {
-        stop_at_error(state, err_set(exchange->err, "%s", exchange->error));
-        return;
-    }
+    return run_result_has_failed(&outcome->result) && loop->after_failure != FAILURE_ENDS_NOTHING;
+}
+
+static bool settles_in_order(const struct job_loop *loop)
+{
+    return loop->is_repeatable && loop->after_failure != FAILURE_ENDS_NOTHING;
+}
+
+/* Count an ended job, unless it has no result, or an earlier failure makes it needless (SR5). */
+static void settle_job(struct state *state, const struct exchange *exchange)
+{
+    const struct job_loop *loop = state->loop;
+    struct test_state *test = &state->tests[exchange->job.index];
+    test->pending--;
+    state->settled++;
+
+    bool follows_failure = loop->after_failure == FAILURE_ENDS_LOOP
+                               ? state->progress.failed > 0
+                               : test->worst != NULL && ends_test(loop, test->worst);
+    if (exchange->err != ERR_OK || (follows_failure && settles_in_order(loop))) return;
 
     double seconds = (double)(real_now_ns() - test->began_ns) / NS_PER_S;
     state->summary->seconds = (double)(real_now_ns() - state->progress.began_ns) / NS_PER_S;
     summary_add_job(state->summary, &exchange->job, &exchange->outcome, seconds);
-    bool ends_test = run_result_has_failed(&exchange->outcome.result) &&
-                     state->loop->after_failure != FAILURE_ENDS_NOTHING;
-    progress_add_job(&state->progress, &exchange->job, &exchange->outcome, ends_test);
+    progress_add_job(&state->progress, &exchange->job, &exchange->outcome,
+                     ends_test(loop, &exchange->outcome));
     keep_if_worst(test, exchange);
+}
+
+/* Copy the outcome, so that the worker can go on. */
+static void hold_job(struct state *state, const struct worker *worker)
+{
+    struct exchange *copy = xmalloc(sizeof(*copy));
+    *copy = *worker->exchange;
+    copy->job.times = &copy->times;
+    state->held[worker->number % state->held_size] = copy;
+}
+
+static void settle_held_jobs(struct state *state)
+{
+    for (;;) {
+        struct exchange **next = &state->held[state->settled % state->held_size];
+        if (*next == NULL) return;
+
+        settle_job(state, *next);
+        free(*next);
+        *next = NULL;
+    }
+}
+
+static void end_job(struct state *state, struct worker *worker)
+{
+    const struct exchange *exchange = worker->exchange;
+    worker->is_busy = false;
+    if (settles_in_order(state->loop) && worker->number > state->settled) hold_job(state, worker);
+    else settle_job(state, exchange);
+    settle_held_jobs(state);
+
+    if (exchange->err != ERR_OK) {
+        stop_at_error(state, err_set(exchange->err, "%s", exchange->error));
+        return;
+    }
     if (exchange->outcome.file_error[0] != '\0')
         stop_at_error(state, err_set(ERR_SYSTEM, "%s", exchange->outcome.file_error));
 
-    if (!ends_test) return;
-    test->has_ended_early = state->loop->after_failure == FAILURE_ENDS_TEST;
+    if (!ends_test(state->loop, &exchange->outcome)) return;
+    state->tests[worker->test].has_ended_early = state->loop->after_failure == FAILURE_ENDS_TEST;
     if (state->loop->after_failure == FAILURE_ENDS_LOOP) stop(state, STOP_FAILURE);
 }
 
@@ -286,7 +338,8 @@ static void assign_job(struct state *state, struct worker *worker, size_t index)
     exchange->wait.since_ns = 0;
     exchange->wait.progress = worker->pid == 0 ? &state->progress : NULL;
 
-    progress->running++;
+    progress->pending++;
+    worker->number = state->started++;
     worker->test = (ssize_t)index;
     worker->is_busy = true;
     worker->has_hung = false;
@@ -296,7 +349,8 @@ static void assign_job(struct state *state, struct worker *worker, size_t index)
 static void start_job(struct state *state, struct worker *worker)
 {
     ssize_t index = choose_test(state, worker);
-    if (index == NO_TEST) return;
+    bool is_far_ahead = state->started - state->settled == state->held_size;
+    if (index == NO_TEST || is_far_ahead) return;
 
     stop_at_error(state, interrupt_check());
     bool has_had_turn = state->tests[index].started > 0; /* (TV1) */
@@ -326,7 +380,7 @@ static void end_finished_tests(struct state *state)
     for (; state->ended < state->summary->test_count; state->ended++) {
         struct test_state *test = &state->tests[state->ended];
         bool will_run = state->summary->stop == STOP_NONE && has_jobs_left(state, state->ended);
-        if (will_run || test->running > 0) return;
+        if (will_run || test->pending > 0) return;
 
         progress_line_show("");
         if (loop->end_test != NULL)
@@ -358,6 +412,8 @@ err_t job_loop_run(const struct job_loop *loop, struct summary *summary)
     CHECK_ALLOCATED(exchanges != MAP_FAILED ? exchanges : NULL);
 
     state.tests = xcalloc(summary->test_count, sizeof(*state.tests));
+    state.held_size = HELD_PER_WORKER * state.worker_count;
+    state.held = xcalloc(state.held_size, sizeof(struct exchange *));
     state.workers = xcalloc(state.worker_count, sizeof(*state.workers));
     for (size_t i = 0; i < state.worker_count; i++)
         state.workers[i] = (struct worker){ loop, &exchanges[i], .test = NO_TEST };
@@ -368,6 +424,7 @@ err_t job_loop_run(const struct job_loop *loop, struct summary *summary)
 
     for (size_t i = 0; i < state.worker_count; i++) dismiss_worker(&state.workers[i]);
     free(state.workers);
+    free(state.held);
     free(state.tests);
     munmap(exchanges, bytes);
     return state.err == ERR_OK ? ERR_OK : err_set(state.err, "%s", state.error);

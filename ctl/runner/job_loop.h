@@ -16,7 +16,9 @@
  *        (SR2) workers never outlive the loop
  *        (SR3) a test's seeds start in ascending order, so the first failure is always the same
  *        (SR4) a job that crashes or hangs its worker has failed. A worker that is killed from
- *              outside ends the loop with an error, and its job is not counted. */
+ *              outside ends the loop with an error, and its job is not counted.
+ *        (SR5) of repeatable jobs, only those count that a single worker would have run. Otherwise,
+ *              the speed of the workers would decide whether seed 19 changes the exit code. */
 #ifndef CTL_RUNNER_JOB_LOOP_H
 #define CTL_RUNNER_JOB_LOOP_H
 
@@ -38,6 +40,8 @@ struct job_loop {
     uint64_t hang_ns;  /* a job that takes longer in a worker has hung */
     bool counts_cpu;   /* hang_ns is the worker's CPU time, which a busy machine does not inflate */
     const char *name;  /* begins the progress line on stderr; NULL for no progress */
+    /* A seed can be run again, so its outcome may be discarded (SR5). False in real time. */
+    bool is_repeatable;
 
     /* Run a job, and fill the zeroed `outcome`. An error ends the loop. */
     err_t (*run)(void *context, const struct job *job, struct job_outcome *outcome);

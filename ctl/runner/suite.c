@@ -338,6 +338,7 @@ static struct job_loop make_loop(struct suite_run *run)
     loop.hang_ns = has_processes ? HANG_WITH_PROCESSES_NS : HANG_NS;
     loop.counts_cpu = !has_processes;
     loop.name = prints_meanwhile ? NULL : suite->subcommand;
+    loop.is_repeatable = !suite->mode->is_real_time;
     loop.run = run_job;
     loop.end_test = end_test;
     loop.context = run;

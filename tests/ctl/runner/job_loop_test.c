@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 enum { SEEDS = 20, WORKERS = 4, BAD_SEED = 7 };
@@ -81,8 +82,94 @@ static void loop_ends_with_the_right_verdict(void **state)
     }
 }
 
+/* ---- a job that later ones overtake ---- */
+
+enum { OVERTAKING_SEED = BAD_SEED + 5 };
+
+/* Both seeds fail, but BAD_SEED ends only after the other one. */
+static err_t run_overtaken_job(void *context, const struct job *job, struct job_outcome *outcome)
+{
+    _Atomic bool *is_overtaken = context;
+    while (job->seed == BAD_SEED && !*is_overtaken) usleep(1000);
+    if (job->seed == OVERTAKING_SEED) *is_overtaken = true;
+
+    outcome->result.end = PLAN_DONE;
+    struct violation violation = { .reason = VIOLATION_WORKER_DIED };
+    if (job->seed == BAD_SEED || job->seed == OVERTAKING_SEED)
+        run_result_set_unsafe(&outcome->result, &violation);
+    return ERR_OK;
+}
+
+static const struct overtaking_row {
+    const char *name;
+    enum after_failure after_failure;
+    bool is_repeatable;
+    size_t failures;
+} overtaking_rows[] = {
+    { "a test counts nothing after its first failure", FAILURE_ENDS_TEST, true, 1 },
+    { "a loop counts nothing after its first failure", FAILURE_ENDS_LOOP, true, 1 },
+    { "--all counts both failures", FAILURE_ENDS_NOTHING, true, 2 },
+    { "a failure that may never recur is kept", FAILURE_ENDS_TEST, false, 2 },
+};
+
+static void later_jobs_end_first(void **state)
+{
+    const struct overtaking_row *row = *state;
+    void *flag = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    const struct test test = { "a", NULL, 1, 1, SEEDS, false };
+    const struct job_loop loop = { .tests = &test,
+                                   .after_failure = row->after_failure,
+                                   .workers = WORKERS,
+                                   .until_ns = TIME_NEVER,
+                                   .hang_ns = 3600 * NS_PER_S,
+                                   .is_repeatable = row->is_repeatable,
+                                   .run = run_overtaken_job,
+                                   .context = flag };
+    struct summary summary = { 0 };
+    summary_add_tests(&summary, &test, 1, NULL);
+    forks_left = WORKERS;
+
+    assert_int_equal(job_loop_run(&loop, &summary), ERR_OK);
+    assert_int_equal(summary.tests->failures.seed_count, row->failures);
+    if (row->failures == 1) assert_int_equal(summary.tests->runs, BAD_SEED);
+    summary_free(&summary);
+    munmap(flag, 1);
+}
+
+/* The first job is so slow that the other workers fill the ring of held outcomes. */
+static err_t run_uneven_job(void *context, const struct job *job, struct job_outcome *outcome)
+{
+    UNUSED(context);
+    if (job->seed == 1) usleep(500 * 1000);
+
+    outcome->result.end = PLAN_DONE;
+    outcome->result.hash = job->seed;
+    return ERR_OK;
+}
+
+static void slow_job_loses_no_later_outcome(void **state)
+{
+    UNUSED(state);
+    const struct test test = { "a", NULL, 1, 1, 400, false };
+    const struct job_loop loop = { .tests = &test,
+                                   .workers = 2,
+                                   .until_ns = TIME_NEVER,
+                                   .hang_ns = 3600 * NS_PER_S,
+                                   .is_repeatable = true,
+                                   .run = run_uneven_job };
+    struct summary summary = { 0 };
+    summary_add_tests(&summary, &test, 1, NULL);
+    forks_left = 2;
+
+    assert_int_equal(job_loop_run(&loop, &summary), ERR_OK);
+    assert_int_equal(summary.tests->hash, 400 * 401 / 2);
+    summary_free(&summary);
+}
+
 int main(void)
 {
     GROUP_ROWS(rows, name, loop_ends_with_the_right_verdict);
+    GROUP_ROWS(overtaking_rows, name, later_jobs_end_first);
+    GROUP_TEST(slow_job_loses_no_later_outcome);
     return group_run("job_loop");
 }
