@@ -65,7 +65,7 @@ static const struct call_row {
     { CALL(unlink, RENAME), NONE, 0, NONE, 0 },
     { CALL(unlinkat, RENAME), 0, 1, NONE, 0 },
     { CALL(rmdir, RENAME), NONE, 0, NONE, 0 },
-    { CALL(mmap, BYPASS), 4, NONE, 3, MAP_SHARED },
+    { CALL(mmap, BYPASS), 4, NONE, 3, 0 },
     { CALL(mprotect, BYPASS), NONE, NONE, 2, PROT_WRITE },
     { CALL(dup, BYPASS), 0, NONE, NONE, 0 },
     { CALL(dup2, BYPASS), 0, NONE, NONE, 0 },
@@ -102,6 +102,9 @@ static bool add_rules(scmp_filter_ctx filter, const struct call_row *row)
     if (number == SCMP_SYS(fcntl))
         return stop_if(filter, number, 1, SCMP_CMP_EQ, F_DUPFD) &&
                stop_if(filter, number, 1, SCMP_CMP_EQ, F_DUPFD_CLOEXEC);
+    if (number == SCMP_SYS(mmap)) /* only ld.so sets MAP_DENYWRITE, for its many libraries */
+        return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 1,
+                                SCMP_A3(SCMP_CMP_MASKED_EQ, MAP_ANONYMOUS | MAP_DENYWRITE, 0)) == 0;
     if (row->needed_flags == 0) return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 0) == 0;
 
     for (unsigned flag = 1; flag <= row->needed_flags; flag <<= 1) {
@@ -368,10 +371,16 @@ static enum file_call_kind kind_of_bypass(const struct seccomp_notif *request, i
     return (mode & O_DSYNC) != 0 ? FILE_CALL_SYNC_BYPASS : FILE_CALL_BYPASS;
 }
 
+/* Such a mapping reads its file, but can never change it. */
+static bool is_private_mapping(const struct seccomp_notif *request)
+{
+    return request->data.nr == SCMP_SYS(mmap) && (request->data.args[3] & MAP_SHARED) == 0;
+}
+
 static enum file_call_kind decode_mapping(const struct seccomp_notif *request, int mode,
                                           struct file_watch *watch)
 {
-    if ((mode & OPEN_FLAGS) == 0) return FILE_CALL_UNRELATED;
+    if ((mode & OPEN_FLAGS) == 0 || is_private_mapping(request)) return FILE_CALL_UNRELATED;
     if (request->data.args[2] != PROT_READ) return FILE_CALL_BYPASS;
 
     watch->has_read_only_mapping = true;
@@ -392,19 +401,23 @@ static enum file_call_kind kind_of_create(const struct seccomp_notif *request, c
     return (flags & O_TRUNC) != 0 ? FILE_CALL_TRUNCATE : FILE_CALL_UNRELATED;
 }
 
-/* Return true if a call moves a file into the directory, or links across its border. Syncs under
- * the name outside are not seen. */
-static bool crosses_border(const struct call_row *row, const struct seccomp_notif *request,
-                           const char *directory, bool is_inside)
+/* Find the old name in a rename or a link. Return false for other calls. */
+static bool find_source(const struct call_row *row, const struct seccomp_notif *request,
+                        char path[PATH_MAX])
 {
     bool has_fds = row->path == 3; /* renameat or linkat */
     bool has_source = has_fds || row->number == SCMP_SYS(rename) || row->number == SCMP_SYS(link);
-    if (!has_source || (row->kind == FILE_CALL_RENAME && !is_inside)) return false;
-
-    char path[PATH_MAX];
     int fd = has_fds ? (int)request->data.args[0] : AT_FDCWD;
-    return find_name(request->pid, fd, request->data.args[has_fds ? 1 : 0], path) &&
-           path_is_inside(path, directory) != is_inside;
+    return has_source && find_name(request->pid, fd, request->data.args[has_fds ? 1 : 0], path);
+}
+
+/* Return true if a call moves a file into the directory, or links across its border. Syncs under
+ * the name outside are not seen. */
+static bool crosses_border(const struct call_row *row, const char *source, const char *directory,
+                           bool is_inside)
+{
+    if (source[0] == '\0' || (row->kind == FILE_CALL_RENAME && !is_inside)) return false;
+    return path_is_inside(source, directory) != is_inside;
 }
 
 /* The filter cannot test the flags of openat2, which are in a struct. Bubblewrap uses this call. */
@@ -440,11 +453,14 @@ static enum file_call_kind kind_outside(const struct call_row *row,
     const __u64 *arguments = request->data.args;
     switch (row->number) {
     case SCMP_SYS(mmap):
-        return (arguments[2] & PROT_WRITE) != 0 ? FILE_CALL_OUTSIDE_WRITE_MAP
-                                                : FILE_CALL_OUTSIDE_READ_MAP;
+        return (arguments[2] & PROT_WRITE) != 0 && !is_private_mapping(request)
+                   ? FILE_CALL_OUTSIDE_WRITE_MAP
+                   : FILE_CALL_OUTSIDE_READ_MAP;
     case SCMP_SYS(rename):
     case SCMP_SYS(renameat):
     case SCMP_SYS(renameat2): return FILE_CALL_OUTSIDE_RENAME;
+    case SCMP_SYS(link):
+    case SCMP_SYS(linkat): return FILE_CALL_OUTSIDE_WRITE;
     case SCMP_SYS(dup2): /* a shell writes files in this way (FO2) */
     case SCMP_SYS(dup3):
         return arguments[1] == STDOUT_FILENO ? FILE_CALL_OUTSIDE_WRITE : FILE_CALL_UNRELATED;
@@ -476,7 +492,8 @@ static enum file_call_kind decode(const struct call_row *row, const struct secco
     }
 
     bool is_inside = path_is_inside(call->path, watch->directory);
-    if (crosses_border(row, request, watch->directory, is_inside)) return FILE_CALL_UNKNOWN;
+    if (!find_source(row, request, call->source)) call->source[0] = '\0';
+    if (crosses_border(row, call->source, watch->directory, is_inside)) return FILE_CALL_UNKNOWN;
     if (!is_inside) return kind_outside(row, request);
 
     uint64_t flags = row->flags != NONE ? request->data.args[row->flags] : 0;
@@ -537,6 +554,10 @@ void file_calls_skip(int listener, const struct file_call *call, int error)
 void file_calls_refuse(int listener)
 {
     struct seccomp_notif request = { 0 };
-    if (file_calls_is_waiting(listener) && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request) == 0)
-        answer(listener, (struct seccomp_notif_resp){ .id = request.id, .error = -EIO });
+    if (!file_calls_is_waiting(listener)) return;
+    if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request) != 0) return;
+
+    struct file_call call = { .id = request.id };
+    if (is_private_mapping(&request)) file_calls_execute(listener, &call);
+    else file_calls_skip(listener, &call, EIO);
 }

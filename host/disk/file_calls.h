@@ -19,9 +19,9 @@ enum file_call_kind {
     FILE_CALL_UNRELATED,         /* does not change the directory or its files */
     FILE_CALL_OUTSIDE_SYNC,      /* syncs something outside the directory */
     FILE_CALL_OUTSIDE_WRITE,     /* writes to something outside it, which may be a socket or pipe */
-    FILE_CALL_OUTSIDE_RENAME,    /* gives a file this name outside it */
-    FILE_CALL_OUTSIDE_READ_MAP,  /* maps a file outside it with MAP_SHARED */
-    FILE_CALL_OUTSIDE_WRITE_MAP, /* the same, with PROT_WRITE */
+    FILE_CALL_OUTSIDE_RENAME,    /* gives a file or a folder this name outside it */
+    FILE_CALL_OUTSIDE_READ_MAP,  /* maps a file outside it */
+    FILE_CALL_OUTSIDE_WRITE_MAP, /* the same, with MAP_SHARED and PROT_WRITE */
     FILE_CALL_UNKNOWN,           /* has effects that cannot be followed, such as io_uring */
     FILE_CALL_BYPASS,            /* lets the program change a file unseen (FO2, mmap) */
     FILE_CALL_SYNC_BYPASS,       /* the same, with O_SYNC or O_DSYNC */
@@ -36,10 +36,11 @@ enum file_call_kind {
 struct file_call {
     uint64_t id;
     enum file_call_kind kind;
-    const char *name;     /* the system call */
-    char path[PATH_MAX];  /* the absolute path of the file */
-    uint64_t inode;       /* 0 unless it is a regular file that exists */
-    off_t offset, length; /* what a write or a truncation may overwrite; 0 bytes for an append */
+    const char *name;      /* the system call */
+    char path[PATH_MAX];   /* the absolute path of the file */
+    char source[PATH_MAX]; /* the old name in a rename or a link; otherwise "" */
+    uint64_t inode;        /* 0 unless it is a regular file that exists */
+    off_t offset, length;  /* what a write or a truncation may overwrite; 0 bytes for an append */
 };
 /* Remembers the descriptor that a program has used last. Close `info` unless it is -1. */
 struct file_watch {
@@ -67,7 +68,8 @@ bool file_calls_receive(int listener, struct file_watch *watch, struct file_call
 void file_calls_execute(int listener, const struct file_call *call);
 /* Make the call return without effect: with an errno value, or successfully if `error` is 0. */
 void file_calls_skip(int listener, const struct file_call *call, int error);
-/* Make the waiting call fail with EIO, if there is one. `listener` may be -1. */
+/* Make the waiting call fail with EIO, if there is one. `listener` may be -1. A private mapping is
+ * executed, because a sanitizer needs one to name the functions in its report. */
 void file_calls_refuse(int listener);
 
 #endif

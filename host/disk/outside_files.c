@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -153,19 +154,28 @@ const char *outside_files_find_data(struct outside_files *files)
     return files->data[0] != '\0' ? files->data : NULL;
 }
 
-static void note_use_of_survivor(struct outside_files *files, const struct file_call *call)
+/* inotify does not report mappings, so cause a read. It is reported whatever the file's name is. */
+static void note_mapping(const struct outside_files *files, const char *path)
+{
+    if (files->survivors == NULL || !has_contents(path)) return;
+
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) return;
+
+    TEMP_FAILURE_RETRY(read(fd, &(char){ 0 }, 1));
+    close(fd);
+}
+
+/* A file that has been emptied, or is being replaced, has nothing from before the loss. */
+static void forget_old_contents(struct outside_files *files, const char *path, bool is_replaced)
 {
     struct survivor *survivor = files->survivors;
-    while (survivor != NULL && strcmp(survivor->path, call->path) != 0) survivor = survivor->next;
-    if (survivor == NULL) return;
+    while (survivor != NULL && strcmp(survivor->path, path) != 0) survivor = survivor->next;
+    if (survivor == NULL || (!is_replaced && has_contents(path))) return;
 
-    if (call->kind == FILE_CALL_OUTSIDE_RENAME || !has_contents(call->path)) {
-        outside_files_find_data(files); /* the node may have read the old contents first */
-        remove_link(files, SURVIVED, call->path);
-        drop_survivor(files, survivor);
-    } else if (call->kind != FILE_CALL_OUTSIDE_WRITE) { /* inotify does not report mappings */
-        snprintf(files->data, sizeof(files->data), "%s", call->path);
-    }
+    outside_files_find_data(files); /* the node may have read the old contents first */
+    remove_link(files, SURVIVED, path);
+    drop_survivor(files, survivor);
 }
 
 static void forget_if_deleted(struct outside_files *files, const char *path)
@@ -173,19 +183,44 @@ static void forget_if_deleted(struct outside_files *files, const char *path)
     if (access(path, F_OK) != 0) remove_link(files, WRITTEN, path);
 }
 
-void outside_files_note(struct outside_files *files, const struct file_call *call, bool is_starting)
+static void note_write(struct outside_files *files, enum file_call_kind kind, const char *path,
+                       bool is_starting)
 {
-    if (call->path[0] != '/') return; /* a socket or a pipe */
-    note_use_of_survivor(files, call);
+    forget_old_contents(files, path, kind == FILE_CALL_OUTSIDE_RENAME);
 
     /* Writes during the start don't count, because they include configurations and PID files. A
      * writable mapping always counts, because it hides the later writes. */
-    if (call->kind == FILE_CALL_OUTSIDE_READ_MAP) return;
-    if (is_starting && call->kind != FILE_CALL_OUTSIDE_WRITE_MAP) return;
+    if (is_starting && kind != FILE_CALL_OUTSIDE_WRITE_MAP) return;
 
-    if (files->new_links == LINKS_PER_CLEANUP) { /* temporary files must not fill the list */
+    if (add_link(files, WRITTEN, path)) files->new_links++;
+}
+
+/* A rename writes each file that gets a new path. For a folder, these are all files below it. */
+static void note_rename(struct outside_files *files, const struct file_call *call, bool is_starting)
+{
+    char source[PATH_MAX], path[2 * PATH_MAX];
+    snprintf(source, sizeof(source), "%s", call->source);
+    FTS *tree = fts_open((char *[]){ source, NULL }, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
+    if (tree == NULL) return;
+
+    for (const FTSENT *entry; (entry = fts_read(tree)) != NULL;) {
+        snprintf(path, sizeof(path), "%s%s", call->path, entry->fts_path + strlen(source));
+        if (entry->fts_info == FTS_F) note_write(files, call->kind, path, is_starting);
+    }
+    fts_close(tree);
+}
+
+void outside_files_note(struct outside_files *files, const struct file_call *call, bool is_starting)
+{
+    if (call->path[0] != '/') return; /* a socket or a pipe */
+
+    if (files->new_links >= LINKS_PER_CLEANUP) { /* temporary files must not fill the list */
         visit_list(files, WRITTEN, forget_if_deleted);
         files->new_links = 0;
     }
-    if (add_link(files, WRITTEN, call->path)) files->new_links++;
+
+    bool only_reads = call->kind == FILE_CALL_OUTSIDE_READ_MAP;
+    if (only_reads || call->kind == FILE_CALL_OUTSIDE_WRITE_MAP) note_mapping(files, call->path);
+    if (call->kind == FILE_CALL_OUTSIDE_RENAME) note_rename(files, call, is_starting);
+    else if (!only_reads) note_write(files, call->kind, call->path, is_starting);
 }

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "host/disk/file_calls.h"
 #include "host/disk/node_disk.h"
+#include "host/disk/outside_files.h"
 #include "host/node/node_files.h"
 #include "host/node/node_warnings.h"
 #include "tests/harness/group.h"
@@ -24,6 +25,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -531,6 +533,14 @@ static const struct outside_row {
     { "../data", "map cut map", true },
     { "../data", "replace cut read", true },
     { "../data", "redirect cut read", true },
+    { "../data", "append cut map-privately", true },
+    { "../data", "remove link cut read", true },
+    { "../folder/deep/data", "replace-folder cut read", true },
+    { "../folder/deep/data", "append cut move-and-map", true },
+    { "../folder/deep/data", "append cut fail-to-replace-folder read", true },
+    { "../folder/deep/data", "fail-to-replace-folder cut read", false },
+    { "../folder/deep/data", "replace-folder cut replace-folder map kill read", false },
+    { "../input", "map-privately cut map-privately", false },
     { "../data", "append kill read", false },
     { "../log", "append cut append", false },
     { "../input", "read map-to-read cut read map-to-read", false },
@@ -564,6 +574,19 @@ static void use_temporary_files(void)
     }
 }
 
+static void replace_folder(void)
+{
+    CHECK(mkdir("../next", 0700) == 0 && mkdir("../next/deep", 0700) == 0);
+    write_byte("../next/deep/data", 0);
+    node_files_delete("../folder");
+    CHECK(rename("../next", "../folder") == 0);
+}
+
+static void map_byte(int fd, int protection, int flags)
+{
+    CHECK(mmap(NULL, 1, protection, flags, fd, 0) != MAP_FAILED);
+}
+
 static void take_outside_steps(void)
 {
     write_byte("/dev/null", 0); /* waits until the helper has opened the disk */
@@ -576,12 +599,19 @@ static void take_outside_steps(void)
         else if (strcmp(step, "churn") == 0) use_temporary_files();
         else if (strcmp(step, "redirect") == 0) dup2(fd, STDOUT_FILENO);
         else if (strcmp(step, "read") == 0) CHECK(read(fd, &(char){ 0 }, 1) >= 0);
-        else if (strcmp(step, "replace") == 0) {
-            write_byte("../new", 0);
-            CHECK(rename("../new", outside_path) == 0);
+        else if (strcmp(step, "map") == 0) map_byte(fd, PROT_READ | PROT_WRITE, MAP_SHARED);
+        else if (strcmp(step, "map-to-read") == 0) map_byte(fd, PROT_READ, MAP_SHARED);
+        else if (strcmp(step, "map-privately") == 0) map_byte(fd, PROT_WRITE, MAP_PRIVATE);
+        else if (strcmp(step, "replace-folder") == 0) replace_folder();
+        else if (strcmp(step, "move-and-map") == 0) {
+            CHECK(rename("../folder", "../old") == 0);
+            map_byte(fd, PROT_READ, MAP_SHARED);
         } else {
-            int protection = strcmp(step, "map") == 0 ? PROT_READ | PROT_WRITE : PROT_READ;
-            CHECK(mmap(NULL, 1, protection, MAP_SHARED, fd, 0) != MAP_FAILED);
+            write_byte("../new", 0);
+            if (strcmp(step, "replace") == 0) CHECK(rename("../new", outside_path) == 0);
+            else if (strcmp(step, "link") == 0) CHECK(link("../new", outside_path) == 0);
+            else CHECK(rename("../new", "../folder") != 0); /* `mv new folder` tries this first */
+            unlink("../new");
         }
         close(fd);
     }
@@ -594,6 +624,8 @@ static void run_outside_row(const struct outside_row *row)
     struct node_disk_id id = { root, 0, 1 };
     snprintf(steps, sizeof(steps), "%s kill", row->steps);
     snprintf(path, sizeof(path), "%s/%s", directory, row->path);
+    mkdir(sandbox_path("root/folder"), 0700);
+    mkdir(sandbox_path("root/folder/deep"), 0700);
     if (row->path[0] != '/') write_byte(path, 0);
     outside_path = row->path;
 
@@ -626,6 +658,32 @@ static void outside_file_is_data_if_it_is_read_after_a_loss(void **state)
         failures++;
     }
     assert_int_equal(failures, 0);
+}
+
+/* The limit leaves a descriptor for the list, but none for inotify. */
+static void refused_watch_is_noticed(void **state)
+{
+    UNUSED(state);
+    begin_seed(1);
+    int backup = open(root, O_RDONLY | O_DIRECTORY);
+    struct file_call call = { .kind = FILE_CALL_OUTSIDE_WRITE };
+    snprintf(call.path, sizeof(call.path), "%s", sandbox_file("data", "x"));
+    struct outside_files *files = outside_files_open(backup, false);
+    outside_files_note(files, &call, false);
+    assert_false(outside_files_misses_reads(files));
+    outside_files_close(files);
+
+    struct rlimit usual;
+    int first_free = dup(backup);
+    close(first_free);
+    getrlimit(RLIMIT_NOFILE, &usual);
+    setrlimit(RLIMIT_NOFILE, &(struct rlimit){ (rlim_t)first_free + 1, usual.rlim_max });
+    files = outside_files_open(backup, true);
+    setrlimit(RLIMIT_NOFILE, &usual);
+
+    assert_true(outside_files_misses_reads(files));
+    outside_files_close(files);
+    close(backup);
 }
 
 /* ---- concurrent operations ---- */
@@ -760,6 +818,7 @@ int main(void)
         IN_SANDBOX(power_cut_leaves_exactly_what_was_synced),
         IN_SANDBOX(synced_write_to_a_received_descriptor_survives),
         IN_SANDBOX(outside_file_is_data_if_it_is_read_after_a_loss),
+        IN_SANDBOX(refused_watch_is_noticed),
         IN_SANDBOX(synced_records_survive_other_threads_and_a_killed_helper),
         IN_SANDBOX(syncs_read_only_the_blocks_that_were_written),
     };
