@@ -14,5 +14,5 @@ const struct program_row program_rows[PROGRAM_KIND_COUNT] = {
                              REPLIES_ONCE },
     [PROGRAM_GO] = { "go", "adapter", ANY_NODE | IS_BUILT | DECLARES_TRAITS },
     [PROGRAM_SERVER] = { "server", .capabilities = RUNS_PROGRAM | SENDS_PACKETS | USES_SCRIPT |
-                                                   NEEDS_REAL_TIME },
+                                                   NEEDS_REAL_TIME | STARTS_TOGETHER },
 };

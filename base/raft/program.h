@@ -69,6 +69,8 @@ enum program_capability {
     COUNTS_FROM_ZERO = 1 << 18,
     /* A call returns only once, as in the course's labrpc, so no old reply can come again. */
     REPLIES_ONCE = 1 << 19,
+    /* A peer may have to reach the others before it can finish starting, as etcd does. */
+    STARTS_TOGETHER = 1 << 20,
 };
 
 struct program_row {

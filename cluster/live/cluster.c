@@ -1,6 +1,7 @@
 /* cluster/live/cluster.c - starts and stops a cluster, reads the state of its peers, and publishes
  * the supervisor's state in shared memory. cluster/live/peer_processes.c controls the processes. */
 #include "cluster/live/cluster_internal.h"
+#include "host/server/server.h"
 
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
@@ -285,8 +286,8 @@ static err_t wait_for_start(struct cluster *cluster)
     return has_started_any ? ERR_OK : start_error(cluster, 1, &info);
 }
 
-/* Servers wait for each other, so watch all of them at once. Their bridges limit the time. */
-static err_t wait_for_servers(struct cluster *cluster)
+/* With STARTS_TOGETHER, one peer's exit can block the others. Their bridges limit the time. */
+static err_t wait_for_all_at_once(struct cluster *cluster)
 {
     while (!interrupt_is_pending()) {
         uint32_t started = 0;
@@ -300,7 +301,7 @@ static err_t wait_for_servers(struct cluster *cluster)
         if (started == cluster->peers) return ERR_OK;
         poll(NULL, 0, 10);
     }
-    return err_set(ERR_INPUT, "interrupted while the servers were starting");
+    return err_set(ERR_INPUT, "interrupted while the peers were starting");
 }
 
 static void start_clock(struct cluster *cluster)
@@ -431,15 +432,17 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
         err = store_given_peer(&cluster->stores.peer[id], &config->given->peer[id]);
     if (err == ERR_OK && config->survivor != PEER_NONE)
         err = forced_cluster_create(&cluster->stores, config->survivor, config->accepts_data_loss);
-    if (err == ERR_OK && program_has(config->program.kind, SENDS_PACKETS)) {
-        start_clock(cluster); /* servers need their links in order to start */
-        err = cluster_prepare_servers(cluster);
-    }
+
+    bool starts_together = program_has(config->program.kind, STARTS_TOGETHER);
+    if (err == ERR_OK && starts_together) start_clock(cluster); /* the links need it */
+    if (err == ERR_OK && program_has(config->program.kind, SENDS_PACKETS))
+        err = cluster_start_network(cluster);
+    if (err == ERR_OK && program_has(config->program.kind, USES_SCRIPT))
+        err = server_write_modules(&cluster->node_files);
     for (uint32_t id = 1; err == ERR_OK && id <= cluster->peers; id++)
         err = cluster_fork_peer(cluster, id);
     if (err == ERR_OK)
-        err = program_has(config->program.kind, SENDS_PACKETS) ? wait_for_servers(cluster)
-                                                               : wait_for_start(cluster);
+        err = starts_together ? wait_for_all_at_once(cluster) : wait_for_start(cluster);
     if (err != ERR_OK) {
         cluster_stop(cluster);
         return err;
@@ -449,7 +452,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
         stop_removed_peers(cluster);
     }
 
-    if (!program_has(config->program.kind, SENDS_PACKETS)) start_clock(cluster);
+    if (!starts_together) start_clock(cluster);
     *started = cluster;
     return ERR_OK;
 }

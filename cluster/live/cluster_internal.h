@@ -5,8 +5,8 @@
 
 #include "cluster/live/cluster.h"
 
-/* Start what servers need before the first one is forked. */
-err_t cluster_prepare_servers(struct cluster *cluster);
+/* With SENDS_PACKETS, start the switch and name the hosts, before the first peer is forked. */
+err_t cluster_start_network(struct cluster *cluster);
 err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer);
 /* Reap the peers that could not start with their data. For `removed` peers, that is no error. */
 void cluster_reap_unstarted(struct cluster *cluster, peer_set removed);

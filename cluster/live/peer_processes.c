@@ -87,8 +87,14 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .offers_clock = cluster->config.offers_clock,
     };
     node_files_paths(&cluster->node_files, peer, &bridge.paths);
-    return program_has(bridge.program, SENDS_PACKETS) ? server_run(&bridge, cluster->switch_socket)
-                                                      : bridge_run(&bridge);
+
+    if (program_has(bridge.program, SENDS_PACKETS) &&
+        server_enter_network(&bridge, cluster->switch_socket) != ERR_OK) {
+        last_error_report(peer, "%s", err_context());
+        return EXIT_INPUT;
+    }
+    if (program_has(bridge.program, USES_SCRIPT)) server_set_environment(bridge.files, peer);
+    return bridge_run(&bridge);
 }
 
 static int run_peer(struct cluster *cluster, uint32_t peer)
@@ -159,7 +165,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
     return ERR_OK;
 }
 
-err_t cluster_prepare_servers(struct cluster *cluster)
+err_t cluster_start_network(struct cluster *cluster)
 {
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends) != 0)
@@ -176,7 +182,7 @@ err_t cluster_prepare_servers(struct cluster *cluster)
     if (pid < 0) return err_set(ERR_SYSTEM, "cannot start a process: %s", strerror(errno));
 
     cluster->packet_switch.pid = pid;
-    return server_create_files(&cluster->node_files, cluster->peers);
+    return server_write_hosts(&cluster->node_files, cluster->peers);
 }
 
 /* ---- processes that have stopped or exited ---- */

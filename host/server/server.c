@@ -1,9 +1,7 @@
-/* host/server/server.c - prepares a peer's process, and then runs the bridge in it. */
+/* host/server/server.c - prepares a peer's process for the bridge. */
 #include "host/server/server.h"
 
 #include "base/embed.h"
-#include "base/exit_code.h"
-#include "base/last_error.h"
 #include "base/text.h"
 #include "host/node/node_warnings.h"
 #include "host/server/packet_switch.h"
@@ -28,9 +26,11 @@ static const char *shared_path(const struct node_files *files, const char *name,
     return path;
 }
 
-static err_t write_file(const char *path, const char *text)
+static err_t write_file(const struct node_files *files, const char *name, const char *text)
 {
-    FILE *file = fopen(path, "we");
+    char path[PATH_MAX];
+    mkdir(shared_path(files, "", path), 0700);
+    FILE *file = fopen(shared_path(files, name, path), "we");
     if (file != NULL) {
         bool is_written = fputs(text, file) >= 0;
         if (fclose(file) == 0 && is_written) return ERR_OK;
@@ -38,19 +38,19 @@ static err_t write_file(const char *path, const char *text)
     return err_set(ERR_STORAGE, "%s: %s", path, strerror(errno));
 }
 
-err_t server_create_files(const struct node_files *files, uint32_t peers)
+err_t server_write_hosts(const struct node_files *files, uint32_t peers)
 {
-    char path[PATH_MAX], hosts[32 * PEER_MAX];
+    char hosts[32 * PEER_MAX];
     struct out out = { hosts, sizeof(hosts), 0 };
     out_add(&out, "127.0.0.1 localhost\n");
     for (uint32_t peer = 1; peer <= peers; peer++) out_add(&out, "10.0.0.%u n%u\n", peer, peer);
+    return write_file(files, "hosts", hosts);
+}
 
-    mkdir(shared_path(files, "", path), 0700);
-    err_t err = write_file(shared_path(files, "hosts", path), hosts);
-    if (err == ERR_OK)
-        err = write_file(shared_path(files, "ringside_members.py", path), embedded_python_members);
-    if (err != ERR_OK) return err;
-    return write_file(shared_path(files, "ringside.py", path), embedded_python_module);
+err_t server_write_modules(const struct node_files *files)
+{
+    err_t err = write_file(files, "ringside_members.py", embedded_python_members);
+    return err != ERR_OK ? err : write_file(files, "ringside.py", embedded_python_module);
 }
 
 bool server_is_silent(const struct node_files *files, uint32_t peer)
@@ -77,6 +77,14 @@ static void name_hosts(const struct node_files *files)
                       strerror(errno));
 }
 
+err_t server_enter_network(const struct bridge_config *config, int switch_socket)
+{
+    wait_for_previous_incarnation(&config->paths);
+    err_t err = packet_switch_join(switch_socket, config->self, config->incarnation);
+    if (err == ERR_OK) name_hosts(config->files);
+    return err;
+}
+
 static void extend_list(const char *variable, const char *fallback, const char *directory)
 {
     const char *old = getenv(variable);
@@ -88,7 +96,7 @@ static void extend_list(const char *variable, const char *fallback, const char *
     free(list);
 }
 
-static void set_environment(const struct node_files *files, uint32_t peer)
+void server_set_environment(const struct node_files *files, uint32_t peer)
 {
     static const char *const proxies[] = { "http_proxy", "https_proxy", "all_proxy",
                                            "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY" };
@@ -105,17 +113,4 @@ static void set_environment(const struct node_files *files, uint32_t peer)
     snprintf(name, sizeof(name), "tmp-%u", peer);
     mkdir(shared_path(files, name, path), 0700);
     setenv("TMPDIR", path, true);
-}
-
-int server_run(const struct bridge_config *config, int switch_socket)
-{
-    wait_for_previous_incarnation(&config->paths);
-    if (packet_switch_join(switch_socket, config->self, config->incarnation) != ERR_OK) {
-        last_error_report(config->self, "%s", err_context());
-        return EXIT_INPUT;
-    }
-
-    name_hosts(config->files);
-    set_environment(config->files, config->self);
-    return bridge_run(config);
 }

@@ -102,16 +102,22 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 
 /* ---- creation ---- */
 
+/* How a header stores the kind of program. The other kinds have no bit of their own. */
+static const uint16_t trait_of_kind[PROGRAM_KIND_COUNT] = {
+    [PROGRAM_COURSE] = RECORDS_COURSE,
+    [PROGRAM_SERVER] = RECORDS_SERVER,
+};
+
 uint16_t recording_traits_of(enum program_kind program)
 {
-    if (program_has(program, SENDS_PACKETS)) return RECORDS_PACKETS;
-    return program_has(program, COUNTS_FROM_ZERO) ? RECORDS_COURSE : 0;
+    return trait_of_kind[program];
 }
 
 static enum program_kind program_of(uint16_t traits)
 {
-    if (traits & RECORDS_PACKETS) return PROGRAM_SERVER;
-    return traits & RECORDS_COURSE ? PROGRAM_COURSE : PROGRAM_OWN;
+    for (enum program_kind kind = 0; kind < PROGRAM_KIND_COUNT; kind++)
+        if (traits & trait_of_kind[kind]) return kind;
+    return PROGRAM_OWN;
 }
 
 struct recording_header recording_header_of(const struct region *region)

@@ -30,7 +30,7 @@
 #define RECORDING_MIB 64u
 
 enum recording_trait {
-    RECORDS_PACKETS = 1,  /* the peers have SENDS_PACKETS */
+    RECORDS_SERVER = 1,   /* the peers are servers */
     RECORDS_COURSE = 2,   /* they are a lab, whose code counts them from 0 */
     RECORDS_FULL_LOG = 4, /* the command log had `is_full` */
     RECORDS_NO_ROLES = 8  /* it had `lacks_roles` */
