@@ -1,8 +1,9 @@
-/* cluster/sim/encoded_packet.c - copies and extends packets. */
+/* cluster/sim/encoded_packet.c - copies, extends and dequeues packets. */
 #include "cluster/sim/encoded_packet.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <utlist.h>
 
 struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data, size_t bytes)
 {
@@ -19,4 +20,12 @@ struct encoded_packet *packet_copy(const struct encoded_packet *encoded)
     struct encoded_packet *copy = xmalloc(bytes);
     memcpy(copy, encoded, bytes);
     return copy;
+}
+
+struct encoded_packet *packet_take_first(struct encoded_packet **list)
+{
+    struct encoded_packet *first = *list;
+    CHECK(first != NULL);
+    DL_DELETE(*list, first);
+    return first;
 }

@@ -5,9 +5,9 @@
 
 #include "node/network/delay_queue.h"
 
-struct encoded_packet {          /* a packet as bytes */
-    struct delayed delayed;      /* must be the first member, because network_take() relies on it */
-    struct encoded_packet *next; /* the next packet in a struct packet_list */
+struct encoded_packet {     /* a packet as bytes */
+    struct delayed delayed; /* must be the first member, because network_take() relies on it */
+    struct encoded_packet *prev, *next; /* for utlist, in a machine's inbox or outbox */
     uint32_t from, to;
     size_t length;
     size_t attached_bytes; /* see packet_attach() */
@@ -16,6 +16,8 @@ struct encoded_packet {          /* a packet as bytes */
 
 /* Return a copy, including any attachment. The caller owns it. */
 struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
+/* Remove and return the first packet of a list, which must not be empty. The caller owns it. */
+struct encoded_packet *packet_take_first(struct encoded_packet **list);
 /* Attach a checker's data, which no peer sees and no fault changes. Call this at most once. Return
  * the packet, which may move. */
 struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data,

@@ -129,8 +129,9 @@ void machine_kill(struct machine *machine)
     bug_remove(machine->hooks);
     machine->hooks = NULL;
     free(machine->last_received);
-    packet_list_free(&machine->inbox);
-    packet_list_free(&machine->outbox);
+    machine->inbox_count = 0;
+    while (machine->inbox != NULL) free(packet_take_first(&machine->inbox));
+    while (machine->outbox != NULL) free(packet_take_first(&machine->outbox));
     free(machine->pending_save);
     machine->last_received = NULL;
     machine->pending_save = NULL;
@@ -335,7 +336,7 @@ static void finish_write(struct machine *machine)
     machine->write_done_ns = TIME_NEVER;
     write_now(machine, save);
     free(save);
-    while (machine->outbox.count > 0) machine_send(machine, packet_list_take(&machine->outbox));
+    while (machine->outbox != NULL) machine_send(machine, packet_take_first(&machine->outbox));
 }
 
 /* ---- the two ways to run a peer ---- */
@@ -512,7 +513,7 @@ static void take_turn(struct machine *machine)
     if (machine->pending_save == NULL) publish_turn(machine);
     machine->wake_ns = world->now_ns + NEXT_TURN_NS;
     /* a peer that cannot write receives nothing, so waiting packets must not wake it */
-    if (due_ns != 0 && (machine->inbox.count == 0 || peer->disk_errno != 0 || machine->is_blocked))
+    if (due_ns != 0 && (machine->inbox == NULL || peer->disk_errno != 0 || machine->is_blocked))
         machine->wake_ns = MAX_OF(machine->wake_ns, world_time_ns(machine, due_ns));
     if (peer->disk_errno == 0)
         machine_schedule_turn(machine, MAX_OF(snapshot_memory_due_ns(machine->snapshots),

@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <utlist.h>
 
 enum { INBOX_MAX = 6000 };
 
@@ -58,7 +59,7 @@ static void trace_arrival(struct world *world, const struct encoded_packet *enco
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
 {
     struct world *world = machine->world;
-    if (!machine->up || machine->inbox.count == INBOX_MAX) {
+    if (!machine->up || machine->inbox_count == INBOX_MAX) {
         if (machine->up) world->counts[COUNT_FULL]++;
         else world->counts[COUNT_DOWN]++;
         trace_arrival(world, encoded, machine->up ? TRACE_LOST_FULL : TRACE_LOST_DEAD);
@@ -68,7 +69,8 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
     }
     const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
     world->counts[COUNT_RPCS] += message_is_request(frame->kind, frame->flag);
-    packet_list_add(&machine->inbox, encoded);
+    DL_APPEND(machine->inbox, encoded);
+    machine->inbox_count++;
     if (machine->is_blocked) return;
     machine_schedule_turn(machine, world->now_ns + rng_range(&world->rng, 0, world->lag_ns));
 }
@@ -162,7 +164,7 @@ static void net_send(void *state, struct packet *packet)
     if (knowledge != NULL) encoded = knowledge_send(knowledge, encoded);
 
     if (machine->pending_save == NULL) machine_send(machine, encoded);
-    else packet_list_add(&machine->outbox, encoded); /* wait for the write (MC1) */
+    else DL_APPEND(machine->outbox, encoded); /* wait for the write (MC1) */
 }
 
 static bool net_receive(void *state, struct packet *packet)
@@ -170,9 +172,10 @@ static bool net_receive(void *state, struct packet *packet)
     struct machine *machine = state;
     leader_checks_handled(machine);
 
-    while (machine->inbox.count > 0) {
+    while (machine->inbox != NULL) {
         free(machine->last_received);
-        machine->last_received = packet_list_take(&machine->inbox);
+        machine->last_received = packet_take_first(&machine->inbox);
+        machine->inbox_count--;
         machine->has_received = true;
         bool valid =
             machine_decode(machine->world, machine->last_received, machine->scratch, packet);

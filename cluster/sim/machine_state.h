@@ -4,7 +4,7 @@
 #ifndef CLUSTER_SIM_MACHINE_STATE_H
 #define CLUSTER_SIM_MACHINE_STATE_H
 
-#include "cluster/sim/packet_list.h"
+#include "cluster/sim/network.h"
 #include "cluster/sim/real_journal.h"
 #include "cluster/sim/snapshot_memory.h"
 #include "cluster/sim/world_state.h"
@@ -70,7 +70,7 @@ struct machine {
     uint64_t paused_ns;     /* time until which the peer is paused */
     uint64_t write_done_ns; /* end of the slow write in progress, or TIME_NEVER if there is none */
     struct disk_save *pending_save; /* data that the slow write is saving */
-    struct packet_list outbox;      /* packets to send when the slow write is done */
+    struct encoded_packet *outbox;  /* packets to send when the slow write is done */
     /* a reading of the peer's clock, and the world time at which it was taken */
     uint64_t clock_base_local_ns, clock_base_world_ns;
     uint32_t rate_ppm;    /* rate of the peer's clock since clock_base_world_ns */
@@ -85,7 +85,8 @@ struct machine {
         followed_ns; /* world time at which the peer last received a current leader's request */
     /* for each peer, the last entry sent to it in the current turn */
     uint64_t last_sent_index[PEER_MAX + 1];
-    struct packet_list inbox;
+    struct encoded_packet *inbox; /* received packets, oldest first */
+    uint32_t inbox_count;
     struct encoded_packet *last_received;
     uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* bytes sent and read during the current turn */
     struct wire_scratch *scratch;

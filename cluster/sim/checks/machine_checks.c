@@ -67,7 +67,7 @@ static void check_limits(struct machine *machine, bool was_failing)
     if (!machine->has_truncated && machine->bytes_read > SENT_MAX * world->slots + APPLIED_MAX)
         ORACLE_REPORT(&machine->world->oracle, READS_TOO_MUCH, .peer = machine->id,
                       .count = machine->bytes_read);
-    if (peer->disk_errno == 0 && machine->inbox.count > 0) world->counts[COUNT_TURN_FULL]++;
+    if (peer->disk_errno == 0 && machine->inbox != NULL) world->counts[COUNT_TURN_FULL]++;
     if (status.last_applied < status.commit_index) world->counts[COUNT_APPLY_FULL]++;
 }
 
