@@ -23,7 +23,7 @@ extern const size_t control_command_count;
 struct control_request {
     /* This member must be first, because its address identifies the request. */
     struct peer_request peer_request;
-    struct control_request *next; /* next request on the connection */
+    struct control_request *prev, *next; /* for utlist: the neighbors on the connection */
     char *reply; /* the reply without its newline, or NULL if there is no reply yet */
     size_t reply_bytes;
     bool sent; /* true while supervisor->client holds the request; it will call peer_request.done */

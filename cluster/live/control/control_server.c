@@ -14,6 +14,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include <utlist.h>
 
 enum { READ_BYTES = 65536, KEEP_BYTES = 1 << 20, ACCEPTS_MAX = 64 };
 /* Maximum number of requests from one connection that can be outstanding at once. All
@@ -37,7 +38,7 @@ struct connection {
     char *input;
     size_t input_start, searched, input_end, input_size;
     struct output_buffer output;
-    struct control_request *first, *last; /* pending requests, oldest first */
+    struct control_request *requests; /* pending requests, oldest first */
     uint32_t request_count;
     size_t request_bytes; /* memory used by the requests, as computed by send_requests */
 };
@@ -70,22 +71,14 @@ static void queue_output(struct connection *connection, const char *text, size_t
         connection->must_close = true; /* disconnect rather than buffer without limit (CS2) */
 }
 
-/* Free the request as soon as supervisor->client no longer uses it. */
-static void discard_request(struct control_server *server, struct control_request *request)
-{
-    request->next = server->discarded;
-    server->discarded = request;
-}
-
+/* Free each request as soon as supervisor->client no longer uses it. */
 static void free_discarded(struct control_server *server, bool client_closed)
 {
-    for (struct control_request **at = &server->discarded; *at != NULL;) {
-        struct control_request *request = *at;
-        if (request->sent && !client_closed) {
-            at = &request->next;
-            continue;
-        }
-        *at = request->next;
+    struct control_request *request, *next;
+    DL_FOREACH_SAFE(server->discarded, request, next)
+    {
+        if (request->sent && !client_closed) continue;
+        DL_DELETE(server->discarded, request);
         control_request_free(request);
     }
 }
@@ -93,13 +86,12 @@ static void free_discarded(struct control_server *server, bool client_closed)
 /* Move finished replies from the front of the queue to the output buffer (CS1). */
 static void move_replies(struct control_server *server, struct connection *connection)
 {
-    while (connection->first != NULL && connection->first->reply != NULL) {
-        struct control_request *request = connection->first;
+    while (connection->requests != NULL && connection->requests->reply != NULL) {
+        struct control_request *request = connection->requests;
         queue_output(connection, request->reply, request->reply_bytes, SIZE_MAX / 2);
-        connection->first = request->next;
-        if (connection->first == NULL) connection->last = NULL;
+        DL_DELETE(connection->requests, request);
         connection->request_count--;
-        discard_request(server, request);
+        DL_APPEND(server->discarded, request);
     }
 }
 
@@ -114,7 +106,7 @@ static void send_requests(struct control_server *server, struct connection *conn
     size_t unread = output_buffer_pending(&connection->output);
     uint32_t sent = 0;
     connection->request_bytes = 0;
-    for (struct control_request *request = connection->first; request != NULL;
+    for (struct control_request *request = connection->requests; request != NULL;
          request = request->next) {
         bool unanswered = request->reply == NULL;
         if (unanswered && !request->sent && !peer_in(waiting, request->peer) &&
@@ -133,16 +125,14 @@ static void send_requests(struct control_server *server, struct connection *conn
 
 static void check_peers(struct control_server *server, struct connection *connection)
 {
-    for (struct control_request *request = connection->first; request != NULL;
+    for (struct control_request *request = connection->requests; request != NULL;
          request = request->next)
         control_request_check_peer(server->supervisor, request);
 }
 
 static void add_request(struct connection *connection, struct control_request *request)
 {
-    if (connection->last != NULL) connection->last->next = request;
-    else connection->first = request;
-    connection->last = request;
+    DL_APPEND(connection->requests, request);
     connection->request_count++;
     connection->request_bytes += control_request_bytes(request);
 }
@@ -247,11 +237,7 @@ static void receive_input(struct connection *connection)
 
 static void close_connection(struct control_server *server, struct connection *connection)
 {
-    for (struct control_request *request = connection->first, *next; request != NULL;
-         request = next) {
-        next = request->next;
-        discard_request(server, request);
-    }
+    DL_CONCAT(server->discarded, connection->requests);
     close(connection->fd);
     free(connection->input);
     output_buffer_free(&connection->output);
@@ -387,7 +373,7 @@ static bool is_finished(struct connection *connection)
     if (connection->must_close) return true;
     if (connection->hung_up)
         return !has_room(connection) || (connection->input_ended && !has_line(connection));
-    return connection->input_ended && !connection->subscribed && connection->first == NULL &&
+    return connection->input_ended && !connection->subscribed && connection->requests == NULL &&
            connection->input_start == connection->input_end &&
            output_buffer_pending(&connection->output) == 0;
 }
@@ -437,9 +423,10 @@ bool control_server_has_waiting(const struct control_server *server, pid_t excep
 {
     for (size_t i = 0; i < COUNT(server->connections); i++) {
         const struct connection *connection = &server->connections[i];
-        if (connection->fd < 0 || connection->pid == except || connection->first == NULL) continue;
+        if (connection->fd < 0 || connection->pid == except || connection->requests == NULL)
+            continue;
 
-        enum verb verb = connection->first->command.verb;
+        enum verb verb = connection->requests->command.verb;
         if (verb_is_operation(verb) || verb_is_change(verb)) return true;
     }
     return false;
