@@ -179,15 +179,6 @@ static uint64_t find_vacancy(const struct recording *recording, struct model *mo
     return paused != 0 ? paused : cut;
 }
 
-/* Return the peers that can exchange messages with peer `id`. */
-static peer_set find_linked(const struct cluster_state *state, uint32_t id)
-{
-    peer_set linked = 0;
-    for (uint32_t other = 1; other <= state->slots; other++)
-        if (state_is_linked(state, id, other)) linked |= peer_bit(other);
-    return linked;
-}
-
 void chain_add_healing(struct explanation_step *step, const struct chain_walk *walk, uint32_t row)
 {
     const struct cluster_state *state = &walk->model->cluster;
@@ -199,9 +190,9 @@ void chain_add_healing(struct explanation_step *step, const struct chain_walk *w
     recording_show(walk->recording, rows[previous].position, walk->model);
     if (summary_cut_off(state, winner) == NULL) return;
 
-    peer_set before = find_linked(state, winner);
+    peer_set before = state_linked(state, winner);
     recording_show(walk->recording, rows[row].position, walk->model);
-    peer_set healed = find_linked(state, winner) & ~before;
+    peer_set healed = state_linked(state, winner) & ~before;
     if (healed == 0) return;
 
     char text[EXPLANATION_TEXT];
