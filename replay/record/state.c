@@ -228,6 +228,10 @@ struct coverage state_coverage(const struct cluster_state *state)
                             .problems = (uint32_t)state->page.node_problems };
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));
+
+    /* Only a live peer's page has its traits; a recording does not keep them. */
+    sum.only_elects =
+        program_has(state->program, HAS_PARTS) && state->peer[1].page.node_traits.only_elects;
     return sum;
 }
 

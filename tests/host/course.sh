@@ -132,6 +132,20 @@ parts() {
     says 'never persisted anything.*use --part B'
 }
 
+# The dashboard must not suggest that a lab hides a log that part A does not have.
+pane_in_part_a() {
+    variant ''
+    name=part-a-$$
+    ./ringside up --course lab --part A --peers 3 --headless --name "$name" --for 120s >up.log 2>&1 &
+    trap 'kill $!; wait' EXIT
+    until ./ringside watch "$name" --dump peer --size 200x50 >out 2>&1 && grep -q 'currentTerm  *[1-9]' out; do
+        kill -0 $! || fail "$(cat up.log)"
+        sleep 0.1
+    done
+    says 'part A has neither'
+    never_says 'has not found'
+}
+
 habits() {
     # other names, a vote that is overwritten, a placeholder, and a loop that polls
     variant -e 's/LeaderCommit/CommitIdx/g; s/PrevLogIndex/PreIdx/g; s/Success/Ok/g; s/\bLog\b/Diary/g' \
@@ -612,5 +626,5 @@ retried_commands() {
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     decoded_snapshot errors bugs stale_term rewritten_terms second_vote lost_vote styles saves late_saves races hidden_no_op \
-    entry_without_term retried_commands
+    entry_without_term retried_commands pane_in_part_a
 run_tests needs_go "$@"
