@@ -276,8 +276,6 @@ static peer_set parse_numbered_peers(struct line_parser *line, uint32_t peers)
     return set;
 }
 
-/* Parse EXPECTATION [within TIME | for TIME]. If `waits` is true, accept only expectations that a
- * plan can wait for. */
 /* Return true if the current word is the key of an earlier command, even if it contains "=". */
 static bool is_at_written_key(const struct parser *parser)
 {
@@ -288,6 +286,8 @@ static bool is_at_written_key(const struct parser *parser)
     return false;
 }
 
+/* Parse EXPECTATION [within TIME | for TIME]. If `waits` is true, accept only expectations that a
+ * plan can wait for. */
 static void parse_expectation(struct parser *parser, bool waits, struct step *step)
 {
     struct line_parser *line = &parser->line;

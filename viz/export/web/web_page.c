@@ -483,8 +483,8 @@ static void put_omitted(FILE *file, const struct selection *selection)
             selection_omitted(selection));
 }
 
-/* Write text of several lines. Unlike put_escaped, keep the line breaks. */
-static void put_lines(FILE *file, const char *text)
+/* Write text that the reader will run. Unlike put_escaped, keep tabs and other control codes. */
+static void put_verbatim(FILE *file, const char *text)
 {
     for (; *text != '\0'; text++)
         if (*text == '"' || *text == '<' || *text == '&') fprintf(file, "&#%d;", *text);
@@ -511,11 +511,11 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strcmp(name, "omitted") == 0) put_omitted(file, page->selection);
     else if (strcmp(name, "ignored") == 0) put_ignored_rule(file, page->first);
     else if (strcmp(name, "command") == 0)
-        put_lines(file, recording_reproducer(page->first, REPRODUCER_COMMAND));
+        put_verbatim(file, recording_reproducer(page->first, REPRODUCER_COMMAND));
     else if (strcmp(name, "file") == 0)
-        put_lines(file, recording_reproducer(page->first, REPRODUCER_FILE_NAME));
+        put_verbatim(file, recording_reproducer(page->first, REPRODUCER_FILE_NAME));
     else if (strcmp(name, "plan") == 0)
-        put_lines(file, recording_reproducer(page->first, REPRODUCER_PLAN));
+        put_verbatim(file, recording_reproducer(page->first, REPRODUCER_PLAN));
 }
 
 /* Write the template. Replace each {{name}} with the part that it names. */
