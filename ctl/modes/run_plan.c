@@ -82,9 +82,9 @@ static void summarize(struct live_backend *live, struct run_result *result)
 
     struct node_traits traits = status_traits(cluster, result->coverage);
     traits.is_virtual = false;
-    bool is_program = program_has(cluster->config.program.kind, RUNS_PROGRAM);
+    bool has_traits = program_has(cluster->config.program.kind, RUNS_PROGRAM);
     result->reach =
-        reach_of(trace_monitor_reached(supervisor->monitor), is_program ? &traits : NULL);
+        reach_of(trace_monitor_reached(supervisor->monitor), has_traits ? &traits : NULL);
 
     /* the checker can find a violation during the interpreter's last poll */
     if (supervisor->violated && result->end != PLAN_UNSAFE)

@@ -188,11 +188,13 @@ static err_t make_plan(const struct recording *recording, struct saved_plan *sav
         return err_set(ERR_CORRUPT, "the recording's commands are invalid: %s", error.text);
 
     const struct cluster_state *state = recording_end_state(recording);
-    bool is_own = program_has(state_coverage(state).program, OBEYS_SETTINGS);
-    *text = is_own ? search(recording, &commands, saved)
-                   : plan_writer_print(recording, &commands, loose_style);
+    enum program_kind program = state_coverage(state).program;
+    bool knows_timeouts = program_has(program, OBEYS_SETTINGS);
+    *text = knows_timeouts ? search(recording, &commands, saved)
+                           : plan_writer_print(recording, &commands, loose_style);
     list_omissions(recording, &commands, saved);
-    add_caveat(saved, !is_own, "your program chooses its own timeouts, so other peers may lead");
+    add_caveat(saved, !knows_timeouts,
+               "your program chooses its own timeouts, so other peers may lead");
     plan_free(&commands);
 
     const char *options = recording_reproducer(recording, REPRODUCER_OPTIONS);
@@ -200,7 +202,7 @@ static err_t make_plan(const struct recording *recording, struct saved_plan *sav
     const char *mode = program_has(state->program, NEEDS_REAL_TIME) ? "run" : "sim";
     out_add(&command, "ringside %s%s ", mode, options);
     if (options[0] == '\0' && state->bug[0] != '\0') out_add(&command, "--bug %s ", state->bug);
-    add_caveat(saved, options[0] == '\0' && !is_own,
+    add_caveat(saved, options[0] == '\0' && program_has(program, RUNS_PROGRAM),
                "the command lacks the option that names your program");
     return ERR_OK;
 }
