@@ -2,7 +2,7 @@
 #include "ctl/save/saved_plan.h"
 
 #include "base/raft/preset.h"
-#include "ctl/save/rehearsal.h"
+#include "ctl/save/trial_run.h"
 #include "replay/plan/event_commands.h"
 #include "replay/plan/plan_writer.h"
 #include "replay/plan/role_drift.h"
@@ -92,7 +92,7 @@ static char *try_style(const struct recording *recording, const struct plan *com
     if (cpu_now_ns() >= deadline_ns) return NULL;
 
     char *text = plan_writer_print(recording, commands, style);
-    if (rehearsal_run(recording, text, deadline_ns) == REHEARSAL_SAME) return text;
+    if (trial_run(recording, text, deadline_ns) == TRIAL_SAME) return text;
 
     free(text);
     return NULL;
@@ -142,30 +142,30 @@ static char *search(const struct recording *recording, const struct plan *comman
                     struct saved_plan *saved)
 {
     static const char *const outcomes[] = {
-        [REHEARSAL_DIFFERS] = "in sim, the leaders or the logs differ from the recording",
-        [REHEARSAL_UNMET] = "in sim, the run takes another course, and a line fails",
-        [REHEARSAL_UNSAFE] =
+        [TRIAL_DIFFERS] = "in sim, the leaders or the logs differ from the recording",
+        [TRIAL_UNMET] = "in sim, the run takes another course, and a line fails",
+        [TRIAL_UNSAFE] =
             "sim checks more, and finds a broken rule that the recording does not name",
-        [REHEARSAL_UNFINISHED] = "the run was too long to check that sim repeats it",
+        [TRIAL_UNFINISHED] = "the run was too long to check that sim repeats it",
     };
     uint64_t deadline_ns = cpu_now_ns() + SEARCH_CPU_NS;
     bool is_unsafe = failure_is_rule(recording_failure(recording));
     char *loose = plan_writer_print(recording, commands, loose_style), *better = NULL;
-    enum rehearsal outcome = rehearsal_run(recording, loose, deadline_ns);
+    enum trial_outcome outcome = trial_run(recording, loose, deadline_ns);
 
     struct settings settings = commands->settings;
     preset_apply_seed(&settings, commands->seed);
     if (preset_repeats_elections(&settings))
         better = find_exact_plan(recording, commands, deadline_ns);
 
-    bool misses_bug = is_unsafe && (outcome == REHEARSAL_DIFFERS || outcome == REHEARSAL_UNMET);
+    bool misses_bug = is_unsafe && (outcome == TRIAL_DIFFERS || outcome == TRIAL_UNMET);
     if (better == NULL && misses_bug) {
         better = find_failing_seed(recording, commands, deadline_ns);
         add_caveat(saved, true,
                    better != NULL ? "sim needs another seed to break the same rule"
                                   : "in sim, the rule is not broken; try ringside run");
     } else if (better == NULL) {
-        add_caveat(saved, outcome != REHEARSAL_SAME, outcomes[outcome]);
+        add_caveat(saved, outcome != TRIAL_SAME, outcomes[outcome]);
     }
     if (better == NULL) return loose;
 

@@ -5,7 +5,7 @@
  * simulator, and gets the roundest times that repeat the run. If none do, the plan says so.
  *
  * Owns   that search, and the comments at the top of the plan.
- * Leaves the lines to replay/plan/plan_writer.h, and the comparison to ctl/save/rehearsal.h. */
+ * Leaves the lines to replay/plan/plan_writer.h, and the comparison to ctl/save/trial_run.h. */
 #ifndef CTL_SAVE_SAVED_PLAN_H
 #define CTL_SAVE_SAVED_PLAN_H
 

@@ -1,23 +1,23 @@
-/* ctl/save/rehearsal.h - simulates a plan, and compares the run with a recording.
+/* ctl/save/trial_run.h - simulates a plan, and compares the run with a recording.
  * Owns   what "the same run" means: the same peers lead the same terms, and each peer's log ends
  *        with the same index and term. After a violation, only the broken rule must be the same.
  * Leaves the choice of plans to ctl/save/saved_plan.h. */
-#ifndef CTL_SAVE_REHEARSAL_H
-#define CTL_SAVE_REHEARSAL_H
+#ifndef CTL_SAVE_TRIAL_RUN_H
+#define CTL_SAVE_TRIAL_RUN_H
 
 #include "replay/record/recording.h"
 
-enum rehearsal {
-    REHEARSAL_SAME,
-    REHEARSAL_DIFFERS,   /* the plan passes, but it is not the same run */
-    REHEARSAL_UNMET,     /* one of its lines fails */
-    REHEARSAL_UNSAFE,    /* it breaks a rule that the recorded run has not broken */
-    REHEARSAL_UNFINISHED /* the time has run out */
+enum trial_outcome {
+    TRIAL_SAME,
+    TRIAL_DIFFERS,   /* the plan passes, but it is not the same run */
+    TRIAL_UNMET,     /* one of its lines fails */
+    TRIAL_UNSAFE,    /* it breaks a rule that the recorded run has not broken */
+    TRIAL_UNFINISHED /* the time has run out */
 };
 
 /* Run the plan in `text` on Ringside's own Raft, with the recording's bug. Stop when cpu_now_ns()
  * reaches `deadline_ns`. No other simulation may be running in this process. */
-enum rehearsal rehearsal_run(const struct recording *recording, const char *text,
+enum trial_outcome trial_run(const struct recording *recording, const char *text,
                              uint64_t deadline_ns);
 
 #endif

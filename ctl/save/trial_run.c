@@ -1,5 +1,5 @@
-/* ctl/save/rehearsal.c - sums up the events of both runs in the same way. */
-#include "ctl/save/rehearsal.h"
+/* ctl/save/trial_run.c - sums up the events of both runs in the same way. */
+#include "ctl/save/trial_run.h"
 
 #include "cluster/sim/runner.h"
 
@@ -48,12 +48,12 @@ static bool is_same_run(const struct recording *recording, const struct outline 
     return recorded.leaders_hash == simulated->leaders_hash && (has_same_logs || has_load);
 }
 
-enum rehearsal rehearsal_run(const struct recording *recording, const char *text,
+enum trial_outcome trial_run(const struct recording *recording, const char *text,
                              uint64_t deadline_ns)
 {
     struct plan plan;
     struct parse_error error;
-    if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK) return REHEARSAL_UNMET;
+    if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK) return TRIAL_UNMET;
 
     /* compare up to the last `at`, because the expectations after it add reads to the logs */
     struct outline simulated = { .from_ns = recording_missing_ns(recording) };
@@ -72,11 +72,11 @@ enum rehearsal rehearsal_run(const struct recording *recording, const char *text
     plan_free(&plan);
 
     enum failure_kind failure = recording_failure(recording);
-    if (result.end == PLAN_RUNNING) return REHEARSAL_UNFINISHED;
+    if (result.end == PLAN_RUNNING) return TRIAL_UNFINISHED;
     if (result.end == PLAN_UNSAFE)
-        return violation_kind(&result.violation) == failure ? REHEARSAL_SAME : REHEARSAL_UNSAFE;
-    if (result.end != PLAN_DONE) return REHEARSAL_UNMET;
+        return violation_kind(&result.violation) == failure ? TRIAL_SAME : TRIAL_UNSAFE;
+    if (result.end != PLAN_DONE) return TRIAL_UNMET;
 
     bool is_same = !failure_is_rule(failure) && is_same_run(recording, &simulated, has_load);
-    return is_same ? REHEARSAL_SAME : REHEARSAL_DIFFERS;
+    return is_same ? TRIAL_SAME : TRIAL_DIFFERS;
 }
