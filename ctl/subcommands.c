@@ -2,10 +2,7 @@
 #include "ctl/subcommands.h"
 
 #include "base/base.h"
-#include "base/err.h"
 
-#include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 const struct subcommand subcommands[] = {
@@ -53,19 +50,4 @@ const struct subcommand *subcommand_find(const char *name)
     for (size_t i = 0; i < subcommand_count; i++)
         if (strcmp(subcommands[i].name, name) == 0) return &subcommands[i];
     return NULL;
-}
-
-const char *subcommand_title(const char *name)
-{
-    static char title[64];
-    if (name == NULL) return program_invocation_short_name;
-
-    snprintf(title, sizeof(title), "ringside %s", name);
-    return title;
-}
-
-int subcommand_fail(const char *name)
-{
-    fprintf(stderr, "%s: %s\n", subcommand_title(name), err_context());
-    return EXIT_INPUT;
 }

@@ -1,14 +1,14 @@
 /* ctl/subcommands.h - the table of subcommands.
  * Owns   the name, the arguments and the one-line help of each subcommand.
- * Leaves options and behavior to one file for each subcommand, and exit codes to
- *        base/exit_code.h. */
+ * Leaves options and behavior to one file for each subcommand, and their errors to
+ *        ctl/options/usage.h. */
 #ifndef CTL_SUBCOMMANDS_H
 #define CTL_SUBCOMMANDS_H
 
-#include "base/exit_code.h"
+#include "ctl/options/usage.h"
+
 #include <stddef.h>
 
-#define RINGSIDE_VERSION "1.5" /* the newest version in CHANGELOG.md */
 /* Help text footer shared by all subcommands that run plans. */
 #define EXIT_CODES_HELP                                                                            \
     "\n\nExit codes: 0 success, 1 bad input or environment, 2 an expectation was not met, 3 "      \
@@ -24,11 +24,6 @@ extern const struct subcommand subcommands[];
 extern const size_t subcommand_count;
 /* Return NULL if there is no such subcommand. */
 const struct subcommand *subcommand_find(const char *name);
-/* Return "ringside NAME", until the next call. A program without subcommands passes NULL for
- * `name`, here and below, and gets its own name. */
-const char *subcommand_title(const char *name);
-/* Print err_context() to stderr, prefixed with the subcommand's name. Return EXIT_INPUT. */
-int subcommand_fail(const char *name);
 
 int up_main(int argc, char **argv);         /* ctl/up.c */
 int watch_main(int argc, char **argv);      /* ctl/watch.c */

@@ -2,7 +2,7 @@
 #include "ctl/learn/lessons.h"
 
 #include "base/embed.h"
-#include "ctl/subcommands.h"
+#include "base/exit_code.h"
 
 #include "base/text.h"
 #include <stdio.h>

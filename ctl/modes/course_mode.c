@@ -9,10 +9,10 @@
 #include "ctl/modes/course_feed.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
+#include "ctl/options/usage.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/races.h"
 #include "ctl/runner/result_print.h"
-#include "ctl/subcommands.h"
 #include "replay/explain/causal_chain/chain_steps.h"
 
 #include <errno.h>

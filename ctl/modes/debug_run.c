@@ -2,8 +2,8 @@
 #include "ctl/modes/debug_run.h"
 
 #include "base/text.h"
+#include "ctl/options/usage.h"
 #include "ctl/runner/races.h"
-#include "ctl/subcommands.h"
 
 #include <stdlib.h>
 #include <string.h>

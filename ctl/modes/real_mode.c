@@ -6,9 +6,9 @@
 #include "base/progress_line.h"
 #include "cluster/sim/investigate/investigate.h"
 #include "ctl/modes/run_plan.h"
+#include "ctl/options/usage.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
-#include "ctl/subcommands.h"
 
 #include <stdlib.h>
 #include <string.h>

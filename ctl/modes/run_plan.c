@@ -2,6 +2,7 @@
 #include "ctl/modes/run_plan.h"
 
 #include "base/events/node_problem.h"
+#include "base/exit_code.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
 #include "cluster/live/control/status_json.h"
@@ -12,7 +13,6 @@
 #include "ctl/runner/progress.h"
 #include "ctl/runner/recorder.h"
 #include "ctl/runner/result_print.h"
-#include "ctl/subcommands.h"
 #include "fault/load_mix.h"
 #include "fault/plan/interpreter.h"
 #include "host/disk/node_disk.h"

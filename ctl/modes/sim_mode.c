@@ -2,6 +2,7 @@
  * the same path: it is repeated, shrunk, recorded and printed. */
 #include "ctl/modes/sim_mode.h"
 
+#include "base/exit_code.h"
 #include "base/process/interrupt.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
@@ -10,7 +11,6 @@
 #include "ctl/runner/printer.h"
 #include "ctl/runner/races.h"
 #include "ctl/runner/result_print.h"
-#include "ctl/subcommands.h"
 
 #include <stdlib.h>
 #include <string.h>

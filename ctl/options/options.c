@@ -4,7 +4,7 @@
 
 #include "base/base.h"
 #include "base/size.h"
-#include "ctl/subcommands.h"
+#include "ctl/options/usage.h"
 #include "fault/command.h"
 
 #include <ctype.h>

@@ -2,8 +2,8 @@
 #include "ctl/runner/fingerprint.h"
 
 #include "ctl/options/shell_command.h"
+#include "ctl/options/usage.h"
 #include "ctl/runner/failure_list.h"
-#include "ctl/subcommands.h"
 
 #include <fnmatch.h>
 #include <fts.h>

@@ -1,9 +1,9 @@
 /* ctl/runner/report.c - words the verdicts, the warnings and the tally. */
 #include "ctl/runner/report.h"
 
+#include "ctl/options/usage.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
-#include "ctl/subcommands.h"
 
 #include <string.h>
 

@@ -5,8 +5,8 @@
 #ifndef CTL_RUNNER_REPORT_H
 #define CTL_RUNNER_REPORT_H
 
-#include "ctl/options/test_options.h"
 #include "ctl/runner/summary.h"
+#include "ctl/runner/test_options.h"
 
 enum { REPORT_LINE_SIZE = 4 * VIOLATION_TEXT };
 

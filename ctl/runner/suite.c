@@ -2,13 +2,13 @@
 #include "ctl/runner/suite.h"
 
 #include "base/process/interrupt.h"
+#include "ctl/options/usage.h"
 #include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
 #include "ctl/runner/merge.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/races.h"
 #include "ctl/runner/summary_json.h"
-#include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
 
 #include <stdlib.h>

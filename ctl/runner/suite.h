@@ -7,9 +7,9 @@
 #ifndef CTL_RUNNER_SUITE_H
 #define CTL_RUNNER_SUITE_H
 
-#include "ctl/options/test_options.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/report.h"
+#include "ctl/runner/test_options.h"
 #include "host/node/virtual_nodes.h"
 
 struct suite;

@@ -2,7 +2,7 @@
 #include "tests/bench/bench.h"
 
 #include "ctl/options/options.h"
-#include "ctl/subcommands.h"
+#include "ctl/options/usage.h"
 
 #include <jansson.h>
 #include <libgen.h>

@@ -3,8 +3,8 @@
 #include "tests/bench/bench.h"
 
 #include "cluster/sim/runner.h"
-#include "ctl/options/test_options.h"
 #include "ctl/runner/job_loop.h"
+#include "ctl/runner/test_options.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #include "base/process/interrupt.h"
 #include "base/text.h"
 #include "ctl/options/options.h"
-#include "ctl/subcommands.h"
+#include "ctl/options/usage.h"
 #include "node/bugs/bug.h"
 #include "tests/explore/explore_describe.h"
 #include "tests/explore/explore_plan.h"

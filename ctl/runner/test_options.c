@@ -1,5 +1,5 @@
-/* ctl/options/test_options.c - parses a range of seeds, and divides the jobs among shards. */
-#include "ctl/options/test_options.h"
+/* ctl/runner/test_options.c - parses a range of seeds, and divides the jobs among shards. */
+#include "ctl/runner/test_options.h"
 
 #include "base/process/cpu_count.h"
 

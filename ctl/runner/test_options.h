@@ -1,7 +1,7 @@
-/* ctl/options/test_options.h - the options of `run`, `sim` and `grade`, and the jobs that they
+/* ctl/runner/test_options.h - the options of `run`, `sim` and `grade`, and the jobs that they
  * select. */
-#ifndef CTL_OPTIONS_TEST_OPTIONS_H
-#define CTL_OPTIONS_TEST_OPTIONS_H
+#ifndef CTL_RUNNER_TEST_OPTIONS_H
+#define CTL_RUNNER_TEST_OPTIONS_H
 
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/job_loop.h"
