@@ -214,10 +214,10 @@ void out_shell_word(struct out *out, const char *word)
     if (!is_plain) out_add(out, "'");
 }
 
-void out_characters(struct out *out, const uint64_t *words, size_t count)
+void out_characters(struct out *out, const void *field, size_t size)
 {
-    const char *bytes = (const char *)words;
-    size_t end = strnlen(bytes, count * sizeof(*words));
+    const char *bytes = field;
+    size_t end = strnlen(bytes, size);
     for (size_t at = 0; at < end;) {
         size_t length = utf8_printable_length(bytes + at, end - at);
         if (length > 0) out_add(out, "%.*s", (int)length, bytes + at);

@@ -43,9 +43,9 @@ void out_entries(struct out *out, uint64_t first, uint64_t last);
 void out_word(struct out *out, const char *word);
 /* Print a string as a single word for the shell, on one line. Add quotes only if necessary. */
 void out_shell_word(struct out *out, const char *word);
-/* Print the string packed into `count` 64-bit words, up to its first null byte. Bytes other
+/* Print the string in a field of `size` bytes, up to its first null byte. Bytes other
  * than printable UTF-8 become '?'. */
-void out_characters(struct out *out, const uint64_t *words, size_t count);
+void out_characters(struct out *out, const void *field, size_t size);
 /* Format a single value into a buffer. Like snprintf, these return the length before truncation. */
 size_t time_print(uint64_t ns, char *text, size_t size);
 size_t word_print(const char *word, char *text, size_t size);

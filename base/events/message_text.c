@@ -5,7 +5,7 @@
 static void out_node_message(struct out *out, const struct message_event *message_event)
 {
     uint64_t words[2] = { message_event->prev_index, message_event->prev_term };
-    out_characters(out, words, COUNT(words));
+    out_characters(out, words, sizeof(words));
     if (message_event->term > 0) out_add(out, ", term %llu", U(message_event->term));
 }
 

@@ -3,19 +3,14 @@
 
 #include <string.h>
 
-enum { PAYLOAD_AT = offsetof(struct trace_event, term) };
-_Static_assert(PAYLOAD_AT + sizeof(struct operation_event) == sizeof(struct trace_event),
-               "an operation fills the rest of an event");
-
 void operation_event_encode(struct trace_event *event, const struct operation_event *operation)
 {
-    memcpy((char *)event + PAYLOAD_AT, operation, sizeof(*operation));
+    event->operation = *operation;
 }
 
 struct operation_event operation_event_decode(const struct trace_event *event)
 {
-    struct operation_event operation;
-    memcpy(&operation, (const char *)event + PAYLOAD_AT, sizeof(operation));
+    struct operation_event operation = event->operation;
 
     bool is_read = operation.op == OPERATION_GET;
     if (operation.answer > (is_read ? ANSWER_VALUE : ANSWER_FALSE)) operation.answer = ANSWER_NONE;

@@ -93,7 +93,7 @@ void trace_event_set_characters(struct trace_event *event, const char *text)
 void trace_event_add_characters(struct out *out, const struct trace_event *event)
 {
     const uint64_t words[] = { event->a, event->b, event->c, event->d };
-    out_characters(out, words, COUNT(words));
+    out_characters(out, words, sizeof(words));
 }
 
 void trace_event_set_command(struct trace_event *event, const char *command)
@@ -102,14 +102,13 @@ void trace_event_set_command(struct trace_event *event, const char *command)
     size_t size = sizeof(text) - 1, length = strlen(command);
     memcpy(text, command, MIN_OF(length, size));
     if (length > size) memcpy(text + utf8_whole_length(text, size - 3), "...", sizeof("..."));
-    memcpy(&event->term, text, sizeof(event->term));
-    trace_event_set_characters(event, text + sizeof(event->term));
+    memcpy(event->command, text, sizeof(event->command));
 }
 
 const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1])
 {
-    const uint64_t words[] = { event->term, event->a, event->b, event->c, event->d };
+    struct out out = { text, TRACE_COMMAND_MAX + 1, 0 };
     text[0] = '\0';
-    out_characters(&(struct out){ text, TRACE_COMMAND_MAX + 1, 0 }, words, COUNT(words));
+    out_characters(&out, event->command, sizeof(event->command));
     return text;
 }

@@ -318,11 +318,39 @@ enum configuration_source {
 };
 enum read_basis { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
 
+enum answer_kind {
+    ANSWER_NONE,
+    ANSWER_OK,
+    ANSWER_ERROR,
+    ANSWER_TRUE,
+    ANSWER_FALSE,
+    ANSWER_ABSENT,
+    ANSWER_VALUE
+};
+
+/* The client operation in a CALLED, ANSWERED or CONFLICTING event (base/events/operation_event.h).
+ * A string that is too long loses its beginning to "...". */
+struct operation_event {
+    uint8_t op;      /* enum operation_kind */
+    uint8_t answer;  /* enum answer_kind; ANSWER_NONE for a call */
+    uint8_t is_load; /* 1 if the load has sent it, and not a user or a plan */
+    char key[13];
+    union {
+        char output[19]; /* for get */
+        struct {
+            char value[12], expected[12];
+        };
+    };
+};
+
+#define TRACE_COMMAND_MAX ((size_t)40) /* bytes */
+
 /* One trace event. TRACE_LIST says which members each kind uses; the others are 0.
  *
  * All events have the same size, so that rings and recordings can store them in arrays. The kinds
  * therefore share four words, a to d, and each word has one name for each of its meanings. Only
- * code that stores, copies or compares whole events may use the names a to d.
+ * code that stores, copies or compares whole events may use the names a to d. An event that holds
+ * a command or an operation has neither these words nor a term.
  *
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 struct trace_event {
@@ -331,38 +359,44 @@ struct trace_event {
     uint8_t self;     /* the peer that wrote the event, or 0 for the supervisor */
     uint8_t other;    /* the other peer involved, or 0 */
     uint32_t extra;   /* a small value, whose meaning depends on `kind` */
-    /* current term of `self` after the event; RULE events and commands store other data here */
-    uint64_t term;
     union {
-        uint64_t a;
-        uint64_t index, first_index, applied_index, snapshot_index, prev_index, old_index;
-        uint64_t next_index, candidate_last_term, old_term, stale_term, proposed_term;
-        uint64_t votes, voted_for, new_voters, change_kind, deadline_ns, duration_ns, rate_ppm;
-        uint64_t error, failure, percent, messages, message_sequence, to;
-        uint64_t pid, signal_number, is_power_cut;
         struct {
-            uint32_t incarnation, unreported;
+            /* current term of `self` after the event; RULE events store other data here */
+            uint64_t term;
+            union {
+                uint64_t a;
+                uint64_t index, first_index, applied_index, snapshot_index, prev_index, old_index;
+                uint64_t next_index, candidate_last_term, old_term, stale_term, proposed_term;
+                uint64_t votes, voted_for, new_voters, change_kind, deadline_ns, duration_ns;
+                uint64_t rate_ppm, error, failure, percent, messages, message_sequence, to;
+                uint64_t pid, signal_number, is_power_cut;
+                struct {
+                    uint32_t incarnation, unreported;
+                };
+            };
+            union {
+                uint64_t b;
+                uint64_t last_index, log_first_index, candidate_last_index, new_index, match_index;
+                uint64_t other_index, prev_term, snapshot_term, stale_request_term, state_hash;
+                uint64_t holders, voters, votes_needed, old_voters, change_peers, disks, reported;
+                uint64_t reset_ns, delay_min_ns, new_messages, message_prev_index;
+                uint64_t by_command, exit_code, gave_up;
+            };
+            union {
+                uint64_t c;
+                uint64_t last_term, entry_term, index_term, vote_term, voter_last_term, own_term;
+                uint64_t reported_term, leader_last_index, commit_index, snapshot_hash, learners;
+                uint64_t waited_ns, delay_max_ns, message_prev_term, was_writing;
+            };
+            union {
+                uint64_t d;
+                uint64_t log_hash, leader_last_term, other_term, voter_last_index;
+                uint64_t configuration_index, peers, rates, message_detail;
+                uint64_t due_ns; /* the message_detail of a HELD event */
+            };
         };
-    };
-    union {
-        uint64_t b;
-        uint64_t last_index, log_first_index, candidate_last_index, new_index, match_index;
-        uint64_t other_index, prev_term, snapshot_term, stale_request_term, state_hash;
-        uint64_t holders, voters, votes_needed, old_voters, change_peers, disks, reported;
-        uint64_t reset_ns, delay_min_ns, new_messages, message_prev_index;
-        uint64_t by_command, exit_code, gave_up;
-    };
-    union {
-        uint64_t c;
-        uint64_t last_term, entry_term, index_term, vote_term, voter_last_term, own_term;
-        uint64_t reported_term, leader_last_index, commit_index, snapshot_hash, learners;
-        uint64_t waited_ns, delay_max_ns, message_prev_term, was_writing;
-    };
-    union {
-        uint64_t d;
-        uint64_t log_hash, leader_last_term, other_term, voter_last_index, configuration_index;
-        uint64_t peers, rates, message_detail;
-        uint64_t due_ns; /* the message_detail of a HELD event */
+        char command[TRACE_COMMAND_MAX];  /* untrusted, and without a null byte if it is full */
+        struct operation_event operation; /* untrusted */
     };
 };
 _Static_assert(sizeof(struct trace_event) == 56, "recordings store events of this size");
@@ -404,7 +438,6 @@ static inline uint32_t trace_line_of(const struct trace_event *step)
     return step->extra & STEP_LINE_MAX;
 }
 
-#define TRACE_COMMAND_MAX (5 * sizeof(uint64_t)) /* the fields term, a, b, c and d */
 /* Store up to 32 bytes of a string in an event, for the placeholder {characters}. */
 void trace_event_set_characters(struct trace_event *event, const char *text);
 /* Append the string that trace_event_set_characters has stored. */
