@@ -15,26 +15,34 @@
 
 const struct preset presets[PRESET_COUNT] = {
     /* New leaders append no entry, so that log indexes match the tests of MIT 6.824. */
-    { "lab",
-      "for university labs: 10 heartbeats a second, no empty entry after elections",
-      { TIMERS_MS(300, 600, 100, 10) } },
-    { "watch",
-      "slow enough to follow by eye; messages take 5 to 15 ms",
-      { TIMERS_MS(1500, 3000, 300, 20), VISIBLE_LATENCY, .noop_on_election = true } },
-    { "fast", "the paper's timeouts, 150 to 300 ms", { PAPER_TIMERS, .noop_on_election = true } },
-    { "hand",
-      "nothing happens by itself: no timeout, no heartbeat; messages take 5 to 15 ms",
-      { TIMERS_MS(PRESET_HOUR_MS, 2 * PRESET_HOUR_MS, PRESET_HOUR_MS, 20), VISIBLE_LATENCY } },
-    { "production",
-      "the timeouts of fast, with pre-vote, check-quorum and ReadIndex",
-      { PAPER_TIMERS, .noop_on_election = true,
-        .features = { .pre_vote = true, .check_quorum = true, .reads = READS_INDEX } } },
+    { "lab", "for university labs: 10 heartbeats a second, no empty entry after elections",
+      .settings = { TIMERS_MS(300, 600, 100, 10) } },
+    { "watch", "slow enough to follow by eye; messages take 5 to 15 ms",
+      .settings = { TIMERS_MS(1500, 3000, 300, 20), VISIBLE_LATENCY, .noop_on_election = true },
+      .seeds_timeouts = true },
+    { "fast", "the paper's timeouts, 150 to 300 ms",
+      .settings = { PAPER_TIMERS, .noop_on_election = true } },
+    { "hand", "nothing happens by itself: no timeout, no heartbeat; messages take 5 to 15 ms",
+      .settings = { TIMERS_MS(PRESET_HOUR_MS, 2 * PRESET_HOUR_MS, PRESET_HOUR_MS, 20),
+                    VISIBLE_LATENCY } },
+    { "production", "the timeouts of fast, with pre-vote, check-quorum and ReadIndex",
+      .settings = { PAPER_TIMERS, .noop_on_election = true,
+                    .features = { .pre_vote = true,
+                                  .check_quorum = true,
+                                  .reads = READS_INDEX } } },
 };
 
-const struct preset *preset_find(const char *name)
+static const struct preset *look_up(const char *name)
 {
     for (size_t i = 0; i < COUNT(presets); i++)
         if (strcmp(presets[i].name, name) == 0) return &presets[i];
+    return NULL;
+}
+
+const struct preset *preset_find(const char *name)
+{
+    const struct preset *preset = look_up(name);
+    if (preset != NULL) return preset;
 
     char names[128];
     struct out out = { names, sizeof(names), 0 };
@@ -59,9 +67,11 @@ struct settings preset_settings(const char *name)
 
 void preset_apply_seed(struct settings *settings, uint64_t seed)
 {
+    const struct preset *preset = look_up(settings->preset);
+    if (preset == NULL || !preset->seeds_timeouts) return;
+
     /* a timeout_seed of 0 would select random timeouts */
-    if (strcmp(settings->preset, "watch") == 0)
-        settings->timeout_seed = seed != 0 ? seed : UINT64_MAX;
+    settings->timeout_seed = seed != 0 ? seed : UINT64_MAX;
 }
 
 bool preset_repeats_elections(const struct settings *settings)

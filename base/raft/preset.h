@@ -7,6 +7,7 @@
 struct preset {
     const char *name, *help;
     struct settings settings; /* without the name; see preset_settings */
+    bool seeds_timeouts;      /* see preset_apply_seed */
 };
 #define PRESET_COUNT 5
 extern const struct preset presets[PRESET_COUNT];
@@ -15,8 +16,8 @@ extern const struct preset presets[PRESET_COUNT];
 const struct preset *preset_find(const char *name);
 /* Return the settings of a preset, which must exist. */
 struct settings preset_settings(const char *name);
-/* With the preset `watch`, derive the election timeouts from `seed`, so that real and simulated
- * clusters elect the same peers. The other presets are for tests, which need more variety. */
+/* If the preset has `seeds_timeouts`, derive the election timeouts from `seed`, so that real and
+ * simulated clusters elect the same peers. The other presets are for tests, which need variety. */
 void preset_apply_seed(struct settings *settings, uint64_t seed);
 /* Return true if each run of Ringside's Raft with these settings and one seed elects the same
  * peers, because the timeouts either follow the seed or never happen. */
