@@ -28,8 +28,12 @@ static inline uint64_t slow_disk_delay_ns(struct slow_disk disk, enum disk_work 
 }
 
 /* Return the word in `slow-disk ... for`, or "" if `work` is not a row of the list. */
-const char *disk_work_plural(unsigned work);
-/* Return the word in the node protocol, or "". */
-const char *disk_work_word(unsigned work);
+static inline const char *disk_work_plural(unsigned work)
+{
+#define DISK_WORK_PLURAL(name, plural, word) plural,
+    static const char *const plurals[WORK_COUNT] = { "", DISK_WORK_LIST(DISK_WORK_PLURAL) };
+#undef DISK_WORK_PLURAL
+    return plurals[work < WORK_COUNT ? work : WORK_ANY];
+}
 
 #endif

@@ -24,6 +24,8 @@ enum { ENDPOINT_BITS = 7, SLOT_BITS = 11, GENERATION_BITS = 18, OP_BITS = 2, NAM
 enum node_op { OP_CHANGE, OP_READ, OP_WRITE, OP_CAS };
 static const char *const op_types[] = { "change", "read", "write", "cas" };
 static const char *const op_replies[] = { "change_ok", "read_ok", "write_ok", "cas_ok" };
+#define WORK_WORD(name, plural, word) word,
+static const char *const work_words[WORK_COUNT] = { "", DISK_WORK_LIST(WORK_WORD) };
 
 static uint64_t low_bits(uint64_t number, unsigned bits)
 {
@@ -246,7 +248,7 @@ char *protocol_slow(uint32_t self, uint32_t kinds, uint64_t now_ms)
 {
     json_t *words = json_array();
     for (unsigned kind = WORK_WRITE; kind < WORK_COUNT; kind++)
-        if (kinds >> kind & 1) json_array_append_new(words, json_string(disk_work_word(kind)));
+        if (kinds >> kind & 1) json_array_append_new(words, json_string(work_words[kind]));
 
     json_t *body = json_pack("{s:s, s:o}", "type", "slow", "work", words);
     return message_to("ringside", self, body, now_ms);
@@ -256,7 +258,7 @@ char *protocol_finish(uint32_t self, struct node_work work, uint64_t now_ms)
 {
     char members[96];
     snprintf(members, sizeof(members), "\"type\":\"finish\",\"work\":\"%s\",\"id\":%lld",
-             disk_work_word(work.kind), (long long)work.id);
+             work_words[work.kind], (long long)work.id);
     return own_line(self, members, now_ms);
 }
 
@@ -610,7 +612,7 @@ static enum node_problem decode_begin(json_t *body, struct protocol_message *mes
 
     const char *word = json_string_value(json_object_get(body, "work"));
     for (enum disk_work kind = WORK_WRITE; kind < WORK_COUNT && word != NULL; kind++) {
-        if (strcmp(word, disk_work_word(kind)) != 0) continue;
+        if (strcmp(word, work_words[kind]) != 0) continue;
 
         message->kind = PROTOCOL_BEGIN;
         message->work = (struct node_work){ kind, json_integer_value(id) };
