@@ -8,7 +8,7 @@ Run it in a scratch clone, because it changes the two tables in place:
 import pathlib
 import re
 
-TABLES = [("base/events/trace_words.c", "#define REJECTS_VOTE", "#define CLAUSE_ENUM"),
+TABLES = [("base/events/trace_words.c", "#define REJECTS_VOTE", "const char *clause_words"),
           ("base/events/violation_words.c", "[VIOLATION_NONE]", "const char *violation_words")]
 NOTATION = r"\{[^}]*\}|\[[a-z_]+\?"
 COMMANDS = r"\b(?:power-cut|slow-disk|kill|pause|resume|restart|skew|timeout(?= \{peers)|on(?= \{other))\b"

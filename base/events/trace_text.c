@@ -266,7 +266,8 @@ void narrate(struct spans *spans, const struct narration *narration)
     template_expand(spans, trace_words(narration->event->kind, narration->voice), &values);
 
     struct clauses clauses = trace_clauses(narration->event, narration->voice);
-    for (uint32_t i = 0; i < clauses.count; i++) template_expand(spans, clauses.text[i], &values);
+    for (uint32_t i = 0; i < clauses.count; i++)
+        template_expand(spans, clause_words(clauses.list[i]), &values);
 }
 
 void narrate_in_full(struct out *out, const struct narration *narration)

@@ -306,31 +306,32 @@ const char *trace_words(uint32_t kind, enum voice voice)
 
 /* ---- clauses, which the functions below add to some texts ---- */
 
-#define CLAUSE_LIST(X)                                                                             \
-    X(WITH_LOG, "[why?[long? with entries up to|, last entry] {last_index}]")                      \
-    X(WITH_VOTE, "[why?, [long?with a vote for|voted] {other}]")                                   \
-    X(WITHOUT_VOTE, "[why?, [long?with ]no vote]")                                                 \
-    X(FROM_CLIENTS, "[long? from [single?a client|clients]]")                                      \
-    X(WITH_COMMANDS, "[commands?[why?: {commands}]]")                                              \
-    X(WITH_ONE_COMMAND, "[commands?: {commands}]")                                                 \
-    X(UNASKED, "[why?[long?: no other peer asked for this]]")                                      \
-    X(IN_CONFLICT, "[why?[long?: conflict]][other?[more? with leader {other}]]")                   \
-    X(TERM_AND_HASH, "[more? (term {snapshot_term}[snapshot_hash?, hash {snapshot_hash.hex}])]")   \
-    X(STALE_REQUEST, "[why?: stale term {stale_request_term}]")                                    \
-    X(ALREADY_COMMITTED, "[why?: [long?already ]committed up to {commit_index}]")                  \
-    X(LOG_END, "[why?, log up to {last_index}[last_term? of term {last_term}]]")                   \
-    X(LOG_HASH, "[more? ({log_hash.hex})]")
-#define CLAUSE_ENUM(name, text) CLAUSE_##name,
-enum clause { CLAUSE_LIST(CLAUSE_ENUM) };
-#define CLAUSE_ROW(name, text) { #name, text },
-static const struct {
-    const char *name, *text;
-} clause_rows[] = { CLAUSE_LIST(CLAUSE_ROW) };
+static const char *const clause_texts[CLAUSE_COUNT] = {
+    [CLAUSE_WITH_LOG] = "[why?[long? with entries up to|, last entry] {last_index}]",
+    [CLAUSE_WITH_VOTE] = "[why?, [long?with a vote for|voted] {other}]",
+    [CLAUSE_WITHOUT_VOTE] = "[why?, [long?with ]no vote]",
+    [CLAUSE_FROM_CLIENTS] = "[long? from [single?a client|clients]]",
+    [CLAUSE_WITH_COMMANDS] = "[commands?[why?: {commands}]]",
+    [CLAUSE_WITH_ONE_COMMAND] = "[commands?: {commands}]",
+    [CLAUSE_UNASKED] = "[why?[long?: no other peer asked for this]]",
+    [CLAUSE_IN_CONFLICT] = "[why?[long?: conflict]][other?[more? with leader {other}]]",
+    [CLAUSE_TERM_AND_HASH] =
+        "[more? (term {snapshot_term}[snapshot_hash?, hash {snapshot_hash.hex}])]",
+    [CLAUSE_STALE_REQUEST] = "[why?: stale term {stale_request_term}]",
+    [CLAUSE_ALREADY_COMMITTED] = "[why?: [long?already ]committed up to {commit_index}]",
+    [CLAUSE_LOG_END] = "[why?, log up to {last_index}[last_term? of term {last_term}]]",
+    [CLAUSE_LOG_HASH] = "[more? ({log_hash.hex})]",
+};
+
+const char *clause_words(enum clause clause)
+{
+    return clause_texts[clause];
+}
 
 static void add(struct clauses *clauses, enum clause clause)
 {
-    CHECK(clauses->count < COUNT(clauses->text));
-    clauses->text[clauses->count++] = clause_rows[clause].text;
+    CHECK(clauses->count < COUNT(clauses->list));
+    clauses->list[clauses->count++] = clause;
 }
 
 static void add_restored_state(struct clauses *clauses, const struct trace_event *start)
@@ -385,11 +386,4 @@ struct clauses trace_clauses(const struct trace_event *event, enum voice voice)
     default: break;
     }
     return clauses;
-}
-
-const char *trace_clause_find(const char *name)
-{
-    for (size_t i = 0; i < COUNT(clause_rows); i++)
-        if (strcmp(name, clause_rows[i].name) == 0) return clause_rows[i].text;
-    return NULL;
 }

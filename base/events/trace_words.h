@@ -17,13 +17,30 @@ enum voice {
 /* Return the text of a kind of event, or "?" for an unknown kind. */
 const char *trace_words(uint32_t kind, enum voice voice);
 
+#define CLAUSE_LIST(X)                                                                             \
+    X(WITH_LOG)                                                                                    \
+    X(WITH_VOTE)                                                                                   \
+    X(WITHOUT_VOTE)                                                                                \
+    X(FROM_CLIENTS)                                                                                \
+    X(WITH_COMMANDS)                                                                               \
+    X(WITH_ONE_COMMAND)                                                                            \
+    X(UNASKED)                                                                                     \
+    X(IN_CONFLICT)                                                                                 \
+    X(TERM_AND_HASH)                                                                               \
+    X(STALE_REQUEST)                                                                               \
+    X(ALREADY_COMMITTED)                                                                           \
+    X(LOG_END)                                                                                     \
+    X(LOG_HASH)
+#define CLAUSE_ENUM(name) CLAUSE_##name,
+enum clause { CLAUSE_LIST(CLAUSE_ENUM) CLAUSE_COUNT };
+#undef CLAUSE_ENUM
+
 struct clauses {
     uint32_t count;
-    const char *text[2];
+    enum clause list[2];
 };
 /* Return the clauses that follow the text of this event, such as the reason for a deletion. */
 struct clauses trace_clauses(const struct trace_event *event, enum voice voice);
-/* Return the text of the clause with this name, such as "WITH_VOTE", or NULL. */
-const char *trace_clause_find(const char *name);
+const char *clause_words(enum clause clause);
 
 #endif

@@ -466,17 +466,6 @@ void workload_stop(struct workload *workload)
     schedule_wake(workload);
 }
 
-void workload_read_all(struct workload *workload)
-{
-    workload->is_stopping = true;
-    for (uint32_t i = 0; i < workload->client_count; i++) {
-        struct sim_client *client = &workload->clients[i];
-        client->reads_left = workload->shape.keys;
-        if (!client->is_pending) client->due_ns = workload->world->now_ns;
-    }
-    schedule_wake(workload);
-}
-
 bool workload_is_done(const struct workload *workload)
 {
     for (uint32_t i = 0; i < workload->client_count; i++)

@@ -46,7 +46,7 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     char *value; /* the padded value that the pending operation writes, or NULL */
     uint32_t key;
     uint64_t next_ns;    /* time of the next operation, if operations are periodic */
-    uint32_t reads_left; /* number of keys that the client still has to read before it stops */
+    uint32_t reads_left; /* keys to read before it stops; only the soak test asks for any */
 };
 struct client_endpoint { /* an endpoint that several clients share */
     struct workload *workload;
@@ -89,9 +89,7 @@ void workload_close(struct workload *workload);
 void workload_start(struct workload *workload, const struct load_shape *shape);
 /* Stop starting new operations. Pending operations continue. */
 void workload_stop(struct workload *workload);
-/* Let each client finish its current operation, with no timeout, then read all keys and stop. */
-void workload_read_all(struct workload *workload);
-/* Return true if all clients have finished after workload_stop() or workload_read_all(). */
+/* Return true if all clients have finished after workload_stop(). */
 bool workload_is_done(const struct workload *workload);
 
 /* Start one put, get, del, append or cas in addition to the load. If `peer` is not 0, only that

@@ -12,6 +12,8 @@
 
 #define REASON_NAME(reason, kind) #reason,
 static const char *const reason_names[] = { "", VIOLATION_LIST(REASON_NAME) };
+#define CLAUSE_NAME(name) #name,
+static const char *const clause_names[] = { CLAUSE_LIST(CLAUSE_NAME) };
 
 struct expansion {
     struct out *out;
@@ -145,9 +147,10 @@ static const char *find_text(const char *name, const struct expansion *row)
     for (enum violation_reason reason = 0; reason < VIOLATION_REASON_COUNT; reason++)
         if (strcmp(name, reason_names[reason]) == 0) return violation_words(reason);
 
-    const char *clause = trace_clause_find(name);
-    CHECK(clause != NULL);
-    return clause;
+    enum clause clause = 0;
+    while (clause < CLAUSE_COUNT && strcmp(name, clause_names[clause]) != 0) clause++;
+    CHECK(clause < CLAUSE_COUNT);
+    return clause_words(clause);
 }
 
 /* Add the row whose name begins at `at`. Return the rest of the pattern. */

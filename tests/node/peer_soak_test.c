@@ -311,12 +311,24 @@ static void propose_once(struct soak *soak, uint64_t *in_term)
     flood(soak, leader, 1);
 }
 
+/* Let each client finish its current operation, with no timeout, then read all keys and stop. */
+static void read_all_keys(struct workload *workload)
+{
+    workload->is_stopping = true;
+    for (uint32_t i = 0; i < workload->client_count; i++) {
+        struct sim_client *client = &workload->clients[i];
+        client->reads_left = workload->shape.keys;
+        if (!client->is_pending) client->due_ns = workload->world->now_ns;
+    }
+    workload->world->clients.due_ns = workload->world->now_ns;
+}
+
 /* Remove all faults. Every client must then get its replies, and all peers must agree. */
 static void recover(struct soak *soak)
 {
     struct world *world = &soak->world;
     heal_world(world);
-    workload_read_all(&soak->workload);
+    read_all_keys(&soak->workload);
     uint64_t begun_ns = world->now_ns, in_term = 0;
     while (!world->oracle.violated) {
         soak->recovery_ns = world->now_ns - begun_ns;

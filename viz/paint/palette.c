@@ -154,12 +154,6 @@ enum ink ink_of_committed(const struct model *model, uint64_t term)
     return (enum ink)(INK_COMMITTED_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 
-enum ink ink_of_figure_entry(uint64_t term)
-{
-    enum { FILLS = INK_PENDING_0 - INK_COMMITTED_0 };
-    return (enum ink)(INK_COMMITTED_0 + (term - 1) % FILLS);
-}
-
 enum ink ink_of_pending(const struct model *model, uint64_t term)
 {
     return (enum ink)(INK_PENDING_0 + led_terms_color(&model->cluster.led_terms, term));

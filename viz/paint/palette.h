@@ -25,7 +25,7 @@
  * fault. Orange is only for stale leaders.
  * Terms cycle through muted shades of blue, rose, indigo, plum, teal and sand. Neighbors differ in
  * hue and also in lightness (PT4). All six fills are light, so that no term looks more important
- * than another. Only Figure 7 uses the two fills that follow them. */
+ * than another. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -80,8 +80,6 @@
     X(COMMITTED_3, 16, 225, 16, 225, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
     X(COMMITTED_4, 16, 109, 16, 109, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(COMMITTED_5, 16, 187, 16, 187, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
-    X(COMMITTED_6, 16, 30, 16, 30, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                 \
-    X(COMMITTED_7, 231, 23, 231, 23, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(PENDING_0, 153, 236, 26, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
     X(PENDING_1, 175, 236, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
     X(PENDING_2, 147, 236, 21, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
@@ -204,9 +202,6 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(const struct model *model, uint64_t term);
-/* Return the colors of an entry in Figure 7. Its lesson has eight terms, so it cycles through two
- * more fills than other logs do. Only web pages use this function. */
-enum ink ink_of_figure_entry(uint64_t term);
 /* Return the colors of an uncommitted entry: its term's color on a neutral fill. */
 enum ink ink_of_pending(const struct model *model, uint64_t term);
 /* Return the colors of an entry that an explanation deletes: red only if safety is violated. */

@@ -365,25 +365,6 @@ static void stale_leader_has_its_own_color(void **state)
     }
 }
 
-static void figure_7_has_eight_different_fills(void **state)
-{
-    static const enum ink badges[] = { INK_BADGE_LEADER, INK_BADGE_STALE_LEADER,
-                                       INK_BADGE_CANDIDATE, INK_BADGE_PAUSED, INK_BADGE_DEAD };
-    UNUSED(state);
-    for (uint64_t term = 1; term <= 6; term++)
-        assert_int_equal(ink_of_figure_entry(term), ink_of_committed(&model, term));
-    for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 7; term <= 8; term++) {
-            int fill = background_color(ink_of_figure_entry(term), is_light);
-            for (uint64_t earlier = 1; earlier < term; earlier++) {
-                int other = background_color(ink_of_figure_entry(earlier), is_light);
-                assert_true(are_distinct(fill, other, 55));
-            }
-            for (size_t i = 0; i < COUNT(badges); i++)
-                assert_true(hue_distance(fill, background_color(badges[i], is_light)) > 55);
-        }
-}
-
 static void warnings_do_not_look_like_candidates(void **state)
 {
     UNUSED(state);
@@ -408,7 +389,6 @@ int main(void)
         cmocka_unit_test(logs_and_recordings_give_the_same_colors),
         cmocka_unit_test(edges_match_their_fills),
         cmocka_unit_test(stale_leader_has_its_own_color),
-        cmocka_unit_test(figure_7_has_eight_different_fills),
         cmocka_unit_test(warnings_do_not_look_like_candidates),
     };
     for (uint64_t term = 1; term <= 7; term++) led_terms_add(&model.cluster.led_terms, term);
