@@ -1,9 +1,9 @@
 /* base/err.h - errors that are not bugs in Ringside. Functions return them, and callers add
  * context.
- * Always (ER1) a function that returns err_t has either succeeded (ERR_OK) or had no effect, unless
- *              its header says otherwise
- *        (ER2) each thread has one context: a message for the user about the thread's last error.
- *              It contains no control characters. */
+ * Always - a function that returns err_t has either succeeded (ERR_OK) or had no effect, unless
+ *          its header says otherwise
+ *        - each thread has one context: a message for the user about the thread's last error.
+ *          It contains no control characters. */
 #ifndef BASE_ERR_H
 #define BASE_ERR_H
 

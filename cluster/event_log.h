@@ -1,7 +1,7 @@
 /* cluster/event_log.h - the file for the --log option of up, run and sim.
  * Owns   the file, and the final warning about missing lines.
  * Leaves the format of lines to base/events/trace_line.h.
- * Always (EL1) a regular file contains every line, or the final warning says why not
+ * Always -     a regular file contains every line, or the final warning says why not
  *        (EL2) a cluster started by `up` never waits for the reader of a pipe or a terminal. If too
  *              many unread lines pile up, new lines are dropped. A marker line in the log and the
  *              final warning say how many. */

@@ -1,8 +1,8 @@
 /* node/entry_text.h - describes entries, keys and values as text, for example: put color red.
  * Owns   these descriptions. The dashboard and the `applied` command use them.
- * Always (ET1) a description contains only printable UTF-8. Other bytes are shown as \xHH. Words
+ * Always -     a description contains only printable UTF-8. Other bytes are shown as \xHH. Words
  *              that are empty or contain a space are in double quotes
- *        (ET2) a description that is too long is truncated at a character boundary and ends with
+ *        -     a description that is too long is truncated at a character boundary and ends with
  *              "..."
  *        (ET3) bytes that do not fit into the description are not read, except for the
  *              padding in the text of a user's node. */

@@ -7,7 +7,7 @@
  *        (K2) if the (client, sequence) of a command has been applied before, the command has no
  *             effect and gets the same answer [T §6.3]
  *        (K3) a log can contain any bytes: invalid commands have no effect
- *        (K4) at the same position in the log, all peers write the same records to a snapshot.
+ *        -    at the same position in the log, all peers write the same records to a snapshot.
  *
  * A session stores the outcomes of the last KV_WINDOW sequence numbers, up to the highest one in
  * the log:

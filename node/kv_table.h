@@ -3,8 +3,8 @@
  * Owns   the changed records, in up to two generations. kv_table_freeze ends a generation, which a
  *        background thread can then write to the snapshot, and begins a new one.
  * Leaves the meaning of records to node/kv.c, and the stored ones to node/storage/snapshots.h.
- * Always (KT1) a record is found in the newest generation that has it, then in the snapshot
- *        (KT2) a frozen generation does not change
+ * Always -     a record is found in the newest generation that has it, then in the snapshot
+ *        -     a frozen generation does not change
  *        (KT3) the cost of an update or a lookup does not depend on the number of records. Memory
  *              is freed gradually. */
 #ifndef NODE_KV_TABLE_H

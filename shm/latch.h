@@ -14,7 +14,7 @@
  * Always (L1) each latch has one writer
  *        (L2) the copy of the current version is always complete. If the writer is killed at any
  *             instruction, the page remains readable, unlike with a plain seqlock
- *        (L3) readers do not write. */
+ *        -    readers do not write. */
 #ifndef SHM_LATCH_H
 #define SHM_LATCH_H
 

@@ -7,7 +7,7 @@
  *             can ring them, so they are on separate pages. With --server, the packet switch
  *             (host/server/packet_switch.h) writes the rings between the peers on their behalf
  *        (G2) the magic number, version and layout are checked before anything else is used
- *        (G3) the region has no name in a file system, so the memory is freed when the last process
+ *        -    the region has no name in a file system, so the memory is freed when the last process
  *             exits.
  * Endpoint 0 is the supervisor, 1..slots are the peers, and the clients follow. */
 #ifndef SHM_REGION_H

@@ -10,7 +10,7 @@
  *             uses only that copy. If bytes are invalid, it counts the error, empties the ring
  *             (head = tail) and continues
  *        (R5) a restarted consumer starts with head = tail: a restart loses the messages in flight
- *        (R6) a record fits if enough bytes are free, even if it crosses the end of the ring
+ *        -    a record fits if enough bytes are free, even if it crosses the end of the ring
  *        (R7) `origin` changes only while the ring is empty, and only in a commit. So the
  *             consumer reads it only together with a new tail. */
 #ifndef SHM_RING_H

@@ -3,7 +3,7 @@
  * Owns   the layout of the page.
  * Leaves consistent copies to shm/latch.h. Whether the peer is alive or paused is on another page
  *        (shm/process_page.h), because a dead or paused peer cannot report it.
- * Always (SP1) the page contains only words and no pointers, so it can be copied. */
+ * Always the page contains only words and no pointers, so it can be copied. */
 #ifndef SHM_STATUS_PAGE_H
 #define SHM_STATUS_PAGE_H
 

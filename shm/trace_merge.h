@@ -1,7 +1,7 @@
 /* shm/trace_merge.h - all traces of a region as one stream of events, ordered by cluster time.
  * Owns   a reader for each trace, and each trace's next event.
  * Leaves the meaning of events to the reader of the stream.
- * Always (TE1) events of one trace keep their order
+ * Always -     events of one trace keep their order
  *        (TE2) the oldest event that is available comes first. If events have the same cluster
  *              time, the real time decides. So a message is sent, then received, and then has its
  *              effects, even while the cluster clock is stopped

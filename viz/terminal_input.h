@@ -4,7 +4,7 @@
  * Leaves the meaning of keys to viz/input/keys.h, and the colors to viz/paint/palette.h.
  * Always (TI1) keys and replies pass through the same parser. No key is lost, and a reply is
  *              recognized even if it arrives late or in pieces
- *        (TI2) no function waits for a reply
+ *        -     no function waits for a reply
  *        (TI3) pasted text is never taken for key presses, however slowly it arrives. */
 #ifndef VIZ_TERMINAL_INPUT_H
 #define VIZ_TERMINAL_INPUT_H

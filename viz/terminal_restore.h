@@ -2,7 +2,7 @@
  * Owns   the previous settings of the terminal, and the escape sequences (from terminfo) that leave
  *        the alternate screen, show the cursor and reset colors, keypad mode and mouse reporting.
  * Leaves waiting for the child process to its parent.
- * Always (TS1) terminal_restore and terminal_save_cursor are async-signal-safe. */
+ * Always terminal_restore and terminal_save_cursor are async-signal-safe. */
 #ifndef VIZ_TERMINAL_RESTORE_H
 #define VIZ_TERMINAL_RESTORE_H
 

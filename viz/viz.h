@@ -1,8 +1,8 @@
 /* viz/viz.h - the dashboard, which shows a cluster and sends commands to it.
  * Owns   the screen. All data comes from a read-only mapping of shared memory.
  * Leaves execution of commands to the supervisor, which receives them through `send`.
- * Always (VI1) the dashboard never writes to the cluster's shared memory
- *        (VI2) the terminal is restored, however the dashboard ends. */
+ * Always - the dashboard never writes to the cluster's shared memory
+ *        - the terminal is restored, however the dashboard ends. */
 #ifndef VIZ_VIZ_H
 #define VIZ_VIZ_H
 

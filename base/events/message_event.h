@@ -4,7 +4,7 @@
  *        therefore be merged and recorded like all other trace events.
  * Leaves the location of these events to shm/region.h (region_message_trace), and writing them to
  *        node/network/traffic.h and cluster/sim/machine.h.
- * Always (ME1) message_event_decode returns what message_event_encode was given
+ * Always -     message_event_decode returns what message_event_encode was given
  *        (ME2) message_event_decode accepts any bytes, and returns false if they are invalid. */
 #ifndef BASE_EVENTS_MESSAGE_EVENT_H
 #define BASE_EVENTS_MESSAGE_EVENT_H

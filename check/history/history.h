@@ -7,7 +7,7 @@
  *             had no effect
  *        (H2) equal strings in one history have the same address, so they can be compared as
  *             pointers
- *        (H3) memory use is proportional to the size of the file; error messages contain the line
+ *        -    memory use is proportional to the size of the file; error messages contain the line
  *             number.
  *
  *   {"client":1,"op":"put","key":"k","value":"v","call":100,"return":250,"status":"ok"}

@@ -2,8 +2,8 @@
  * Owns   the reasons and their proofs.
  * Leaves contradictions that involve more operations to check/history/linearizable.h, and the
  *        explanation to check/history/verdict.h.
- * Always (IA1) if there is a reason, the history is not linearizable. The same is true for a
- *              history that contains only `suspect`, `other`, `before` and `source`. */
+ * Always if there is a reason, the history is not linearizable. The same is true for a
+ *        history that contains only `suspect`, `other`, `before` and `source`. */
 #ifndef CHECK_HISTORY_IMPOSSIBLE_ANSWER_H
 #define CHECK_HISTORY_IMPOSSIBLE_ANSWER_H
 

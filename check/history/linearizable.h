@@ -12,8 +12,8 @@
  *        linearizable.
  * Leaves reading and writing histories to check/history/history.h, and the search for one key to
  *        check/history/search/order_search.h.
- * Always (Z1) NO means that no order explains the history, and YES means that some order does
- *        (Z2) there is no recursion; if the check needs more than `memory_bytes` or `timeout_ns`,
+ * Always -    NO means that no order explains the history, and YES means that some order does
+ *        -    there is no recursion; if the check needs more than `memory_bytes` or `timeout_ns`,
  *             the verdict is UNDECIDED
  *        (Z3) the operations in the counterexample alone are not linearizable either
  *        (Z4) unless `timeout_ns` runs out, the result does not depend on the machine's speed.

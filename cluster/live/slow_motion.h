@@ -16,7 +16,7 @@
  * Always (SM1) the clock is not slowed while a load or another program waits for the peers, or
  *              while messages are held for manual delivery
  *        (SM2) a lower speed never makes slow motion faster
- *        (SM3) slow motion writes no trace event, so it is no fault, and recordings lack it. */
+ *        -     slow motion writes no trace event, so it is no fault, and recordings lack it. */
 #ifndef CLUSTER_LIVE_SLOW_MOTION_H
 #define CLUSTER_LIVE_SLOW_MOTION_H
 

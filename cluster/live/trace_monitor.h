@@ -2,8 +2,8 @@
  * checker, the log and subscribers.
  * Owns   the merged trace, and a count of each kind of event.
  * Leaves the invariants to check/safety/safety.h, and the reaction to a violation to its caller.
- * Always (TO1) the monitor only reads the region, so peers never wait for it. If it is too slow, it
- *              counts the events that it missed. */
+ * Always the monitor only reads the region, so peers never wait for it. If it is too slow, it
+ *        counts the events that it missed. */
 #ifndef CLUSTER_LIVE_TRACE_MONITOR_H
 #define CLUSTER_LIVE_TRACE_MONITOR_H
 

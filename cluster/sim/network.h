@@ -4,10 +4,10 @@
  *        links.
  * Leaves sending and receiving to cluster/sim/world.h, and applying link rules to
  *        node/network/link_faults.h.
- * Always (NT1) packets are encoded as in node/network/wire.h and follow the link rules of
- *              node/network/link_faults.h
- *        (NT2) if two packets arrive at the same time, the one that was sent first is delivered
- *              first. */
+ * Always - packets are encoded as in node/network/wire.h and follow the link rules of
+ *          node/network/link_faults.h
+ *        - if two packets arrive at the same time, the one that was sent first is delivered
+ *          first. */
 #ifndef CLUSTER_SIM_NETWORK_H
 #define CLUSTER_SIM_NETWORK_H
 

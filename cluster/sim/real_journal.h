@@ -4,7 +4,7 @@
  * Owns   the journal and its file, which is in memory and has small segments.
  * Checks that the journal loads and reads exactly what the simulated disk contains. Otherwise, the
  *        run fails with the violation JOURNAL_DIFFERS.
- * Always (RJ1) the journal does not influence a run unless that check fails.
+ * Always the journal does not influence a run unless that check fails.
  * All functions accept NULL, and then do nothing. The comparison ends for the rest of the run if an
  * entry is too large for the small segments, or if the operating system refuses a write. The
  * counter journal_writes shows how many writes were tested. */

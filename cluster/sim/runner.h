@@ -3,7 +3,7 @@
  * Leaves the choice of plans to fault/random/random_plan.h and ctl/sim.c.
  * Always (RN1) a CHECK that fails during a run becomes the run's verdict, because it reveals a bug
  *              in the simulated code
- *        (RN2) the same plan, seed and bug give exactly the same result, and so the same
+ *        -     the same plan, seed and bug give exactly the same result, and so the same
  *              outcome.hash. This follows from W3 in cluster/sim/world.h. */
 #ifndef CLUSTER_SIM_RUNNER_H
 #define CLUSTER_SIM_RUNNER_H

@@ -2,10 +2,10 @@
  * Owns   the implementation of fault/plan/backend.h for the simulator: commands, operations,
  *        observation and checks.
  * Leaves advancing the time to the caller (sim_backend_run), and the peers to cluster/sim/world.h.
- * Always (SB1) the plan's clock is the world's clock. While the cluster clock is stopped (rate 0),
- *              the plan's clock continues, but the peers do nothing, so waiting clients give up.
- *              Other rates have no effect, because they would only change the speed in real
- *              time. */
+ * Always the plan's clock is the world's clock. While the cluster clock is stopped (rate 0),
+ *        the plan's clock continues, but the peers do nothing, so waiting clients give up.
+ *        Other rates have no effect, because they would only change the speed in real
+ *        time. */
 #ifndef CLUSTER_SIM_SIM_BACKEND_H
 #define CLUSTER_SIM_SIM_BACKEND_H
 

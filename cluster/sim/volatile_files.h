@@ -10,9 +10,9 @@
  *        the page cache, so a power cut also affects changes that bypass this layer, such as LMDB's
  *        and those through mapped pages.
  * Leaves the names of files to the caller: syncing a directory does nothing.
- * Always (VF1) a power cut keeps all synced sectors that have not been changed since
- *        (VF2) each other sector is kept or lost independently, and so is a change of a file's
- *              size.
+ * Always - a power cut keeps all synced sectors that have not been changed since
+ *        - each other sector is kept or lost independently, and so is a change of a file's
+ *          size.
  * Only one thread may use it at a time. Files must be empty when they are first used. */
 #ifndef CLUSTER_SIM_VOLATILE_FILES_H
 #define CLUSTER_SIM_VOLATILE_FILES_H

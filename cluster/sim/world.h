@@ -4,7 +4,7 @@
  * Leaves the schedule of faults to the caller, the turn of one peer to cluster/sim/machine.h,
  *        packets in flight to cluster/sim/network.h, clients to cluster/sim/workload.h, and the
  *        verdict to cluster/sim/checks/oracle.h.
- * Always (W2) a peer that crashes keeps only its disk, even if the crash comes during a turn or a
+ * Always -    a peer that crashes keeps only its disk, even if the crash comes during a turn or a
  *             slow write. Messages that it had sent stay in flight, and the rest of its turn has no
  *             effect
  *        (W3) the same calls with the same seed give exactly the same run, and so the same

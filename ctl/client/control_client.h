@@ -1,8 +1,8 @@
 /* ctl/client/control_client.h - a client for a cluster's control socket: it sends commands and
  * receives JSON.
- * Always (CI1) a function returns ERR_TIMEOUT if the cluster's supervisor is stopped by a signal.
- *              Unless `waits_forever` is set, it also does so if the supervisor has not replied for
- *              15 s. */
+ * Always a function returns ERR_TIMEOUT if the cluster's supervisor is stopped by a signal.
+ *        Unless `waits_forever` is set, it also does so if the supervisor has not replied for
+ *        15 s. */
 #ifndef CTL_CLIENT_CONTROL_CLIENT_H
 #define CTL_CLIENT_CONTROL_CLIENT_H
 

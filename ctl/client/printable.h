@@ -1,7 +1,7 @@
 /* ctl/client/printable.h - makes text from a cluster safe for a terminal.
- * Always (PN1) control characters are never printed: an escape sequence could change colors, move
- *              the cursor or overwrite other text
- *        (PN2) a binary value never looks like a text value. */
+ * Always - control characters are never printed: an escape sequence could change colors, move
+ *          the cursor or overwrite other text
+ *        - a binary value never looks like a text value. */
 #ifndef CTL_CLIENT_PRINTABLE_H
 #define CTL_CLIENT_PRINTABLE_H
 

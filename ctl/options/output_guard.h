@@ -2,9 +2,9 @@
  * Owns   this rule: an output may replace a file that is not empty only if the file is an earlier
  *        output of the same kind, and is not also an input.
  * Leaves collecting the inputs and outputs to ctl/options/options.h.
- * Always (OG1) files are compared by device and inode, so a link or another spelling of a path does
- *              not get around the rule
- *        (OG2) no file is created or changed. */
+ * Always - files are compared by device and inode, so a link or another spelling of a path does
+ *          not get around the rule
+ *        - no file is created or changed. */
 #ifndef CTL_OPTIONS_OUTPUT_GUARD_H
 #define CTL_OPTIONS_OUTPUT_GUARD_H
 

@@ -12,7 +12,7 @@
  * Owns   the order of the jobs, the worker processes, the progress line, and every reason to stop:
  *        a failure, the time limit, a signal or an error.
  * Leaves running one job to its caller, and counting the outcomes to ctl/runner/summary.h.
- * Always (SR1) the result of a job does not depend on the worker that runs it
+ * Always -     the result of a job does not depend on the worker that runs it
  *        (SR2) workers never outlive the loop
  *        (SR3) a test's seeds start in ascending order, so the first failure is always the same
  *        (SR4) a job that crashes or hangs its worker has failed. A worker that is killed from

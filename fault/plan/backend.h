@@ -4,10 +4,10 @@
  * Leaves the implementations to cluster/live/live_backend.c (real processes) and
  *        cluster/sim/sim_backend.c (simulated peers), the steps of the plan to
  *        fault/plan/interpreter.h, and expectations to fault/plan/expect.h.
- * Always (BA1) no function blocks; if an action takes time, the function only starts it, and the
- *              caller polls until it is done
- *        (BA2) when safety is violated, all peers stop immediately
- *        (BA3) if a function fails, err_context() contains a message. */
+ * Always - no function blocks; if an action takes time, the function only starts it, and the
+ *          caller polls until it is done
+ *        - when safety is violated, all peers stop immediately
+ *        - if a function fails, err_context() contains a message. */
 #ifndef FAULT_PLAN_BACKEND_H
 #define FAULT_PLAN_BACKEND_H
 

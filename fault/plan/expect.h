@@ -4,8 +4,8 @@
  * Leaves reading the state of peers to the backend (fault/plan/backend.h), and the timing of checks
  *        to fault/plan/interpreter.h. The interpreter also checks `value` and `linearizable`,
  *        because they need operations.
- * Always (EX1) these functions change nothing
- *        (EX2) a dead or paused peer counts neither as a leader nor as a follower, and cannot reach
+ * Always -     these functions change nothing
+ *        -     a dead or paused peer counts neither as a leader nor as a follower, and cannot reach
  *              any peer, whatever its last state was
  *        (EX3) an expectation fails if there is nothing to check. `expect` needs a live peer, even
  *              to state that something does not happen, and `logs equal` needs two.

@@ -12,9 +12,9 @@
  * Leaves the clock, commands, operations and the history check to the backend
  *        (fault/plan/backend.h), expectations to fault/plan/expect.h, and most of the summary to
  *        the caller.
- * Always (IN1) the plan ends at the first failure, but the history is still checked
+ * Always -     the plan ends at the first failure, but the history is still checked
  *        (IN2) after a violation, only the history is still checked; the peers keep their state
- *        (IN3) the same plan on the same backend causes the same calls, because the interpreter
+ *        -     the same plan on the same backend causes the same calls, because the interpreter
  *              uses only the backend's clock
  *        (IN4) a run in which no election has happened counts as untested, unless the plan has a
  *              result that needs no leader, such as the answer to `electable`

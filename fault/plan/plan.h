@@ -5,7 +5,7 @@
  * Leaves running a plan to fault/plan/interpreter.h.
  * Always (PL1) parsing the output of plan_print returns the same plan, except for line numbers
  *        (PL2) a plan with an error does not run at all
- *        (PL3) steps are plain values, so a plan with some steps removed can share everything else.
+ *        -     steps are plain values, so a plan with some steps removed can share everything else.
  *
  *   cluster 5 seed 7 preset fast           header; must be the first statement; default: cluster 5
  *   log 2 term 3 vote 1 terms 1 1 2        what peer 2 has on its disk when it starts

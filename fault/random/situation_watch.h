@@ -4,7 +4,7 @@
  * Always (SW1) a situation counts as reached only if the events show it. So some are missed: the
  *              summary knows only the newest terms of a log, and not the terms of entries that a
  *              peer has received in a snapshot
- *        (SW2) events with any content are accepted. */
+ *        -     events with any content are accepted. */
 #ifndef FAULT_RANDOM_SITUATION_WATCH_H
 #define FAULT_RANDOM_SITUATION_WATCH_H
 

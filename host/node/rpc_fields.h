@@ -1,7 +1,7 @@
 /* host/node/rpc_fields.h - recognizes Raft's RPCs in the messages of a user's node, by the
  * names of their fields in the paper [R Fig.2].
  * Leaves the rest of a message to host/node/protocol.h.
- * Always (RF1) the result only describes a message. It does not affect its delivery. */
+ * Always the result only describes a message. It does not affect its delivery. */
 #ifndef HOST_NODE_RPC_FIELDS_H
 #define HOST_NODE_RPC_FIELDS_H
 

@@ -5,7 +5,7 @@
  * Always (RR1) if either the program or the reaper's parent exits for any reason, all descendants
  *              of the program are killed. They cannot escape by leaving the process group, because
  *              the kernel reparents orphans to the reaper
- *        (RR2) the reaper exits after all of them, with the program's exit code or signal. */
+ *        -     the reaper exits after all of them, with the program's exit code or signal. */
 #ifndef HOST_PROCESS_REAPER_H
 #define HOST_PROCESS_REAPER_H
 

@@ -3,9 +3,9 @@
  * compute the hash of the entries that it has skipped. But by Log Matching [R §5.3], that hash is
  * the same as for any other log with the same last entry.
  * Owns   a table of recent hashes, which forked processes share without locks.
- * Always (HX1) all hashes cover the entries after the same index, the origin. It precedes the first
- *              entry that any node has reported
- *        (HX2) a hash may be forgotten, but a lookup never returns that of another entry. */
+ * Always - all hashes cover the entries after the same index, the origin. It precedes the first
+ *          entry that any node has reported
+ *        - a hash may be forgotten, but a lookup never returns that of another entry. */
 #ifndef HOST_REPORT_LOG_HASHES_H
 #define HOST_REPORT_LOG_HASHES_H
 

@@ -14,7 +14,7 @@
  * Leaves decoding to host/report/state_report.h, and checking events to check/safety/safety.h.
  * Always (RT1) events are emitted in the order a correct peer would write them: term and vote, log,
  *              what is stored, commit, apply
- *        (RT2) events contain only what the node has reported. BECAME_LEADER has no votes, and
+ *        -     events contain only what the node has reported. BECAME_LEADER has no votes, and
  *              COMMITTED names no peers. The safety checker infers both from the other nodes'
  *              events
  *        (RT3) if one report has both a new configuration and an election or a commit, their order

@@ -1,8 +1,8 @@
 /* host/server/namespaces.h - gives a server its own network, IPC and host name, without root.
  * Owns   the peers' addresses, and the interfaces in each namespace.
  * Leaves carrying packets to host/server/packet_switch.h.
- * Always (NZ1) the only way out of the network is one packet socket
- *        (NZ2) the namespaces have no names. They end with their processes and that socket. */
+ * Always - the only way out of the network is one packet socket
+ *        - the namespaces have no names. They end with their processes and that socket. */
 #ifndef HOST_SERVER_NAMESPACES_H
 #define HOST_SERVER_NAMESPACES_H
 

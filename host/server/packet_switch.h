@@ -2,7 +2,7 @@
  * Owns   both ends of the rings between peers, with their counters and message traces.
  * Leaves link faults to node/network/ring_net.h, and the servers' processes, disks and clients to
  *        host/node/bridge.h.
- * Always (PW1) a peer's network outlives its processes. So the kernel closes and refuses
+ * Always -     a peer's network outlives its processes. So the kernel closes and refuses
  *              connections after a kill, and acknowledges data during a pause
  *        (PW2) nothing leaves or reaches a peer after its control page shows a power cut. */
 #ifndef HOST_SERVER_PACKET_SWITCH_H

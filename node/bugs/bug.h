@@ -5,7 +5,7 @@
  *        node/bugs/bug_story.h, and running the peers to cluster/sim/world.h and node/main_loop.h.
  * Always (BU1) a bug replaces exactly one function of struct rules or struct turn_rules, or wraps
  *              the disk or the network of a peer
- *        (BU2) the state of a wrong function belongs to its peer; wrong functions use no clock and
+ *        -     the state of a wrong function belongs to its peer; wrong functions use no clock and
  *              no random numbers, and bug_remove frees their memory. */
 #ifndef NODE_BUGS_BUG_H
 #define NODE_BUGS_BUG_H

@@ -12,7 +12,7 @@
  *        where each one is retried.
  * Leaves transport to struct net, the clock to its caller (cluster/live/live_client.h,
  *        cluster/sim/workload.h), and the meaning of commands to node/kv.h.
- * Always (CL1) a command always has the same sequence number, so it is applied at most once [R §8]
+ * Always -     a command always has the same sequence number, so it is applied at most once [R §8]
  *        (CL2) an operation has the result FAIL only if it had no effect. If it times out and a
  *              peer may have received the command, the result is UNKNOWN. The result is also
  *              UNKNOWN after a rejection, if another copy of the command may still be executed
@@ -27,7 +27,7 @@
  *              operations are retried after a second, despite CL3: a node that has lost and
  *              regained its leadership may never answer. A late rejection does not shorten that
  *              second, because more copies would overload nodes that are already slow
- *        (CL7) the caller provides the time, so the same calls send the same packets
+ *        -     the caller provides the time, so the same calls send the same packets
  *        (CL8) if its session has expired, the client opens a new one. A command moves to the new
  *              session only if no copy of it can have been applied in the old one [T §6.3]
  *        (CL9) under load, every second read is first sent to the next peer in rotation, and not to

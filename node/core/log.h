@@ -4,8 +4,8 @@
  * Leaves the payloads, durability and the memory for the runs to the host.
  * Always (LG1) runs[0].first_index is the first index in the log; indexes and terms increase from
  *              run to run
- *        (LG2) an empty log has no runs and last_index = first_index - 1
- *        (LG3) if first_index is greater than 1, a snapshot has replaced the entries before it, and
+ *        -     an empty log has no runs and last_index = first_index - 1
+ *        -     if first_index is greater than 1, a snapshot has replaced the entries before it, and
  *              base_term is the term of the last of them. */
 #ifndef NODE_CORE_LOG_H
 #define NODE_CORE_LOG_H

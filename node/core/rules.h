@@ -3,7 +3,7 @@
  * Owns   struct rules, and rules_raft, which follows the paper. Each bug in the museum (node/bugs/)
  *        replaces one function with a faulty one.
  * Leaves calling the rules to the other files of node/core.
- * Always (RU1) the result of a rule depends only on its arguments. */
+ * Always the result of a rule depends only on its arguments. */
 #ifndef NODE_CORE_RULES_H
 #define NODE_CORE_RULES_H
 

@@ -6,7 +6,7 @@
  *        node/network/ring_net.c.
  * Always (M1) at most HELD_MAX messages are held; further messages are dropped, as if the ring were
  *             full
- *        (M2) the first HELD_SLOTS messages are visible in the region. */
+ *        -    the first HELD_SLOTS messages are visible in the region. */
 #ifndef NODE_NETWORK_HELD_MESSAGES_H
 #define NODE_NETWORK_HELD_MESSAGES_H
 

@@ -1,7 +1,7 @@
 /* node/network/net.h - how a peer or a client sends and receives packets. Live processes use rings
  * (node/network/ring_net.c), and simulated ones use memory.
- * Always (NE1) no function blocks. Packets that cannot be sent are lost, and Raft retransmits them
- *              if necessary. */
+ * Always no function blocks. Packets that cannot be sent are lost, and Raft retransmits them
+ *        if necessary. */
 #ifndef NODE_NETWORK_NET_H
 #define NODE_NETWORK_NET_H
 

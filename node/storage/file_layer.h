@@ -3,8 +3,8 @@
  *        simulator replace the table (cluster/sim/volatile_files.h), as SQLite's tests replace its
  *        VFS.
  * Leaves names and locks to node/storage/data_file.h.
- * Always (FY1) data is durable only after a call of this layer has synced it. LMDB and mapped pages
- *              change files directly, but never sync them. */
+ * Always data is durable only after a call of this layer has synced it. LMDB and mapped pages
+ *        change files directly, but never sync them. */
 #ifndef NODE_STORAGE_FILE_LAYER_H
 #define NODE_STORAGE_FILE_LAYER_H
 

@@ -2,8 +2,8 @@
  * and those that are likely to be needed next.
  * Owns   copies of the entries first_index..last_index. The memory for durable entries is limited.
  * Leaves older entries to node/storage/disk.h, and the terms of all entries to the core.
- * Always (LH1) the indexes are contiguous
- *        (LH2) log_cache_trim removes an entry only if it is durable and applied. */
+ * Always - the indexes are contiguous
+ *        - log_cache_trim removes an entry only if it is durable and applied. */
 #ifndef NODE_STORAGE_LOG_CACHE_H
 #define NODE_STORAGE_LOG_CACHE_H
 

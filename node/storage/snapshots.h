@@ -7,7 +7,7 @@
  *        node/core.
  * Always (P1) writing and installing a snapshot are atomic: after a crash, the peer has the
  *             old one or the new one
- *        (P2) no function waits for a disk write. The work is done in the background, and `poll`
+ *        -    no function waits for a disk write. The work is done in the background, and `poll`
  *             reports when it has finished
  *        (P3) a snapshot that is being sent does not change, regardless of later writes
  *        (P4) damaged data is never returned, sent or copied. A function that finds damage returns

@@ -3,7 +3,7 @@
  *        term, vote, log, indexes, timers, progress of followers) and on the counters of links.
  * Leaves storing events to replay/record/recording.h. Peers don't trace everything, so the bytes in
  *        rings, the replies to clients and the time of the next heartbeat stay unknown.
- * Always (O1) once all of a peer's events up to some moment are applied, its status page equals the
+ * Always -    once all of a peer's events up to some moment are applied, its status page equals the
  *             one that it published at that moment, apart from what peers don't trace.
  *             tests/replay/record/apply_event_test.c checks this
  *        (O2) events with any content are accepted in any order, because traces and files are

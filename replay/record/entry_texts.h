@@ -2,12 +2,12 @@
  * Owns   the commands that peers publish on their preview pages (shm/preview_page.h). Recordings
  *        also contain them.
  * Leaves finding the peers that have an entry to replay/model/entries.h.
- * Always (J1) a command is stored under its index and its term, because entries of different terms
+ * Always -    a command is stored under its index and its term, because entries of different terms
  *             can have the same index
  *        (J2) all peers have the same command at an index and term [R §5.3], so one peer's command
  *             is shown for all. If safety is violated and the commands differ, each peer keeps its
  *             own
- *        (J3) memory is bounded: commands are kept for the newest TEXT_INDEXES indexes, with up to
+ *        -    memory is bounded: commands are kept for the newest TEXT_INDEXES indexes, with up to
  *             TEXTS_PER_INDEX commands each. */
 #ifndef REPLAY_RECORD_ENTRY_TEXTS_H
 #define REPLAY_RECORD_ENTRY_TEXTS_H

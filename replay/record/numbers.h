@@ -3,8 +3,8 @@
  * Owns   the newest samples of each latency, and a time series of commits, waiting times,
  *        follower lag, messages and time without a leader.
  * Leaves drawing to viz/paint/panes/numbers_pane.c and viz/paint/panes/graphs.c.
- * Always (NM1) memory is bounded
- *        (NM2) events with any content are accepted in any order. */
+ * Always - memory is bounded
+ *        - events with any content are accepted in any order. */
 #ifndef REPLAY_RECORD_NUMBERS_H
 #define REPLAY_RECORD_NUMBERS_H
 

@@ -2,7 +2,7 @@
  * Owns   the position in each trace and the version of each page when it was last read. All values
  *        are checked while they are read, because peers can write anything.
  * Leaves what only the dashboard needs to viz/model/live.h.
- * Always (RD1) the reader never writes to the region, and never blocks
+ * Always -     the reader never writes to the region, and never blocks
  *        (RD2) if a peer changes a page while the reader copies it, the state keeps the previous
  *              copy. */
 #ifndef REPLAY_RECORD_READER_H

@@ -1,7 +1,7 @@
 /* tests/explore/byte_queue.h - queues of bytes, in chunks from a common pool of limited size.
  * Owns   the memory for frontiers and traces. Chunks are reused after they have been read.
  * Leaves the meaning of the bytes to tests/explore/explore.c.
- * Always (BQ1) an item never spans two chunks. */
+ * Always an item never spans two chunks. */
 #ifndef TESTS_EXPLORE_BYTE_QUEUE_H
 #define TESTS_EXPLORE_BYTE_QUEUE_H
 

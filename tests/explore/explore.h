@@ -7,8 +7,8 @@
  * Always (E1) each depth is finished before the next one begins, so a counterexample has the fewest
  *             possible events, unless two fingerprints collide (FN2 in
  *             tests/explore/fingerprint.h)
- *        (E2) the same options give exactly the same search
- *        (E3) the search uses at most memory_bytes, and stops if that is not enough.
+ *        -    the same options give exactly the same search
+ *        -    the search uses at most memory_bytes, and stops if that is not enough.
  *
  * The frontier contains packed states of about 40 bytes each. The peers in these states keep their
  * ids; only the fingerprints do not depend on ids. The paths need about 4 bytes for each state.

@@ -2,7 +2,7 @@
  * only in peer ids.
  * Owns   the permutations of peers, and their effect on the words of tests/explore/state.h.
  * Leaves storing the fingerprints to tests/explore/visited.h.
- * Always (FN1) a state has the same fingerprint after its peers are renamed. Peers are first sorted
+ * Always -     a state has the same fingerprint after its peers are renamed. Peers are first sorted
  *              by properties that do not depend on ids. Of all permutations that keep this order,
  *              the one with the lowest hash gives the fingerprint
  *        (FN2) two different states have the same fingerprint with a probability of 2^-64. The

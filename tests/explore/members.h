@@ -2,9 +2,9 @@
  * Owns   the encoding of struct members: the configuration entries, the configurations that the
  *        peers use, and the changes that leaders are executing.
  * Leaves the rest of a state to tests/explore/state.h.
- * Always (MB1) logs and messages contain only terms. An index and a term identify an entry, so one
+ * Always -     logs and messages contain only terms. An index and a term identify an entry, so one
  *              table says which entries are configurations, and what they contain
- *        (MB2) the configuration that a peer uses is stored separately, because a bug can make it
+ *        -     the configuration that a peer uses is stored separately, because a bug can make it
  *              differ from the one in its log
  *        (MB3) each word begins with its sets of peers, so that they are easy to rename
  *        (MB4) no configuration is joint. */

@@ -4,12 +4,12 @@
  *        packed byte encoding that the frontier stores.
  * Leaves events to tests/explore/successors.h, and the comparison of states to
  *        tests/explore/fingerprint.h.
- * Always (SA1) equal sequences of events give equal bits: messages are sorted, and unused bits are
+ * Always -     equal sequences of events give equal bits: messages are sorted, and unused bits are
  *              0
- *        (SA2) a state does not contain time. Timers, clocks and random bits are set by the next
+ *        -     a state does not contain time. Timers, clocks and random bits are set by the next
  *              event
  *        (SA3) between events, a peer's disk contains its term, its vote and its complete log
- *        (SA4) the log of a peer in a state also contains the entries that its snapshot has
+ *        -     the log of a peer in a state also contains the entries that its snapshot has
  *              replaced, so that invariants can compare whole logs. The core sees only the later
  *              entries. */
 #ifndef TESTS_EXPLORE_STATE_H

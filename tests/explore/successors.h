@@ -10,7 +10,7 @@
  *        (A2) after a crash between turns, a peer has only the state on its disk. A torn turn ends
  *             between the early sends and the save: these messages are in flight, but the disk has
  *             not changed
- *        (A3) messages to a peer that is down stay in flight. They arrive after its restart, are
+ *        -    messages to a peer that is down stay in flight. They arrive after its restart, are
  *             dropped, or never arrive
  *        (A4) there is no event that only announces a new commit_index, because heartbeats
  *             contain it. But a leader that asks for another turn to continue a change gets one
@@ -20,7 +20,7 @@
  *        (A6) a snapshot is sent in one message, and installed in the turn that receives it
  *        (A7) a follower's promise to its leader has always ended, so it never rejects a pre-vote
  *             for that reason. Such a rejection would have the same effect as a lost request
- *        (A8) a change never times out, a learner catches up in one round, and a leader sends to a
+ *        -    a change never times out, a learner catches up in one round, and a leader sends to a
  *             removed peer until it has told it
  *        (A9) if a removed leader has several equally good successors, the core sends TimeoutNow to
  *             the lowest id. The exploration tries each, because otherwise renamed states would

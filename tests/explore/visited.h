@@ -5,7 +5,7 @@
  * Leaves the meaning of fingerprints to tests/explore/fingerprint.h, and the memory limit to its
  *        caller.
  * Always (VS1) no table is more than 3/4 full
- *        (VS2) fingerprints are never removed. */
+ *        -     fingerprints are never removed. */
 #ifndef TESTS_EXPLORE_VISITED_H
 #define TESTS_EXPLORE_VISITED_H
 

@@ -4,7 +4,7 @@
  * Leaves the input to its callers: libFuzzer (tests/fuzz/libfuzzer.c, `make fuzz`), and the
  *        corpora with their seeded mutations (tests/fuzz/fuzz_test.c).
  * Always (FZ1) the same bytes cause the same steps, regardless of earlier inputs
- *        (FZ2) every bug causes an abort, through either a failed CHECK or a sanitizer report. */
+ *        -     every bug causes an abort, through either a failed CHECK or a sanitizer report. */
 #ifndef TESTS_FUZZ_FUZZ_H
 #define TESTS_FUZZ_FUZZ_H
 

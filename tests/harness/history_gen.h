@@ -3,8 +3,8 @@
  * Owns   clients whose operations overlap. Each operation takes effect at a random time between its
  *        call and its return.
  * Leaves the verdict to check/history/linearizable.h.
- * Always (HG1) the same options produce the same history
- *        (HG2) a history is linearizable if and only if `stale` is false. */
+ * Always - the same options produce the same history
+ *        - a history is linearizable if and only if `stale` is false. */
 #ifndef TESTS_HARNESS_HISTORY_GEN_H
 #define TESTS_HARNESS_HISTORY_GEN_H
 

@@ -2,9 +2,9 @@
  * log for ShiViz, or as JSON for Perfetto and chrome://tracing.
  * Owns   the table of formats, and the messages that are in flight.
  * Leaves the state of peers to replay/record/apply_event.h, and rows to replay/model/space_time.h.
- * Always (CT1) memory is bounded: each event is written as soon as possible
- *        (CT2) the file keeps the order of the events. Pass them in causal order
- *              (shm/trace_merge.h). */
+ * Always - memory is bounded: each event is written as soon as possible
+ *        - the file keeps the order of the events. Pass them in causal order
+ *          (shm/trace_merge.h). */
 #ifndef VIZ_EXPORT_CHART_H
 #define VIZ_EXPORT_CHART_H
 

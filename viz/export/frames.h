@@ -4,10 +4,10 @@
  *        elections are seconds apart, but the messages of an election take milliseconds.
  * Leaves painting to viz/paint/paint.h, and files to viz/export/web/web_page.h and
  *        viz/export/cast.h.
- * Always (FR1) the frame at an event is the one that `ringside play --at` shows for that event,
- *              except that its list of events may begin earlier
- *        (FR2) the number of frames is bounded. Where possible, every election and fault gets a
- *              frame. */
+ * Always - the frame at an event is the one that `ringside play --at` shows for that event,
+ *          except that its list of events may begin earlier
+ *        - the number of frames is bounded. Where possible, every election and fault gets a
+ *          frame. */
 #ifndef VIZ_EXPORT_FRAMES_H
 #define VIZ_EXPORT_FRAMES_H
 

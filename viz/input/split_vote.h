@@ -3,7 +3,7 @@
  *        requests in the order that viz/model/tie.h has planned.
  * Leaves sending the commands and reading the cluster to the caller.
  * Always (SV1) the result does not depend on how quickly the peers run
- *        (SV2) afterwards, messages are held only if they were held before. */
+ *        -     afterwards, messages are held only if they were held before. */
 #ifndef VIZ_INPUT_SPLIT_VOTE_H
 #define VIZ_INPUT_SPLIT_VOTE_H
 

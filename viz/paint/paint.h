@@ -3,9 +3,9 @@
  * Owns   the position of each part on screens of any size, and clipping.
  * Leaves the data to replay/model/model.h, colors and glyphs to viz/paint/palette.h, and the
  *        terminal to viz/loop.c.
- * Always (PA1) drawing changes only the window and the list of mouse targets
+ * Always -     drawing changes only the window and the list of mouse targets
  *        (PA2) nothing is drawn outside its area
- *        (PA3) the same model, view and size always give the same cells. */
+ *        -     the same model, view and size always give the same cells. */
 #ifndef VIZ_PAINT_PAINT_H
 #define VIZ_PAINT_PAINT_H
 

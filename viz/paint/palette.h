@@ -3,9 +3,9 @@
  * Owns   the color schemes (256 colors for dark and for light terminals, 8 colors, none) and two
  *        character sets (Unicode, ASCII).
  * Leaves their use to viz/paint/paint.h.
- * Always (PT1) the screen is complete without colors and Unicode: every state has its own
+ * Always -     the screen is complete without colors and Unicode: every state has its own
  *              glyph or word
- *        (PT2) the legend on the help page is generated from the table of glyphs
+ *        -     the legend on the help page is generated from the table of glyphs
  *        (PT3) every ink has a contrast ratio of at least 3 in every scheme. With 256 colors, all
  *              except FAINT have 4.5. If the terminal's background is unknown, the dashboard paints
  *              its own

@@ -1,5 +1,5 @@
 /* viz/paint/split.h - divides rows or columns among parts that compete for them.
- * Always (SPL1) the sizes add up to at most the total. */
+ * Always the sizes add up to at most the total. */
 #ifndef VIZ_PAINT_SPLIT_H
 #define VIZ_PAINT_SPLIT_H
 

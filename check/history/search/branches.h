@@ -2,7 +2,7 @@
  * Owns   their layout in memory, and the check for whether one covers another.
  * Leaves the meaning of a branch, and the steps from one to the next, to
  *        check/history/search/order_search.h.
- * Always (SI1) branches_add never adds a branch that the set contains or is known to cover.
+ * Always branches_add never adds a branch that the set contains or is known to cover.
  *
  * A branch is an array of 64-bit numbers: the state of the register, one bit per open operation
  * that must still take effect (todo), one bit per open operation that may (free), and counters of

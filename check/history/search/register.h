@@ -2,7 +2,7 @@
  * that requires a state and changes it.
  * Owns   the numeric encoding of states, and the effect of each move.
  * Leaves the order of the moves to check/history/search/order_search.h, which also explains states.
- * Always (RG1) values that any operation can tell apart map to different states. */
+ * Always values that any operation can tell apart map to different states. */
 #ifndef CHECK_HISTORY_SEARCH_REGISTER_H
 #define CHECK_HISTORY_SEARCH_REGISTER_H
 

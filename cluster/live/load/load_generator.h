@@ -5,7 +5,7 @@
  *        check/history/history.h, and the verdict to check/history/linearizable.h.
  * Always (LE1) an operation is recorded before it is sent. If the process is killed, the history
  *              contains the operation with an unknown outcome
- *        (LE2) the recorded operations are in unnamed files, which outlive the process. */
+ *        -     the recorded operations are in unnamed files, which outlive the process. */
 #ifndef CLUSTER_LIVE_LOAD_LOAD_GENERATOR_H
 #define CLUSTER_LIVE_LOAD_LOAD_GENERATOR_H
 

@@ -41,7 +41,7 @@
  *        and everything that check/safety/safety.h checks.
  * Leaves running the peers to cluster/sim/world.h, and storing their data to
  *        cluster/sim/disk_contents.h.
- * Always (OR1) the cost per event does not grow with the log, unless a snapshot replaces a peer's
+ * Always -     the cost per event does not grow with the log, unless a snapshot replaces a peer's
  *              log, a leader is elected, or a violation is reported
  *        (OR2) a step that has done no harm is a violation only if it breaks what the node has
  *              declared, or if some continuation of it loses safety. The rule's comment gives that

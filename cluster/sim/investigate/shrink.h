@@ -14,13 +14,13 @@
  * Owns   the search: remove lines, then weaken the rest (fewer peers, clients and kinds of faults,
  *        shorter waits, single faults instead of recurring ones).
  * Leaves running the plans to cluster/sim/runner.h, and the decision to stop early to the caller.
- * Always (SH1) the result fails in the same way as the original: the failure has the same ID,
+ * Always -     the result fails in the same way as the original: the failure has the same ID,
  *              and an unmet expectation is the same statement
  *        (SH2) if correct Raft passes the original plan, it also passes the result, because each
  *              candidate also runs on Ringside's own Raft. If the bug is in that Raft, there is
  *              nothing to compare with. The search then makes only changes that cannot make a plan
  *              stricter, such as removing a fault or a line without effect
- *        (SH3) the search stops after `runs_max` runs, or soon after config->stopped returns true.
+ *        -     the search stops after `runs_max` runs, or soon after config->stopped returns true.
  *              All runs of one candidate on correct Raft count as one. */
 #ifndef CLUSTER_SIM_INVESTIGATE_SHRINK_H
 #define CLUSTER_SIM_INVESTIGATE_SHRINK_H

@@ -15,7 +15,7 @@
  * most CHAIN_MAX events.
  *
  * Owns   the choice of these events.
- * Always (CA1) the causal chain depends only on the recording, not on the moment that is shown. */
+ * Always the causal chain depends only on the recording, not on the moment that is shown. */
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_SEARCH_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_SEARCH_H
 

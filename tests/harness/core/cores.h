@@ -3,9 +3,9 @@
  * Owns   everything that a host provides to a core: turns, messages in flight, a disk in memory for
  *        each peer, virtual time, and one random number generator.
  * Leaves the order of events to the transcripts, and the verdict to core_checker.h.
- * Always (CE1) a message that must wait for the disk is sent after the save
- *        (CE2) a peer that crashes keeps only its disk
- *        (CE3) the same calls with the same seed give the same run. */
+ * Always - a message that must wait for the disk is sent after the save
+ *        - a peer that crashes keeps only its disk
+ *        - the same calls with the same seed give the same run. */
 #ifndef TESTS_HARNESS_CORE_CORES_H
 #define TESTS_HARNESS_CORE_CORES_H
 

@@ -5,8 +5,8 @@
  * Leaves the tests to tests/harness/lab/lab_tests.h, real processes to lab_live.h, and virtual time
  *        to lab_sim.h.
  * Always (AB1) all servers apply the same entry at an index, without gaps. Otherwise the test fails
- *        (AB2) a test takes at most 120 s of virtual time
- *        (AB3) time, faults and replies come only from the backend, so a test does the same work on
+ *        -     a test takes at most 120 s of virtual time
+ *        -     time, faults and replies come only from the backend, so a test does the same work on
  *              each backend.
  * Servers are numbered from 0, as in the lab, but Ringside's peers are numbered from 1. Commands
  * are strings. */

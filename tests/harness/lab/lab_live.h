@@ -2,7 +2,7 @@
  * socket.
  * Owns   a cluster for each test, and the main program that runs a group of tests.
  * Leaves the protocol of the control socket to tests/harness/control.h.
- * Always (LL1) a test leaves no processes or files behind. A crash is a SIGKILL. */
+ * Always a test leaves no processes or files behind. A crash is a SIGKILL. */
 #ifndef TESTS_HARNESS_LAB_LAB_LIVE_H
 #define TESTS_HARNESS_LAB_LAB_LIVE_H
 

@@ -2,7 +2,7 @@
  * Owns   a simulated cluster for each test, generated from a seed, and clients that send requests
  *        to its peers.
  * Leaves faults and the safety verdict to cluster/sim/world.h.
- * Always (LS1) one seed always gives the same run
+ * Always -     one seed always gives the same run
  *        (LS2) a safety violation or a failed CHECK ends a test in the same way as lab_fail. */
 #ifndef TESTS_HARNESS_LAB_LAB_SIM_H
 #define TESTS_HARNESS_LAB_LAB_SIM_H

@@ -3,7 +3,7 @@
  * Owns   a model of one peer's disk, and the random saves that change it: appends, truncations,
  *        terms and votes, entries from 0 bytes to 64 KiB.
  * Leaves the disk itself to the test.
- * Always (RS1) the same seed and step give the same save in every process. */
+ * Always the same seed and step give the same save in every process. */
 #ifndef TESTS_HARNESS_STORAGE_RANDOM_SAVES_H
 #define TESTS_HARNESS_STORAGE_RANDOM_SAVES_H
 
