@@ -193,8 +193,8 @@ static err_t find_paths(struct build *build, const char *cache)
 static err_t unpack_module(const char *module)
 {
     node_files_delete(module);
-    if (access(module, F_OK) == 0)
-        return err_set(ERR_SYSTEM, "cannot remove %s", module); /* (CB2) */
+    /* no build may see what a sandboxed compiler has left here (CB2) */
+    if (access(module, F_OK) == 0) return err_set(ERR_SYSTEM, "cannot remove %s", module);
 
     for (const char *name = embedded_go_sources; *name != '\0';
          name = next_string(next_string(name))) {

@@ -68,6 +68,7 @@ awk 'FNR == 1 { in_head = defines }
            if (in_head && defined[tag]++) print FILENAME ":" FNR ": " tag " is defined twice"
            if (!defines && !(tag in defined)) print FILENAME ":" FNR ": no header defines " tag } }
      /\*\// { in_head = 0 }' defines=1 $(echo "$files" | grep '\.h$') defines=0 $files >>"$found"
+grep -nE '/\*( \(?[A-Z]{1,3}[1-9][0-9]?\)?[,.]?)+ \*/' $files | sed 's|^|say the reason in words before the tag: |' >>"$found"
 # The core does not read clocks, allocate memory, draw random numbers or print.
 grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
     sed 's|^|the core is pure: |' >>"$found"

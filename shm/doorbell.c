@@ -108,7 +108,8 @@ void doorbell_wait(struct doorbell *doorbell, uint64_t deadline_ns)
         yield_until(doorbell, MIN_OF(deadline_ns, wait.began_ns + DOORBELL_YIELD_NS));
         wait.yielded_ns = real_now_ns() - wait.began_ns;
     }
-    sleep_until(doorbell, MIN_OF(deadline_ns, wait.began_ns + NS_PER_S)); /* (B2), (B3) */
+    /* sleep only while `calls` is unchanged, and never without a deadline (B2), (B3) */
+    sleep_until(doorbell, MIN_OF(deadline_ns, wait.began_ns + NS_PER_S));
 
     wait.ended_ns = real_now_ns();
     wait_history_add(&history, wait);

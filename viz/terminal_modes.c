@@ -49,7 +49,8 @@ void terminal_enter(void)
     put(PASTE_BRACKETS_ON);
     refresh();
     if (tcgetattr(STDIN_FILENO, &settings) != 0) return;
-    settings.c_cc[VSUSP] = _POSIX_VDISABLE; /* (TM1) */
+    /* Ctrl-Z must arrive as a key, so that the terminal is restored before the job stops (TM1) */
+    settings.c_cc[VSUSP] = _POSIX_VDISABLE;
     tcsetattr(STDIN_FILENO, TCSANOW, &settings);
     def_prog_mode();
 }

@@ -95,7 +95,7 @@ static enum consequence severity(const struct caveat *caveat)
     return worst;
 }
 
-/* (CV1) */
+/* Make room in a full list, so that a flood of notes cannot hide a warning (CV1). */
 static void replace_mildest(struct caveat_list *list, const struct caveat *caveat)
 {
     struct caveat *mildest = list->items;

@@ -22,7 +22,7 @@ static void on_alarm(int number)
     }
 
     signal(first_signal, SIG_DFL);
-    raise(first_signal); /* (IR1) */
+    raise(first_signal); /* the time for a clean end has run out (IR1) */
     _exit(128 + first_signal);
 }
 

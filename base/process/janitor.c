@@ -16,7 +16,7 @@
 
 _Noreturn static void run(const struct janitor_task *task, int pipe_fd)
 {
-    setsid(); /* (JN1) */
+    setsid(); /* a signal to the parent's process group must not end the janitor (JN1) */
     prctl(PR_SET_NAME, task->name);
     for (int number = 1; number < NSIG; number++) signal(number, SIG_IGN);
 

@@ -40,7 +40,8 @@ static ssize_t read_bytes(void *cookie, char *bytes, size_t size)
         }
 
         gunzip->status = inflate(stream, Z_NO_FLUSH);
-        if (gunzip->status != Z_OK && gunzip->status != Z_STREAM_END) { /* (GZ1) */
+        /* damaged data must not look like the end of the file (GZ1) */
+        if (gunzip->status != Z_OK && gunzip->status != Z_STREAM_END) {
             errno = EBADMSG;
             return -1;
         }

@@ -262,7 +262,8 @@ static err_t convert_event(struct converter *converter, const json_t *event, uin
 
     uint64_t time_ns;
     if (!read_number(member_text(event, ":time"), &time_ns)) time_ns = 0;
-    converter->time_ns = MAX_OF(converter->time_ns + 1, time_ns); /* (HE1) */
+    /* the order of the events decides what overlaps, so times must increase (HE1) */
+    converter->time_ns = MAX_OF(converter->time_ns + 1, time_ns);
 
     if (has_member(event, ":type", ":invoke")) return invoke(converter, event, operation);
     if (has_member(event, ":type", ":ok")) return complete(converter, event, HISTORY_OK);

@@ -183,8 +183,9 @@ static bool needs_no_own_vote(const struct configuration *configuration, uint32_
 bool lacks_own_vote(const struct safety *safety, const struct trace_event *event)
 {
     uint32_t id = event->self;
-    bool shows_votes = (safety->reported & STATE_BIT(VOTED_FOR)) != 0 &&
-                       safety->peers[id].has_all_events; /* (Y5) */
+    /* a vote may have been among the missed events (Y5) */
+    bool shows_votes =
+        (safety->reported & STATE_BIT(VOTED_FOR)) != 0 && safety->peers[id].has_all_events;
     if (!shows_votes || find_vote(safety, id, event->term) != NULL) return false;
 
     struct configuration configuration = configuration_of(safety, id, event->voters);
@@ -395,7 +396,8 @@ bool check_node_state(struct safety *safety, const struct trace_event *event)
     if (event->extra != 0) violation.reason = VIOLATION_RESTORED_STATE_DIFFERS;
 
     struct trace_event first = *slot;
-    *slot = *event; /* (Y2) */
+    /* compare later events with the newer one, so that this violation is reported once (Y2) */
+    *slot = *event;
     return report_violation(safety, &first, &violation);
 }
 

@@ -39,8 +39,9 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
     struct violation violation = { .reason = reason, .peer = event->self };
     if (is_commit) violation.index = event->index;
     else violation.term = event->term;
-    bool is_inferred = !program_has(safety->program, SHOWS_ALL_STATE) &&
-                       reason != VIOLATION_TOO_FEW_PRE_VOTES; /* (Y6) */
+    /* a user's node does not name its quorum, so the checker has inferred it (Y6) */
+    bool is_inferred =
+        !program_has(safety->program, SHOWS_ALL_STATE) && reason != VIOLATION_TOO_FEW_PRE_VOTES;
     bool lacks_own_copy =
         event->kind == TRACE_COMMITTED && (event->extra & COMMIT_NOT_DURABLE) != 0;
     if (is_inferred && lacks_own_copy)
@@ -88,7 +89,8 @@ bool check_election(struct safety *safety, const struct trace_event *event)
     if (event->kind != TRACE_BECAME_LEADER) return false;
 
     struct leadership *leadership = find_or_add_leadership(safety, event->term);
-    if (leadership->leader.self == event->self) return false; /* (Y10) */
+    /* a leader that resumes its term after a restart has not won another election (Y10) */
+    if (leadership->leader.self == event->self) return false;
 
     if (leadership->leader.self == 0) leadership->leader = *event;
     if (leadership->leader.self != event->self)
@@ -127,7 +129,8 @@ bool check_candidacy(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_quorum *quorum = &safety->quorums[event->self];
     if (event->kind != TRACE_BECAME_CANDIDATE || !quorum->is_known) return false;
-    if (quorum->resumed_term != 0 && event->term == quorum->resumed_term) return false; /* (Y10) */
+    /* a candidate that resumes its term after a restart has not begun another election (Y10) */
+    if (quorum->resumed_term != 0 && event->term == quorum->resumed_term) return false;
 
     if (safety->rules.has_thesis_membership && !may_be_candidate(safety, event->self))
         return REPORT(safety, &quorum->latest, NON_VOTER_CAMPAIGNS, .peer = event->self,
@@ -156,7 +159,8 @@ static enum violation_reason judge_change(const struct safety *safety,
     const struct observed_peer *peer = &safety->peers[event->self];
     if (quorum_is_unchanged(from, to)) return VIOLATION_NONE;
     if (!is_safe_step(from, to)) return VIOLATION_CHANGE_TOO_LARGE;
-    if (!peer->is_commit_known && !peer->has_all_events) return VIOLATION_NONE; /* (Y5) */
+    /* the commit of the previous change may have been among the missed events (Y5) */
+    if (!peer->is_commit_known && !peer->has_all_events) return VIOLATION_NONE;
     if (safety->quorums[event->self].voters_index > commit_index_of(safety, event->self))
         return VIOLATION_CHANGES_OVERLAP;
 

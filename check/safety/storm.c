@@ -12,11 +12,12 @@ enum {
     CATCH_UP_MESSAGES = 4 /* two round trips for each late message, or for each entry */
 };
 
-enum { /* (MS6) */
-       ENTRIES_PER_S = 200,
-       ENTRIES_PER_REQUEST = 4,
-       ENTRIES_MAX = 2000,
-       BATCH_MAX = 500 /* a single batch is no flood, however large it is */
+/* The limits for the growth of the longest log (MS6). */
+enum {
+    ENTRIES_PER_S = 200,
+    ENTRIES_PER_REQUEST = 4,
+    ENTRIES_MAX = 2000,
+    BATCH_MAX = 500 /* a single batch is no flood, however large it is */
 };
 
 struct growth {
@@ -56,10 +57,11 @@ void storms_reset_peer(struct storms *storms, uint32_t peer)
         pair_of(storms, peer, other)->flood = (struct flood){ 0 };
 }
 
-/* (MS1) */
+/* Drain enough for heartbeats, and for the messages that clients' requests cause (MS1). */
 static void drain(struct pair *pair, uint64_t time_ns, uint64_t requests)
 {
-    uint64_t now_ns = MAX_OF(time_ns, pair->drained_ns); /* (Y3) */
+    /* events of different peers arrive in any order, but time must not go backwards here (Y3) */
+    uint64_t now_ns = MAX_OF(time_ns, pair->drained_ns);
     uint64_t amount = (now_ns - pair->drained_ns) / (NS_PER_S / DRAIN_PER_S) +
                       (requests - pair->drained_requests) * DRAIN_PER_REQUEST;
     pair->drained_ns = now_ns;
@@ -100,14 +102,16 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
     pair->last_sender = event->self;
 
     uint64_t *term = &pair->terms[event->self < event->other];
-    bool has_news = event->new_messages > 0 && event->term == *term; /* (MS5) */
+    /* if the term keeps changing, messages count as repeats although they differ (MS5) */
+    bool has_news = event->new_messages > 0 && event->term == *term;
     *term = event->term;
 
     flood->messages += count;
     flood->level += count;
     flood->repeat_level = has_news ? 0 : flood->repeat_level + count;
 
-    uint64_t backlog = CATCH_UP_MESSAGES * pair->unanswered; /* (MS3) */
+    /* a node may answer all the messages that it has left unanswered at once (MS3) */
+    uint64_t backlog = CATCH_UP_MESSAGES * pair->unanswered;
     uint64_t whole_log = CATCH_UP_MESSAGES * storms->requests;
     bool repeats = flood->repeat_level >= CALM_MAX + backlog &&
                    count_repeats(storms, event->time_ns) > REPEATS_MAX;
@@ -121,14 +125,15 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
     return true;
 }
 
-/* (MS6) */
+/* Limit the growth of the longest log, because unrequested entries look like progress (MS6). */
 static bool add_entries(struct storms *storms, const struct trace_event *event,
                         struct violation *violation)
 {
     struct growth *growth = &storms->growth;
     if (event->last_index <= growth->last_index) return false;
 
-    uint64_t elapsed_ns = event->time_ns - MIN_OF(event->time_ns, growth->begin_ns); /* (Y3) */
+    /* events of different peers arrive in any order, so this one may be the older one (Y3) */
+    uint64_t elapsed_ns = event->time_ns - MIN_OF(event->time_ns, growth->begin_ns);
     uint64_t drained = elapsed_ns / (NS_PER_S / ENTRIES_PER_S);
     if (drained >= growth->entries) {
         growth->begin_ns = event->time_ns;
@@ -157,10 +162,11 @@ bool storms_check_event(struct storms *storms, const struct trace_event *event,
         break;
     case TRACE_PROPOSED: return add_entries(storms, event, violation);
     case TRACE_APPENDED:
-        storms_reset_peer(storms, event->self);       /* (MS2) */
+        /* a follower that makes progress is not in a storm (MS2) */
+        storms_reset_peer(storms, event->self);
         return add_entries(storms, event, violation); /* a leader need not report its role */
-    case TRACE_COMMIT_LEARNED:
-    case TRACE_SNAPSHOT_INSTALLED: storms_reset_peer(storms, event->self); break; /* (MS2) */
+    case TRACE_COMMIT_LEARNED:                        /* these two are also progress (MS2) */
+    case TRACE_SNAPSHOT_INSTALLED: storms_reset_peer(storms, event->self); break;
     case TRACE_APPLIED:
         pair_of(storms, event->self, event->self)->flood = (struct flood){ 0 };
         break;

@@ -298,7 +298,8 @@ void cause_idle_candidates(struct diagnosis *diagnosis)
 
         struct finding clock = clock_fault(facts, id, FINDING_SLOW_CLOCK);
         struct handicap own = support_handicap(diagnosis, id, id);
-        if (clock.kind != FINDING_NONE) diagnosis_add(diagnosis, clock); /* (DG2) */
+        /* blame the peer only if no fault explains its behavior (DG2) */
+        if (clock.kind != FINDING_NONE) diagnosis_add(diagnosis, clock);
         else if (own.severity >= SEVERE) diagnosis_add(diagnosis, own.fault);
         else
             diagnosis_add(diagnosis,
@@ -315,7 +316,8 @@ static void add_held_back(struct diagnosis *diagnosis, bool is_by_leader)
         if (!is_idle(diagnosis, id) || holder == PEER_NONE) continue;
         if ((holder == diagnosis->leader) != is_by_leader) continue;
 
-        if (support_handicap(diagnosis, holder, id).severity >= SEVERE) continue; /* (DG2) */
+        /* a fault already explains the holder's behavior (DG2) */
+        if (support_handicap(diagnosis, holder, id).severity >= SEVERE) continue;
 
         if (diagnosis->facts.peer[holder].role != LEADER) causes_add_skew(diagnosis, holder, id);
         diagnosis_add(diagnosis, FINDING(HELD_BACK, id, .other = holder));

@@ -89,7 +89,8 @@ static bool may_apply(const struct diagnosis *diagnosis, const struct cause *cau
 
 void diagnose(struct diagnosis *diagnosis)
 {
-    support_survey(diagnosis); /* (DG3) */
+    /* all causes must see the same cluster, with the same leader (DG3) */
+    support_survey(diagnosis);
 
     for (const struct cause *cause = causes; cause < causes + COUNT(causes); cause++) {
         uint32_t old_count = diagnosis->count;

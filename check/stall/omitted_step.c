@@ -571,7 +571,8 @@ static struct finding commit_is_learned(const struct pair *pair)
 static struct finding entry_is_applied(const struct pair *pair)
 {
     const struct question *question = &pair->diagnosis->question;
-    if (question->wait.kind != LIMIT_CLIENT && !question->needs_all) return nothing; /* (DG1) */
+    /* this step matters only if the caller has waited for it (DG1) */
+    if (question->wait.kind != LIMIT_CLIENT && !question->needs_all) return nothing;
 
     uint64_t applied = pair->facts->peer[pair->id].last_applied;
     if (!knows(pair, STATE_BIT(APPLIED)) || applied >= due_commit(pair)) return nothing;

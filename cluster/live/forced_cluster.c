@@ -77,7 +77,7 @@ static bool read_intact_peer(const struct peer_stores *stores, uint32_t id,
                              struct stored_peer *peer)
 {
     struct store_config store = stores->peer[id];
-    store.read_only = true; /* (FNC3) */
+    store.read_only = true; /* the other peers' files must not change (FNC3) */
     struct disk disk;
     if (peer_stores_check_ban(stores, id) != ERR_OK || journal_open(&store, &disk) != ERR_OK)
         return false;
@@ -147,12 +147,13 @@ static err_t take_over(struct peer_stores *stores, uint32_t survivor, const stru
 {
     struct stored_peer own;
     err_t err = load_peer(&stores->peer[survivor], disk, &own);
-    if (err != ERR_OK) return err; /* (FNC2) */
+    if (err != ERR_OK) return err; /* ban no peer unless the survivor's data can be loaded (FNC2) */
     if (own.log.last_index == 0)
         return err_set(ERR_INPUT, "its log is empty (expected a peer with data)");
     if (!accepts_loss && compare_peers(stores, survivor, &own) != ERR_OK) return ERR_INPUT;
 
-    err = peer_stores_ban_others(stores, survivor); /* (FNC1) */
+    /* ban first, or else two quorums without a common peer could elect leaders (FNC1) */
+    err = peer_stores_ban_others(stores, survivor);
     if (err == ERR_OK) err = append_sole_voter(disk, &own.log, survivor);
     if (err != ERR_OK) return err;
 

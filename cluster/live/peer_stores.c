@@ -167,8 +167,9 @@ static err_t create_or_check(struct peer_stores *stores, const char *data_dir,
         bool is_own_log =
             peer_in(found.identified, id) && log->cluster == identity->cluster && log->peer == id;
         stores->peer[id].cluster = identity->cluster;
+        /* a mark must never decrease, even if the log has lost transactions (PS2) */
         stores->live_marks[id] =
-            MAX_OF(found.marks.transactions[id], is_own_log ? log->transactions : 0); /* (PS2) */
+            MAX_OF(found.marks.transactions[id], is_own_log ? log->transactions : 0);
     }
     return ERR_OK;
 }

@@ -91,8 +91,8 @@ static void set_clock(struct slow_motion *slow, const struct clock_state *clock,
     uint64_t stop_ns = timeout_ns == TIME_NEVER ? 0 : timeout_ns - MARGIN_NS;
 
     if (slow->changed_ns != 0 || timeout_ns <= now_ns + MARGIN_NS) {
-        rate_ppm =
-            MAX_OF(rate_ppm * trip_ns / SHOWN_TRIP_NS, MIN_OF(rate_ppm, SLOWEST_PPM)); /* (SM2) */
+        /* the lower limit must not make a clock faster that is already slower (SM2) */
+        rate_ppm = MAX_OF(rate_ppm * trip_ns / SHOWN_TRIP_NS, MIN_OF(rate_ppm, SLOWEST_PPM));
         stop_ns = now_ns + POLL_GAP_NS * rate_ppm / PPM;
     }
     clock_slow_down(region_clock(cluster->region), real_now_ns(), rate_ppm, stop_ns);
@@ -135,7 +135,7 @@ void slow_motion_poll(struct slow_motion *slow)
                                                  atomic_load(&slow->wishes->dashboard));
     if (is_awaited || now_ns >= slow->changed_ns + 2 * trip_ns) slow->changed_ns = 0;
 
-    /* (SM1) */
+    /* slow motion must not delay a waiting program, or the manual delivery of messages (SM1) */
     bool is_free = !is_awaited && cluster->page.holding == 0 && clock_chosen_rate(&clock) != 0;
     if (is_free && atomic_load(&slow->wishes->is_on) && slow->spent_ns < BUDGET_NS)
         set_clock(slow, &clock, trip_ns);

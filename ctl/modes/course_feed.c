@@ -377,8 +377,9 @@ static void take_line(struct course_feed *feed)
     feed->length = 0;
 
     if (mark == NULL || printed > 0) add_print(feed, line, printed);
+    /* the test can print any bytes, so an invalid line counts as a print (CF2) */
     if (mark != NULL && !take_own_line(feed, mark + MARK_BYTES))
-        add_print(feed, mark + 1, strlen(mark + 1)); /* (CF2) */
+        add_print(feed, mark + 1, strlen(mark + 1));
 }
 
 /* ---- the feed ---- */

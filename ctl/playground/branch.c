@@ -143,7 +143,7 @@ struct simulation *branch_off(const struct simulation *old, uint64_t time_ns, co
     free(text);
     if (branch == NULL || has_same_past(old->recording, branch->recording, time_ns)) return branch;
 
-    simulation_free(branch); /* (BRA1) */
+    simulation_free(branch); /* an action must not change what has already happened (BRA1) */
     err_set(ERR_INPUT, "an action now would change the past, which depends on later lines of this "
                        "plan; try a later moment, or edit the plan");
     return NULL;

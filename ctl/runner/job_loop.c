@@ -332,7 +332,8 @@ static void assign_job(struct state *state, struct worker *worker, size_t index)
     struct test_state *progress = &state->tests[index];
     if (progress->started == 0) progress->began_ns = real_now_ns();
 
-    uint64_t seed = test->first_seed + progress->started++ * test->seed_step; /* (SR3) */
+    /* seeds start in ascending order, so that the first failure is always the same (SR3) */
+    uint64_t seed = test->first_seed + progress->started++ * test->seed_step;
     struct exchange *exchange = worker->exchange;
     exchange->job = (struct job){ index, test, seed, &exchange->times, &exchange->wait };
     exchange->wait.since_ns = 0;
@@ -353,7 +354,8 @@ static void start_job(struct state *state, struct worker *worker)
     if (index == NO_TEST || is_far_ahead) return;
 
     stop_at_error(state, interrupt_check());
-    bool has_had_turn = state->tests[index].started > 0; /* (TV1) */
+    /* the time limit spares a test's first job, because a test must run in order to pass (TV1) */
+    bool has_had_turn = state->tests[index].started > 0;
     if (has_had_turn && real_now_ns() >= state->loop->until_ns) stop(state, STOP_TIME_LIMIT);
     bool needs_process = state->loop->workers > 0 && worker->pid == 0;
     if (state->summary->stop == STOP_NONE && needs_process)

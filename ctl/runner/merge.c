@@ -41,8 +41,8 @@ static err_t check_shard(const struct summary *first, const struct summary *shar
 
     bool are_known =
         fingerprint_is_known(&first->fingerprint) && fingerprint_is_known(&shard->fingerprint);
-    return are_known ? fingerprint_check(&first->fingerprint, &shard->fingerprint)
-                     : ERR_OK; /* (MG1) */
+    /* a sum must not mix the results of different code (MG1) */
+    return are_known ? fingerprint_check(&first->fingerprint, &shard->fingerprint) : ERR_OK;
 }
 
 static void add_shard(struct summary *sum, struct summary *shard)

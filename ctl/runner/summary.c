@@ -262,14 +262,16 @@ static enum test_verdict judge(const struct summary *summary, const struct total
     bool is_due = totals->planned > 0 && !stop_rows[summary->stop].skips_the_rest;
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
-    if (is_cut_short) return TEST_INCOMPLETE; /* (TV2) */
+    /* the runs that are missing might have failed (TV2) */
+    if (is_cut_short) return TEST_INCOMPLETE;
     if (totals->has_idle_shard) return TEST_UNTESTED;
     if (totals->runs == 0) return is_due ? TEST_UNTESTED : TEST_NOT_RUN;
 
     enum verdict_mode mode = summary_mode(summary);
     const struct caveat *caveat = caveat_list_worst(&totals->caveats, mode);
     enum consequence worst = caveat != NULL ? caveat_consequence(caveat, mode) : CONSEQUENCE_NOTE;
-    const struct attempts *lack = attempt_list_find_lack(&totals->attempts); /* (TV1) */
+    /* a test cannot pass if a required kind of attempt has never worked (TV1) */
+    const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
 
     /* A search is useful even if some of its runs don't count, but a grade needs all of them. */
     bool lacks_runs = mode == MODE_GRADE || totals_inconclusive(totals) == totals->runs;

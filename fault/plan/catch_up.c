@@ -49,15 +49,17 @@ static struct position position_of(const struct catch_up *watch, const struct ex
 /* Update the records, and return true if that is progress. */
 static bool sets_record(struct follower_records *records, struct position now, bool is_overdue)
 {
-    bool is_new = records->term == 0 || (now.term > records->term && !is_overdue); /* (CP3) */
-    if (is_new || now.index < records->lowest) {                                   /* (CP1) */
+    /* a new leader may start again, but endless elections must not count as progress (CP3) */
+    bool is_new = records->term == 0 || (now.term > records->term && !is_overdue);
+    /* going back counts only below all earlier positions (CP1) */
+    if (is_new || now.index < records->lowest) {
         *records = (struct follower_records){ now.term, now.index, now.index };
         return !is_new;
     }
 
     if (!now.is_accepted || now.index <= records->highest) return false;
     records->highest = now.index;
-    return now.lags; /* (CP2) */
+    return now.lags; /* a follower that keeps up with a load is not catching up (CP2) */
 }
 
 bool catch_up_sample(struct catch_up *watch, const struct expect_view *view,

@@ -453,7 +453,8 @@ static bool has_other_state(const struct peer_facts *a, const struct peer_facts 
 bool expect_keeps_up(const struct expect_view *view, uint64_t commits)
 {
     peer_set members = cluster_members(view), live = view->live & members;
-    bool can_compare = peer_count(live) >= MIN_OF(peer_count(members), 2u); /* (EX3) */
+    /* the expectation fails if there is nothing to compare (EX3) */
+    bool can_compare = peer_count(live) >= MIN_OF(peer_count(members), 2u);
     if (!can_compare || (view->starting & members) != 0) return false;
 
     for (uint32_t id = 1; id <= view->slots; id++) {
@@ -704,5 +705,6 @@ enum truth expect_evaluate(const struct expect_view *view, const struct step *st
 
     if (size > 0)
         coverage_explain_missing(&(struct out){ observed, size, 0 }, view->coverage, missing);
-    return TRUTH_UNKNOWN; /* (EX4) */
+    /* state that the nodes have not reported neither passes nor fails (EX4) */
+    return TRUTH_UNKNOWN;
 }

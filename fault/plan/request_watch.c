@@ -25,8 +25,8 @@ struct watched_request {
     enum effect_kind kind;
     peer_set peers;
     uint64_t outcomes[REQUEST_OPEN + 1]; /* how many requests have each */
-    bool has_missed_healthy;             /* (RW3) */
-    const char *lack;                    /* see request_watch_lack() */
+    bool has_missed_healthy; /* a transfer has failed on an idle cluster without faults (RW3) */
+    const char *lack;        /* see request_watch_lack() */
 
     /* the open request */
     uint64_t term;              /* of the newest leader before it */
@@ -247,7 +247,7 @@ static enum effect_kind effect_of(const struct command *command)
     }
 }
 
-/* (RW1) */
+/* A request can count as missed only if the peers report what it would change (RW1). */
 static bool is_visible(const struct watched_request *request, const struct expect_view *view)
 {
     const struct effect *effect = &effects[request->kind];

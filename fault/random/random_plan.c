@@ -28,7 +28,7 @@ static uint32_t choose_size(struct plan_generator *plan, uint64_t seed,
                             const struct plan_kind *kind)
 {
     static const uint32_t usual[] = { 3, 3, 3, 3, 3, 4, 5, 5, 5 }, large[] = { 4, 5, 6, 7, 8, 9 };
-    if (seed % 13 == 12) return random_between(plan, 1, 2);  /* (RP3) */
+    if (seed % 13 == 12) return random_between(plan, 1, 2);  /* under a tenth of the seeds (RP3) */
     if (kind->chooses_leaders && chance(plan, 50)) return 5; /* a minority can have a follower */
 
     return program_has(plan->kind, HAS_CHEAP_TURNS) && chance(plan, 40) ? PICK(plan, large)

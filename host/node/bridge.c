@@ -85,7 +85,8 @@ static void write_event(void *context, const struct trace_event *event)
     if (event->kind == TRACE_ILLEGAL_STATE &&
         !program_has(bridge->config->program, REPORTS_EACH_CHANGE))
         return;
-    if (event->kind == TRACE_NODE_PROBLEM) { /* (BR2) */
+    /* count every problem, but trace only the first of each kind (BR2) */
+    if (event->kind == TRACE_NODE_PROBLEM) {
         bridge->page.node_problems++;
         if (++bridge->problems[event->extra] > 1) return;
     }

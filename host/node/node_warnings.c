@@ -87,7 +87,7 @@ static void publish(struct node_warnings *warnings, int slot, const struct remar
         struct record *record = &warnings->records[i], *empty = NULL;
         if (atomic_exchange(&record->is_taken, true)) continue;
 
-        record->remark = *remark; /* (NW2) */
+        record->remark = *remark; /* complete the record before a slot makes it visible (NW2) */
         if (!atomic_compare_exchange_strong(&warnings->slots[slot], &empty, record))
             atomic_store(&record->is_taken, false);
         return;

@@ -81,7 +81,8 @@ void debugger_attach(struct debugger *debugger, pid_t program)
 {
     fputs("ringside: set breakpoints, then type `continue`\n", stderr);
     fflush(NULL);
-    signal(SIGINT, SIG_IGN); /* (DU1) */
+    /* Ctrl-C must interrupt only the debugger (DU1) */
+    signal(SIGINT, SIG_IGN);
     debugger->pid = fork();
     if (debugger->pid == 0) exec_debugger(debugger, program);
 

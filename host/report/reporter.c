@@ -677,14 +677,16 @@ static void copy_disk(struct reporter *reporter, const struct state_report *repo
     struct node_state *now = &reporter->now;
     const struct node_log *log = &reporter->log;
 
-    if (log->doubtful.term != 0) now->written = MIN_OF(now->written, log->last); /* (NL4) */
+    /* the entries after a conflicting snapshot count as deleted until a report shows them (NL4) */
+    if (log->doubtful.term != 0) now->written = MIN_OF(now->written, log->last);
     if (state_has(report, STATE_DURABLE)) now->written = report->durable;
     if (!knows_any(reporter, STATE_BIT(DURABLE))) now->written = log->last;
 
     if (state_has(report, STATE_STORING_SNAPSHOT))
         now->is_storing_snapshot = report->is_storing_snapshot;
     now->is_installing = now->is_storing_snapshot && (now->is_installing || installs);
-    if (now->is_installing) { /* (RT4) */
+    /* the disk still has the old log, so neither the snapshot nor later entries are stored (RT4) */
+    if (now->is_installing) {
         now->durable = MIN_OF(now->durable, log->base - 1);
         return;
     }

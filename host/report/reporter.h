@@ -55,8 +55,8 @@ struct node_state { /* a node's state according to its reports */
 struct node_followers {                             /* a leader's view of its followers */
     struct reported_indexes match, next;            /* the latest reports in this term */
     struct follower_progress settled[PEER_MAX + 1]; /* the indexes that count (RT5) */
-    peer_set comparable;                            /* (RT6) */
-    bool is_settled;                                /* false if a report has come since */
+    peer_set comparable; /* whose match index cannot have been reset (RT6) */
+    bool is_settled;     /* false if a report has come since */
 };
 struct reporter_config {
     uint32_t self, peers;

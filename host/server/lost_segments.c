@@ -21,7 +21,8 @@ static bool read_key(const uint8_t *packet, size_t bytes, uint64_t *key)
 
     bool has_data = bytes > offset + (size_t)tcp.doff * WORD_BYTES;
     bool is_bare_ack = !has_data && !tcp.syn && !tcp.fin && !tcp.rst;
-    *key = (is_bare_ack ? KEY_BARE_ACK : 0) | (uint64_t)tcp.source << 16 | tcp.dest; /* (LZ1) */
+    /* a bare acknowledgment gets its own key, so that it never replaces another segment (LZ1) */
+    *key = (is_bare_ack ? KEY_BARE_ACK : 0) | (uint64_t)tcp.source << 16 | tcp.dest;
     return true;
 }
 

@@ -103,7 +103,8 @@ static void advance_request(struct raft *raft, struct update *update)
         return;
     }
 
-    if (change->needs_poll && !has_passed(raft, poll_voters(raft), update)) return; /* (I8) */
+    /* if the new voters were unreachable, the cluster could not even undo the change (I8) */
+    if (change->needs_poll && !has_passed(raft, poll_voters(raft), update)) return;
     change->needs_poll = false;
     change->deadline_ns = TIME_NEVER;
 

@@ -195,7 +195,8 @@ void become_leader(struct raft *raft, struct update *update)
 
     /* forget the followers of earlier terms, including those that are no longer members */
     add_recipients(raft, peers_up_to(raft->config.slots));
-    raft->recipients &= configuration_members(&raft->configuration) | raft->disruptors; /* (I10) */
+    /* a removed peer that still campaigns has yet to learn of its removal (I10) */
+    raft->recipients &= configuration_members(&raft->configuration) | raft->disruptors;
     raft->disruptors = 0;
 
     /* a no-op entry lets the new leader commit entries from earlier terms [R §8] */
@@ -416,17 +417,21 @@ void update_reset(struct update *update)
 void raft_check(const struct raft *raft)
 {
     const struct log *log = &raft->log;
-    CHECK_RAFT(log->first_index - 1 <= raft->last_applied, COMPACTED_UNAPPLIED); /* (I1) */
-    CHECK_RAFT(raft->last_applied <= raft->commit_index, APPLIED_PAST_COMMIT);   /* (I1) */
-    CHECK_RAFT(raft->commit_index <= log->last_index, COMMIT_PAST_LOG);          /* (I1) */
-    CHECK_RAFT(raft->durable_index <= log->last_index, DISK_PAST_LOG);           /* (I2) */
-    CHECK_RAFT(log_last(log).term <= raft->current_term, ENTRY_FROM_FUTURE);     /* (I3) */
+    /* only applied entries are compacted, and only committed ones are applied (I1) */
+    CHECK_RAFT(log->first_index - 1 <= raft->last_applied, COMPACTED_UNAPPLIED);
+    CHECK_RAFT(raft->last_applied <= raft->commit_index, APPLIED_PAST_COMMIT);
+    CHECK_RAFT(raft->commit_index <= log->last_index, COMMIT_PAST_LOG);
+
+    /* the disk is not ahead of the log (I2), and no entry is ahead of the term (I3) */
+    CHECK_RAFT(raft->durable_index <= log->last_index, DISK_PAST_LOG);
+    CHECK_RAFT(log_last(log).term <= raft->current_term, ENTRY_FROM_FUTURE);
     if (raft->role == FOLLOWER) return;
 
-    if (raft->role != PRE_CANDIDATE)
-        CHECK_RAFT(raft->voted_for == raft->config.self, NO_OWN_VOTE); /* (I4) */
+    /* a leader or a candidate has voted for itself (I4) */
+    if (raft->role != PRE_CANDIDATE) CHECK_RAFT(raft->voted_for == raft->config.self, NO_OWN_VOTE);
     uint32_t leader = raft->role == LEADER ? raft->config.self : PEER_NONE;
-    CHECK_RAFT(raft->leader == leader, FOLLOWS_RIVAL); /* (I6) */
+    /* a leader follows itself, and a candidate knows no leader (I6) */
+    CHECK_RAFT(raft->leader == leader, FOLLOWS_RIVAL);
     if (raft->role != LEADER) return;
 
     /* each follower's indexes are in range (I5) */

@@ -99,8 +99,9 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
     reply->success = true;
     reply->match_index = rules->acknowledged_index(raft, append);
 
+    /* confirm the removal, so that the leader can stop sending to this peer (I10) */
     if (!is_member(raft, raft->config.self) && is_configuration_committed(raft))
-        reply->commit_index = raft->configuration.index; /* (I10) */
+        reply->commit_index = raft->configuration.index;
     /* a removed peer asks only the voters that it knows, and the leader may not be one of them */
     reply->disruptors = raft->disruptors;
     raft->disruptors = 0;
@@ -144,7 +145,8 @@ struct follower *accept_reply(struct raft *raft, const struct message *reply)
     struct follower *follower = &raft->followers[reply->from];
     follower->echoed.number = MAX_OF(follower->echoed.number, reply->round.number);
     follower->echoed.sent_ns = MAX_OF(follower->echoed.sent_ns, reply->round.sent_ns);
-    if (reply->cannot_store) return follower; /* (I9) */
+    /* a follower that cannot write cannot help to commit, so it counts as silent (I9) */
+    if (reply->cannot_store) return follower;
 
     follower->replied_ns = raft->now_ns;
     raft->change.catch_up.replied |= peer_bit(reply->from);

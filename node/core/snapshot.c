@@ -107,7 +107,8 @@ static void ask_for_chunk(struct raft *raft, struct update *update)
     const struct incoming_snapshot *incoming = &raft->incoming_snapshot;
     struct message *reply = reply_to_snapshot(raft, incoming->last, update);
     reply->offset = incoming->offset;
-    reply->cannot_store = incoming->offset < incoming->failed_until; /* (I9) */
+    /* after a failed write, the leader must not count this peer as healthy (I9) */
+    reply->cannot_store = incoming->offset < incoming->failed_until;
 }
 
 bool raft_is_receiving(const struct raft *raft, const struct message *request)

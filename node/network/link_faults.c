@@ -57,7 +57,8 @@ static uint64_t transmit(struct link_state *state, uint32_t bytes_per_s, size_t 
 {
     if (bytes_per_s == 0) return now_ns;
 
-    bool is_same_rule = bytes_per_s == state->bytes_per_s; /* (F4) */
+    /* after a change of the rule, new messages do not wait for old ones (F4) */
+    bool is_same_rule = bytes_per_s == state->bytes_per_s;
     uint64_t start_ns = is_same_rule ? MAX_OF(now_ns, state->busy_until_ns) : now_ns;
     if (start_ns - now_ns > LINK_QUEUE_MS * NS_PER_MS) return TIME_NEVER;
 

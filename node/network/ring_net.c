@@ -202,7 +202,8 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
     struct frame frame = { 0 }; /* a message that is too short is rejected when it is decoded */
     if (length >= sizeof(frame)) memcpy(&frame, net->record, sizeof(frame));
     bool is_between_peers = traffic_is_between_peers(&net->traffic, from);
-    if (!is_between_peers && !link_affects_client_message(frame.kind)) return true; /* (RE1) */
+    /* on a client's link, rules apply only to operations and their replies (RE1) */
+    if (!is_between_peers && !link_affects_client_message(frame.kind)) return true;
 
     advance_past(net, frame.sent_ns);
     uint64_t now_ns = net->traffic.now_ns;

@@ -54,7 +54,8 @@ err_t snapshot_file_identify(struct snapshot_file *file, uint64_t cluster)
     const char *path = file->file.path;
     struct stat status;
     if (fstat(file->file.fd, &status) != 0) return storage_error(path, strerror(errno));
-    if (status.st_size % SUM_PAGE_BYTES != SNAPSHOT_FOOTER_BYTES) return ERR_EMPTY; /* (SF5) */
+    /* only a complete file ends inside a page, so no client's value can pose as a footer (SF5) */
+    if (status.st_size % SUM_PAGE_BYTES != SNAPSHOT_FOOTER_BYTES) return ERR_EMPTY;
 
     uint64_t position = (uint64_t)status.st_size - SNAPSHOT_FOOTER_BYTES;
     int error = data_file_read(&file->file, footer, sizeof(*footer), position);

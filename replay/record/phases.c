@@ -139,7 +139,8 @@ void phases_advance(struct phases *phases, uint64_t time_ns)
 {
     struct phase *phase = current(phases);
     phase->end_ns = MAX_OF(phase->end_ns, time_ns);
-    if (!phases->is_measuring) phase->start_ns = phase->end_ns; /* (PH1) */
+    /* the time before the first commit is not an outage (PH1) */
+    if (!phases->is_measuring) phase->start_ns = phase->end_ns;
     uint64_t gap_ns = phase->end_ns - MAX_OF(phases->committed_ns, phase->start_ns);
     phase->longest_gap_ns = MAX_OF(phase->longest_gap_ns, gap_ns);
 }
@@ -181,7 +182,8 @@ void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t co
 {
     double us = fmax(((double)committed_ns - (double)appended_ns) / NS_PER_US, 1);
     long bucket = lround(log2(us) * (double)PHASE_BUCKETS_PER_DOUBLING);
-    struct phase *phase = phase_at(phases, appended_ns); /* (PH2) */
+    /* count it where it was appended, so that a backlog does not make the repair look slow (PH2) */
+    struct phase *phase = phase_at(phases, appended_ns);
     if (phase == NULL) return;
     phase->histogram[MIN_OF(bucket, PHASE_BUCKETS - 1)]++;
     phase->samples++;

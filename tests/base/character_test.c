@@ -21,7 +21,8 @@ static const struct word_row {
     { "an overlong form of Esc", "\xc0\x9b", "\"\\xc0\\x9b\"", 8 },
 };
 
-static void word_survives_each_locale(void **state) /* (UC1), (UC2) */
+/* Stored text is UTF-8 in every locale, and no byte is lost (UC1), (UC2). */
+static void word_survives_each_locale(void **state)
 {
     static const char *const locales[] = { "C", "C.UTF-8" };
     const struct word_row *row = *state;

@@ -5,7 +5,7 @@
 
 static uint64_t encode_sets(const struct configuration *configuration)
 {
-    CHECK(!configuration_is_joint(configuration)); /* (MB4) */
+    CHECK(!configuration_is_joint(configuration)); /* a state has no room for old voters (MB4) */
     return FIELD_PUT(VOTERS, configuration->voters >> 1) |
            FIELD_PUT(LEARNERS, configuration->learners >> 1);
 }

@@ -4,7 +4,7 @@
 #include "check/safety/quorum.h"
 #include "tests/explore/members.h"
 
-/* (QI1) */
+/* Return the configuration in the peer's log, because the one that it uses may be wrong (QI1). */
 static struct configuration configuration_of(const struct state *state, uint32_t peers, uint32_t id)
 {
     if (!state_has_members(state)) return configuration_initial(peers);

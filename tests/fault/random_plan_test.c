@@ -180,7 +180,7 @@ static void few_plans_have_one_or_two_nodes(void **state)
         small += plan.peers <= 2;
         plan_free(&plan);
     }
-    assert_in_range(small, 1, 10); /* (RP3) */
+    assert_in_range(small, 1, 10); /* less than a tenth (RP3) */
 }
 
 /* ---- draws ---- */

@@ -74,7 +74,8 @@ static void send_report(struct fuzz_input *input, struct reported_state *reporte
     if (state_has(&report, STATE_VOTERS)) read_configuration(input, peers, &report);
 
     reported_state_apply_report(reported, &report, PEER_NONE);
-    CHECK(log->base < log->first && log->first <= log->last + 1); /* NL3 */
+    /* this holds whatever the node reports (NL3) */
+    CHECK(log->base < log->first && log->first <= log->last + 1);
     struct peer_status status = reported_state_status(reported);
     if (reported->reporter.has_state) CHECK(log_last(&status.log).index == log->last);
 }

@@ -68,7 +68,8 @@ static int put_cell(const struct area *area, int y, int x, enum ink ink, wchar_t
 
 int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character)
 {
-    if (character_is_raw_byte(character)) { /* (UC2) */
+    /* show a byte that the locale cannot decode, instead of losing it (UC2) */
+    if (character_is_raw_byte(character)) {
         wchar_t escape[8];
         swprintf(escape, COUNT(escape), L"\\x%02x", (unsigned char)character);
         for (const wchar_t *c = escape; *c != L'\0'; c++) x = put_cell(area, y, x, ink, *c);

@@ -19,7 +19,7 @@ struct informed_node {
 struct knowledge {
     uint32_t slots;
     bool has_messages;
-    bool has_late_reports; /* (KN2) */
+    bool has_late_reports; /* a follower has sent before reporting, so the check is off (KN2) */
     struct informed_node nodes[];
 };
 
@@ -49,7 +49,8 @@ void knowledge_add_entries(struct knowledge *knowledge, uint32_t id, const struc
         uint64_t index = save->first_index + i, term = save->entries[i].term;
         node->entries =
             array_reserve(node->entries, &node->capacity, index, sizeof(*node->entries));
-        if (node->entries[index].term == term) continue; /* (KN1) */
+        /* an entry counts from its first report (KN1) */
+        if (node->entries[index].term == term) continue;
 
         node->entries[index] = (struct first_report){ term, number };
         knowledge->has_late_reports |= source == ENTRIES_RECEIVED && node->has_sent;

@@ -86,7 +86,8 @@ static void killing_the_leader_costs_an_election_timeout(void **state)
     assert_false(phase_table_cell(&phases, rows[1], PHASE_MEDIAN).is_worse);
 }
 
-static void backlog_belongs_to_the_fault(void **state) /* (PH2) */
+/* A latency counts for the phase in which its entry was appended (PH2). */
+static void backlog_belongs_to_the_fault(void **state)
 {
     UNUSED(state);
     assert_int_equal(measure(LOAD "cut 2 3 4 5 > 1\nwait 2s\nheal\nwait 2s\n"), 3);

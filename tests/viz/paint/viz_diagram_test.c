@@ -60,7 +60,7 @@ static void assert_separate(const struct placement *placement, uint32_t peers, i
     }
 }
 
-/* PM1 */
+/* Check where the cards are placed (PM1). */
 static void cards_are_separate_and_inside_the_area(void **state)
 {
     UNUSED(state);
@@ -240,7 +240,7 @@ static void assert_walls(const struct placement *placement, uint32_t peers, int 
     }
 }
 
-/* PM2 */
+/* The peers on one side of a partition must be next to each other (PM2). */
 static void wall_separates_the_sides_and_moves_no_neighbors(void **state)
 {
     UNUSED(state);

@@ -200,7 +200,7 @@ static void check_color_blindness(const struct theme *theme, const struct termin
     check_neighbors(theme, terminal, INK_PENDING_0, TERM_COLORS);
 }
 
-/* (PT4) */
+/* Check the colors as they look with red-green color blindness (PT4). */
 static void roles_and_terms_differ_with_color_blindness(void **state)
 {
     UNUSED(state);

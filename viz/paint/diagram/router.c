@@ -178,7 +178,7 @@ static bool is_inside(const struct router *router, struct point p)
 
 static int index_of(const struct router *router, struct point p)
 {
-    CHECK(is_inside(router, p)); /* WS1 */
+    CHECK(is_inside(router, p)); /* a wire stays inside the area (WS1) */
     return p.y * router->area->columns + p.x;
 }
 
