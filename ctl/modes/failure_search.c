@@ -4,7 +4,7 @@
 
 #include "base/process/interrupt.h"
 
-enum { HARM_SEEDS_MAX = 200, BLAME_SECONDS_MAX = 120 };
+enum { BLAME_SECONDS_MAX = 120 };
 /* The user learns the cause only after the shrinking, which can take long under a heavy load.
  * This counts CPU time, so that a busy machine gets the same plan. */
 enum { SHRINK_SECONDS_MAX = 30 };
@@ -40,25 +40,6 @@ const char *search_smallest(struct runner_config config, const struct plan_run *
 
     if (!should_stop()) return NULL;
     return interrupt_has_arrived() ? "by a signal" : "at its time limit";
-}
-
-bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
-                 uint64_t *seed, struct plan_run *smallest, struct tap *tap)
-{
-    config.stopped = begin_search(
-        suite->until_ns, "this plan does no harm; searching for a small plan that does", tap);
-    bool is_found = false;
-    uint64_t first = *seed,
-             later_seeds = suite->options->has_seeds ? suite->options->to - first : 0;
-    uint64_t last = MIN_OF(later_seeds, HARM_SEEDS_MAX - 1);
-    for (uint64_t i = 0; !is_found && i <= last && !should_stop(); i++) {
-        *seed = first + i;
-        is_found =
-            investigate_smallest_harm(&config, suite_plan_text(suite, test, *seed), smallest);
-    }
-
-    tap_progress(tap, NULL);
-    return is_found;
 }
 
 search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap)

@@ -8,7 +8,6 @@
 
 #include "cluster/sim/investigate/blame.h"
 #include "cluster/sim/investigate/investigate.h"
-#include "ctl/runner/suite.h"
 
 typedef bool search_stopped_fn(void);
 
@@ -16,10 +15,6 @@ typedef bool search_stopped_fn(void);
  * or the words that say why it has stopped early. */
 const char *search_smallest(struct runner_config config, const struct plan_run *failed,
                             uint64_t until_ns, struct plan_run *smallest, struct tap *tap);
-/* Search the test's seeds from *seed on for a run that does harm. Set *seed to the first one, and
- * shrink its plan. Return false if there is none. */
-bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
-                 uint64_t *seed, struct plan_run *smallest, struct tap *tap);
 /* Call these around a search of cluster/sim/investigate/blame.h, which needs the returned function.
  * The second one prints the result. */
 search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap);

@@ -157,30 +157,11 @@ static bool shrink(const struct suite *suite, const struct failure_case *failure
 
 /* ---- recording a failure ---- */
 
-/* The smallest plan breaks a rule, but does no harm. Find a run that does, among its original seed
- * and the next ones of the range, then shrink and record it. */
-static void record_other_harm(const struct suite *suite, const struct test *test,
-                              struct sim_recording recording, struct recorded_harm *harm,
-                              struct tap *tap)
-{
-    struct plan_run other;
-    struct plan origin = { .seed = recording.shrunk_from->seed };
-    if (!search_harm(suite, test, config_of(suite), &origin.seed, &other, tap)) return;
-
-    harm->state = HARM_FOUND;
-    recording.shrunk_from = &origin;
-    artifact_save_beside(recording.options->record_path, "harm", ".plan", other.text, harm->plan);
-    sim_record_failure(&recording, &other.plan, "harm.plan", &other.result, &harm->files,
-                       &harm->result);
-    plan_run_free(&other);
-}
-
 /* Write the files. For a random plan, they show its smallest form. A plan that the user has written
  * is recorded as `written`, because its author expects to see its peers and its phases. */
-static err_t record(const struct suite *suite, const struct test *test, struct plan_run *written,
-                    struct sim_recording recording, struct printed_run *run, struct tap *tap)
+static err_t record(const struct test *test, struct plan_run *written,
+                    struct sim_recording recording, struct printed_run *run)
 {
-    const struct shared_options *options = recording.options;
     struct plan_run *plan_run = &run->plan_run;
     const char *path = test->plan != NULL ? test->name : NULL;
     if (run->shrunk_from != NULL) path = "smallest.plan";
@@ -188,11 +169,6 @@ static err_t record(const struct suite *suite, const struct test *test, struct p
     recording.shrunk_from = run->shrunk_from;
     if (!interrupt_has_arrived())
         sim_record_harm(&recording, &plan_run->plan, path, &plan_run->result, &run->harm);
-
-    bool may_have_lost_harm = run->harm.state == HARM_ABSENT && run->shrunk_from != NULL;
-    bool wants_harm = options->bug != NULL && (options->record_path != NULL || test->plan != NULL);
-    if (may_have_lost_harm && wants_harm)
-        record_other_harm(suite, test, recording, &run->harm, tap);
 
     if (run->shrunk_from != NULL && test->plan != NULL) {
         recording.shrunk_from = NULL;
@@ -276,12 +252,7 @@ static void print_harm(const struct bug *bug, const struct recorded_harm *harm, 
     }
     if (harm->state != HARM_FOUND) return;
 
-    bool has_own_plan = harm->plan[0] != '\0';
-    result_print_failure(has_own_plan ? "harm, with another plan" : "harm, if the run continues",
-                         &harm->result, tap);
-    if (has_own_plan && bug != NULL)
-        tap_command(tap, "smallest plan with harm", "ringside sim --bug %s %s", bug->name,
-                    harm->plan);
+    result_print_failure("harm, if the run continues", &harm->result, tap);
     tap_command(tap, "recording of the harm", "ringside play %s", harm->files.recording);
 }
 
@@ -432,7 +403,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     /* if a single run cannot be repeated, its own files are the only evidence */
     recording.writes_named_files = repeats || options->has_seeds;
     err_t err = options->has_seeds ? event_log_open(files.log_path, false, &files.log) : ERR_OK;
-    if (err == ERR_OK) err = record(suite, failure->test, &written, recording, &run, tap);
+    if (err == ERR_OK) err = record(failure->test, &written, recording, &run);
     if (options->has_seeds) event_log_close(files.log, "sim", EXIT_UNMET);
 
     const struct run_result *whole = is_shrunk ? &original.result : &run.plan_run.result;

@@ -1,7 +1,7 @@
 /* ctl/modes/sim_record.h - simulates a plan and writes its files: those that the user has named,
  * and those that are kept after a failure.
- * Owns   the observer that passes the run's events to these files, and the search for a run in
- *        which a bug does visible harm.
+ * Owns   the observer that passes the run's events to these files, and the replay of a failed
+ *        plan past its violation.
  * Leaves the formats to ctl/runner/recorder.h. Nothing here prints. */
 #ifndef CTL_MODES_SIM_RECORD_H
 #define CTL_MODES_SIM_RECORD_H
@@ -21,7 +21,6 @@ struct recorded_harm {
     enum harm state; /* the other members are set only for HARM_FOUND */
     struct run_result result;
     struct artifacts files;
-    char plan[ARTIFACT_PATH_MAX]; /* the file of another plan that shows the harm, or "" */
 };
 
 /* Return the configuration of a run without files. */

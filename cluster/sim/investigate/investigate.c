@@ -52,7 +52,6 @@ void investigate_smallest(const struct runner_config *config, const struct plan_
 
     struct runner_config ordinary = *config;
     ordinary.stopped = NULL;
-    ordinary.reports_only_harm = false;
     plan_run_simulate(&ordinary, explain_last_line(text), smallest);
 }
 
@@ -72,22 +71,4 @@ enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
         later.violation.reason == failed->violation.reason && later.end_ns == failed->end_ns;
     bool has_stopped = violation_kind(&later.violation) == FAILURE_INTERNAL_ERROR;
     return is_same || has_stopped ? HARM_UNKNOWN : HARM_FOUND;
-}
-
-bool investigate_smallest_harm(const struct runner_config *config, char *text,
-                               struct plan_run *smallest)
-{
-    const struct runner_config past_rules = { .bug = config->bug,
-                                              .reports_only_harm = true,
-                                              .stopped = config->stopped };
-    struct plan_run whole;
-    plan_run_simulate(&past_rules, text, &whole);
-
-    /* a run also stops at a broken rule or check if it cannot continue */
-    enum failure_kind kind = violation_kind(&whole.result.violation);
-    bool has_harm = whole.result.end == PLAN_UNSAFE && kind != FAILURE_INTERNAL_ERROR &&
-                    kind != FAILURE_COMMIT_QUORUM;
-    if (has_harm) investigate_smallest(&past_rules, &whole, smallest);
-    plan_run_free(&whole);
-    return has_harm;
 }

@@ -35,9 +35,5 @@ enum harm {
 /* Run a failed plan again, and continue past its violation. `bug` may be NULL. */
 enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
                            const struct run_result *failed);
-/* If the plan `text` does harm, fill `smallest` with the smallest plan that does the same harm and
- * with the first rule that it breaks, and return true. Takes ownership of `text`. */
-bool investigate_smallest_harm(const struct runner_config *config, char *text,
-                               struct plan_run *smallest);
 
 #endif

@@ -939,7 +939,6 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
 {
     struct shrink shrink = { .config = { .bug = config->bug,
                                          .nodes = config->nodes,
-                                         .reports_only_harm = config->reports_only_harm,
                                          .ignored = config->ignored,
                                          .stopped = config->stopped },
                              .correct = correct,
