@@ -109,24 +109,25 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
 {
     UNUSED(steps);
     const struct shared_options *options = &suite->options->shared;
-    bool is_random = job->test->plan == NULL;
+    bool has_random_plan = job->test->plan == NULL;
     struct run_config config = { .shared = *options,
                                  .keeps = KEEPS_FOLDER,
                                  .checks_machine = true,
                                  .hides_stderr = hides_stderr(suite),
-                                 .times = is_random ? NULL : job->times,
+                                 .times = has_random_plan ? NULL : job->times,
                                  .job = job };
 
     /* A plan of the user's keeps its own line numbers, which the warnings name. */
     struct plan_run plan_run;
     plan_run_parse(suite_plan_text(suite, job->test, job->seed), &plan_run);
     struct plan_run seeded = { plan_run.text,
-                               .plan = is_random ? plan_run.plan : *job->test->plan };
-    seeded.plan.seed = is_random ? plan_run.plan.seed : job->seed;
+                               .plan = has_random_plan ? plan_run.plan : *job->test->plan };
+    seeded.plan.seed = has_random_plan ? plan_run.plan.seed : job->seed;
     err_t err = run_quietly(&config, &seeded, outcome);
 
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */
-    int retries = is_random && program_has(options->program.kind, RUNS_PROGRAM) ? START_RETRIES : 0;
+    int retries =
+        has_random_plan && program_has(options->program.kind, RUNS_PROGRAM) ? START_RETRIES : 0;
     while (outcome->result.end == PLAN_RUNNING && !interrupt_has_arrived() && retries-- > 0) {
         progress_line_interrupt("seed %llu: %s; trying again\n", U(job->seed), err_context());
         err = run_quietly(&config, &seeded, outcome);

@@ -7,8 +7,8 @@
 /* The seeds are enough to name random plans. */
 static void add_title(struct out *out, const struct test_point *point)
 {
-    bool is_random = point->test != NULL && point->test->plan == NULL;
-    if (!is_random) report_add_title(out, point);
+    bool has_random_plans = point->test != NULL && point->test->plan == NULL;
+    if (!has_random_plans) report_add_title(out, point);
 }
 
 /* The course's tests count nothing but their time. */

@@ -10,8 +10,9 @@ static bool may_hit_others(const struct role_drift *drift, const struct command 
 {
     for (uint32_t i = 0; i < command->groups; i++) {
         const struct selector *group = &command->group[i];
-        bool is_random = (group->words & (SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE))) != 0;
-        if (is_random && peers_differ(drift)) return true;
+        bool picks_among_peers =
+            (group->words & (SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE))) != 0;
+        if (picks_among_peers && peers_differ(drift)) return true;
         if (group->peers != 0 && drift->lacks_roles) return true;
     }
     return false;

@@ -156,16 +156,16 @@ type sample struct {
 	low, high int
 }
 
-// A lesson is the study of one method.
-type lesson struct {
+// methodSamples holds the exchanges of one method, and the values that its fields should have.
+type methodSamples struct {
 	*calibration
 	usage
-	all, campaigns, orders []*exchange // orders are sent by a leader
-	samples                map[member][]sample
+	all, campaigns, fromLeaders []*exchange
+	samples                     map[member][]sample
 }
 
-func (l *lesson) expect(m member, message rpc, value int) {
-	l.samples[m] = append(l.samples[m], sample{message, value, value})
+func (ms *methodSamples) expect(m member, message rpc, value int) {
+	ms.samples[m] = append(ms.samples[m], sample{message, value, value})
 }
 
 // ---- Conclusions ----
@@ -186,29 +186,29 @@ func (c *calibration) learnDialect() {
 }
 
 func (c *calibration) study(method string) usage {
-	l := lesson{calibration: c, usage: usage{locations: map[member]location{}}, samples: map[member][]sample{}}
-	l.all = withoutRetries(filter(c.exchanges, func(e *exchange) bool { return e.request.method == method }))
-	l.campaigns = filter(l.all, c.isCampaign)
-	l.orders = filter(l.all, func(e *exchange) bool { return e.isLeader })
+	ms := methodSamples{calibration: c, usage: usage{locations: map[member]location{}}, samples: map[member][]sample{}}
+	ms.all = withoutRetries(filter(c.exchanges, func(e *exchange) bool { return e.request.method == method }))
+	ms.campaigns = filter(ms.all, c.isCampaign)
+	ms.fromLeaders = filter(ms.all, func(e *exchange) bool { return e.isLeader })
 
-	l.kind = l.findKind(method)
-	if l.kind == appendRPC {
-		l.campaigns = nil
+	ms.kind = ms.findKind(method)
+	if ms.kind == appendRPC {
+		ms.campaigns = nil
 	}
-	l.sampleRequests()
-	l.locate(requestTerm, l.all[0].request)
-	for _, m := range requestMembers[l.kind] {
-		l.locate(m, l.all[0].request)
+	ms.sampleRequests()
+	ms.locate(requestTerm, ms.all[0].request)
+	for _, m := range requestMembers[ms.kind] {
+		ms.locate(m, ms.all[0].request)
 	}
-	if _, hasTerm := l.locations[requestTerm]; !hasTerm {
+	if _, hasTerm := ms.locations[requestTerm]; !hasTerm {
 		return usage{}
 	}
 
-	l.studyReplies()
-	if l.kind == voteRPC && !(l.granted.isKnown() && l.excludePreVotes()) {
-		l.kind = otherRPC
+	ms.studyReplies()
+	if ms.kind == voteRPC && !(ms.granted.isKnown() && ms.excludePreVotes()) {
+		ms.kind = otherRPC
 	}
-	return l.usage
+	return ms.usage
 }
 
 // withoutRetries drops the copies of lost requests. Their sender may have another role or term by then.
@@ -236,30 +236,30 @@ func countTerms(list []*exchange) int {
 	return len(terms)
 }
 
-func (l *lesson) findKind(method string) rpcKind {
+func (ms *methodSamples) findKind(method string) rpcKind {
 	hasEntries, hasSnapshots := false, false
-	for _, e := range l.all {
-		_, count := l.carried(e)
+	for _, e := range ms.all {
+		_, count := ms.carried(e)
 		last, _ := parseSnapshot(e.request.data)
 		hasEntries, hasSnapshots = hasEntries || e.isLeader && count > 0 && last.index == 0, hasSnapshots || last.index > 0
 	}
 
 	isSure := func(e *exchange) bool { return e.term != nobody && !e.isUnsure }
-	winsEachTerm := func(list []*exchange) bool { return len(list) > 0 && countTerms(list) == len(l.reigns) }
-	isForLeaders := len(l.orders) > 0 && 4*len(l.orders) >= 3*len(filter(l.all, isSure))
-	isRepeated := len(l.orders) > len(l.peers)*len(l.reigns) // a winner may still ask the remaining peers for votes
-	isForWinners := len(l.campaigns)+len(l.orders) > 0
+	winsEachTerm := func(list []*exchange) bool { return len(list) > 0 && countTerms(list) == len(ms.reigns) }
+	isForLeaders := len(ms.fromLeaders) > 0 && 4*len(ms.fromLeaders) >= 3*len(filter(ms.all, isSure))
+	isRepeated := len(ms.fromLeaders) > len(ms.peers)*len(ms.reigns) // a winner may still ask the remaining peers for votes
+	isForWinners := len(ms.campaigns)+len(ms.fromLeaders) > 0
 
 	switch {
 	case hasSnapshots && !hasEntries:
 		return otherRPC
 	case isForLeaders && (hasEntries || isRepeated):
 		return appendRPC
-	case winsEachTerm(filter(l.campaigns, isSure)):
+	case winsEachTerm(filter(ms.campaigns, isSure)):
 		return voteRPC
-	case kindByName(method) != otherRPC && (isForWinners || !l.isComplete):
+	case kindByName(method) != otherRPC && (isForWinners || !ms.isComplete):
 		return kindByName(method)
-	case winsEachTerm(l.campaigns):
+	case winsEachTerm(ms.campaigns):
 		return voteRPC
 	case isForLeaders:
 		return appendRPC
@@ -267,68 +267,68 @@ func (l *lesson) findKind(method string) rpcKind {
 	return otherRPC
 }
 
-func (l *lesson) sampleRequests() {
+func (ms *methodSamples) sampleRequests() {
 	isSampled := map[int]bool{} // after a leader's first append, prevLogTerm is soon equal to the term
-	for _, e := range l.all {
+	for _, e := range ms.all {
 		switch {
 		case e.term == nobody || isSampled[e.term]:
-		case l.kind == otherRPC && !e.isLeader: // a pre-vote names the next term
-			l.samples[requestTerm] = append(l.samples[requestTerm], sample{e.request, e.term, e.term + 1})
-		case l.kind == appendRPC && !e.isLeader: // it may have waited for a lock since an earlier term
-		case l.kind != voteRPC || l.isCampaign(e):
-			l.expect(requestTerm, e.request, e.term)
-			isSampled[e.term] = l.kind == appendRPC
+		case ms.kind == otherRPC && !e.isLeader: // a pre-vote names the next term
+			ms.samples[requestTerm] = append(ms.samples[requestTerm], sample{e.request, e.term, e.term + 1})
+		case ms.kind == appendRPC && !e.isLeader: // it may have waited for a lock since an earlier term
+		case ms.kind != voteRPC || ms.isCampaign(e):
+			ms.expect(requestTerm, e.request, e.term)
+			isSampled[e.term] = ms.kind == appendRPC
 		}
 	}
 
-	for _, e := range l.campaigns {
-		if first := l.reigns[e.term].first; first != 0 {
-			l.describesLog = true
-			l.expect(lastLogIndex, e.request, first-1)
-			l.expect(lastLogTerm, e.request, l.termAt(first-1, e.term))
+	for _, e := range ms.campaigns {
+		if first := ms.reigns[e.term].first; first != 0 {
+			ms.describesLog = true
+			ms.expect(lastLogIndex, e.request, first-1)
+			ms.expect(lastLogTerm, e.request, ms.termAt(first-1, e.term))
 		}
 	}
 
-	for _, e := range l.orders {
-		if first, count := l.carried(e); count > 0 {
-			l.describesLog = true
-			l.expect(entryCount, e.request, count)
-			l.expect(prevLogIndex, e.request, first-1)
-			l.expect(prevLogTerm, e.request, l.termAt(first-1, e.term))
-			l.expectCommit(e, first+count-1)
+	for _, e := range ms.fromLeaders {
+		if first, count := ms.carried(e); count > 0 {
+			ms.describesLog = true
+			ms.expect(entryCount, e.request, count)
+			ms.expect(prevLogIndex, e.request, first-1)
+			ms.expect(prevLogTerm, e.request, ms.termAt(first-1, e.term))
+			ms.expectCommit(e, first+count-1)
 		}
 	}
 }
 
 // expectCommit allows for a broken Raft that commits more than it applies. Otherwise, a constant would fit best.
-func (l *lesson) expectCommit(e *exchange, last int) {
-	high := l.reigns[e.term].applied
-	if !l.isComplete && high == 0 {
+func (ms *methodSamples) expectCommit(e *exchange, last int) {
+	high := ms.reigns[e.term].applied
+	if !ms.isComplete && high == 0 {
 		return
 	}
-	if !l.isComplete {
+	if !ms.isComplete {
 		high = larger(high, last)
 	}
-	l.samples[leaderCommit] = append(l.samples[leaderCommit], sample{e.request, e.applied, high})
+	ms.samples[leaderCommit] = append(ms.samples[leaderCommit], sample{e.request, e.applied, high})
 }
 
-// locate chooses the free field that fits most samples. The specimen is any message of this type.
-func (l *lesson) locate(m member, specimen rpc) {
-	samples, offsets := l.samples[m], []int{0}
+// locate chooses the free field that fits most samples. The example is any message of this type.
+func (ms *methodSamples) locate(m member, example rpc) {
+	samples, offsets := ms.samples[m], []int{0}
 	if m == prevLogIndex || m == lastLogIndex {
 		offsets = []int{0, 1, -1}
 	}
 	isTerm := m == requestTerm || m == replyTerm // the other members only describe a message
-	trustsName := !isTerm || !l.isComplete || len(samples) == 0
+	trustsName := !isTerm || !ms.isComplete || len(samples) == 0
 	needed := len(samples)/2 + 1
 	if isTerm {
 		needed = len(samples)*3/4 + 1
 	}
 
 	best := 0
-	for _, f := range specimen.allFields() {
+	for _, f := range example.allFields() {
 		hasKind := isInteger(f.sample.Kind()) && m != entryCount || isSlice(f.sample.Kind()) && m == entryCount
-		if !hasKind || m != replyTerm && l.isTaken(f.name) {
+		if !hasKind || m != replyTerm && ms.isTaken(f.name) {
 			continue
 		}
 
@@ -342,14 +342,14 @@ func (l *lesson) locate(m member, specimen rpc) {
 				score++
 			}
 			if score > best {
-				best, l.locations[m] = score, at
+				best, ms.locations[m] = score, at
 			}
 		}
 	}
 }
 
-func (l *lesson) isTaken(name string) bool {
-	for _, at := range l.locations {
+func (ms *methodSamples) isTaken(name string) bool {
+	for _, at := range ms.locations {
 		if at.name == name {
 			return true
 		}
@@ -358,38 +358,38 @@ func (l *lesson) isTaken(name string) bool {
 }
 
 // studyReplies assumes that most replies to winners and leaders are positive, and provokes negative ones.
-func (l *lesson) studyReplies() {
-	answered := filter(l.all, func(e *exchange) bool { return e.reply.data != nil })
+func (ms *methodSamples) studyReplies() {
+	answered := filter(ms.all, func(e *exchange) bool { return e.reply.data != nil })
 	if len(answered) == 0 {
 		return
 	}
 
 	var positive []rpc
 	for _, e := range answered {
-		if l.kind == voteRPC && l.isCampaign(e) || l.kind == appendRPC && e.isLeader {
+		if ms.kind == voteRPC && ms.isCampaign(e) || ms.kind == appendRPC && e.isLeader {
 			positive = append(positive, e.reply)
 		}
 	}
-	negative := l.provokeRefusals()
+	negative := ms.provokeRefusals()
 
-	l.locate(replyTerm, answered[0].reply)
-	l.granted = findMark(answered[0].reply, positive, negative, grantedHint)
+	ms.locate(replyTerm, answered[0].reply)
+	ms.granted = findMark(answered[0].reply, positive, negative, grantedHint)
 
 	// a broken Raft may refuse nearly everything
 	named := findMark(answered[0].reply, nil, nil, grantedHint)
 	refusals := filter(positive, func(r rpc) bool { return !r.has(named) })
-	if !l.isComplete && named.isKnown() && named.name != l.granted.name && 3*len(refusals) > len(positive) {
-		l.granted = named
+	if !ms.isComplete && named.isKnown() && named.name != ms.granted.name && 3*len(refusals) > len(positive) {
+		ms.granted = named
 	}
 }
 
 // excludePreVotes returns false if it cannot tell them from votes. Only a pre-vote can be sent in term 0.
-func (l *lesson) excludePreVotes() bool {
+func (ms *methodSamples) excludePreVotes() bool {
 	var votes, preVotes []rpc
-	for _, e := range l.all {
+	for _, e := range ms.all {
 		if e.term == 0 {
 			preVotes = append(preVotes, e.request)
-		} else if l.isCampaign(e) {
+		} else if ms.isCampaign(e) {
 			votes = append(votes, e.request)
 		}
 	}
@@ -397,14 +397,14 @@ func (l *lesson) excludePreVotes() bool {
 		return preVotes == nil
 	}
 
-	l.binding = findMark(preVotes[0], votes, preVotes, preVoteHint)
-	return l.binding.isKnown()
+	ms.binding = findMark(preVotes[0], votes, preVotes, preVoteHint)
+	return ms.binding.isKnown()
 }
 
 // findMark returns the value that most positive messages have, and the fewest negative ones.
-func findMark(specimen rpc, positive, negative []rpc, name hint) (best mark) {
+func findMark(example rpc, positive, negative []rpc, name hint) (best mark) {
 	bestScore := 0
-	for _, f := range specimen.allFields() {
+	for _, f := range example.allFields() {
 		m, count := commonest(f.name, positive)
 		excluded := len(filter(negative, func(r rpc) bool { return !r.has(m) }))
 

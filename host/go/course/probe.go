@@ -33,10 +33,10 @@ func (c *calibration) bystander(other int) *peer {
 }
 
 // provokeRefusals sends requests that each have one flaw. It expects that a leader has just been elected.
-func (l *lesson) provokeRefusals() (refusals []rpc) {
-	genuine := l.orders
-	if l.kind == voteRPC {
-		genuine = l.campaigns
+func (ms *methodSamples) provokeRefusals() (refusals []rpc) {
+	genuine := ms.fromLeaders
+	if ms.kind == voteRPC {
+		genuine = ms.campaigns
 	}
 	if len(genuine) == 0 {
 		return nil
@@ -47,27 +47,27 @@ func (l *lesson) provokeRefusals() (refusals []rpc) {
 		if !isKnown || term+termChange < 1 {
 			return
 		}
-		reply, isAnswered := l.probe(from, to, request.with(l.locations[requestTerm], term+termChange))
+		reply, isAnswered := ms.probe(from, to, request.with(ms.locations[requestTerm], term+termChange))
 		if isAnswered {
 			refusals = append(refusals, reply)
 		}
 		if isAnswered && termChange < 0 {
-			l.expect(replyTerm, reply, term)
+			ms.expect(replyTerm, reply, term)
 		}
 	}
 
 	oldest, latest := genuine[0], genuine[len(genuine)-1]
-	try(latest.from, l.bystander(latest.from), latest.request, -1) // a stale term
+	try(latest.from, ms.bystander(latest.from), latest.request, -1) // a stale term
 
-	if at, hasIndex := l.locations[prevLogIndex]; hasIndex && l.describesLog { // a gap
-		try(latest.from, l.bystander(latest.from), latest.request.with(at, farAhead), 0)
+	if at, hasIndex := ms.locations[prevLogIndex]; hasIndex && ms.describesLog { // a gap
+		try(latest.from, ms.bystander(latest.from), latest.request.with(at, farAhead), 0)
 	}
-	if rivals := filter(l.campaigns, func(e *exchange) bool { return e.from != l.winner }); l.kind == voteRPC && rivals != nil {
+	if rivals := filter(ms.campaigns, func(e *exchange) bool { return e.from != ms.winner }); ms.kind == voteRPC && rivals != nil {
 		rival := rivals[len(rivals)-1]
-		try(rival.from, l.peers[l.winner], rival.request, 0) // a second vote
+		try(rival.from, ms.peers[ms.winner], rival.request, 0) // a second vote
 	}
-	if l.kind == voteRPC && l.describesLog { // an empty log
-		try(oldest.from, l.bystander(oldest.from), oldest.request, +1)
+	if ms.kind == voteRPC && ms.describesLog { // an empty log
+		try(oldest.from, ms.bystander(oldest.from), oldest.request, +1)
 	}
 	return refusals
 }
