@@ -257,7 +257,7 @@ $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c
 WASM_OUT   := $(BUILD)/wasm
 PLAYGROUND := $(BUILD)/playground.html
 WASM_PARTS := base/% node/% check/% fault/% cluster/sim/% replay/% viz/model/% viz/view/% ctl/playground/% \
-              shm/clock.c viz/paint/diagram/message_position.c viz/export/selection.c viz/export/web/caption.c \
+              shm/clock.c viz/paint/diagram/message_position.c viz/export/selection.c viz/export/caption.c \
               viz/export/web/web_state.c ctl/runner/recorder.c
 WASM_UNUSED := base/process/% node/main_loop.c fault/random/random_% cluster/sim/investigate/% \
                $(shell grep -lE 'include <(curses|lmdb|zlib|linux/)' $(SOURCES) /dev/null)
@@ -308,7 +308,7 @@ $(WASM_OUT)/licenses.txt: $(WASM_OUT)/jansson/LICENSE | $(WASM_HEADERS)
 $(PLAYGROUND): $(WASM_OUT)/engine.js $(WASM_OUT)/licenses.txt $(wildcard ctl/playground/* viz/export/web/*) scripts/inline.py
 	@scripts/inline.py ctl/playground/page.html $@ $(WASM_OUT)
 
-# Check lengths and includes (fast). `make lint` also runs clang-format, gofmt and clang-tidy.
+# Check lengths and includes (fast). `make lint` also refuses circles between folders, and runs the linters.
 tidy:
 	@sh scripts/tidy.sh
 
@@ -318,7 +318,8 @@ LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LIN
 CODE = $(sort $(shell find $(FOLDERS) tests examples -name '*.[ch]'))
 SCRIPTS = $(wildcard viz/export/web/*.js ctl/playground/*.js)
 # Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
-lint: tidy
+lint: tidy $(OBJECTS) $(OUT)/ctl/main.o
+	@scripts/circles.sh $(filter %.o,$^)
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE) $(SCRIPTS)
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }

@@ -1,17 +1,18 @@
 /* ctl/up.c - `ringside up`: start a cluster, supervise it in this process, and open a dashboard in
  * another. The cluster stops when this process exits. */
+#include "cluster/live/control/slow_motion.h"
+#include "cluster/live/control/supervisor.h"
 #include "cluster/live/live_facts.h"
-#include "cluster/live/slow_motion.h"
-#include "cluster/live/supervisor.h"
 #include "ctl/client/dashboard.h"
 #include "ctl/learn/page_runner.h"
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/plan_files.h"
+#include "ctl/runner/recorder.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"
 
-#include "host/node/node_warnings.h"
+#include "host/shared/node_warnings.h"
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>

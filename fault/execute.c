@@ -1,6 +1,6 @@
 /* fault/execute.c - finds the peers and links that a command affects, and calls the cluster's
- * driver for each of them. For `pause`, this is change_process() in cluster/live/live_execute.c or
- * cluster/sim/sim_backend.c. */
+ * driver for each of them. For `pause`, this is change_process() in
+ * cluster/live/control/live_execute.c or cluster/sim/sim_backend.c. */
 #include "fault/execute.h"
 
 #include "base/events/trace_text.h"

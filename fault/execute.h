@@ -1,7 +1,7 @@
 /* fault/execute.h - executes commands from plans and users on a live or simulated cluster.
  * Owns   the meaning of each verb: which peers and links a command affects, and its effect.
  * Leaves the actual changes to a driver, which is a table of functions. The driver for real
- *        processes is in cluster/live/live_execute.c, and the one for the simulator in
+ *        processes is in cluster/live/control/live_execute.c, and the one for the simulator in
  *        cluster/sim/sim_backend.c. Signals are sent by cluster/live/peer_processes.c. put, get,
  *        del, append and cas are client operations, so they are handled in fault/plan/backend.h. */
 #ifndef FAULT_EXECUTE_H

@@ -5,9 +5,9 @@
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
 #include "base/text.h"
-#include "host/node/node_files.h"
 #include "host/process/reaper.h"
 #include "host/process/sandbox.h"
+#include "host/shared/node_files.h"
 
 #include <fcntl.h>
 #include <poll.h>

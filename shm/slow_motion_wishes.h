@@ -1,5 +1,5 @@
 /* shm/slow_motion_wishes.h - what the dashboard of `up` or `learn` asks of automatic slow motion
- * (cluster/live/slow_motion.h).
+ * (cluster/live/control/slow_motion.h).
  *
  * The dashboard never writes to the cluster's region, and the control socket cannot tell it from a
  * script or from `ringside watch`, which must not slow anything down. So `up` shares this small

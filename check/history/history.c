@@ -40,14 +40,6 @@ err_t history_check_member(const char *name)
         shown);
 }
 
-bool operation_may_write(const struct operation *operation)
-{
-    if (operation->status == HISTORY_FAIL || operation->op == OPERATION_GET) return false;
-    if (operation->status == HISTORY_UNKNOWN) return true;
-    if (operation->op == OPERATION_CAS) return operation->done;
-    return operation->op != OPERATION_DEL || !operation->done_known || operation->done;
-}
-
 bool operation_wait(const struct operation *operation, uint64_t *wait_ns)
 {
     if (operation->status == HISTORY_FAIL && !operation->gave_up) return false;

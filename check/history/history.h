@@ -89,7 +89,14 @@ struct history {
  * key. */
 err_t history_check_member(const char *name);
 /* Return true if the operation changed its key, or may have done so. */
-bool operation_may_write(const struct operation *operation);
+static inline bool operation_may_write(const struct operation *operation)
+{
+    if (operation->status == HISTORY_FAIL || operation->op == OPERATION_GET) return false;
+    if (operation->status == HISTORY_UNKNOWN) return true;
+    if (operation->op == OPERATION_CAS) return operation->done;
+    return operation->op != OPERATION_DEL || !operation->done_known || operation->done;
+}
+
 /* Get how long the client has waited: for a success, until it gave up, or until the load or the run
  * ended. Return false if the operation was refused, or if the time is unknown. */
 bool operation_wait(const struct operation *operation, uint64_t *wait_ns);

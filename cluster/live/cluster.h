@@ -2,7 +2,7 @@
  * cluster.
  * Owns   the shared region, the peers' pids, pidfds and files, and the shared memory pages that the
  *        supervisor publishes.
- * Leaves verbs to fault/execute.c, and the event loop to cluster/live/supervisor.h.
+ * Leaves verbs to fault/execute.c, and the event loop to cluster/live/control/supervisor.h.
  * Always (CU1) if the process that called cluster_start exits for any reason, all peers are killed
  *              (parent-death signal)
  *        (CU2) without a data directory, all files of a cluster are unnamed, so nothing is left
@@ -18,7 +18,7 @@
 #include "cluster/live/peer_stores.h"
 #include "fault/command.h"
 #include "fault/event_watch.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "shm/region.h"
 #include <sys/types.h>
 

@@ -2,7 +2,7 @@
 #include "cluster/live/exit_reason.h"
 
 #include "base/base.h"
-#include "host/node/protocol.h"
+#include "host/shared/node_text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -34,5 +34,5 @@ void exit_reason_describe(const struct last_error *error, const siginfo_t *info,
 {
     if (error->text[0] == '\0') exit_status_describe(info, text, size);
     else snprintf(text, size, "%.*s", (int)sizeof(error->text), error->text);
-    protocol_clean_text(text); /* the text may come from a user's node */
+    node_text_clean(text); /* the text may come from a user's node */
 }

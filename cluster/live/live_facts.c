@@ -2,7 +2,7 @@
 #include "cluster/live/live_facts.h"
 
 #include "base/raft/time_scale.h"
-#include "host/node/node_warnings.h"
+#include "host/shared/node_warnings.h"
 
 struct coverage status_coverage(const struct cluster *cluster)
 {

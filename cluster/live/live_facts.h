@@ -4,7 +4,7 @@
 #define CLUSTER_LIVE_LIVE_FACTS_H
 
 #include "check/stall/diagnosis.h"
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 
 /* Return what a user's nodes have reported since they last started. */
 struct coverage status_coverage(const struct cluster *cluster);

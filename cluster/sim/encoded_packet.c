@@ -5,15 +5,6 @@
 #include <string.h>
 #include <utlist.h>
 
-struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data, size_t bytes)
-{
-    CHECK(encoded->attached_bytes == 0);
-    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + encoded->length + bytes);
-    memcpy((uint8_t *)encoded->bytes + encoded->length, data, bytes);
-    encoded->attached_bytes = bytes;
-    return encoded;
-}
-
 struct encoded_packet *packet_copy(const struct encoded_packet *encoded)
 {
     size_t bytes = sizeof(*encoded) + encoded->length + encoded->attached_bytes;

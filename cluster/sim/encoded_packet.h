@@ -10,7 +10,7 @@ struct encoded_packet {     /* a packet as bytes */
     struct encoded_packet *prev, *next; /* for utlist, in a machine's inbox or outbox */
     uint32_t from, to;
     size_t length;
-    size_t attached_bytes; /* see packet_attach() */
+    size_t attached_bytes; /* a checker's data follows the bytes; peers and faults ignore it */
     uint64_t bytes[];
 };
 
@@ -18,14 +18,5 @@ struct encoded_packet {     /* a packet as bytes */
 struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
 /* Remove and return the first packet of a list, which must not be empty. The caller owns it. */
 struct encoded_packet *packet_take_first(struct encoded_packet **list);
-/* Attach a checker's data, which no peer sees and no fault changes. Call this at most once. Return
- * the packet, which may move. */
-struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *data,
-                                     size_t bytes);
-/* Return that data, which is not aligned. */
-static inline const void *packet_attachment(const struct encoded_packet *encoded)
-{
-    return (const uint8_t *)encoded->bytes + encoded->length;
-}
 
 #endif

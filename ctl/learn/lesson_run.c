@@ -1,9 +1,8 @@
 /* ctl/learn/lesson_run.c - starts a lesson's cluster and dashboard, and shows its last page. */
 #include "ctl/learn/lesson_run.h"
 
-#include "base/exit_code.h"
-#include "cluster/live/slow_motion.h"
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/slow_motion.h"
+#include "cluster/live/control/supervisor.h"
 #include "ctl/learn/page_runner.h"
 #include "ctl/runner/recorder.h"
 #include "fault/plan/interpreter.h"

@@ -1,7 +1,7 @@
 /* ctl/learn/page_runner.c - polls the interpreter, shows its pages, and waits for the reader. */
 #include "ctl/learn/page_runner.h"
 
-#include "cluster/live/live_execute.h"
+#include "cluster/live/control/live_execute.h"
 #include "ctl/learn/lessons.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #ifndef CTL_LEARN_PAGE_RUNNER_H
 #define CTL_LEARN_PAGE_RUNNER_H
 
-#include "cluster/live/live_backend.h"
+#include "cluster/live/control/live_backend.h"
 #include "fault/plan/interpreter.h"
 
 struct page_runner {

@@ -5,10 +5,10 @@
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
+#include "cluster/live/control/live_backend.h"
+#include "cluster/live/control/starvation.h"
 #include "cluster/live/control/status_json.h"
-#include "cluster/live/live_backend.h"
 #include "cluster/live/load/load_generator.h"
-#include "cluster/live/starvation.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/progress.h"
 #include "ctl/runner/recorder.h"
@@ -16,8 +16,8 @@
 #include "fault/load_mix.h"
 #include "fault/plan/interpreter.h"
 #include "host/disk/node_disk.h"
-#include "host/node/node_warnings.h"
 #include "host/server/server.h"
+#include "host/shared/node_warnings.h"
 #include "replay/explain/causal_chain/chain_steps.h"
 
 #include <errno.h>

@@ -1,11 +1,11 @@
 /* ctl/modes/run_plan.h - runs a plan on real processes, without a dashboard.
  * Owns   the cluster, the trace and the files of one run.
  * Leaves the plan's steps to fault/plan/interpreter.h, and the operations on the cluster to
- *        cluster/live/live_backend.h. */
+ *        cluster/live/control/live_backend.h. */
 #ifndef CTL_MODES_RUN_PLAN_H
 #define CTL_MODES_RUN_PLAN_H
 
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/supervisor.h"
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/job.h"
 
@@ -26,7 +26,7 @@ struct run_config {
     const struct sandbox *sandbox; /* for users' nodes, or NULL */
     int expected_code;             /* a plan that demonstrates a bug is expected to fail */
     enum run_keeps keeps;
-    bool checks_machine;        /* if a step fails, take a second for cluster/live/starvation.h */
+    bool checks_machine;        /* if a step fails, take a second to measure starvation */
     bool hides_stderr;          /* see struct cluster_config */
     struct run_times *times;    /* the run adds its samples; may be NULL */
     const struct job *job;      /* for the progress line; may be NULL */

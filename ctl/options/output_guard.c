@@ -5,7 +5,7 @@
 #include "cluster/live/data_marks.h"
 #include "cluster/temporary_files.h"
 #include "ctl/options/shell_command.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 
 #include <fnmatch.h>
 #include <libgen.h>

@@ -8,8 +8,8 @@
 #include "check/ignore_list.h"
 #include "cluster/event_log.h"
 #include "cluster/live/control/control_socket.h"
+#include "ctl/options/export.h"
 #include "ctl/options/options.h"
-#include "ctl/runner/recorder.h"
 #include "host/go_build.h"
 #include "node/bugs/bug.h"
 

@@ -4,8 +4,8 @@
 #include "base/events/operation_event.h"
 #include "replay/model/replay.h"
 #include "replay/record/apply_event.h"
+#include "viz/export/caption.h"
 #include "viz/export/selection.h"
-#include "viz/export/web/caption.h"
 #include "viz/export/web/web_state.h"
 #include "viz/model/writes.h"
 

@@ -7,7 +7,7 @@
 #include "node/bugs/bug_story.h"
 #include "replay/model/replay.h"
 #include "replay/plan/plan_writer.h"
-#include "viz/export/web/caption.h"
+#include "viz/export/caption.h"
 #include "viz/export/web/web_state.h"
 #include "viz/view/playback.h"
 

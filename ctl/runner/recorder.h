@@ -1,17 +1,17 @@
 /* ctl/runner/recorder.h - records a run without a dashboard, and exports it to files.
  * Owns   the recording and the diagram. Both get events in causal order (shm/trace_merge.h).
- * Leaves the file formats to replay/record/recording.h and viz/export/export.h. */
+ * Leaves the file formats to replay/record/recording.h and ctl/options/export.h. */
 #ifndef CTL_RUNNER_RECORDER_H
 #define CTL_RUNNER_RECORDER_H
 
 #include "check/history/history.h"
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 #include "cluster/temporary_files.h"
+#include "ctl/options/export.h"
 #include "fault/plan/plan.h"
 #include "node/bugs/bug.h"
 #include "node/recent_writes.h"
 #include "replay/record/reader.h"
-#include "viz/export/export.h"
 
 struct recorder {
     struct recording *recording;

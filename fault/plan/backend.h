@@ -1,7 +1,7 @@
 /* fault/plan/backend.h - the interface between a plan and the cluster that it runs on.
  * Owns   the table of functions that every backend provides, and the types that these functions
  *        use.
- * Leaves the implementations to cluster/live/live_backend.c (real processes) and
+ * Leaves the implementations to cluster/live/control/live_backend.c (real processes) and
  *        cluster/sim/sim_backend.c (simulated peers), the steps of the plan to
  *        fault/plan/interpreter.h, and expectations to fault/plan/expect.h.
  * Always - no function blocks; if an action takes time, the function only starts it, and the

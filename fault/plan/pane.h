@@ -1,6 +1,6 @@
 /* fault/plan/pane.h - the names of the dashboard's panes.
  * In a plan, `say ... on log` opens the log pane.
- * Leaves drawing to viz/paint/panes.c, which has a row for each pane. */
+ * Leaves drawing to viz/paint/frame/panes.c, which has a row for each pane. */
 #ifndef FAULT_PLAN_PANE_H
 #define FAULT_PLAN_PANE_H
 

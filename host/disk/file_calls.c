@@ -3,7 +3,7 @@
 #include "host/disk/file_calls.h"
 
 #include "base/process/descriptor_message.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -9,8 +9,8 @@
 #include "host/disk/file_damage.h"
 #include "host/disk/outside_files.h"
 #include "host/disk/synced_files.h"
-#include "host/node/node_files.h"
-#include "host/node/node_warnings.h"
+#include "host/shared/node_files.h"
+#include "host/shared/node_warnings.h"
 
 #include <fcntl.h>
 #include <stdio.h>

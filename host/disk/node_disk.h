@@ -26,7 +26,7 @@ struct node_disk_id {
 struct node_disk_config {
     struct node_disk_id id;
     const char *directory;          /* the node's files */
-    struct node_warnings *warnings; /* host/node/node_warnings.h */
+    struct node_warnings *warnings; /* host/shared/node_warnings.h */
     uint64_t seed;
     bool is_temporary; /* true if syncs need not reach the machine's disk */
     /* Receives a description of each fault, such as "is killed before fsync of journal". */

@@ -8,7 +8,7 @@
 
 #include "base/base.h"
 #include "base/text.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 
 #include <errno.h>
 #include <fcntl.h>

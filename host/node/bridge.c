@@ -8,9 +8,9 @@
 #include "base/exit_code.h"
 #include "base/last_error.h"
 #include "host/disk/file_calls.h"
-#include "host/node/node_warnings.h"
 #include "host/node/session.h"
 #include "host/process/reaper.h"
+#include "host/shared/node_warnings.h"
 #include "node/network/ring_net.h"
 #include "node/preview.h"
 

@@ -10,8 +10,8 @@
 #ifndef HOST_NODE_BRIDGE_H
 #define HOST_NODE_BRIDGE_H
 
-#include "host/node/node_files.h"
 #include "host/process/sandbox.h"
+#include "host/shared/node_files.h"
 #include "shm/region.h"
 
 /* The time in which a server must answer `init`, once it has read the message. */

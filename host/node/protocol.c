@@ -2,12 +2,12 @@
 #include "host/node/protocol.h"
 
 #include "base/base.h"
-#include "base/control_character.h"
 #include "base/raft/peer_error.h"
 #include "base/raft/time_scale.h"
 #include "base/text.h"
 #include "host/node/plain_json.h"
 #include "host/node/rpc_fields.h"
+#include "host/shared/node_text.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -639,7 +639,7 @@ static enum node_problem decode_note(json_t *body, struct protocol_message *mess
     note->index = (uint64_t)json_integer_value(json_object_get(body, "index"));
     note->hash = (uint64_t)json_integer_value(json_object_get(body, "hash"));
     snprintf(note->place, sizeof(note->place), "%s", place);
-    protocol_clean_text(note->place);
+    node_text_clean(note->place);
     return PROBLEM_NONE;
 }
 
@@ -733,24 +733,4 @@ void protocol_free(struct protocol_message *message)
     state_report_free(&message->state);
     json_decref(message->line);
     *message = (struct protocol_message){ 0 };
-}
-
-static bool is_utf8(const char *text, size_t length)
-{
-    json_t *string = json_stringn(text, length); /* returns NULL for invalid UTF-8 */
-    bool is_valid = string != NULL;
-    json_decref(string);
-    return is_valid;
-}
-
-void protocol_clean_text(char *text)
-{
-    size_t length = strlen(text);
-    for (size_t cut = 0; cut <= MIN_OF(length, 3u); cut++) {
-        if (!is_utf8(text, length - cut)) continue;
-        text[length - cut] = '\0';
-        text_replace_controls(text);
-        return;
-    }
-    text_make_printable(text);
 }

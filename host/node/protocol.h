@@ -130,8 +130,5 @@ enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *lin
 enum node_problem protocol_problem(enum node_problem problem, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void protocol_free(struct protocol_message *message);
-/* Make a node's text safe for a terminal and valid in JSON. If the text was truncated in the middle
- * of a UTF-8 character, drop the partial character. */
-void protocol_clean_text(char *text);
 
 #endif

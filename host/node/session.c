@@ -3,9 +3,10 @@
 #include "host/node/session.h"
 
 #include "base/text.h"
-#include "host/node/node_warnings.h"
 #include "host/node/protocol.h"
-#include "host/node/request_set.h"
+#include "host/shared/node_text.h"
+#include "host/shared/node_warnings.h"
+#include "host/shared/request_set.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -78,7 +79,7 @@ static void fail(struct session *session, struct violation failure, const char *
     session->end = SESSION_FAILED;
     session->failure = *violation_set_detail(&failure, text);
     session->failure.peer = self(session);
-    protocol_clean_text(session->failure.detail);
+    node_text_clean(session->failure.detail);
 }
 
 static void stop_after_disk_error(struct session *session)

@@ -18,12 +18,12 @@
 #include "host/disk/node_disk.h"
 #include "host/node/deferred_work.h"
 #include "host/node/loopback.h"
-#include "host/node/node_files.h"
 #include "host/node/node_trial.h"
 #include "host/node/race_list.h"
 #include "host/node/traffic_meter.h"
 #include "host/process/child.h"
 #include "host/report/reported_state.h"
+#include "host/shared/node_files.h"
 #include "node/network/net.h"
 
 struct session_problem {

@@ -6,8 +6,9 @@
 #include "base/process/interrupt.h"
 #include "base/rng.h"
 #include "host/node/protocol.h"
-#include "host/node/request_set.h"
 #include "host/process/cpu_pin.h"
+#include "host/shared/node_text.h"
+#include "host/shared/request_set.h"
 
 #include <signal.h>
 #include <stdarg.h>
@@ -296,7 +297,7 @@ static void set_problem(const struct node *node, const struct violation *failure
     if (problem->reason != VIOLATION_NONE) return;
 
     *problem = *failure;
-    protocol_clean_text(problem->detail);
+    node_text_clean(problem->detail);
 
     struct last_words *words = &node->nodes->last_words;
     *words = node->session.last_words;
@@ -306,7 +307,7 @@ static void set_problem(const struct node *node, const struct violation *failure
 
     out_add(&(struct out){ words->input, sizeof(words->input), 0 }, "%.*s", NODE_QUOTE_MAX,
             node->input);
-    protocol_clean_text(words->input);
+    node_text_clean(words->input);
 }
 
 /* Report a broken rule of virtual time. Each format is a distinct failure. */

@@ -23,9 +23,9 @@
 #include "base/events/last_words.h"
 #include "base/raft/program.h"
 #include "base/text.h"
-#include "host/node/node_warnings.h"
 #include "host/node/session.h"
 #include "host/process/debugger.h"
+#include "host/shared/node_warnings.h"
 #include <stdio.h>
 
 struct virtual_nodes;

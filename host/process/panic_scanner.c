@@ -2,7 +2,7 @@
 #include "host/process/panic_scanner.h"
 
 #include "base/text.h"
-#include "host/node/protocol.h"
+#include "host/shared/node_text.h"
 
 #include <ctype.h>
 #include <signal.h>
@@ -147,7 +147,7 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
     }
     if (!ends_with(line, ':') && scanner->panic[0] == '\0') {
         memcpy(scanner->panic, line, strlen(line) + 1);
-        protocol_clean_text(scanner->panic);
+        node_text_clean(scanner->panic);
     }
 }
 

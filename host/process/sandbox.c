@@ -2,8 +2,8 @@
 #include "host/process/sandbox.h"
 
 #include "base/text.h"
-#include "host/node/node_files.h"
 #include "host/process/watchdog.h"
+#include "host/shared/node_files.h"
 
 #include <errno.h>
 #include <fcntl.h>

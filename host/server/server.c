@@ -3,8 +3,8 @@
 
 #include "base/embed.h"
 #include "base/text.h"
-#include "host/node/node_warnings.h"
 #include "host/server/packet_switch.h"
+#include "host/shared/node_warnings.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -426,21 +426,6 @@ void feed_describe(struct out *out, const struct trace_event *event, peer_set pe
     narrate_in_full(out, &(struct narration){ .event = event, .peers = peers });
 }
 
-void feed_list_peers(struct out *out, peer_set peers)
-{
-    const char *comma = "";
-    for (uint32_t id = 1; id <= PEER_MAX; id++) {
-        uint32_t last = id;
-        if (!peer_in(peers, id)) continue;
-        while (last < PEER_MAX && peer_in(peers, last + 1)) last++;
-        out_add(out, "%s%u", comma, id);
-        comma = ",";
-        if (last - id < 2) continue;
-        out_add(out, "-%u", last);
-        id = last;
-    }
-}
-
 const char *feed_label(uint32_t kind)
 {
     if (kind == TRACE_PLAN_STEP) return "plan";

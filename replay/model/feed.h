@@ -70,8 +70,6 @@ bool feed_is_milestone(uint32_t kind);
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */
 void feed_describe(struct out *out, const struct trace_event *event, peer_set peers);
-/* Write peers as a list with ranges, such as "1,3-5". */
-void feed_list_peers(struct out *out, peer_set peers);
 /* Return the label for an event that no single peer reports: "plan", "cluster", "action:" or "". */
 const char *feed_label(uint32_t kind);
 

@@ -348,7 +348,7 @@ static void describe_message(struct spans *spans, const struct space_time_row *r
     bool is_parallel = is_sent && has_several && message->kind == MESSAGE_VOTE_REQUEST;
     struct out *out = spans_next(spans, (struct span){ 0 });
     out_add(out, "%u > ", message->from);
-    feed_list_peers(out, is_sent || has_several ? row->peers : peer_bit(message->to));
+    summary_list_peers(out, is_sent || has_several ? row->peers : peer_bit(message->to));
     out_add(out, is_for_screen && is_parallel ? " at once: " : " ");
 
     bool has_old_entries =
@@ -382,7 +382,7 @@ void space_time_describe(struct spans *spans, const struct space_time_row *row, 
     struct out *out = spans_next(spans, (struct span){ 0 });
     if (peer_in(row->peers, 0) && trace_ignored_rule(event) == FAILURE_NONE)
         out_add(out, "%s", feed_label(event->kind));
-    feed_list_peers(out, row->peers);
+    summary_list_peers(out, row->peers);
     if (out->length > 0) out_add(out, " ");
 
     /* another part of the screen has the rule */

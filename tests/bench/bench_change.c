@@ -2,7 +2,7 @@
  * client that writes without pause. Each change contributes one sample: its longest gap. */
 #include "tests/bench/bench_cluster.h"
 
-#include "cluster/live/live_execute.h"
+#include "cluster/live/control/live_execute.h"
 
 enum { VOTERS = 3, TRANSFERS = 15 };
 /* A gap can end after its change, so each measurement continues for this long. */

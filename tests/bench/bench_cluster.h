@@ -2,7 +2,7 @@
 #ifndef TESTS_BENCH_BENCH_CLUSTER_H
 #define TESTS_BENCH_BENCH_CLUSTER_H
 
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/supervisor.h"
 #include "tests/bench/bench.h"
 
 struct bench_setup {

@@ -4,7 +4,7 @@
 
 #include "base/process/janitor.h"
 #include "base/process/spawn.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/bench/libraft/run.h"
 
 #include <arpa/inet.h>

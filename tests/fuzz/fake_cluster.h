@@ -9,7 +9,7 @@
 #ifndef TESTS_FUZZ_FAKE_CLUSTER_H
 #define TESTS_FUZZ_FAKE_CLUSTER_H
 
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/supervisor.h"
 
 enum { FAKE_PEERS = 3, FAKE_CLIENTS = 1 };
 

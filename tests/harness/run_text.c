@@ -3,7 +3,7 @@
 #include "tests/harness/run_text.h"
 
 #include "base/err.h"
-#include "cluster/live/live_execute.h"
+#include "cluster/live/control/live_execute.h"
 #include "tests/harness/cmocka.h"
 
 #include <stdio.h>

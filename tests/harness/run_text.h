@@ -3,7 +3,7 @@
 #ifndef TESTS_HARNESS_RUN_TEXT_H
 #define TESTS_HARNESS_RUN_TEXT_H
 
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/supervisor.h"
 #include "cluster/sim/runner.h"
 
 /* Run a plan in virtual time (see runner_run). */

@@ -3,7 +3,7 @@
 #include "base/process/process_stat.h"
 #include "base/process/spawn.h"
 #include "cluster/sim/runner.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
 #include "tests/harness/wording.h"

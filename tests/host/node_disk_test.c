@@ -1,6 +1,6 @@
 /* tests/host/node_disk_test.c - disk faults for users' nodes, in virtual and in real time. */
 #include "base/exit_code.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

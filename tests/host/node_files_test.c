@@ -1,5 +1,5 @@
 /* tests/host/node_files_test.c - a node's folder is deleted, whatever the node has put in it. */
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 

@@ -5,6 +5,7 @@
 #include "base/exit_code.h"
 #include "host/node/protocol.h"
 #include "host/process/child.h"
+#include "host/shared/node_text.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sizes.h"
@@ -428,7 +429,7 @@ static void incomplete_utf8_character_is_removed(void **state)
 {
     UNUSED(state);
     char text[] = "\x1b[1mcaf\xc3\xa9 \xe2\x82";
-    protocol_clean_text(text);
+    node_text_clean(text);
     assert_string_equal(text, " [1mcaf\xc3\xa9 ");
 }
 

@@ -1,5 +1,5 @@
 /* tests/host/node_warnings_test.c - collects warnings from processes that race, stop and die. */
-#include "host/node/node_warnings.h"
+#include "host/shared/node_warnings.h"
 #include "tests/harness/cmocka.h"
 
 #include <signal.h>

@@ -1,6 +1,6 @@
 /* tests/host/server_waits_test.c - servers that boot slowly, busy machines, and time limits. */
 #include "base/exit_code.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/busy_machine.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

@@ -12,7 +12,7 @@
 /* $R is ringside, and $D is a directory for temporary files. */
 static const char *const commands[] = {
     "scripts/run_tests.py",         "scripts/fuzz.sh $D 1 1",           "scripts/campaign.sh $R 0",
-    "scripts/museum.sh $D/missing", "scripts/museum.sh $R no-such-bug",
+    "scripts/museum.sh $D/missing", "scripts/museum.sh $R no-such-bug", "scripts/circles.sh",
 };
 
 static void script_fails_if_nothing_was_tested(void **state)
@@ -31,6 +31,45 @@ static void museum_explores_a_bug_in_the_core(void **state)
     assert_int_equal(
         system("scripts/museum.sh $R apply-all | grep -q '^apply-all  *internal-error, 4 events'"),
         0);
+}
+
+/* Compile three files into the given folders, and return the exit code of scripts/circles.sh. Each
+ * calls the next, and the last one calls the first. The output is in the file "output". */
+static int check_circle(const char *first, const char *second, const char *third)
+{
+    const char *const folders[] = { first, second, third };
+    char line[512];
+    setenv("D", sandbox_path(""), 1);
+    for (size_t i = 0; i < COUNT(folders); i++) {
+        size_t next = (i + 1) % COUNT(folders);
+        snprintf(line, sizeof(line),
+                 "mkdir -p $D/%s && echo 'void f%zu(void); void f%zu(void) { f%zu(); }' |"
+                 "cc -c -x c - -o $D/%s/%zu.o",
+                 folders[i], next, i, next, folders[i], i);
+        assert_int_equal(system(line), 0);
+    }
+
+    int status = system("script=$PWD/scripts/circles.sh; cd $D;"
+                        "\"$script\" $(find * -name '*.o') >output 2>&1");
+    return WEXITSTATUS(status);
+}
+
+static void circle_between_folders_is_refused(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(check_circle("a", "a/inner", "b"), 1);
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_contains(output, "a/0.o uses f1 of a/inner/1.o\n");
+    assert_contains(output, "a/inner/1.o uses f2 of b/2.o\n");
+    assert_contains(output, "b/2.o uses f0 of a/0.o\n");
+    free(output);
+}
+
+static void circle_inside_one_folder_is_accepted(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(check_circle("a", "a", "a"), 0);
 }
 
 /* A test must not install packages, so this user's `sudo` only prints its first argument. */
@@ -280,6 +319,8 @@ int main(void)
                     sandbox_teardown);
     GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(museum_explores_a_bug_in_the_core));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(circle_between_folders_is_refused));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(circle_inside_one_folder_is_accepted));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(sudo_may_ask_only_in_a_terminal));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(plain_make_names_what_is_missing));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(missing_sudo_is_not_advised));

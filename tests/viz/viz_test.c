@@ -11,7 +11,7 @@
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 
 /* ---- screens ---- */
 

@@ -8,7 +8,7 @@
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
 #include "replay/record/entry_texts.h"
-#include "viz/export/web/caption.h"
+#include "viz/export/caption.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"

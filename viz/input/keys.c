@@ -8,7 +8,7 @@
 #include "viz/input/split_vote.h"
 #include "viz/input/time_keys.h"
 #include "viz/input/verb_keys.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 #include "viz/view/auto_stop.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"

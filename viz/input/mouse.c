@@ -4,7 +4,7 @@
 #include "base/events/message_text.h"
 #include "viz/input/keys.h"
 #include "viz/input/menu_keys.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"

@@ -1,7 +1,7 @@
 /* viz/paint/help.c - the help page, generated from the tables of keys, commands and glyphs. */
 #include "viz/view/key_table.h"
 
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 
 #include "fault/command.h"
 

@@ -1,7 +1,7 @@
 /* viz/paint/latest_event.c - the row or the box with the last important event, or with the current
  * event of a recording. */
 #include "replay/record/recording.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 #include "viz/paint/sentence.h"
 
 #include <inttypes.h>

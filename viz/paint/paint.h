@@ -52,7 +52,8 @@ struct hits {
     } pane[PANE_COUNT];
 };
 
-/* How painters should present their contents. viz/paint/layout.c derives this from the modes. */
+/* How painters should present their contents. viz/paint/frame/layout.c derives this from the
+ * modes. */
 struct paint_options {
     bool shows_details; /* show everything, even if the user then has to scroll */
     bool spells_out;    /* name and stress what a text for beginners may refer to */

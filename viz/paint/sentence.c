@@ -5,6 +5,7 @@
 #include "fault/command_event.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
+#include "replay/model/summary/summary.h"
 #include "replay/record/entry_texts.h"
 
 #include <signal.h>
@@ -310,7 +311,7 @@ static void add_subject(struct spans *spans, const struct sentence *sentence)
     struct out out = { list, sizeof(list), 0 };
     uint32_t count = peer_count(sentence->peers & ~peer_bit(0));
     const char *label = sentence->peers == peer_bit(0) ? feed_label(sentence->kind) : "";
-    feed_list_peers(&out, sentence->peers);
+    summary_list_peers(&out, sentence->peers);
 
     if (label[0] != '\0') spans_add(spans, SPAN_ALWAYS, "%s ", label);
     else if (out.length >= sizeof(list)) spans_add(spans, SPAN_ALWAYS, "%u peers ", count);

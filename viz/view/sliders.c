@@ -2,6 +2,7 @@
 #include "viz/view/sliders.h"
 
 #include "base/text.h"
+#include "replay/model/summary/summary.h"
 
 #include <curses.h>
 #include <stdio.h>
@@ -171,7 +172,7 @@ bool slider_describe_others(enum slider slider, const struct model *model, const
     if (peers == 0) return false;
     print_value(slider, largest.value, value, sizeof(value));
     out_add(out, "%s%s on ", largest.faults_differ ? "~" : "", value);
-    feed_list_peers(out, peers);
+    summary_list_peers(out, peers);
     return true;
 }
 

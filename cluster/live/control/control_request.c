@@ -4,8 +4,8 @@
 
 #include "base/raft/time_scale.h"
 #include "cluster/live/control/control_json.h"
+#include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/status_json.h"
-#include "cluster/live/live_execute.h"
 #include "fault/change_order.h"
 
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* cluster/live/control/control_request.h - one command from the control socket, and its reply.
  * Owns   the execution of control_commands, and the JSON form of replies.
  * Leaves connections and the order of replies to cluster/live/control/control_server.h, verbs to
- *        cluster/live/live_execute.h, and the reply to `status` to
+ *        cluster/live/control/live_execute.h, and the reply to `status` to
  *        cluster/live/control/status_json.h.
  * Always (CR1) each request gets exactly one reply: if a peer does not reply in time, the reply is
  *              an error
@@ -9,7 +9,7 @@
 #ifndef CLUSTER_LIVE_CONTROL_CONTROL_REQUEST_H
 #define CLUSTER_LIVE_CONTROL_CONTROL_REQUEST_H
 
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 
 struct control_request;
 /* The commands of the control socket that are not verbs. */

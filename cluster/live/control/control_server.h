@@ -19,7 +19,7 @@
 #ifndef CLUSTER_LIVE_CONTROL_CONTROL_SERVER_H
 #define CLUSTER_LIVE_CONTROL_CONTROL_SERVER_H
 
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 #include <poll.h>
 
 /* docs/control-socket.md documents these limits. */

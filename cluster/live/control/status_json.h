@@ -3,8 +3,8 @@
 #define CLUSTER_LIVE_CONTROL_STATUS_JSON_H
 
 #include "check/coverage.h"
+#include "cluster/live/control/supervisor_state.h"
 #include "cluster/live/live_facts.h"
-#include "cluster/live/supervisor_state.h"
 #include <jansson.h>
 #include <stdio.h>
 

@@ -65,7 +65,13 @@ struct encoded_packet *knowledge_send(struct knowledge *knowledge, struct encode
     CHECK(encoded->from <= knowledge->slots);
     struct informed_node *sender = &knowledge->nodes[encoded->from];
     knowledge->has_messages = sender->has_sent = true;
-    return packet_attach(encoded, sender->clock, (knowledge->slots + 1u) * sizeof(*sender->clock));
+
+    size_t clock_bytes = (knowledge->slots + 1u) * sizeof(*sender->clock);
+    CHECK(encoded->attached_bytes == 0);
+    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + encoded->length + clock_bytes);
+    memcpy((uint8_t *)encoded->bytes + encoded->length, sender->clock, clock_bytes);
+    encoded->attached_bytes = clock_bytes;
+    return encoded;
 }
 
 void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet *encoded)
@@ -75,7 +81,7 @@ void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet 
     uint32_t clock[PEER_MAX + 1];
     CHECK(encoded->attached_bytes == (knowledge->slots + 1u) * sizeof(*clock));
     CHECK(encoded->to <= knowledge->slots);
-    memcpy(clock, packet_attachment(encoded), encoded->attached_bytes);
+    memcpy(clock, (const uint8_t *)encoded->bytes + encoded->length, encoded->attached_bytes);
 
     struct informed_node *receiver = &knowledge->nodes[encoded->to];
     receiver->has_sent = false;

@@ -40,7 +40,7 @@
  *        definite-failure: a command that was reported as failed is never committed
  *        and everything that check/safety/safety.h checks.
  * Leaves running the peers to cluster/sim/world.h, and storing their data to
- *        cluster/sim/disk_contents.h.
+ *        cluster/sim/checks/disk_contents.h.
  * Always -     the cost per event does not grow with the log, unless a snapshot replaces a peer's
  *              log, a leader is elected, or a violation is reported
  *        (OR2) a step that has done no harm is a violation only if it breaks what the node has
@@ -52,7 +52,7 @@
 #include "base/raft/program.h"
 #include "check/safety/safety.h"
 #include "cluster/sim/checks/command_outcomes.h"
-#include "cluster/sim/disk_contents.h"
+#include "cluster/sim/checks/disk_contents.h"
 #include "node/peer.h"
 
 struct votes { /* the votes of a peer, by term */

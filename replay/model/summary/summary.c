@@ -4,7 +4,6 @@
 
 #include "base/text.h"
 
-#include "replay/model/feed.h"
 #include "replay/model/summary/quorum_text.h"
 #include <ctype.h>
 #include <inttypes.h>
@@ -518,9 +517,9 @@ static void describe_change(struct summary *summary, const struct cluster_state 
     if (configuration_is_joint(&configuration)) {
         struct out out = begin_sentence(summary);
         out_add(&out, "Quorum: %u of ", configuration_majority(configuration.old_voters));
-        feed_list_peers(&out, configuration.old_voters);
+        summary_list_peers(&out, configuration.old_voters);
         out_add(&out, " and %u of ", configuration_majority(configuration.voters));
-        feed_list_peers(&out, configuration.voters);
+        summary_list_peers(&out, configuration.voters);
         out_add(&out, ".");
     } else if (target != 0) {
         struct out out = begin_sentence(summary);
@@ -600,4 +599,19 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
     describe(summary, skewed, "has clock skew", "have clock skew");
     if (progress == PROGRESS_LAGGING && !is_split && (cut | failing) == 0)
         describe_stall(summary, stall);
+}
+
+void summary_list_peers(struct out *out, peer_set peers)
+{
+    const char *comma = "";
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        uint32_t last = id;
+        if (!peer_in(peers, id)) continue;
+        while (last < PEER_MAX && peer_in(peers, last + 1)) last++;
+        out_add(out, "%s%u", comma, id);
+        comma = ",";
+        if (last - id < 2) continue;
+        out_add(out, "-%u", last);
+        id = last;
+    }
 }

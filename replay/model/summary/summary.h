@@ -56,5 +56,7 @@ peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term);
  * them, ordered by lowest peer number. Return the number of groups: 1 if no link is cut, and 0 if
  * the cut links do not form a partition. */
 uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX]);
+/* Write peers as a list with ranges, such as "1,3-5". */
+void summary_list_peers(struct out *out, peer_set peers);
 
 #endif

@@ -1,8 +1,8 @@
 /* tests/cluster/live/live_backend_test.c - a run on a live cluster detects deliberate errors: a
  * second leader, and an impossible history. */
 #include "base/process/spawn.h"
-#include "cluster/live/live_backend.h"
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/live_backend.h"
+#include "cluster/live/control/supervisor.h"
 #include "fault/plan/interpreter.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sandbox.h"

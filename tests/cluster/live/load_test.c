@@ -2,8 +2,8 @@
  * clients are killed at any time. */
 #include "base/events/trace_text.h"
 #include "check/history/linearizable.h"
+#include "cluster/live/control/live_execute.h"
 #include "cluster/live/live_client.h"
-#include "cluster/live/live_execute.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/load/load_process.h"
 #include "tests/harness/group.h"

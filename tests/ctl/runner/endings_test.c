@@ -3,7 +3,7 @@
  * story. */
 #include "base/exit_code.h"
 #include "ctl/runner/junit.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/files.h"
 #include "tests/harness/go_toolchain.h"
 #include "tests/harness/group.h"

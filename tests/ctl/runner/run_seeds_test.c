@@ -1,6 +1,6 @@
 /* tests/ctl/runner/run_seeds_test.c - ranges of seeds in real time, and lost writes. */
 #include "base/exit_code.h"
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/busy_machine.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"

@@ -6,7 +6,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
 #include "tests/harness/viz/frames.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 
 enum { STYLE_MAX = 64 };
 

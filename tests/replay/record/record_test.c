@@ -15,7 +15,7 @@
 #include "tests/harness/sizes.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/sample_recording.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/past.h"
 

@@ -2,7 +2,7 @@
  * newest last. */
 #include "base/events/trace_text.h"
 #include "replay/model/entries.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 #include "viz/paint/sentence.h"
 #include "viz/view/filter.h"
 

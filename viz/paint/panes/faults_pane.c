@@ -2,6 +2,7 @@
  * cuts. */
 #include "viz/view/sliders.h"
 
+#include "replay/model/summary/summary.h"
 #include "viz/paint/paint.h"
 
 enum { TITLE = 3, VALUE = 14, BAR = 21, BAR_WIDTH = 21, TARGET = BAR + BAR_WIDTH + 3 };
@@ -66,7 +67,7 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
             if (cluster->link[from][to].rule.cut) receivers |= peer_bit(to);
         if (receivers == 0) continue;
         out_add(&out, "%s%u > ", count > 0 ? "  " : "", from);
-        feed_list_peers(&out, receivers);
+        summary_list_peers(&out, receivers);
         count += peer_count(receivers);
     }
     put_text(area, y, TITLE, INK_PLAIN, "cut links");
@@ -89,7 +90,7 @@ static void paint_failed_disks(const struct area *area, int y, const struct clus
         put_text(area, y, VALUE, INK_QUIET, "none");
         return;
     }
-    feed_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
+    summary_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
     int x = put_text(area, y, VALUE, INK_DEAD, "peer%s %s", peer_count(peers) > 1 ? "s" : "", list);
     put_if_fits(area, y, x + 2, INK_QUIET, ":fail-disk off ends it");
 }

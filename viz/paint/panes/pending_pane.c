@@ -1,6 +1,6 @@
 /* viz/paint/panes/pending_pane.c - the pending pane: a list of held messages and running timers. */
 #include "base/events/trace_text.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 
 #include "base/events/message_text.h"
 #include "fault/command.h"

@@ -1,5 +1,5 @@
-/* viz/export/export.c - chooses what the exported files show and writes them. */
-#include "viz/export/export.h"
+/* ctl/options/export.c - chooses what the exported files show and writes them. */
+#include "ctl/options/export.h"
 
 #include "viz/export/cast.h"
 #include "viz/export/phase_report.h"

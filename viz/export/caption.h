@@ -1,7 +1,7 @@
-/* viz/export/web/caption.h - describes an event in a sentence, for readers of the web page.
+/* viz/export/caption.h - describes an event in a sentence, for readers of the web page.
  * Leaves the brief descriptions in the lanes to replay/model/space_time.h. */
-#ifndef VIZ_EXPORT_WEB_CAPTION_H
-#define VIZ_EXPORT_WEB_CAPTION_H
+#ifndef VIZ_EXPORT_CAPTION_H
+#define VIZ_EXPORT_CAPTION_H
 
 #include "replay/model/space_time.h"
 

@@ -1,10 +1,10 @@
-/* host/node/node_warnings.h - collects the warnings of a user's nodes, from all processes and
+/* host/shared/node_warnings.h - collects the warnings of a user's nodes, from all processes and
  * all seeds of a command.
  * Owns   records in shared memory, which forked processes inherit. They need no room on a disk.
  * Always (NW1) no writer waits for another, so any of them may be paused or killed at any moment
  *        (NW2) a record is complete before it is visible, and its text then never changes. */
-#ifndef HOST_NODE_NODE_WARNINGS_H
-#define HOST_NODE_NODE_WARNINGS_H
+#ifndef HOST_SHARED_NODE_WARNINGS_H
+#define HOST_SHARED_NODE_WARNINGS_H
 
 #include "base/events/attempts.h"
 #include "base/events/caveat.h"

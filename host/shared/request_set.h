@@ -1,11 +1,11 @@
-/* host/node/request_set.h - the clients' requests that a cluster's nodes have read, so that a reply
- * to no request can be recognized. A node may answer a request that another node has read, so the
- * set is in memory that the forked processes share.
+/* host/shared/request_set.h - the clients' requests that a cluster's nodes have read, so that a
+ * reply to no request can be recognized. A node may answer a request that another node has read, so
+ * the set is in memory that the forked processes share.
  * Always (RQ1) a request that was added is always found. The set is a Bloom filter, so after n
  *              additions, it finds another request by mistake with a probability of at most n /
  *              2^20. */
-#ifndef HOST_NODE_REQUEST_SET_H
-#define HOST_NODE_REQUEST_SET_H
+#ifndef HOST_SHARED_REQUEST_SET_H
+#define HOST_SHARED_REQUEST_SET_H
 
 #include "base/base.h"
 

@@ -1,10 +1,10 @@
-/* cluster/live/live_execute.h - executes commands on a running cluster of real processes.
+/* cluster/live/control/live_execute.h - executes commands on a running cluster of real processes.
  * Owns   the operations that fault/execute.h calls: signals, control pages, clock, links, load.
  * Leaves the meaning of each verb to fault/execute.h. */
-#ifndef CLUSTER_LIVE_LIVE_EXECUTE_H
-#define CLUSTER_LIVE_LIVE_EXECUTE_H
+#ifndef CLUSTER_LIVE_CONTROL_LIVE_EXECUTE_H
+#define CLUSTER_LIVE_CONTROL_LIVE_EXECUTE_H
 
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 
 /* Execute any command except put, get, del, append and cas (see execute_command). */
 err_t live_execute(struct supervisor *supervisor, const struct command *command,

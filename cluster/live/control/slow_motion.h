@@ -1,5 +1,5 @@
-/* cluster/live/slow_motion.h - slows the cluster clock while the peers' Raft state changes, so that
- * a person can follow their messages.
+/* cluster/live/control/slow_motion.h - slows the cluster clock while the peers' Raft state changes,
+ * so that a person can follow their messages.
  *
  * A message takes 5 to 15 ms, and a whole election about 30 ms, which is less than one frame of the
  * dashboard. Longer delays would make the messages visible, but they would also change what Raft
@@ -17,10 +17,10 @@
  *              while messages are held for manual delivery
  *        (SM2) a lower speed never makes slow motion faster
  *        -     slow motion writes no trace event, so it is no fault, and recordings lack it. */
-#ifndef CLUSTER_LIVE_SLOW_MOTION_H
-#define CLUSTER_LIVE_SLOW_MOTION_H
+#ifndef CLUSTER_LIVE_CONTROL_SLOW_MOTION_H
+#define CLUSTER_LIVE_CONTROL_SLOW_MOTION_H
 
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 #include "shm/slow_motion_wishes.h"
 
 /* Give the supervisor slow motion, which is off at first. The peers' timers must follow the cluster

@@ -1,6 +1,6 @@
-/* viz/paint/frame.c - draws a frame: the tabs, the boxes around the panes, and each part in its
- * place. */
-#include "viz/paint/panes.h"
+/* viz/paint/frame/frame.c - draws a frame: the tabs, the boxes around the panes, and each part in
+ * its place. */
+#include "viz/paint/frame/panes.h"
 
 #include "viz/view/lesson_strip.h"
 

@@ -1,9 +1,9 @@
-/* viz/export/web/caption.c - describes an event in a sentence. */
-#include "viz/export/web/caption.h"
+/* viz/export/caption.c - describes an event in a sentence. */
+#include "viz/export/caption.h"
 
 #include "base/events/message_text.h"
 #include "base/events/message_words.h"
-#include "replay/model/feed.h"
+#include "replay/model/summary/summary.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -39,7 +39,7 @@ static void add_message(struct out *out, const struct message_event *message, bo
 static void add_receivers(struct out *out, peer_set peers)
 {
     out_add(out, peer_count(peers) > 1 ? "peers " : "peer ");
-    feed_list_peers(out, peers);
+    summary_list_peers(out, peers);
 }
 
 static const char *loss_reason(uint32_t event)

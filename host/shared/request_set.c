@@ -1,5 +1,5 @@
-/* host/node/request_set.c - a Bloom filter with one hash function, in shared memory (RQ1). */
-#include "host/node/request_set.h"
+/* host/shared/request_set.c - a Bloom filter with one hash function, in shared memory (RQ1). */
+#include "host/shared/request_set.h"
 
 #include <stdatomic.h>
 #include <sys/mman.h>

@@ -1,11 +1,11 @@
-/* cluster/sim/disk_contents.h - the contents of a simulated disk: the term, the vote and the log of
- * a peer.
+/* cluster/sim/checks/disk_contents.h - the contents of a simulated disk: the term, the vote and the
+ * log of a peer.
  * Owns   the entries, and the record of the writes that are not synced yet, so that a power cut can
  *        undo them.
  * Leaves checking each write to cluster/sim/checks/oracle.h, and delays and errors to
  *        cluster/sim/machine.h. */
-#ifndef CLUSTER_SIM_DISK_CONTENTS_H
-#define CLUSTER_SIM_DISK_CONTENTS_H
+#ifndef CLUSTER_SIM_CHECKS_DISK_CONTENTS_H
+#define CLUSTER_SIM_CHECKS_DISK_CONTENTS_H
 
 #include "base/raft/configuration.h"
 #include "base/rng.h"

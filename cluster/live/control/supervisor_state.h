@@ -1,8 +1,9 @@
-/* cluster/live/supervisor_state.h - the state of a running cluster that commands read and change.
+/* cluster/live/control/supervisor_state.h - the state of a running cluster that commands read and
+ * change.
  * Owns   struct supervisor, and the format of requests to peers.
- * Leaves the event loop to cluster/live/supervisor.h. */
-#ifndef CLUSTER_LIVE_SUPERVISOR_STATE_H
-#define CLUSTER_LIVE_SUPERVISOR_STATE_H
+ * Leaves the event loop to cluster/live/control/supervisor.h. */
+#ifndef CLUSTER_LIVE_CONTROL_SUPERVISOR_STATE_H
+#define CLUSTER_LIVE_CONTROL_SUPERVISOR_STATE_H
 
 #include "cluster/live/cluster.h"
 #include "cluster/live/live_client.h"

@@ -1,6 +1,6 @@
-/* cluster/sim/disk_contents.c - the contents of a simulated disk. It keeps the data that each
- * unsynced write overwrote, and stores identical entries only once. */
-#include "cluster/sim/disk_contents.h"
+/* cluster/sim/checks/disk_contents.c - the contents of a simulated disk. It keeps the data that
+ * each unsynced write overwrote, and stores identical entries only once. */
+#include "cluster/sim/checks/disk_contents.h"
 
 #include "base/hash_table.h"
 

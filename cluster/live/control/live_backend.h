@@ -1,17 +1,17 @@
-/* cluster/live/live_backend.h - runs a plan on real processes (fault/plan/backend.h).
+/* cluster/live/control/live_backend.h - runs a plan on real processes (fault/plan/backend.h).
  * Owns   the plan's clock, the plan's own operations, the check of the history, and the detection
  *        of crashes.
- * Leaves verbs to cluster/live/live_execute.h, the linearizability check to
- *        cluster/live/load/checker_process.h, and the event loop to cluster/live/supervisor.h. Poll
- *        the backend after each supervisor_poll.
+ * Leaves verbs to cluster/live/control/live_execute.h, the linearizability check to
+ *        cluster/live/load/checker_process.h, and the event loop to
+ *        cluster/live/control/supervisor.h. Poll the backend after each supervisor_poll.
  * Always (LB1) the plan uses the cluster's clock, so `rate 0.1` also slows down the plan. While the
  *              clock is stopped (rate 0), the plan uses real time. */
-#ifndef CLUSTER_LIVE_LIVE_BACKEND_H
-#define CLUSTER_LIVE_LIVE_BACKEND_H
+#ifndef CLUSTER_LIVE_CONTROL_LIVE_BACKEND_H
+#define CLUSTER_LIVE_CONTROL_LIVE_BACKEND_H
 
 #include "base/events/node_problem.h"
+#include "cluster/live/control/supervisor_state.h"
 #include "cluster/live/load/checker_process.h"
-#include "cluster/live/supervisor_state.h"
 #include "fault/plan/backend.h"
 
 struct live_backend {

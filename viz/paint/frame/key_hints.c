@@ -1,8 +1,8 @@
-/* viz/paint/key_hints.c - the keys on the screen. Each key has one place. The keys that select a
- * peer are above the peers, those that act on it are below their box if they have one, and all
- * others are in the last row. */
+/* viz/paint/frame/key_hints.c - the keys on the screen. Each key has one place. The keys that
+ * select a peer are above the peers, those that act on it are below their box if they have one, and
+ * all others are in the last row. */
 #include "viz/paint/bar.h"
-#include "viz/paint/panes.h"
+#include "viz/paint/frame/panes.h"
 #include "viz/view/key_table.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/verb_line.h"

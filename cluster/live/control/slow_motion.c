@@ -1,5 +1,6 @@
-/* cluster/live/slow_motion.c - notes the last change and the budget, and sets the clock's rate. */
-#include "cluster/live/slow_motion.h"
+/* cluster/live/control/slow_motion.c - notes the last change and the budget, and sets the clock's
+ * rate. */
+#include "cluster/live/control/slow_motion.h"
 
 #include "cluster/live/control/control_server.h"
 

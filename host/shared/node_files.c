@@ -1,11 +1,11 @@
-/* host/node/node_files.c - creates the nodes' directories, and deletes them after the last
+/* host/shared/node_files.c - creates the nodes' directories, and deletes them after the last
  * process has exited. */
-#include "host/node/node_files.h"
+#include "host/shared/node_files.h"
 
 #include "base/base.h"
-#include "host/node/node_warnings.h"
-#include "host/node/request_set.h"
 #include "host/report/log_hashes.h"
+#include "host/shared/node_warnings.h"
+#include "host/shared/request_set.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,10 +1,10 @@
-/* viz/paint/panes.h - the table of panes: function key, drawing function, and what the up and down
- * keys do.
+/* viz/paint/frame/panes.h - the table of panes: function key, drawing function, and what the up and
+ * down keys do.
  * Owns   one row per pane.
  * Leaves names of panes to fault/plan/pane.h, keys to viz/input/keys.h, and the selection to
  *        viz/view/view.h. */
-#ifndef VIZ_PAINT_PANES_H
-#define VIZ_PAINT_PANES_H
+#ifndef VIZ_PAINT_FRAME_PANES_H
+#define VIZ_PAINT_FRAME_PANES_H
 
 #include "viz/paint/paint.h"
 

@@ -1,5 +1,5 @@
-/* viz/paint/panes.c - the table of panes. */
-#include "viz/paint/panes.h"
+/* viz/paint/frame/panes.c - the table of panes. */
+#include "viz/paint/frame/panes.h"
 
 #include "base/text.h"
 #include "viz/view/log_selection.h"

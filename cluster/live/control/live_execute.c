@@ -1,6 +1,6 @@
-/* cluster/live/live_execute.c - implements the cluster driver for real processes. It calls
+/* cluster/live/control/live_execute.c - implements the cluster driver for real processes. It calls
  * cluster/live/peer_processes.c to kill, pause, resume or restart a peer. */
-#include "cluster/live/live_execute.h"
+#include "cluster/live/control/live_execute.h"
 
 #include "base/events/trace_text.h"
 #include "check/history/history_event.h"

@@ -1,10 +1,10 @@
-/* host/node/node_files.h - the files and processes of nodes.
+/* host/shared/node_files.h - the files and processes of nodes.
  * Owns   their directories and logs, and a janitor: a small process that deletes temporary files.
  * Leaves logging to host/process/child.h, and killing processes to host/process/reaper.h.
  * Always (NF1) the janitor deletes files after the supervisor and all node processes have
  *              exited, even if the supervisor was killed. */
-#ifndef HOST_NODE_NODE_FILES_H
-#define HOST_NODE_NODE_FILES_H
+#ifndef HOST_SHARED_NODE_FILES_H
+#define HOST_SHARED_NODE_FILES_H
 
 #include "base/err.h"
 #include "base/events/last_words.h"
@@ -24,8 +24,8 @@ struct node_files {
     bool is_temporary;
     struct janitor janitor;         /* every reaper keeps its pipe open (NF1) */
     struct log_hashes *hashes;      /* host/report/log_hashes.h */
-    struct request_set *requests;   /* host/node/request_set.h */
-    struct node_warnings *warnings; /* host/node/node_warnings.h */
+    struct request_set *requests;   /* host/shared/request_set.h */
+    struct node_warnings *warnings; /* host/shared/node_warnings.h */
 };
 struct node_paths {
     char directory[PATH_MAX]; /* the node's directory, which contains `files` and `log` */

@@ -1,6 +1,6 @@
-/* host/node/node_warnings.c - a writer fills a record of its own, and then publishes it in the
+/* host/shared/node_warnings.c - a writer fills a record of its own, and then publishes it in the
  * first empty slot with one compare-and-swap. */
-#include "host/node/node_warnings.h"
+#include "host/shared/node_warnings.h"
 
 #include "base/raft/configuration.h"
 #include "base/text.h"

@@ -1,11 +1,11 @@
-/* cluster/live/live_backend.c - implements the functions that fault/plan/backend.h requires for
- * real processes. */
-#include "cluster/live/live_backend.h"
+/* cluster/live/control/live_backend.c - implements the functions that fault/plan/backend.h requires
+ * for real processes. */
+#include "cluster/live/control/live_backend.h"
 
 #include "base/events/trace_text.h"
 #include "base/exit_code.h"
+#include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/status_json.h"
-#include "cluster/live/live_execute.h"
 #include "cluster/live/load/load_generator.h"
 #include "fault/load_mix.h"
 

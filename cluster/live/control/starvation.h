@@ -1,5 +1,5 @@
-/* cluster/live/starvation.h - finds out whether the machine is too busy to run a cluster in real
- * time.
+/* cluster/live/control/starvation.h - finds out whether the machine is too busy to run a cluster in
+ * real time.
  *
  * If `expect leader within 2s` fails while the peers hardly get a CPU, the failure says nothing
  * about their Raft. The load average cannot decide this, because it is also high if the peers
@@ -12,10 +12,10 @@
  * peers do not count as starved while they use more of their CPUs than all other programs together.
  *
  * Owns   the measurement. The processes that a peer has started count as a part of it. */
-#ifndef CLUSTER_LIVE_STARVATION_H
-#define CLUSTER_LIVE_STARVATION_H
+#ifndef CLUSTER_LIVE_CONTROL_STARVATION_H
+#define CLUSTER_LIVE_CONTROL_STARVATION_H
 
-#include "cluster/live/supervisor.h"
+#include "cluster/live/control/supervisor.h"
 
 #include <sched.h>
 

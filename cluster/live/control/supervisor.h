@@ -1,4 +1,4 @@
-/* cluster/live/supervisor.h - the event loop of a running cluster.
+/* cluster/live/control/supervisor.h - the event loop of a running cluster.
  * Owns   polling for child processes, sockets, signals and trace events.
  * Leaves processes to cluster/live/cluster.h, verbs to fault/execute.h, the control socket to
  *        cluster/live/control/control_server.h, and plans to ctl/modes/run_plan.h.
@@ -6,10 +6,10 @@
  *              waits at most two seconds for the signal to take effect
  *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. Lessons
  *              turn the pause off, to show the consequences of a violation. */
-#ifndef CLUSTER_LIVE_SUPERVISOR_H
-#define CLUSTER_LIVE_SUPERVISOR_H
+#ifndef CLUSTER_LIVE_CONTROL_SUPERVISOR_H
+#define CLUSTER_LIVE_CONTROL_SUPERVISOR_H
 
-#include "cluster/live/supervisor_state.h"
+#include "cluster/live/control/supervisor_state.h"
 
 /* Handle SIGINT, SIGTERM and SIGHUP, start the cluster, and open the socket. On error, undo
  * everything. Signals that were already ignored stay ignored. */

@@ -1,13 +1,13 @@
-/* cluster/live/supervisor.c - the event loop of a running cluster. A single poll() waits for
- * signals, pidfds, sockets and the eventfd of the peers' doorbells. */
-#include "cluster/live/supervisor.h"
+/* cluster/live/control/supervisor.c - the event loop of a running cluster. A single poll() waits
+ * for signals, pidfds, sockets and the eventfd of the peers' doorbells. */
+#include "cluster/live/control/supervisor.h"
 
 #include "base/process/interrupt.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/control_server.h"
+#include "cluster/live/control/slow_motion.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
-#include "cluster/live/slow_motion.h"
 
 #include <errno.h>
 #include <poll.h>

@@ -1,5 +1,6 @@
-/* cluster/live/starvation.c - adds up the scheduler's statistics for all threads of the peers. */
-#include "cluster/live/starvation.h"
+/* cluster/live/control/starvation.c - adds up the scheduler's statistics for all threads of the
+ * peers. */
+#include "cluster/live/control/starvation.h"
 
 #include "base/process/process_stat.h"
 #include "base/raft/time_scale.h"

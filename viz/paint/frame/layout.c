@@ -1,6 +1,6 @@
-/* viz/paint/layout.c - divides a screen of any size among the parts of a frame. This is where the
- * modes of the view become an arrangement of parts, and options for the painters. */
-#include "viz/paint/panes.h"
+/* viz/paint/frame/layout.c - divides a screen of any size among the parts of a frame. This is where
+ * the modes of the view become an arrangement of parts, and options for the painters. */
+#include "viz/paint/frame/panes.h"
 
 #include "viz/paint/diagram/placement.h"
 #include "viz/paint/sentence.h"

@@ -1,8 +1,8 @@
-/* viz/export/export.h - writes a recording to the files that the user asked for.
+/* ctl/options/export.h - writes a recording to the files that the user asked for.
  * Owns   the choice of which files to write, and of the part of a long recording that they show.
- * Leaves the options to ctl/options/shared_options.h, and the formats to viz/export/. */
-#ifndef VIZ_EXPORT_EXPORT_H
-#define VIZ_EXPORT_EXPORT_H
+ * Leaves parsing to ctl/options/shared_options.h, and the formats to viz/export/. */
+#ifndef CTL_OPTIONS_EXPORT_H
+#define CTL_OPTIONS_EXPORT_H
 
 #include "viz/export/chart.h"
 

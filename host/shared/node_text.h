@@ -1,0 +1,9 @@
+/* host/shared/node_text.h - cleans a text that a user's node has written. */
+#ifndef HOST_SHARED_NODE_TEXT_H
+#define HOST_SHARED_NODE_TEXT_H
+
+/* Make a node's text safe for a terminal and valid in JSON. If the text was truncated in the middle
+ * of a UTF-8 character, drop the partial character. */
+void node_text_clean(char *text);
+
+#endif
