@@ -1,5 +1,6 @@
 /* ctl/up.c - `ringside up`: start a cluster, supervise it in this process, and open a dashboard in
  * another. The cluster stops when this process exits. */
+#include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/slow_motion.h"
 #include "cluster/live/control/supervisor.h"
 #include "cluster/live/live_facts.h"
@@ -8,6 +9,7 @@
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/recorder.h"
+#include "ctl/runner/summary.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"
@@ -32,7 +34,7 @@ struct up {
     struct plan_files plans;   /* the plan that prepares the cluster, if there is one */
     struct page_runner runner; /* runs that plan */
     bool is_plan_over;
-    bool was_plan_unsafe; /* the supervisor had found a violation when the plan ended */
+    bool has_error; /* Ringside itself has had one, and has printed it */
     bool is_headless, has_size, has_preset, has_seed;
 };
 
@@ -180,37 +182,39 @@ static void open_slow_motion(struct up *up, struct supervisor *supervisor)
     atomic_store(&up->dashboard.slow_motion->is_on, true);
 }
 
-/* Save the recording. Return `code`, raised to at least EXIT_INPUT if there is an error. */
-static int close_recorder(struct up *up, int code)
+static void close_recorder(struct up *up)
 {
     if (recorder_missed(&up->recorder) > 0)
         fprintf(stderr,
                 "ringside up: %llu events were missed; the recording and the diagram do not "
                 "contain them\n",
                 U(recorder_missed(&up->recorder)));
-    if (recorder_close(&up->recorder, up->shared.record_path) == ERR_OK) {
-        if (up->shared.record_path != NULL && !up->is_headless)
-            dashboard_print_recording(up->shared.record_path);
-        return code;
+
+    if (recorder_close(&up->recorder, up->shared.record_path) != ERR_OK) {
+        subcommand_fail("up");
+        up->has_error = true;
+    } else if (up->shared.record_path != NULL && !up->is_headless) {
+        dashboard_print_recording(up->shared.record_path);
     }
-    subcommand_fail("up");
-    return MAX_OF(code, EXIT_INPUT);
 }
 
 /* Return true if the user has quit the dashboard, which also stops the cluster. If the dashboard
  * has crashed, the cluster continues. */
-static bool dashboard_has_exited(struct supervisor *supervisor, pid_t *dashboard, int *code)
+static bool dashboard_has_exited(struct up *up, pid_t *dashboard)
 {
     int status;
     if (*dashboard <= 0 || waitpid(*dashboard, &status, WNOHANG) != *dashboard) return false;
     *dashboard = 0;
-    *code = dashboard_exit_code(status);
-    if (WIFEXITED(status) || *code == EXIT_OK) return true;
+
+    bool has_error = dashboard_exit_code(status) != EXIT_OK;
+    if (WIFEXITED(status) || !has_error) {
+        up->has_error |= has_error;
+        return true;
+    }
     fprintf(stderr,
             "ringside up: the cluster is still running; to see it: ringside watch %s, to stop it: "
             "Ctrl-C\n",
-            supervisor->config.cluster.name);
-    *code = EXIT_OK;
+            up->config.cluster.name);
     return false;
 }
 
@@ -236,12 +240,12 @@ static void open_plan(struct up *up, struct supervisor *supervisor)
     up->runner.skips_pages = up->is_headless;
 }
 
-/* Print why the plan has failed, if it has. supervise() reports a violation. */
+/* Print which step of the plan has failed, if one has. print_verdict() reports other failures. */
 static void print_plan_failure(const struct up *up)
 {
-    const char *failure = interpreter_result(up->runner.interpreter)->failure;
-    if (failure[0] != '\0' && !up->was_plan_unsafe)
-        fprintf(stderr, "ringside up: %s: %s\n", up->plans.paths[0], failure);
+    const struct run_result *result = interpreter_result(up->runner.interpreter);
+    if (result->end == PLAN_UNMET && !violation_is_crash(&result->violation))
+        fprintf(stderr, "ringside up: %s: %s\n", up->plans.paths[0], result->failure);
 }
 
 /* Return the real time at which the plan needs the next call, or TIME_NEVER. */
@@ -252,35 +256,25 @@ static uint64_t poll_plan(struct up *up, struct supervisor *supervisor)
         page_runner_try_continue(&up->runner);
     } else if (!page_runner_poll(&up->runner, &until_ns)) {
         up->is_plan_over = true;
-        up->was_plan_unsafe = supervisor->violated;
         page_runner_finish(&up->runner);
 
         supervisor->each_event = up->is_headless ? report_disk : NULL;
+        supervisor->history.records_all_keys = false; /* or it would grow as long as `up` runs */
         if (up->is_headless) print_plan_failure(up);
     }
     return until_ns;
 }
 
-/* Return the plan's exit code, which is EXIT_OK if the user has quit before its end. */
-static int close_plan(struct up *up)
+static void supervise(struct up *up, struct supervisor *supervisor)
 {
-    const struct run_result *result = interpreter_result(up->runner.interpreter);
-    int code = result->failure[0] != '\0' ? interpreter_exit_code(result->end) : EXIT_OK;
-    if (!up->is_headless) print_plan_failure(up);
-
-    page_runner_close(&up->runner);
-    return code;
-}
-
-static int supervise(struct up *up, struct supervisor *supervisor)
-{
-    int code = EXIT_OK;
     pid_t dashboard = 0;
     uint64_t end_ns = up->duration_ns != TIME_NEVER ? real_now_ns() + up->duration_ns : TIME_NEVER;
     open_slow_motion(up, supervisor);
     if (!up->is_headless && (dashboard = dashboard_fork(&up->dashboard)) < 0) {
         err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
-        return subcommand_fail("up");
+        subcommand_fail("up");
+        up->has_error = true;
+        return;
     }
     if (up->is_headless) supervisor->each_event = report_disk;
     if (up->plans.count > 0) open_plan(up, supervisor);
@@ -288,7 +282,7 @@ static int supervise(struct up *up, struct supervisor *supervisor)
     while (!supervisor->stop && real_now_ns() < end_ns) {
         uint64_t plan_ns = up->plans.count > 0 ? poll_plan(up, supervisor) : TIME_NEVER;
         supervisor_poll(supervisor, MIN_OF(end_ns, plan_ns));
-        if (dashboard_has_exited(supervisor, &dashboard, &code)) break;
+        if (dashboard_has_exited(up, &dashboard)) break;
 
         bool has_crashed = dashboard == 0 && up->dashboard.slow_motion != NULL;
         if (has_crashed) atomic_store(&up->dashboard.slow_motion->is_on, false);
@@ -296,15 +290,7 @@ static int supervise(struct up *up, struct supervisor *supervisor)
 
     /* stop the dashboard first, so that it restores the terminal */
     if (dashboard > 0) dashboard_stop(dashboard);
-    if (supervisor->cluster->packet_switch.death_reason[0] != '\0') code = EXIT_INPUT;
-    if (supervisor->violated) {
-        const struct violation *violation = &supervisor->violation;
-        fprintf(stderr, "ringside up: safety was violated: %s: %s: %s\n",
-                failure_name(violation_kind(violation)), failure_title(violation_kind(violation)),
-                violation_describe(violation).text);
-        code = EXIT_UNSAFE;
-    }
-    return code;
+    up->has_error |= supervisor->cluster->packet_switch.death_reason[0] != '\0';
 }
 
 /* Print the cluster's name, size, pid and seed. If standard output is used for the log or the
@@ -320,14 +306,41 @@ static void print_start(const struct up *up, uint32_t peers)
         fprintf(file, "ringside: all peers have the bug %s\n", cluster->bug->name);
 }
 
-static void print_warnings(const struct cluster *cluster)
+/* Fill a zeroed `result`, as `run` does for a plan. A user may well start a cluster and try
+ * nothing, so the result counts no attempts, and cannot be "nothing tested". */
+static void collect_result(const struct up *up, struct supervisor *supervisor,
+                           struct run_result *result)
 {
-    struct caveat_list list = { 0 };
-    node_warnings_read(cluster->node_files.warnings, true, &list);
-    node_warnings_read_counted(cluster->node_files.warnings, &list);
-    for (size_t i = 0; i < list.count; i++) {
-        const char *label = caveat_label(&list.items[i], MODE_RUN);
-        if (label != NULL) fprintf(stderr, "%s: %s\n", label, list.items[i].text);
+    const struct interpreter *interpreter = up->runner.interpreter;
+    bool has_plan_failed =
+        interpreter != NULL && interpreter_result(interpreter)->failure[0] != '\0';
+
+    live_verdict_finish(supervisor);
+    if (has_plan_failed && !supervisor->violated) *result = *interpreter_result(interpreter);
+    else result->end = PLAN_DONE;
+    live_verdict_collect(supervisor, result);
+
+    node_warnings_read(supervisor->cluster->node_files.warnings, true, &result->caveats);
+    node_warnings_read_counted(supervisor->cluster->node_files.warnings, &result->caveats);
+}
+
+static void print_verdict(const struct up *up, const struct run_result *result)
+{
+    const struct violation *violation = &result->violation;
+    enum failure_kind kind = violation_kind(violation);
+    if (up->runner.interpreter != NULL && !up->is_headless) print_plan_failure(up);
+
+    char text[2 * VIOLATION_TEXT] = "";
+    struct out out = { text, sizeof(text), 0 };
+    if (failure_is_rule(kind)) out_add(&out, "safety was violated: ");
+    if (result->end == PLAN_UNSAFE) failure_add_label(&out, kind, true);
+    if (result->end == PLAN_UNSAFE || violation_is_crash(violation))
+        fprintf(stderr, "ringside up: %s%s\n", text, violation_describe(violation).text);
+
+    for (size_t i = 0; i < result->caveats.count; i++) {
+        const struct caveat *caveat = &result->caveats.items[i];
+        const char *label = caveat_label(caveat, MODE_RUN);
+        if (label != NULL) fprintf(stderr, "%s: %s\n", label, caveat->text);
     }
 }
 
@@ -358,13 +371,16 @@ static int run(struct up *up, char *plan_path)
 
     if (up->is_headless) print_start(up, supervisor.cluster->peers);
     fflush(NULL);
-    int code = supervise(up, &supervisor);
-    print_warnings(supervisor.cluster);
-    supervisor_close(&supervisor);
+    supervise(up, &supervisor);
 
-    int plan_code = up->runner.interpreter != NULL ? close_plan(up) : EXIT_OK;
-    code = MAX_OF(code, plan_code);
-    return close_recorder(up, code);
+    struct run_result result = { 0 };
+    collect_result(up, &supervisor, &result);
+    print_verdict(up, &result);
+
+    supervisor_close(&supervisor);
+    if (up->runner.interpreter != NULL) page_runner_close(&up->runner);
+    close_recorder(up);
+    return summary_judge_run(&result, up->has_error ? STOP_ERROR : STOP_NONE);
 }
 
 #define SETTING_OPTION(name, word, value, help)                                                    \
@@ -420,9 +436,8 @@ const struct syntax up_syntax = {
     "Start a Raft cluster and open the dashboard. Each peer "
     "is a process. The cluster stops when this command ends.\v"
     "A plan sets the size and the settings, and runs first. The cluster is then yours, even if "
-    "the plan has failed.\n\nFor a verdict, use run or sim. This command exits with 3 if it sees a "
-    "broken safety rule, but checks reads only if a plan says `expect linearizable`. A peer's "
-    "crash changes the exit code only while a plan runs.",
+    "the plan has failed.\n\nRingside checks the safety rules and the clients' answers while the "
+    "cluster runs. The exit code is that of run, also after a crash.",
     0,
     1,
     .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",
@@ -440,7 +455,8 @@ int up_main(int argc, char **argv)
                                               .clients = LOAD_PROCESSES,
                                               .history_bytes = HISTORY_BYTES,
                                               .seed = real_now_ns() },
-                                 .listen = true },
+                                 .listen = true,
+                                 .is_watched = true },
                      .shared.topics = TOPICS_DEFAULT,
                      .dashboard = dashboard_defaults("up"),
                      .duration_ns = TIME_NEVER };

@@ -3,6 +3,7 @@
 #ifndef SHM_CLUSTER_PAGE_H
 #define SHM_CLUSTER_PAGE_H
 
+#include "base/events/read_check.h"
 #include "base/events/violation.h"
 
 enum { LOAD_SAMPLES = 128 };
@@ -15,10 +16,11 @@ struct load_report {
 };
 
 struct cluster_page {
-    uint64_t violations; /* number of safety violations so far */
+    uint64_t violations; /* not 0 if the run is unsafe */
     uint64_t checked;    /* number of trace events that the safety checker has read */
     /* Number of trace events overwritten before the checker could read them. */
     uint64_t missed;
+    uint64_t reads;         /* enum read_check */
     uint64_t node_problems; /* a bit for each enum node_problem that has occurred */
     uint64_t operations;    /* number of successful operations of all loads */
     uint64_t load_on;       /* 1 if the load is running, otherwise 0 */

@@ -3,6 +3,7 @@
 #include "replay/explain/causal_chain/chain_search.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
+#include "replay/record/wrong_answer.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
@@ -119,6 +120,7 @@ struct scene {
     struct model *past;
     struct model *previous_part; /* shows the previous part of a lesson, or NULL */
     struct recording *recording;
+    bool has_backdated; /* see wrong_answer_backdate() */
 };
 
 static struct model *open_recorded_model(struct recording *recording)
@@ -242,6 +244,19 @@ static void open_replay(struct view *view, const struct scene *scene,
                       failure_hint(&event, recording_violation(scene->recording), view));
 }
 
+/* The past and saved recordings also need the live cluster's verdict. */
+static void record_verdict(struct scene *scene)
+{
+    recording_set_verdict(scene->recording, &scene->live->cluster.page);
+    recording_header_set_verdict(recording_get_header(scene->recording),
+                                 &scene->past->cluster.page);
+    if (scene->has_backdated || !wrong_answer_backdate(scene->recording)) return;
+
+    scene->has_backdated = true;
+    scene->past->position = UINT64_MAX; /* events have moved, so it must replay them */
+    scene->past->chain = scene->live->chain = (struct causal_chain){ 0 };
+}
+
 static void read_cluster(struct scene *scene, struct view *view)
 {
     if (scene->live == NULL) return;
@@ -253,10 +268,7 @@ static void read_cluster(struct scene *scene, struct view *view)
         timeline->ran_ns = timeline->count * TIMELINE_CELL_NS;
         timeline->seen_ns = scene->live->now_ns;
     }
-    /* the past and saved recordings also need the description of a violation */
-    const struct violation *violation = &scene->live->cluster.page.first_violation;
-    recording_set_violation(scene->recording, violation);
-    scene->past->cluster.page.first_violation = *violation;
+    record_verdict(scene);
     strip_update(view, scene->live);
     commands_track_writes(view, scene->live);
     commands_track_election(view, scene->live);

@@ -46,12 +46,6 @@ bool failure_is_unmet(enum failure_kind kind)
     return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_TEST_FAILED;
 }
 
-const char *failure_banner(enum failure_kind kind)
-{
-    if (kind == FAILURE_TEST_FAILED) return "TEST FAILED";
-    return kind == FAILURE_UNMET_EXPECTATION ? "PLAN FAILED" : "UNSAFE";
-}
-
 bool failure_is_found_by_plan(enum failure_kind kind)
 {
     return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY;

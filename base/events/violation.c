@@ -87,6 +87,21 @@ enum failure_kind violation_kind(const struct violation *violation)
     return kinds[violation->reason];
 }
 
+const char *violation_banner(const struct violation *violation)
+{
+    enum failure_kind kind = violation_kind(violation);
+    if (violation->reason == VIOLATION_PEER_DIED) return "CRASHED";
+    if (kind == FAILURE_TEST_FAILED) return "TEST FAILED";
+    return kind == FAILURE_UNMET_EXPECTATION ? "PLAN FAILED" : "UNSAFE";
+}
+
+bool violation_is_crash(const struct violation *violation)
+{
+    return violation->reason == VIOLATION_PEER_DIED ||
+           violation->reason == VIOLATION_NODE_CRASHED ||
+           violation->reason == VIOLATION_NODE_FAILED;
+}
+
 uint64_t violation_index(const struct violation *violation)
 {
     return violation->index != 0 ? violation->index : violation->entry.index;

@@ -99,6 +99,10 @@ void violation_sanitize(struct violation *violation);
 
 /* Return the broken rule, or FAILURE_NONE for VIOLATION_NONE. */
 enum failure_kind violation_kind(const struct violation *violation);
+/* Return "PLAN FAILED", "TEST FAILED", "CRASHED" or "UNSAFE". */
+const char *violation_banner(const struct violation *violation);
+/* Return true if a peer's process has ended by itself: a user's node, or one of Ringside's own. */
+bool violation_is_crash(const struct violation *violation);
 /* Return the log index that the violation is about, or 0. */
 uint64_t violation_index(const struct violation *violation);
 /* Return true if the operation with this number is part of the counterexample. */

@@ -158,7 +158,8 @@
     X(VOTES_FOR_OLDER_LOG, ELECTION_RESTRICTION)                                                   \
     X(RESTORED_STATE_DIFFERS, SNAPSHOT_MATCHING)                                                   \
     X(OWN_STATE_DIFFERS, STATE_MACHINE_SAFETY)                                                     \
-    X(VOTERS_DIFFER, CONFIGURATION)
+    X(VOTERS_DIFFER, CONFIGURATION)                                                                \
+    X(PEER_DIED, UNMET_EXPECTATION)
 #define VIOLATION_ENUM(reason, kind) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

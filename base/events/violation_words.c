@@ -275,6 +275,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "{other_index}",
     [VIOLATION_STEP_FAILED] = "line {line}: {headline}: {detail}",
     [VIOLATION_RUN_FAILED] = "{headline}: {detail}",
+    [VIOLATION_PEER_DIED] = "peer {peer} died: {detail}",
     [VIOLATION_WRITE_LOST] =
         "client {client} is told that command {command} succeeded, but the committed log, up "
         "to index {index}, does not have it",

@@ -40,6 +40,13 @@ err_t history_check_member(const char *name)
         shown);
 }
 
+uint32_t history_number_of(const struct history *history, const struct operation *operation)
+{
+    uint32_t index = (uint32_t)(operation - history->operations);
+    if (!history->is_live) return index + 1;
+    return operation->is_load ? LOAD_NUMBER_MIN + index : operation->number;
+}
+
 bool operation_wait(const struct operation *operation, uint64_t *wait_ns)
 {
     if (operation->status == HISTORY_FAIL && !operation->gave_up) return false;

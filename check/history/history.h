@@ -62,6 +62,9 @@ struct operation {
     uint8_t asked_peer;
     uint16_t sequence;
     uint32_t line; /* line number in the file; 0 if the operation was recorded in memory */
+    /* Only in a live cluster, and not for the load: the number in the operation's trace events, or
+     * 0 if it has none. Not saved in files. */
+    uint32_t number;
 };
 /* The number of operations of each kind that have failed, as their plan expects or allows. */
 struct expected_failures {
@@ -80,7 +83,9 @@ struct history {
      * known, times are relative to the first call. */
     bool has_origin;
     uint64_t origin_ns;
-    bool has_literals; /* true if strings keep their quotes, so that 4 is not "4" */
+    bool has_literals;  /* true if strings keep their quotes, so that 4 is not "4" */
+    bool is_live;       /* reports name an operation by its `number`, and not by its position */
+    bool has_forgotten; /* it lacks its beginning (check/history/history_tail.h) */
     struct expected_failures expected;
     struct operation_errors errors;
 };
@@ -88,6 +93,10 @@ struct history {
 /* Return ERR_INPUT if the name of a member, other than `key`, suggests that it is a part of the
  * key. */
 err_t history_check_member(const char *name);
+/* In a live history, the load's operations have no number of their own. They count from here. */
+#define LOAD_NUMBER_MIN (1u << 31)
+/* Return the number by which events and violations name an operation of this history, or 0. */
+uint32_t history_number_of(const struct history *history, const struct operation *operation);
 /* Return true if the operation changed its key, or may have done so. */
 static inline bool operation_may_write(const struct operation *operation)
 {

@@ -48,10 +48,11 @@ static void write_text(const struct report *report, const char *text)
 /* Write " line 3", or " operation 3" if the history does not come from a file. */
 static void write_number(const struct report *report, const struct operation *operation)
 {
+    uint32_t number = history_number_of(report->history, operation);
     if (operation->line > 0) fprintf(report->file, " line %u", operation->line);
-    else
-        fprintf(report->file, " operation %zu",
-                (size_t)(operation - report->history->operations) + 1);
+    else if (number >= LOAD_NUMBER_MIN) fprintf(report->file, " client %llu", U(operation->client));
+    else if (number == 0) fprintf(report->file, " an earlier operation");
+    else fprintf(report->file, " operation %u", number);
 }
 
 static void write_time(const struct report *report, uint64_t time_ns)
@@ -197,20 +198,23 @@ static void write_reason(const struct report *report, const struct reason *reaso
     FILE *file = report->file;
     const struct operation *suspect = reason->suspect, *other = reason->other;
     bool was_absent = (suspect->op == OPERATION_GET ? suspect->output : suspect->expect) == NULL;
+    const char *recent = report->history->has_forgotten ? " recent" : "";
     write_claim(report, suspect);
     write_peer(report, suspect);
     write_return(file, report->history, suspect);
     fprintf(file, ", but");
     switch (reason->kind) {
     case REASON_NONE: break;
-    case REASON_NEVER_WRITTEN: fprintf(file, " no operation writes that value to this key"); break;
+    case REASON_NEVER_WRITTEN:
+        fprintf(file, " no%s operation writes that value to this key", recent);
+        break;
     case REASON_WRITE_FAILED:
-        fprintf(file, " no write of that value had succeeded:");
+        fprintf(file, " no%s write of that value had succeeded:", recent);
         write_number(report, other);
         fprintf(file, " failed");
         write_peer(report, other);
         break;
-    case REASON_WRITTEN_LATER: fprintf(file, " no write of that value had begun"); break;
+    case REASON_WRITTEN_LATER: fprintf(file, " no%s write of that value had begun", recent); break;
     case REASON_OVERWRITTEN:
     case REASON_APPEND_LOST:
         write_change(report, other, was_absent);
@@ -339,7 +343,7 @@ static struct violation violation_of(const struct history *history,
     add_missing_write(history, result, &violation);
 
     if (reason->kind == REASON_OVERWRITTEN || reason->kind == REASON_APPEND_LOST)
-        violation.missed_operation = (uint64_t)(reason->other - history->operations) + 1;
+        violation.missed_operation = history_number_of(history, reason->other);
     if (reason->kind == REASON_APPEND_REPEATED) {
         violation.reason = VIOLATION_APPEND_REPEATED;
         snprintf(violation.headline, sizeof(violation.headline),
@@ -347,17 +351,17 @@ static struct violation violation_of(const struct history *history,
                  reason->other->value);
         text_make_printable(violation.headline);
     }
-    if (!history->has_origin) return violation;
+    if (!history->has_origin && !history->is_live) return violation;
 
     uint64_t last_ns = history->origin_ns;
     for (size_t i = 0; i < result->counterexample_count; i++) {
         const struct operation *operation = &history->operations[result->counterexample[i]];
         if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
         violation.operations[i % COUNT(violation.operations)] =
-            (uint32_t)(result->counterexample[i] + 1);
+            history_number_of(history, operation);
     }
     if (reason->kind != REASON_NONE) last_ns = reason->suspect->return_ns;
-    violation.answer_ns = last_ns - history->origin_ns;
+    if (history->has_origin) violation.answer_ns = last_ns - history->origin_ns;
     return violation;
 }
 

@@ -70,6 +70,12 @@ struct child {
     char death_reason[DEATH_TEXT]; /* why the process died; see struct process_page */
 };
 
+/* Return true if the process has ended without SIGKILL, and not because its files are damaged. */
+static inline bool child_has_crashed(const struct child *child)
+{
+    return child->death_reason[0] != '\0' && !child->is_damaged;
+}
+
 struct cluster {
     struct cluster_config config;
     uint32_t peers; /* peers 1..peers have been started; the other slots are spares */

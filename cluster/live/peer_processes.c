@@ -37,6 +37,7 @@ static void publish_process_page(struct cluster *cluster, uint32_t peer)
                                  .alive = child->pid != 0,
                                  .paused = child->paused,
                                  .is_damaged = child->is_damaged,
+                                 .has_crashed = child_has_crashed(child),
                                  .starts = child->incarnation };
     memcpy(page.death_reason, child->death_reason, sizeof(page.death_reason));
     latch_write(region_process_page(cluster->region, peer), &page, PROCESS_PAGE_WORDS);

@@ -142,7 +142,6 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
 
     situation_watch_see(&monitor->situations, event);
     if (!safety_check_event(monitor->safety, event, &violation)) return;
-    monitor->cluster->page.violations++;
     if (monitor->config.on_violation != NULL)
         monitor->config.on_violation(monitor->config.context, &violation);
 }

@@ -171,6 +171,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .given = plan->given,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,
+        .is_watched = true,
         .runs_if_unsafe = true,
         .topics = TOPICS_DEFAULT,
     };

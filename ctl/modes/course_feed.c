@@ -488,7 +488,7 @@ void course_feed_close(struct course_feed *feed, const struct violation *failure
     if (feed->recorder != NULL && feed->has_stale_mark) {
         struct recording *recording = feed->recorder->recording;
         uint64_t mark = recording_find(recording, recording_first(recording), false, FIND_UNSAFE);
-        recording_insert(recording, &(struct trace_event){ 0 }, 0, mark);
+        recording_insert(recording, &(struct trace_event){ 0 }, 0, mark, 0);
     }
 
     for (uint32_t id = 1; id <= PEER_MAX; id++)

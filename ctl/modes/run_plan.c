@@ -6,6 +6,7 @@
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
 #include "cluster/live/control/live_backend.h"
+#include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/starvation.h"
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/load/load_generator.h"
@@ -69,12 +70,6 @@ static void summarize(struct live_backend *live, struct run_result *result)
     const struct supervisor *supervisor = live->supervisor;
     const struct cluster *cluster = supervisor->cluster;
     result->end_ns = real_now_ns() - cluster->started_ns;
-    result->events_missed = cluster->page.missed;
-    if (result->events_missed > 0)
-        caveat_add_formatted(
-            &result->caveats, CAVEAT_MISSED_EVENTS, NULL,
-            "the safety checker missed %llu events; the verdict does not cover them",
-            U(result->events_missed));
     result->longest_starvation_ns = supervisor->longest_starvation_ns;
     result->coverage = live_backend_coverage(live);
     result->coverage.disk_gaps = node_disk_gaps(cluster->node_files.root);
@@ -86,9 +81,7 @@ static void summarize(struct live_backend *live, struct run_result *result)
     result->reach =
         reach_of(trace_monitor_reached(supervisor->monitor), has_traits ? &traits : NULL);
 
-    /* the checker can find a violation during the interpreter's last poll */
-    if (supervisor->violated && result->end != PLAN_UNSAFE)
-        run_result_set_unsafe(result, &supervisor->violation);
+    live_verdict_collect(supervisor, result);
     if (result->end == PLAN_DONE && !supervisor->violated)
         safety_note_uncompared_state(trace_monitor_safety(supervisor->monitor), &result->caveats);
 

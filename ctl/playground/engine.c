@@ -63,8 +63,8 @@ static json_t *failure_json(const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
     return json_pack("{s:o,s:o}", "title",
-                     json_sprintf("%s: %s", failure_banner(kind), failure_title(kind)), "text",
-                     web_text(violation_describe(violation).text));
+                     json_sprintf("%s: %s", violation_banner(violation), failure_title(kind)),
+                     "text", web_text(violation_describe(violation).text));
 }
 
 /* Make `simulation` the current run, and describe it. Return NULL if it is NULL. */

@@ -6,6 +6,7 @@
 #include "check/history/history_event.h"
 #include "node/entry_text.h"
 #include "replay/record/entry_texts.h"
+#include "replay/record/wrong_answer.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -133,7 +134,11 @@ static void end_live(void *state)
 {
     struct recorder *recorder = state;
     recorder_read(recorder, real_now_ns());
-    recorder_end(recorder, &recorder->state->page.first_violation);
+    recording_set_verdict(recorder->recording, &recorder->state->page);
+
+    /* under `run`, all operations come from the history instead */
+    if (recorder->state->page.reads == READS_AT_END) recorder_end(recorder, NULL);
+    else wrong_answer_backdate(recorder->recording);
 }
 
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
@@ -255,7 +260,7 @@ static void insert_operations(struct recorder *recorder)
     if (unsafe.time_ns > first.time_ns) events[count++] = unsafe;
     else at = recording_end(recording);
     qsort(events, count, sizeof(*events), compare_by_time);
-    recording_insert(recording, events, count, at);
+    recording_insert(recording, events, count, at, 0);
 }
 
 /* ---- finishing and saving ---- */

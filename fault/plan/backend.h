@@ -73,10 +73,10 @@ struct backend {
     /* Return the first violation of a safety rule, or NULL.  The interpreter calls this on every
      * poll. */
     const struct violation *(*get_violation)(void *state);
-    /* Return a message about the first peer that died without being killed, or NULL. The
+    /* Return VIOLATION_PEER_DIED for the first peer that died without being killed, or NULL. The
      * interpreter calls this on every poll. The function pointer is NULL if peers cannot die this
      * way. */
-    const char *(*get_crash)(void *state);
+    const struct violation *(*get_crash)(void *state);
     /* Append the protocol errors and panics of a user's nodes to a failure message, and fill the
      * zeroed `words`. The function pointer may be NULL. */
     void (*add_node_problems)(void *state, struct out *out, struct last_words *words);

@@ -297,9 +297,9 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     return run;
 }
 
-static void end_crashed(struct interpreter *run, const char *crash)
+static void end_crashed(struct interpreter *run, const struct violation *crash)
 {
-    interpreter_fail(run, "no peer exits unexpectedly", crash);
+    interpreter_fail_unsafe(run, "no peer exits unexpectedly", crash);
     interpreter_end_backgrounds(run, 0);
     run->phase = PHASE_HISTORY;
 }
@@ -408,7 +408,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     if (run->phase == PHASE_END) return run->result.end;
     const struct violation *violation = backend->get_violation(backend->state);
     bool may_crash = run->phase == PHASE_STEPS && backend->get_crash != NULL;
-    const char *crash = may_crash ? backend->get_crash(backend->state) : NULL;
+    const struct violation *crash = may_crash ? backend->get_crash(backend->state) : NULL;
     run->now_ns = backend->now(backend->state);
     observe_due_requests(run);
 

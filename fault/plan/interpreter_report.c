@@ -102,7 +102,8 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->id = id;
         result->violation = *violation;
         result->last_words = words;
-        if (is_unmet && stall == NULL) violation_set_detail(&result->violation, reason);
+        if (is_unmet && stall == NULL && !violation_is_crash(violation))
+            violation_set_detail(&result->violation, reason);
         if (step != NULL) set_failed_step(result, step);
     } else if (!failure_is_found_by_plan(kind) && !failure_is_rule(kind)) {
         out_add(&(struct out){ result->sequel, sizeof(result->sequel), 0 }, "%s", cause);

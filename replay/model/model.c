@@ -146,6 +146,36 @@ enum program_kind model_live_program(const struct model *model)
     return has_output ? MAX_OF(model->cluster.program, PROGRAM_NODE) : PROGRAM_OWN;
 }
 
+enum running_verdict model_verdict(const struct model *model)
+{
+    const struct cluster_page *page = &model->cluster.page;
+    bool is_after_failure = !model->past || model->behavior.failed_ns != TIME_NEVER;
+
+    return running_verdict_of((struct run_so_far){
+        .is_unsafe = model_shown_rule(model) != FAILURE_NONE,
+        .has_peer_died = is_after_failure && page->first_violation.reason == VIOLATION_PEER_DIED,
+        .missed_events = page->missed,
+        .reads = (enum read_check)page->reads,
+        .coverage = state_coverage(&model->cluster),
+    });
+}
+
+void model_lead_with_failure(const struct model *model, struct summary *summary)
+{
+    bool has_failed = model->cluster.page.violations > 0 || model_verdict(model) == RUNNING_CRASHED;
+    if (has_failed) summary_add_failure(&model->cluster, summary);
+}
+
+enum failure_kind model_shown_rule(const struct model *model)
+{
+    enum failure_kind broken = model_broken_rule(model);
+
+    /* the checker reports two leaders a moment after they appear */
+    if (broken == FAILURE_NONE && summary_rival_leaders(&model->cluster) != 0)
+        return FAILURE_ELECTION_SAFETY;
+    return broken;
+}
+
 enum failure_kind model_broken_rule(const struct model *model)
 {
     const struct cluster_page *page = &model->cluster.page;

@@ -7,6 +7,7 @@
 #ifndef REPLAY_MODEL_MODEL_H
 #define REPLAY_MODEL_MODEL_H
 
+#include "check/running_verdict.h"
 #include "replay/model/causal_chain.h"
 #include "replay/model/feed.h"
 #include "replay/model/node_output.h"
@@ -75,6 +76,13 @@ bool model_is_stopped(const struct model *model);
 enum program_kind model_live_program(const struct model *model);
 /* Return the safety rule that has been broken at the moment that is shown, or NULL. */
 enum failure_kind model_broken_rule(const struct model *model);
+/* Do the same, but also count two leaders of one term that the checker has not reported yet. */
+enum failure_kind model_shown_rule(const struct model *model);
+struct summary;
+/* If the run has failed by the moment that is shown, make the failure the first sentence. */
+void model_lead_with_failure(const struct model *model, struct summary *summary);
+/* Return the verdict at the moment that is shown. */
+enum running_verdict model_verdict(const struct model *model);
 /* Add a line to the feed if this event has split the vote, or delete the line if a peer has become
  * the leader of that term. `after` is the state of the cluster after the event. */
 void model_detect_split_vote(struct model *model, const struct trace_event *event,

@@ -6,6 +6,7 @@
 #include "fault/command_event.h"
 
 #include "base/raft/change.h"
+#include <signal.h>
 #include <string.h>
 
 /* ---- log ---- */
@@ -357,6 +358,8 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
         other->process.alive = other->process.paused = 0;
         other->process.is_damaged =
             event->signal_number == 0 && event->exit_code == PEER_EXIT_DAMAGED;
+        other->process.has_crashed = event->kind == TRACE_DIED && event->signal_number != SIGKILL &&
+                                     !other->process.is_damaged;
         break;
     case TRACE_INJECTED:
         if (command_event_verb(event) == VERB_WIPE_DISK) status_page_wipe(&other->page);

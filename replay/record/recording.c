@@ -132,6 +132,13 @@ struct recording_header recording_header_of(const struct region *region)
     return header;
 }
 
+void recording_header_set_verdict(const struct recording_header *header, struct cluster_page *page)
+{
+    page->first_violation = header->violation;
+    page->reads = header->traits & RECORDS_UNCHECKED_READS ? READS_SKIPPED : READS_CHECKED;
+    page->missed = (header->traits & RECORDS_UNCHECKED_EVENTS) != 0;
+}
+
 void recording_header_init_state(const struct recording_header *header, struct cluster_state *state)
 {
     CHECK(header->slots >= 1);
@@ -146,7 +153,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     state->election_max_ns = header->settings.election_max_ns;
     memcpy(state->name, header->name, sizeof(state->name));
     memcpy(state->bug, header->bug, sizeof(state->bug));
-    state->page.first_violation = header->violation;
+    recording_header_set_verdict(header, &state->page);
     state->clock.rate_ppm = PPM;
 }
 
@@ -254,6 +261,18 @@ void recording_set_shrunk(struct recording *recording, uint64_t seed)
 void recording_set_harm_file(struct recording *recording, const char *name)
 {
     snprintf(recording->header.harm_file, sizeof(recording->header.harm_file), "%s", name);
+}
+
+void recording_set_verdict(struct recording *recording, const struct cluster_page *page)
+{
+    uint16_t *traits = &recording->header.traits;
+    *traits &= (uint16_t)~RECORDS_UNCHECKED_READS; /* a late check can catch up */
+    if (page->reads == READS_LATE || page->reads == READS_SKIPPED)
+        *traits |= RECORDS_UNCHECKED_READS;
+    if (page->missed > 0) *traits |= RECORDS_UNCHECKED_EVENTS;
+
+    recording->header.violation = page->first_violation;
+    recording_header_set_verdict(&recording->header, &recording->end_state.page);
 }
 
 void recording_set_violation(struct recording *recording, const struct violation *violation)
@@ -378,12 +397,14 @@ static bool precedes(const struct trace_event *inserted, const struct trace_even
 }
 
 void recording_insert(struct recording *recording, const struct trace_event *events,
-                      size_t events_left, uint64_t removed)
+                      size_t events_left, uint64_t removed, uint32_t first_replaced)
 {
     struct block **blocks = recording->blocks;
     uint32_t count = recording->count;
     if (events_left == 0) return;
 
+    uint64_t max_bytes = recording->max_bytes;
+    uint32_t page = 0;
     recording->max_bytes = 0; /* no limit, so that inserted events do not evict others */
     /* add all events again, because the keyframes depend on them */
     recording->blocks = NULL;
@@ -403,8 +424,16 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
         for (uint32_t i = 0; i < block->count; i++) {
             for (; events_left > 0 && precedes(events, &block->events[i]); events_left--)
                 recording_add(recording, events++, block->real_ns);
-            if (block->first + i != removed && !trace_is_operation(block->events[i].kind))
-                recording_add(recording, &block->events[i], block->real_ns);
+
+            const struct trace_event *event = &block->events[i];
+            bool is_replaced = trace_is_operation(event->kind) && event->extra >= first_replaced;
+            if (block->first + i != removed && !is_replaced)
+                recording_add(recording, event, block->real_ns);
+
+            for (; page < recording->page_count; page++) {
+                if (recording->pages[page].position > block->first + i) break;
+                recording->pages[page].position = MAX_OF(recording->end, 1) - 1;
+            }
         }
         real_ns = block->real_ns;
         free(block);
@@ -415,6 +444,13 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
     for (; events_left > 0; events_left--, events++)
         if (events->kind == TRACE_STOPPED_WAITING && events->duration_ns >= PHASE_MIN_NS)
             recording_add(recording, events, real_ns);
+    recording->max_bytes = max_bytes;
+}
+
+void recording_mark_conflict(struct recording *recording, uint64_t position)
+{
+    struct block *block = recording->blocks[recording_block_of(recording, position)];
+    block->events[position - block->first].kind = TRACE_CONFLICTING;
 }
 
 /* ---- reading ---- */

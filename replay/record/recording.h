@@ -30,10 +30,12 @@
 #define RECORDING_MIB 64u
 
 enum recording_trait {
-    RECORDS_SERVER = 1,   /* the peers are servers */
-    RECORDS_COURSE = 2,   /* they are a lab, whose code counts them from 0 */
-    RECORDS_FULL_LOG = 4, /* the command log had `is_full` */
-    RECORDS_NO_ROLES = 8  /* it had `lacks_roles` */
+    RECORDS_SERVER = 1,           /* the peers are servers */
+    RECORDS_COURSE = 2,           /* they are a lab, whose code counts them from 0 */
+    RECORDS_FULL_LOG = 4,         /* the command log had `is_full` */
+    RECORDS_NO_ROLES = 8,         /* it had `lacks_roles` */
+    RECORDS_UNCHECKED_READS = 16, /* the check of a live cluster's answers had not kept up */
+    RECORDS_UNCHECKED_EVENTS = 32 /* its safety checker had missed events */
 };
 struct recording_header {
     uint32_t slots; /* at the end; earlier states have fewer if peers were added */
@@ -80,6 +82,8 @@ const struct recording_header *recording_get_header(const struct recording *reco
 struct entry_texts *recording_texts(const struct recording *recording);
 /* Return true if Ringside's own peers have won an election without appending a noop. */
 bool recording_omits_noops(const struct recording *recording);
+/* Copy a live cluster's failure, and what was not checked, to the recording's header. */
+void recording_set_verdict(struct recording *recording, const struct cluster_page *page);
 /* Store the first safety violation in the recording's header. */
 void recording_set_violation(struct recording *recording, const struct violation *violation);
 /* Return that violation. Its reason is VIOLATION_NONE if the run has not failed. */
@@ -101,11 +105,13 @@ const char *recording_reproducer(const struct recording *recording, enum reprodu
 bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1]);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
-/* Insert events, which must be sorted by time, into a finished recording. They replace all client
- * operations, and the event at position `removed` if there is one. Events that are later than all
- * recorded ones are ignored. */
+/* Insert events, which must be sorted by time. They replace the event at position `removed` if
+ * there is one, and the client operations with a number from `first_replaced` on. Events that are
+ * later than all recorded ones are ignored. The positions of recorded events change. */
 void recording_insert(struct recording *recording, const struct trace_event *events, size_t count,
-                      uint64_t removed);
+                      uint64_t removed, uint32_t first_replaced);
+/* Turn the ANSWERED event at `position` into a CONFLICTING one. */
+void recording_mark_conflict(struct recording *recording, uint64_t position);
 /* Return the state of the cluster after the last event. */
 const struct cluster_state *recording_end_state(const struct recording *recording);
 /* Start a new block from the state `now`. Call this after events were missed. */
@@ -157,6 +163,8 @@ void recording_restore_block(const struct recording *recording, uint32_t number,
 void recording_complete_state(const struct recording *recording, uint64_t position,
                               struct cluster_state *state);
 
+/* The reverse of recording_set_verdict(). A header has no count, so `missed` becomes 0 or 1. */
+void recording_header_set_verdict(const struct recording_header *header, struct cluster_page *page);
 /* Initialize a zeroed state for the cluster that `header` describes. */
 void recording_header_init_state(const struct recording_header *header,
                                  struct cluster_state *state);

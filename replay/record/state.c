@@ -161,6 +161,11 @@ peer_set state_running_as(const struct cluster_state *state, enum role role)
     return set & state_running(state);
 }
 
+bool state_is_halted(const struct cluster_state *state)
+{
+    return state->page.violations != 0 && state_alive(state) != 0 && state_running(state) == 0;
+}
+
 peer_set state_linked(const struct cluster_state *state, uint32_t id)
 {
     peer_set set = 0;

@@ -91,6 +91,9 @@ err_t bench_turn(const struct bench *bench, struct figures *figures);
 err_t bench_bare_turn(const struct bench *bench, struct figures *figures);
 /* Measure TCP round trips between two peers, or on loopback if `peers` is 0 (bench_tcp.c). */
 err_t bench_tcp(const struct bench *bench, struct figures *figures);
+/* Measure a load's rate while its answers are checked, and the supervisor's memory. `ratio` divides
+ * that rate by the one without the check (bench_live_check.c). */
+err_t bench_live_check(const struct bench *bench, struct figures *figures);
 /* bench_dashboard.c */
 err_t bench_dashboard(const struct bench *bench, struct figures *figures);
 

@@ -131,7 +131,7 @@ err_t bench_cluster_check(const struct bench_cluster *cluster)
     const struct supervisor *supervisor = &cluster->supervisor;
     if (supervisor->violated)
         return err_set(ERR_SYSTEM, "safety was violated: %s",
-                       violation_describe(&supervisor->violation).text);
+                       violation_describe(&supervisor->cluster->page.first_violation).text);
     if (atomic_load(&cluster->load->failure_count) > 0 || supervisor->stop)
         return err_set(ERR_SYSTEM, "operations failed, or the run was interrupted");
     return ERR_OK;

@@ -79,6 +79,8 @@ const struct bench benches[] = {
       bench_many_peers, .peers = 63, .bytes = 1, .outstanding = 1, .durability = SURVIVES_CRASH },
     { "dashboard", "120x40 dashboard on a busy cluster; ratio: commits with and without it",
       bench_dashboard, COMMITS(5, 1024, SURVIVES_CRASH) },
+    { "live-check", "the fastest `load` while `up` checks it; ratio: with and without the check",
+      bench_live_check, .peers = 3, .durability = SURVIVES_CRASH },
 
     { "check-10k", "`check` of 10,000 operations by 20 clients on 50 keys; ratio to the time for "
                    "reading the file",

@@ -53,8 +53,61 @@ static void tail_has_the_same_verdict(void **state)
     assert_true(alarms_without_anchors > 0);
 }
 
+/* Do what a live cluster does: add the operations that have ended since `from_ns`, and the calls
+ * that are open at `until_ns`. Then check the window, and forget its beginning. */
+static enum linearizable_verdict check_round(struct history *window, const struct history *whole,
+                                             uint64_t from_ns, uint64_t until_ns)
+{
+    for (size_t i = 0; i < whole->count; i++) {
+        struct operation operation = whole->operations[i];
+        bool is_unknown = operation.status == HISTORY_UNKNOWN;
+        operation.left_ns = is_unknown ? operation.call_ns + 1 : operation.return_ns;
+        if (operation.call_ns > until_ns || operation.left_ns <= from_ns) continue;
+
+        if (operation.left_ns > until_ns) {
+            operation.status = HISTORY_UNKNOWN;
+            operation.output = NULL;
+            operation.left_ns = 0;
+        }
+        assert_int_equal(history_add(window, &operation), ERR_OK);
+    }
+
+    enum linearizable_verdict verdict = verdict_of(window);
+    history_forget(window);
+    return verdict;
+}
+
+static void rounds_have_the_verdict_of_the_whole(void **state)
+{
+    enum { ROUND = 25 };
+    struct history_options options = *(const struct history_options *)*state;
+    options.operations = 400;
+    options.clients = 6;
+    options.keys = 2;
+
+    for (options.seed = 1; options.seed <= 100; options.seed++) {
+        struct history whole, window = { 0 };
+        history_generate(&options, &whole);
+
+        bool has_alarm = false;
+        uint64_t from_ns = 0;
+        for (size_t i = ROUND; from_ns != TIME_NEVER; i += ROUND) {
+            uint64_t until_ns = i < whole.count ? whole.operations[i].call_ns : TIME_NEVER;
+            if (until_ns <= from_ns) continue;
+            has_alarm |= check_round(&window, &whole, from_ns, until_ns) == LINEARIZABLE_NO;
+            from_ns = until_ns;
+        }
+
+        assert_int_equal(has_alarm, options.verdict == LINEARIZABLE_NO);
+        assert_true(window.count < options.operations / 2);
+        history_free(&whole);
+        history_free(&window);
+    }
+}
+
 int main(void)
 {
     GROUP_ROWS(rows, name, tail_has_the_same_verdict);
+    GROUP_ROWS(rows, name, rounds_have_the_verdict_of_the_whole);
     return group_run("tails of histories");
 }

@@ -132,11 +132,12 @@ static const struct violation *fake_get_violation(void *state)
     return now ? &fake.violation : NULL;
 }
 
-static const char *fake_get_crash(void *state)
+static const struct violation *fake_get_crash(void *state)
 {
+    static const struct violation crash = { VIOLATION_PEER_DIED, .peer = 1, .detail = "signal 11" };
     UNUSED(state);
     bool now = fake.crashed_ns != 0 && fake.now_ns >= fake.crashed_ns;
-    return now ? "peer 1 died by itself" : NULL;
+    return now ? &crash : NULL;
 }
 
 static void fake_trace_step(void *state, struct trace_event *event)
@@ -381,7 +382,7 @@ static void crash_ends_the_plan_with_a_failure(void **state)
     fake.crashed_ns = 7 * NS_PER_MS;
     play("cluster 1\nput a b\nwait 1h\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNMET);
-    assert_string_equal(played.failure, "no peer exits unexpectedly: peer 1 died by itself");
+    assert_string_equal(played.failure, "no peer exits unexpectedly: peer 1 died: signal 11");
     assert_int_equal(fake.checked, 1);
     assert_int_equal(fake.executed, 0);
 }

@@ -308,6 +308,22 @@ void load_finish(struct load *load)
     UNUSED(load);
 }
 
+/* ---- cluster/live/load/live_check.h: the fake supervisor has no check ---- */
+
+void live_check_begin(struct live_check *check, struct live_call *call)
+{
+    UNUSED(check);
+    UNUSED(call);
+}
+
+void live_check_end(struct live_check *check, struct live_call *call,
+                    const struct operation *operation)
+{
+    UNUSED(check);
+    UNUSED(call);
+    UNUSED(operation);
+}
+
 /* ---- cluster/live/load/history_file.h ---- */
 
 uint64_t history_file_version(const struct history_file *file, const struct load *load)

@@ -91,7 +91,7 @@ static void run_without_reports_has_unknown_numbers(void **state)
 
     struct output frame = RUN("play", "--dump", "--at", "end", "--size", "120x40", recording);
     assert_contains(frame.out, "The leader is unknown.");
-    assert_contains(frame.out, "unchecked");
+    assert_contains(frame.out, "partly checked");
     assert_contains(frame.out, "term ?");
 }
 

@@ -209,7 +209,8 @@ static int put_heading(FILE *file, const struct chart *chart, int width)
     char verdict[256];
     int y = 0;
     if (chart->title[0] == '\0') return 0;
-    if (failure_is_unmet(kind)) snprintf(verdict, sizeof(verdict), "%s", failure_banner(kind));
+    if (failure_is_unmet(kind))
+        snprintf(verdict, sizeof(verdict), "%s", violation_banner(&chart->violation));
     else
         snprintf(verdict, sizeof(verdict), "UNSAFE: %s (%s: %s)", failure_title(kind),
                  failure_rule_name(kind), failure_text(kind));

@@ -99,6 +99,7 @@ static void add_summary(struct header *header, const struct area *area, const st
     bool omits_stall = area->options.omits_remarks && !is_plan_page;
 
     summary_write(&model->cluster, omits_stall ? NULL : &stall, &summary);
+    if (!strip_is_active(view)) model_lead_with_failure(model, &summary);
     enum ink first_ink = summary.is_stalled ? INK_BAR_WARN : summary_ink(&model->cluster);
     const char *rest = summary.sentence[0];
     uint32_t next = 0;
@@ -174,15 +175,6 @@ static void add_load(struct header *header, const struct model *model)
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
 }
 
-enum failure_kind header_violation(const struct model *model)
-{
-    enum failure_kind broken = model_broken_rule(model);
-    /* the checker reports two leaders a moment after they appear */
-    if (broken == FAILURE_NONE && summary_rival_leaders(&model->cluster) != 0)
-        return FAILURE_ELECTION_SAFETY;
-    return broken;
-}
-
 /* Return true if an explanation shows the cause of a failure, or a later moment. */
 static bool is_after_cause(const struct playback *playback)
 {
@@ -193,26 +185,26 @@ static bool is_after_cause(const struct playback *playback)
     return false;
 }
 
-static void add_safety(struct header *header, const struct model *model, const struct view *view)
+static void add_verdict(struct header *header, const struct model *model, const struct view *view)
 {
-    const struct cluster_page *cluster_page = &model->cluster.page;
-    enum failure_kind broken = header_violation(model);
+    enum running_verdict verdict = model_verdict(model);
+    const char *words = running_verdict_words(verdict);
     char count[32];
-    if (broken != FAILURE_NONE) {
-        out_add(begin(header, RANK_ALWAYS, RANK_ALWAYS, INK_BAR_BAD), " UNSAFE");
-        out_add(begin(header, RANK_ALWAYS, RANK_VIOLATION_TITLE, INK_BAR_BAD), ": %s",
-                strip_violation_title(view, model, failure_title(broken)));
+
+    if (running_verdict_is_failure(verdict)) {
+        out_add(begin(header, RANK_ALWAYS, RANK_ALWAYS, INK_BAR_BAD), " %s", words);
+        if (verdict == RUNNING_UNSAFE)
+            out_add(begin(header, RANK_ALWAYS, RANK_VIOLATION_TITLE, INK_BAR_BAD), ": %s",
+                    strip_violation_title(view, model, failure_title(model_shown_rule(model))));
         add(header, RANK_ALWAYS, INK_BAR_BAD, " ");
-    } else if (cluster_page->missed > 0)
-        add(header, RANK_ALWAYS, INK_BAR_WARN, "unverified: %s missed",
-            text_count(cluster_page->missed, count));
+    } else if (verdict == RUNNING_MISSED_EVENTS && !model->past)
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "%s: %s missed", words,
+            text_count(model->cluster.page.missed, count));
     else if (is_after_cause(&view->playback))
         add(header, RANK_ALWAYS, INK_BAR_WARN, "mistake made");
-    else if (!state_knows(&model->cluster, STATE_TERM))
-        add(header, RANK_ALWAYS, INK_BAR_WARN, "unchecked");
-    else if (coverage_is_partial(state_coverage(&model->cluster)))
-        add(header, RANK_ALWAYS, INK_BAR_WARN, "partly checked");
-    else add(header, RANK_ALWAYS, INK_BAR_GOOD, "safe");
+    else
+        add(header, RANK_ALWAYS, verdict == RUNNING_SAFE ? INK_BAR_GOOD : INK_BAR_WARN, "%s",
+            words);
 }
 
 static bool has_plan_failed(const struct feed *feed)
@@ -262,11 +254,11 @@ static void add_fields(struct header *header, const struct model *model, const s
     if (label[0] != '\0') add(header, RANK_LABEL, INK_BAR_GOOD, "%s", label);
     if (!is_brief) add_load(header, model);
     add_speed(header, model, view);
-    add_safety(header, model, view);
+    add_verdict(header, model, view);
 
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     bool is_test = model->cluster.page.first_violation.reason == VIOLATION_TEST_FAILED;
-    if (has_plan_failed(&model->feed) && !is_brief)
+    if (has_plan_failed(&model->feed) && !is_brief && model_verdict(model) != RUNNING_CRASHED)
         add(header, RANK_ALWAYS, INK_BAR_BAD, " %s FAILED ", is_test ? "TEST" : "PLAN");
     add_time(header, model, view);
 }

@@ -44,7 +44,7 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
     } parts[] = {
         { &layout->part[AREA_HEADER],
           -CALLOUT_COLUMNS,
-          { "The cluster's state.", "Safe: no broken rule seen. Only tests check reads." } },
+          { "The cluster's state.", "Safe: no broken rule, wrong answer or crash so far." } },
         { peers, has_table ? layout->has_boxes * (int)strlen("- peers") : peers->columns - corner,
           has_table ? (struct note){ "One row per peer.",
                                      "If a follower's timer runs out, it asks for votes." }

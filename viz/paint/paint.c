@@ -336,9 +336,7 @@ void text_failure(struct out *out, const struct violation *violation)
     if (violation->reason == VIOLATION_STEP_FAILED)
         out_add(out, "PLAN FAILED at line %u: %s%s%.*s (%s)", violation->line, violation->detail,
                 seen > 0 ? "; " : "", seen, details, violation->headline);
-    else
-        out_add(out, "%s: %s", failure_banner(violation_kind(violation)),
-                violation_describe(violation).text);
+    else out_add(out, "%s: %s", violation_banner(violation), violation_describe(violation).text);
 }
 
 void spans_add_rule(struct spans *spans, const struct link_rule *rule)

@@ -268,8 +268,6 @@ struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view);
 /* Draw the state of the cluster. It ends in the area's last row, next to its safety and clock. */
 void paint_header(const struct area *area, const struct model *model, const struct view *view);
-/* Return the violation that the header reports, or FAILURE_NONE. */
-enum failure_kind header_violation(const struct model *model);
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the table of peers. Return true if the table marks a changed value. */
 bool paint_peers(const struct area *area, const struct model *model, const struct view *view);

@@ -66,7 +66,7 @@ bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
     if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);
     else if (violation->reason == VIOLATION_STEP_FAILED)
         out_add(out, "PLAN FAILED at line %u: %s", violation->line, violation->headline);
-    else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "%s", failure_banner(kind));
+    else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "%s", violation_banner(violation));
     else if (part == PART_RULE && failure_is_rule(kind))
         out_add(out, "%s is broken. It requires that %s", rule, failure_text(kind));
     else out_add(out, "UNSAFE: %s", failure_title(kind));

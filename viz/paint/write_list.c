@@ -118,13 +118,7 @@ bool paint_step_down_offer(const struct area *area, const struct model *model,
 
 bool paint_pause_reason(const struct area *area, const struct model *model, const struct view *view)
 {
-    const struct cluster_state *cluster = &model->cluster;
-    bool has_paused = false, has_running = false;
-    for (uint32_t id = 1; id <= cluster->slots; id++) {
-        has_paused |= cluster->peer[id].process.alive && cluster->peer[id].process.paused;
-        has_running |= cluster->peer[id].process.alive && !cluster->peer[id].process.paused;
-    }
-    bool is_halted = cluster->page.violations != 0 && has_paused && !has_running && !view->past;
+    bool is_halted = state_is_halted(&model->cluster) && !view->past;
     bool allows_remark =
         !area->options.has_callouts && !view->prompt.open && !area->options.omits_remarks;
     if (!is_halted || !allows_remark) return false;

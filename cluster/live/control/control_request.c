@@ -239,8 +239,8 @@ static void on_result(struct peer_request *peer_request, const struct client_res
 {
     struct control_request *request = (struct control_request *)peer_request;
     request->sent = false;
-    live_record_result(request->peer_request.context, &request->command, peer_request,
-                       request->history_number, result);
+    live_record_result(request->peer_request.context, peer_request, request->history_number,
+                       result);
     if (request->reply != NULL) return; /* the peer has died, or the command has `nowait` */
     if (verb_is_change(request->command.verb)) reply_to_change(request, result);
     else if (request->peer == 0) reply_to_operation(request, result);

@@ -3,8 +3,8 @@
 #include "cluster/live/control/live_backend.h"
 
 #include "base/events/trace_text.h"
-#include "base/exit_code.h"
 #include "cluster/live/control/live_execute.h"
+#include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/load/load_generator.h"
 #include "fault/load_mix.h"
@@ -102,8 +102,7 @@ struct pending_operation {
 static void on_result(struct peer_request *peer_request, const struct client_result *result)
 {
     struct pending_operation *pending = peer_request->context;
-    live_record_result(pending->supervisor, &pending->command, peer_request,
-                       pending->history_number, result);
+    live_record_result(pending->supervisor, peer_request, pending->history_number, result);
     pending->has_result = true;
     pending->unanswered = result->unanswered;
     pending->lone_receiver = result->lone_receiver;
@@ -238,6 +237,8 @@ static err_t start_check(struct live_backend *live, struct expected_failures exp
     history_init(&history);
     history.shorten = load_mix_shorten;
     history.expected = expected;
+    history.is_live = live->supervisor->config.is_watched;
+    live->checker.has_old_values = live->supervisor->config.cluster.data_dir != NULL;
     err_t err = live_backend_history(live, &history);
     if (err == ERR_OK) err = checker_process_start(&live->checker, &history, &limits);
     history_free(&history);
@@ -261,7 +262,7 @@ static bool check_history(void *state, struct expected_failures expected, struct
     }
     verdict->err = checker_process_poll(&live->checker, &verdict->linearizable, &verdict->report);
     if (verdict->err == ERR_EMPTY) return false;
-    verdict->violation = live->checker.violation;
+    verdict->violation = live->checker.wrong.violation;
     safety_blame_clock(trace_monitor_safety(live->supervisor->monitor), &verdict->violation);
     live->check_state = CHECK_IDLE;
     return true;
@@ -269,17 +270,22 @@ static bool check_history(void *state, struct expected_failures expected, struct
 
 /* ---- violations and crashes ---- */
 
+static const struct violation *get_crash(void *state)
+{
+    const struct live_backend *live = state;
+    const struct violation *failure = &live->supervisor->peer_failure.violation;
+    return failure->reason == VIOLATION_PEER_DIED ? failure : NULL;
+}
+
 static const struct violation *get_violation(void *state)
 {
     const struct live_backend *live = state;
-    if (live->node_failure.violation.reason != VIOLATION_NONE) return &live->node_failure.violation;
-    return live->supervisor->violated ? &live->supervisor->violation : NULL;
-}
+    const struct supervisor *supervisor = live->supervisor;
+    const struct violation *failure = &supervisor->peer_failure.violation;
+    if (failure->reason != VIOLATION_NONE && get_crash(state) == NULL) return failure;
 
-static const char *get_crash(void *state)
-{
-    const struct live_backend *live = state;
-    return live->crash[0] != '\0' ? live->crash : NULL;
+    bool is_news = supervisor->violated && !live->has_found_wrong_answer;
+    return is_news ? &supervisor->cluster->page.first_violation : NULL;
 }
 
 static const struct evidence *get_evidence(void *state)
@@ -297,7 +303,7 @@ static void diagnose_cluster(void *state, struct question question, struct diagn
 static void add_node_problems(void *state, struct out *out, struct last_words *words)
 {
     const struct live_backend *live = state;
-    *words = live->node_failure.words;
+    *words = live->supervisor->peer_failure.words;
 
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
         const struct trace_event *event = &live->problems[problem];
@@ -337,30 +343,9 @@ static void trace_step(void *state, struct trace_event *event)
 
 static uint64_t record_failure(void *state, const struct violation *violation)
 {
-    const struct live_backend *live = state;
-    struct cluster *cluster = live->supervisor->cluster;
-    /* the trace already contains an event for the violation */
-    if (live->supervisor->violated) return live->supervisor->violated_ns;
-
-    struct trace_event event = violation_event(violation);
-    cluster->page.violations += event.kind == TRACE_UNSAFE;
-    cluster->page.first_violation = *violation;
-    cluster_publish_page(cluster);
-    trace_step(state, &event);
-    return event.time_ns;
-}
-
-/* After an invalid report, the checker would judge the node by an outdated state. */
-static void note_problem(struct live_backend *live, const struct trace_event *event)
-{
-    if (live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
-    if (event->extra != PROBLEM_BAD_REPORT || get_violation(live) != NULL) return;
-    if (!program_has(live->supervisor->cluster->config.program.kind, REPORTS_EACH_CHANGE))
-        return; /* their status is not judged */
-
-    struct violation *failure = &live->node_failure.violation;
-    *failure = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
-    trace_event_text(event, failure->detail, sizeof(failure->detail));
+    struct live_backend *live = state;
+    live->has_found_wrong_answer |= violation_kind(violation) == FAILURE_LINEARIZABILITY;
+    return live_verdict_fail(live->supervisor, violation);
 }
 
 static void on_trace_event(void *context, const struct trace_event *event)
@@ -371,24 +356,9 @@ static void on_trace_event(void *context, const struct trace_event *event)
         live->counts.term = MAX_OF(live->counts.term, event->term);
     if (event->kind == TRACE_COMMITTED)
         live->counts.commits = MAX_OF(live->counts.commits, event->index);
-    if (node_problem_bit(event) != 0) note_problem(live, event);
-    if (event->kind != TRACE_DIED) return;
-    if (event->signal_number == SIGKILL) {
-        live->kills++;
-        return;
-    }
-    if (live->crash[0] != '\0' || get_violation(live) != NULL) return;
-    const struct cluster *cluster = live->supervisor->cluster;
-    const struct child *child = &cluster->children[event->other];
-    bool is_damaged = event->signal_number == 0 && event->exit_code == PEER_EXIT_DAMAGED;
-    if (is_damaged && peer_in(cluster->damaged_on_purpose, event->other)) return;
-
-    bool has_node_ended = event->signal_number == 0 && event->exit_code == BRIDGE_EXIT;
-    if (has_node_ended &&
-        node_files_read_failure(&cluster->node_files, event->other, &live->node_failure))
-        return;
-    snprintf(live->crash, sizeof(live->crash), "peer %u died: %s", event->other,
-             child->death_reason);
+    if (event->kind == TRACE_DIED && event->signal_number == SIGKILL) live->kills++;
+    if (node_problem_bit(event) != 0 && live->problems[event->extra].self == 0)
+        live->problems[event->extra] = *event;
 }
 
 void live_backend_open(struct live_backend *live, struct supervisor *supervisor)

@@ -1,9 +1,9 @@
 /* cluster/live/control/live_backend.h - runs a plan on real processes (fault/plan/backend.h).
- * Owns   the plan's clock, the plan's own operations, the check of the history, and the detection
- *        of crashes.
+ * Owns   the plan's clock, the plan's own operations, and the check of the history.
  * Leaves verbs to cluster/live/control/live_execute.h, the linearizability check to
- *        cluster/live/load/checker_process.h, and the event loop to
- *        cluster/live/control/supervisor.h. Poll the backend after each supervisor_poll.
+ *        cluster/live/load/checker_process.h, crashes to cluster/live/control/live_verdict.h, and
+ *        the event loop to cluster/live/control/supervisor.h. Poll the backend after each
+ *        supervisor_poll.
  * Always (LB1) the plan uses the cluster's clock, so `rate 0.1` also slows down the plan. While the
  *              clock is stopped (rate 0), the plan uses real time. */
 #ifndef CLUSTER_LIVE_CONTROL_LIVE_BACKEND_H
@@ -22,12 +22,11 @@ struct live_backend {
     struct pending_operation *operations; /* all operations of the plan */
     enum { CHECK_IDLE, CHECK_DRAINING, CHECK_WORKING } check_state;
     struct checker_process checker;
+    bool has_found_wrong_answer; /* so the plan need not hear of it again */
     /* trace event counts, plus the RPC count from the link counters */
     struct expect_counts counts;
-    struct coverage coverage;         /* kept here because a restart clears a status page */
-    uint64_t kills;                   /* number of peers killed with SIGKILL */
-    char crash[320];                  /* why a peer died without being killed, or "" */
-    struct node_failure node_failure; /* how a user's node has ended the run, if it has */
+    struct coverage coverage; /* kept here because a restart clears a status page */
+    uint64_t kills;           /* number of peers killed with SIGKILL */
     struct trace_event problems[PROBLEM_COUNT]; /* the first protocol error of each kind */
 };
 

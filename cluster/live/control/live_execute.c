@@ -143,6 +143,22 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_
     return value != before;
 }
 
+/* A later read may show such a write, so the check of the answers must know it. */
+static void note_unanswered_put(struct supervisor *supervisor, const char *key, const char *value)
+{
+    uint64_t now_ns = real_now_ns();
+    struct live_call call = { .operation = { .call_ns = now_ns,
+                                             .left_ns = now_ns,
+                                             .op = OPERATION_PUT,
+                                             .status = HISTORY_UNKNOWN,
+                                             .key = key,
+                                             .value = value } };
+    if (supervisor->check == NULL) return;
+
+    live_check_begin(supervisor->check, &call);
+    live_check_end(supervisor->check, &call, &call.operation);
+}
+
 static err_t send_request(void *state, enum message_kind kind, uint32_t peer, const char *value)
 {
     struct supervisor *supervisor = state;
@@ -152,6 +168,7 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t peer, co
         /* users' nodes don't support start requests: send a write, and ignore the reply */
         struct kv_command write = kv_command_of(OPERATION_PUT, "proposed", value, NULL);
         sent = live_client_submit(supervisor->client, &write, peer, NULL);
+        if (sent) note_unanswered_put(supervisor, "proposed", value);
     } else if (!cluster_peer_has_started(supervisor->cluster,
                                          peer)) { /* a starting peer would lose the message */
         return err_set(ERR_FULL, "peer %u is still starting", peer);
@@ -402,39 +419,40 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
         return err_set(ERR_FULL, "too many operations are outstanding; wait for some replies");
 
     command_logger_add(supervisor->cluster, moment, command, 0);
-    peer_request->operation_number = ++supervisor->operation_count;
+    operation.number = peer_request->operation_number = ++supervisor->operation_count;
     *number = history_file_add_call(&supervisor->history, &operation);
+    peer_request->call.operation = operation;
+    if (supervisor->check != NULL) live_check_begin(supervisor->check, &peer_request->call);
+
     operation.peer = (uint8_t)(peer != 0 ? peer : leader); /* the client tries it first */
     trace_operation(supervisor, &operation, TRACE_CALLED, peer_request);
     return ERR_OK;
 }
 
-void live_record_result(struct supervisor *supervisor, const struct command *command,
-                        const struct peer_request *peer_request, size_t number,
-                        const struct client_result *result)
+void live_record_result(struct supervisor *supervisor, struct peer_request *peer_request,
+                        size_t number, const struct client_result *result)
 {
     if (peer_request->operation_number == 0) return; /* a request to a single peer */
+
     bool ok = result->status == RESULT_OK;
-    struct operation operation = {
-        .op = verb_operation(command->verb),
-        .key = command->key,
-        .value = command->value,
-        .expect = command->expected,
-        .return_ns = result->status == RESULT_UNKNOWN ? TIME_NEVER : real_now_ns(),
-        .left_ns = real_now_ns(),
-        .gave_up = client_gave_up(result),
-        .status = (enum history_status)result->status,
-        .peer = ok ? result->packet->frame.from : 0,
-        .done = ok && result->packet->frame.flag != 0,
-        .done_known = ok && command->verb == VERB_DEL,
-    };
+    struct operation operation = peer_request->call.operation;
+    operation.left_ns = real_now_ns();
+    operation.return_ns = result->status == RESULT_UNKNOWN ? TIME_NEVER : operation.left_ns;
+    operation.gave_up = client_gave_up(result);
+    operation.status = (enum history_status)result->status;
+    operation.peer = ok ? result->packet->frame.from : 0;
+    operation.done = ok && result->packet->frame.flag != 0;
+    operation.done_known = ok && operation.op == OPERATION_DEL;
+
     char *output = NULL;
-    if (command->verb == VERB_GET && operation.done) {
+    if (operation.op == OPERATION_GET && operation.done) {
         output = xstrndup((const char *)result->packet->body, result->packet->frame.body_bytes);
     }
     operation.output = output;
     if (result->status != RESULT_UNKNOWN)
         trace_operation(supervisor, &operation, TRACE_ANSWERED, peer_request);
     if (number != 0) history_file_add_return(&supervisor->history, number, &operation);
+    if (supervisor->check != NULL)
+        live_check_end(supervisor->check, &peer_request->call, &operation);
     free(output);
 }

@@ -14,9 +14,8 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
                             struct peer_request *peer_request, size_t *number);
 /* Record the result of an operation that was submitted. */
-void live_record_result(struct supervisor *supervisor, const struct command *command,
-                        const struct peer_request *peer_request, size_t number,
-                        const struct client_result *result);
+void live_record_result(struct supervisor *supervisor, struct peer_request *peer_request,
+                        size_t number, const struct client_result *result);
 /* Ask the leader, or the peer after `on`, for a change. `peer_request->done` is called when the
  * change has ended. The errors are those of execute_prepare_change. */
 err_t live_submit_change(struct supervisor *supervisor, const struct command *command,

@@ -1,7 +1,8 @@
 /* cluster/live/control/status_json.c - the state of a cluster as one JSON object. */
 #include "cluster/live/control/status_json.h"
-#include "check/stall/progress.h"
 
+#include "check/running_verdict.h"
+#include "check/stall/progress.h"
 #include "node/bugs/bug.h"
 
 #include <string.h>
@@ -126,6 +127,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "died_of",
                         has_died_of_error(cluster, id) ? json_string(child->death_reason)
                                                        : json_null());
+    json_object_set_new(peer, "crashed", json_boolean(child_has_crashed(child)));
     json_object_set_new(peer, "held", number(page.held));
 
     if (program_has(cluster->config.program.kind, RUNS_PROGRAM)) {
@@ -198,12 +200,30 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
     return link;
 }
 
-/* Return the first violation, or null if there is none. */
-static json_t *violation_json(const struct supervisor *supervisor)
+static json_t *failure_json(const struct violation *failure)
 {
-    if (!supervisor->violated) return json_null();
-    return json_pack("{s:s,s:s}", "invariant", failure_name(violation_kind(&supervisor->violation)),
-                     "text", violation_describe(&supervisor->violation).text);
+    if (failure->reason == VIOLATION_NONE) return json_null();
+    return json_pack("{s:s,s:s}", "invariant", failure_name(violation_kind(failure)), "text",
+                     violation_describe(failure).text);
+}
+
+static void add_verdict(const struct supervisor *supervisor, json_t *status)
+{
+    const struct cluster_page *page = &supervisor->cluster->page;
+    const struct violation *failure = &page->first_violation;
+    enum running_verdict verdict = running_verdict_of((struct run_so_far){
+        .is_unsafe = supervisor->violated,
+        .has_peer_died = failure->reason == VIOLATION_PEER_DIED,
+        .missed_events = page->missed,
+        .reads = (enum read_check)page->reads,
+        .coverage = status_coverage(supervisor->cluster),
+    });
+
+    json_object_set_new(status, "verdict", json_string(running_verdict_words(verdict)));
+    json_object_set_new(status, "safe", json_boolean(!running_verdict_is_failure(verdict)));
+    json_object_set_new(status, "violation",
+                        running_verdict_is_failure(verdict) ? failure_json(failure) : json_null());
+    json_object_set_new(status, "failure", failure_json(failure));
 }
 
 /* Return the state of the running lesson, or NULL. */
@@ -342,8 +362,7 @@ json_t *status_json(const struct supervisor *supervisor)
                                   (double)settings->latency_max_ns / 1e6));
     json_object_set_new(status, "links", links);
 
-    json_object_set_new(status, "safe", json_boolean(!supervisor->violated));
-    json_object_set_new(status, "violation", violation_json(supervisor));
+    add_verdict(supervisor, status);
     json_object_set_new(status, "diagnosis", diagnosis_json(supervisor));
     coverage_to_json(status_coverage(cluster), status);
     if (supervisor->lesson_reader != NULL)
@@ -485,20 +504,19 @@ void status_print(json_t *status, FILE *file)
 {
     char unchecked[COVERAGE_TEXT];
     struct coverage coverage = coverage_from_json(status);
-    const char *safe = coverage_is_partial(coverage) ? "no violation found" : "safe";
     size_t index;
-    json_t *peer, *violation = json_object_get(status, "violation");
+    json_t *peer, *failure = json_object_get(status, "failure");
     const char *bug = json_string_value(json_object_get(status, "bug"));
     fprintf(file, "%s: %s%s%s, clock %gx, supervisor pid %lld\n",
             json_string_value(json_object_get(status, "name")),
-            json_is_true(json_object_get(status, "safe")) ? safe : "UNSAFE",
+            json_string_value(json_object_get(status, "verdict")),
             bug != NULL ? ", with the bug " : "", bug != NULL ? bug : "",
             json_number_value(json_object_get(json_object_get(status, "clock"), "rate")),
             integer(status, "pid"));
-    const char *rule = json_string_value(json_object_get(violation, "invariant"));
+    const char *rule = json_string_value(json_object_get(failure, "invariant"));
     if (rule != NULL)
         fprintf(file, "%s: %s: %s\n", rule, failure_title(failure_find(rule)),
-                json_string_value(json_object_get(violation, "text")));
+                json_string_value(json_object_get(failure, "text")));
 
     struct configuration configuration = configuration_of(status);
     fprintf(file,
@@ -514,6 +532,7 @@ void status_print(json_t *status, FILE *file)
         if (json_is_true(json_object_get(peer, "paused"))) state = "paused";
         if (integer(peer, "start_bytes") > 0) state = "starting";
         if (!json_is_true(json_object_get(peer, "alive"))) state = "dead";
+        if (json_is_true(json_object_get(peer, "crashed"))) state = "crashed";
         fprintf(file, "%-5lld %-8lld %-14s", integer(peer, "id"), integer(peer, "pid"), state);
         print_numbers(peer, file);
     }

@@ -5,6 +5,7 @@
 #include "base/process/interrupt.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/control_server.h"
+#include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/slow_motion.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
@@ -26,29 +27,17 @@ static const struct client_timeouts timeouts = { .retry_ns = COMMAND_RETRY_NS,
 static int signal_fd = -1;
 static int received_signal; /* the last one that was read from it, or 0 */
 
-static void publish_violation(struct supervisor *supervisor)
-{
-    supervisor->cluster->page.first_violation = supervisor->violation;
-    cluster_publish_page(supervisor->cluster);
-}
-
 static void on_violation(void *context, const struct violation *violation)
 {
     struct supervisor *supervisor = context;
-    if (supervisor->violated) return;
-    supervisor->violated = true;
-    supervisor->violation = *violation;
-    publish_violation(supervisor);
-
-    struct trace_event mark = { .kind = TRACE_UNSAFE,
-                                .other = violation->second.self,
-                                .failure = violation_kind(violation) };
-    supervisor->violated_ns = cluster_add_event(supervisor->cluster, mark);
+    supervisor->must_pause |= !supervisor->violated;
+    live_verdict_fail(supervisor, violation);
 }
 
 static void on_trace_event(void *context, const struct trace_event *event)
 {
     struct supervisor *supervisor = context;
+    live_verdict_see(supervisor, event);
     if (supervisor->control != NULL) control_server_send_event(supervisor->control, event);
     if (supervisor->slow_motion != NULL) slow_motion_see(supervisor->slow_motion, event);
     if (supervisor->each_event != NULL) supervisor->each_event(supervisor->context, event);
@@ -98,6 +87,10 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
     supervisor->monitor = trace_monitor_open(supervisor->cluster, &monitor);
     supervisor->client = live_client_open(supervisor->cluster->region, SUPERVISOR,
                                           live_client_new_session(), &timeouts);
+
+    if (config->is_watched) supervisor->check = live_check_open(config->cluster.data_dir != NULL);
+    supervisor->cluster->page.reads = config->is_watched ? READS_CHECKED : READS_AT_END;
+    cluster_publish_page(supervisor->cluster);
     return ERR_OK;
 }
 
@@ -138,12 +131,12 @@ static nfds_t fill_poll_fds(struct supervisor *supervisor, struct pollfd *fds)
 /* Pause all peers after a safety violation (SU2). */
 static void pause_all_peers(struct supervisor *supervisor)
 {
-    supervisor->peers_paused = true;
+    supervisor->must_pause = false;
     /* cluster_pause_peer fails for peers that are already dead or paused. */
     for (uint32_t id = 1; id <= supervisor->cluster->peers; id++)
         (void)cluster_pause_peer(supervisor->cluster, id);
-    log_conflict_describe(supervisor->cluster, &supervisor->violation);
-    publish_violation(supervisor);
+    log_conflict_describe(supervisor->cluster, &supervisor->cluster->page.first_violation);
+    cluster_publish_page(supervisor->cluster);
     trace_monitor_poll(supervisor->monitor);
 }
 
@@ -198,16 +191,14 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     /* handle signals even after a failed poll, because they must always stop the cluster */
     read_signals(supervisor);
     cluster_reap(supervisor->cluster);
-    if (supervisor->load != NULL) {
-        load_poll(supervisor->load);
-        history_file_trim(&supervisor->history, supervisor->load);
-    }
+    if (supervisor->load != NULL) load_poll(supervisor->load);
     deliver_results(supervisor);
     trace_monitor_poll(supervisor->monitor);
+    live_verdict_poll(supervisor);
+    if (supervisor->load != NULL) history_file_trim(&supervisor->history, supervisor->load);
     if (supervisor->recorder.poll != NULL)
         supervisor->recorder.poll(supervisor->recorder.state, real_now_ns());
-    if (supervisor->violated && !supervisor->peers_paused && !supervisor->config.runs_if_unsafe)
-        pause_all_peers(supervisor);
+    if (supervisor->must_pause && !supervisor->config.runs_if_unsafe) pause_all_peers(supervisor);
     execute_commands(supervisor, fds, count);
 }
 
@@ -215,6 +206,7 @@ void supervisor_close(struct supervisor *supervisor)
 {
     if (supervisor->recorder.end != NULL) supervisor->recorder.end(supervisor->recorder.state);
     history_file_close(&supervisor->history);
+    if (supervisor->check != NULL) live_check_close(supervisor->check);
     if (supervisor->load != NULL) load_close(supervisor->load);
     slow_motion_close(supervisor->slow_motion);
     live_client_close(supervisor->client);

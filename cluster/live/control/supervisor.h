@@ -4,8 +4,8 @@
  *        cluster/live/control/control_server.h, and plans to ctl/modes/run_plan.h.
  * Always (SU1) the loop never waits for a peer's reply. After it has killed or paused a process, it
  *              waits at most two seconds for the signal to take effect
- *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. Lessons
- *              turn the pause off, to show the consequences of a violation. */
+ *        (SU2) a broken rule or a wrong answer pauses all peers (SIGSTOP) if it is the first
+ *              failure. A crash does not. Lessons turn the pause off, to show the consequences. */
 #ifndef CLUSTER_LIVE_CONTROL_SUPERVISOR_H
 #define CLUSTER_LIVE_CONTROL_SUPERVISOR_H
 

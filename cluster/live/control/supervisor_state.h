@@ -8,6 +8,7 @@
 #include "cluster/live/cluster.h"
 #include "cluster/live/live_client.h"
 #include "cluster/live/load/history_file.h"
+#include "cluster/live/load/live_check.h"
 #include "cluster/live/trace_monitor.h"
 #include <signal.h>
 
@@ -30,6 +31,7 @@ struct lesson_reader {
 struct supervisor_config {
     struct cluster_config cluster;
     bool listen;           /* open a control socket under cluster.name */
+    bool is_watched;       /* check reads at once, and publish a crash without a plan's help */
     bool runs_if_unsafe;   /* do not pause the peers after a violation (SU2) */
     struct event_log *log; /* log for the selected topics, or NULL */
     FILE *trace;           /* file for events of all topics, or NULL */
@@ -47,12 +49,14 @@ struct supervisor {
     struct load *load; /* the current or last load, or NULL if no load was ever started */
     struct slow_motion *slow_motion; /* NULL unless the caller opens one; closed with the rest */
     struct history_file history;
-    uint32_t operation_count;   /* number of operations that the supervisor has submitted */
-    struct violation violation; /* the first violation */
-    bool violated;
-    uint64_t violated_ns; /* cluster time at which the violation was found */
-    bool peers_paused;    /* all peers were paused because of the violation */
-    bool stop;            /* the cluster must stop */
+    uint32_t operation_count; /* number of operations that the supervisor has submitted */
+    struct live_check *check; /* NULL unless config.is_watched */
+    /* The first crash or invalid report; its reason is VIOLATION_NONE if there has been none. */
+    struct node_failure peer_failure;
+    bool violated;      /* cluster->page.first_violation is a failure with exit code 3 */
+    uint64_t failed_ns; /* cluster time at which that member was set */
+    bool must_pause;    /* a checker has just found it, and the peers are still running (SU2) */
+    bool stop;          /* the cluster must stop */
     /* Called for each trace event, for example by a plan. May be NULL. */
     void (*each_event)(void *context, const struct trace_event *event);
     void *context;
@@ -75,6 +79,7 @@ struct peer_request {
     void (*done)(struct peer_request *peer_request, const struct client_result *result);
     void *context;
     uint32_t operation_number;    /* counts key-value operations from 1; 0 for other requests */
+    struct live_call call;        /* of such an operation */
     struct change_request change; /* what live_submit_change has asked for */
 };
 

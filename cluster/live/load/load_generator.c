@@ -219,6 +219,31 @@ err_t load_read_history(struct load *load, struct history *history)
     return ERR_OK;
 }
 
+err_t load_follow_history(struct load *load, struct history *history)
+{
+    /* A call is recorded before it is sent (LE1). So if an answer has arrived before this moment,
+     * all the writes that it can show are already in their files, whichever file is read first. */
+    uint64_t now_ns = real_now_ns();
+
+    err_t err = ERR_OK;
+    for (uint32_t index = 0; err == ERR_OK && index < CLIENT_MAX; index++) {
+        struct load_records *records = &load->records[index];
+        bool has_exited = load->cluster->clients[index].pid == 0;
+        if (records->shared != NULL)
+            err = load_records_follow(records, now_ns, has_exited, history);
+    }
+    return err;
+}
+
+err_t load_add_open_calls(const struct load *load, struct history *history)
+{
+    err_t err = ERR_OK;
+    for (uint32_t index = 0; err == ERR_OK && index < CLIENT_MAX; index++)
+        if (load->records[index].shared != NULL)
+            err = load_records_add_open(&load->records[index], history);
+    return err;
+}
+
 void load_close(struct load *load)
 {
     kill_processes(load);

@@ -40,6 +40,11 @@ uint64_t load_lost_until_ns(const struct load *load);
  * effect of an operation that another client has not recorded yet. Return ERR_STORAGE if a client
  * could not record an operation and exited early, or ERR_SYSTEM if a client has crashed. */
 err_t load_read_history(struct load *load, struct history *history);
+/* Add the operations that have ended since the last call, up to the present moment. The load may be
+ * running. See load_records_follow(). */
+err_t load_follow_history(struct load *load, struct history *history);
+/* Add the calls that were open at the last load_follow_history(). */
+err_t load_add_open_calls(const struct load *load, struct history *history);
 /* Kill the clients and free everything. */
 void load_close(struct load *load);
 

@@ -65,12 +65,13 @@ static void begin_call(struct load_calls *calls, const struct load_record *recor
     calls->texts[slot] = memcpy(xmalloc(text_bytes(record)), texts, text_bytes(record));
 }
 
-/* Turn a pending call, if there is one, into an operation. `end` is NULL if it never returned. */
-static void end_call(struct reader *reader, uint32_t slot, const struct load_record *end,
-                     const char *output)
+/* Add a pending call, if there is one, as an operation. `end` is NULL if it has not returned. */
+static void add_call(struct reader *reader, const struct load_calls *calls, uint32_t slot,
+                     const struct load_record *end, const char *output)
 {
-    const struct load_record *call = &reader->calls->record[slot];
-    char key[16], *texts = reader->calls->texts[slot];
+    const struct load_record *call = &calls->record[slot];
+    const char *texts = calls->texts[slot];
+    char key[16];
     if (texts == NULL) return;
 
     bool ok = end != NULL && end->status == HISTORY_OK;
@@ -98,31 +99,43 @@ static void end_call(struct reader *reader, uint32_t slot, const struct load_rec
         load_key_name(call->key, reader->records->has_numeric_keys, key);
         reader->err = history_add(reader->history, &operation);
     }
-    free(texts);
+}
+
+static void end_call(struct reader *reader, uint32_t slot, const struct load_record *end,
+                     const char *output)
+{
+    add_call(reader, reader->calls, slot, end, output);
+    free(reader->calls->texts[slot]);
     reader->calls->texts[slot] = NULL;
 }
 
-static void read_file(struct reader *reader, uint32_t file)
+static void end_all_calls(struct reader *reader, const struct load_record *end)
+{
+    for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++) end_call(reader, slot, end, "");
+}
+
+/* Read the records from offset `at` on, up to the real time `until_ns`. Return the next offset. */
+static uint64_t read_file(struct reader *reader, uint32_t file, uint64_t at, uint64_t until_ns)
 {
     uint64_t bytes = reader->records->shared->bytes[file];
-    if (bytes == 0) return;
+    if (at == bytes) return at;
     char *map = mmap(NULL, bytes, PROT_READ, MAP_PRIVATE, reader->records->fds[file], 0);
     if (map == MAP_FAILED) {
         reader->err =
             err_set(ERR_SYSTEM, "cannot read a load client's records: %s", strerror(errno));
-        return;
+        return at;
     }
 
     struct load_record record;
-    for (uint64_t at = 0; at < bytes; at += sizeof(record) + text_bytes(&record)) {
+    for (; at < bytes; at += sizeof(record) + text_bytes(&record)) {
         memcpy(&record, map + at, sizeof(record));
         CHECK(at + sizeof(record) + text_bytes(&record) <= bytes);
+        if (record.time_ns > until_ns) break;
+
         const char *texts = map + at + sizeof(record);
         reader->newest_ns = record.time_ns;
-
         if (record.kind == LOAD_BREAK) {
-            for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++)
-                end_call(reader, slot, &record, "");
+            end_all_calls(reader, &record);
             continue;
         }
 
@@ -132,6 +145,7 @@ static void read_file(struct reader *reader, uint32_t file)
         if (record.kind == LOAD_CALL) begin_call(reader->calls, &record, texts);
     }
     munmap(map, bytes);
+    return at;
 }
 
 err_t load_records_read(const struct load_records *records, struct history *history)
@@ -149,9 +163,39 @@ err_t load_records_read(const struct load_records *records, struct history *hist
         if (records->calls.texts[slot] != NULL)
             begin_call(&calls, &records->calls.record[slot], records->calls.texts[slot]);
 
-    read_file(&reader, 1 - records->shared->current);
-    read_file(&reader, records->shared->current);
+    read_file(&reader, 1 - records->shared->current, 0, TIME_NEVER);
+    read_file(&reader, records->shared->current, 0, TIME_NEVER);
     for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++) end_call(&reader, slot, NULL, "");
+    return reader.err;
+}
+
+err_t load_records_follow(struct load_records *records, uint64_t until_ns, bool has_exited,
+                          struct history *history)
+{
+    const struct load_positions *shared = records->shared;
+    struct reader reader = { records, &records->follower.calls, history, .err = ERR_OK };
+    uint32_t *file = &records->follower.file;
+    uint64_t *offset = &records->follower.offset;
+    records->follower.is_on = true;
+
+    /* the older file is complete as soon as the writer has used the current one */
+    bool has_moved_on = *file != shared->current && shared->bytes[shared->current] > 0;
+    *offset = read_file(&reader, *file, *offset, until_ns);
+    if (has_moved_on && *offset == shared->bytes[*file]) {
+        *file = shared->current;
+        *offset = read_file(&reader, *file, 0, until_ns);
+    }
+
+    struct load_record end = { .time_ns = until_ns, .kind = LOAD_BREAK, .status = HISTORY_UNKNOWN };
+    if (has_exited) end_all_calls(&reader, &end);
+    return reader.err;
+}
+
+err_t load_records_add_open(const struct load_records *records, struct history *history)
+{
+    struct reader reader = { .records = records, .history = history };
+    for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++)
+        add_call(&reader, &records->follower.calls, slot, NULL, "");
     return reader.err;
 }
 
@@ -162,11 +206,13 @@ void load_records_trim(struct load_records *records, uint64_t max_bytes)
 
     /* the writer has used the current file, so it is done with the other one */
     uint32_t older = 1 - shared->current;
+    if (records->follower.is_on && records->follower.file == older) return;
+
     struct reader reader = { .records = records,
                              .calls = &records->calls,
                              .history = &records->unknown_writes,
                              .wants_only_unknown_writes = true };
-    if (!records->is_unusable) read_file(&reader, older);
+    if (!records->is_unusable) read_file(&reader, older, 0, TIME_NEVER);
     records->is_unusable |= reader.err != ERR_OK;
     records->lost_until_ns = reader.newest_ns;
 
@@ -200,6 +246,9 @@ void load_records_close(struct load_records *records)
     if (records->shared == NULL) return;
     munmap(records->shared, sizeof(*records->shared));
     for (size_t i = 0; i < COUNT(records->fds); i++) close(records->fds[i]);
-    for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++) free(records->calls.texts[slot]);
+    for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++) {
+        free(records->calls.texts[slot]);
+        free(records->follower.calls.texts[slot]);
+    }
     history_free(&records->unknown_writes);
 }

@@ -48,6 +48,13 @@ struct load_records {
     struct load_calls calls;
     struct history unknown_writes;
     bool is_unusable; /* true if not everything that (LR2) requires could be kept */
+
+    struct { /* how far load_records_follow() has read */
+        bool is_on;
+        uint32_t file;
+        uint64_t offset;
+        struct load_calls calls;
+    } follower;
 };
 
 /* Open the files before forking a writer. Return ERR_SYSTEM if that fails. */
@@ -61,6 +68,14 @@ void load_records_trim(struct load_records *records, uint64_t max_bytes);
 /* Add the operations to `history`. Pending ones have an unknown outcome. No writer may be
  * running. */
 err_t load_records_read(const struct load_records *records, struct history *history);
+
+/* Add the operations to `history` that have ended since the last call, up to the real time
+ * `until_ns`. The writer may be running; if it has exited, its open calls end too. Once this has
+ * been called, load_records_trim() drops only what it has read. */
+err_t load_records_follow(struct load_records *records, uint64_t until_ns, bool has_exited,
+                          struct history *history);
+/* Add the calls that were open at that time, with an unknown outcome and `left_ns` 0. */
+err_t load_records_add_open(const struct load_records *records, struct history *history);
 
 /* Write the name of key `number` to `text`: "k7", or "7" for users' nodes, which need numeric
  * keys. */

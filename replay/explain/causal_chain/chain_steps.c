@@ -316,7 +316,8 @@ static void add_failure(struct story *story)
     else chain_explain_failure(&out, &story->walk, story->violation);
     if (story->cause.rule == NULL)
         chain_add_risk(&out, chain, story->violation); /* else the summary has it */
-    bool names_mistake = story->cause.rule != NULL || violation->second.kind == TRACE_ILLEGAL_STATE;
+    bool names_mistake = story->cause.rule != NULL || violation_is_crash(violation) ||
+                         violation->second.kind == TRACE_ILLEGAL_STATE;
     if (!names_mistake && !failure_is_unmet(kind))
         out_add(&out, " The recording does not show which peer made a mistake.");
 }

@@ -133,6 +133,16 @@ uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id
     return is_only && can_reach_majority(state, (uint32_t)leader) ? 0 : (uint32_t)leader;
 }
 
+static bool has_crashed(const struct cluster_state *state, uint32_t id)
+{
+    const struct process_page *process = &state->peer[id].process;
+    const struct violation *failure = &state->page.first_violation;
+    if (!state->is_simulated) return !process->alive && process->has_crashed;
+
+    /* a simulation ends at a crash, without an event for the death */
+    return state->page.violations > 0 && violation_is_crash(failure) && failure->peer == id;
+}
+
 static const char *const follower_names[] = {
     [STANDING_VOTER] = "follower",      [STANDING_OLD_VOTER] = "old voter",
     [STANDING_NEW_VOTER] = "new voter", [STANDING_LEARNER] = "learner",
@@ -146,6 +156,7 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
     bool is_dead = !peer->process.alive && peer->process.starts > 0;
     enum standing standing = state_standing(state, id);
 
+    if (has_crashed(state, id)) return "crashed";
     if (is_dead && standing == STANDING_OUTSIDER) return "dead outsider";
     if (!peer->process.alive && peer->process.is_damaged) return "dead (disk)";
     if (!peer->process.alive) return is_dead ? "dead" : "not started";
@@ -265,7 +276,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "Peer %u leads", state->leader);
         if (state_peer_knows(leader, STATE_TERM))
             out_add(&out, " term %" PRIu64, leader->page.term);
-        if (leader->process.paused) out_add(&out, ", but is paused");
+        if (leader->process.paused && !state_is_halted(state)) out_add(&out, ", but is paused");
         else if (!can_reach_majority(state, state->leader))
             out_add(&out, ", but %s", cut_texts[cut_of(state, state->leader)][0]);
         out_add(&out, ".");
@@ -541,7 +552,7 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
 
         waiting += !alive && peer->process.starts == 0;
         if (!alive && peer->process.starts > 0) dead |= peer_bit(id);
-        if (stopped && id != state->leader) paused |= peer_bit(id);
+        if (stopped && id != state->leader && !state_is_halted(state)) paused |= peer_bit(id);
         if (fails) failing |= peer_bit(id);
         else if (alive && peer->control_page.slow_disk_ns > 0) slow |= peer_bit(id);
         if (alive && state_skew_ppm(peer) != 0) skewed |= peer_bit(id);
@@ -552,7 +563,8 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
     }
 
     /* two leaders of one term matter more than a stall */
-    bool names_stall = stall != NULL && summary_rival_leaders(state) == 0;
+    bool names_stall =
+        stall != NULL && summary_rival_leaders(state) == 0 && !state_is_halted(state);
     enum cluster_progress progress = names_stall ? stall->progress : PROGRESS_NORMAL;
 
     peer_set working = state_running(state) & ~failing;
@@ -614,4 +626,21 @@ void summary_list_peers(struct out *out, peer_set peers)
         out_add(out, "-%u", last);
         id = last;
     }
+}
+
+void summary_add_failure(const struct cluster_state *state, struct summary *summary)
+{
+    const struct violation *failure = &state->page.first_violation;
+    enum failure_kind kind = violation_kind(failure);
+    if (summary_rival_leaders(state) != 0) return; /* the first sentence already names them */
+
+    summary->count = MIN_OF(summary->count + 1, (uint32_t)SUMMARY_SENTENCES);
+    memmove(summary->sentence[1], summary->sentence[0], (summary->count - 1) * SUMMARY_BYTES);
+    summary->is_stalled = true;
+
+    struct out out = { summary->sentence[0], SUMMARY_BYTES, 0 };
+    if (violation_is_crash(failure)) out_add(&out, "Peer %u crashed.", failure->peer);
+    else if (kind == FAILURE_LINEARIZABILITY) out_add(&out, "A client got a wrong answer.");
+    else if (failure_is_rule(kind)) out_add(&out, "%s is broken.", failure_rule_name(kind));
+    else summary_add_sentence(&out, failure_title(kind));
 }

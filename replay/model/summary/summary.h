@@ -15,12 +15,14 @@
 enum { SUMMARY_SENTENCES = 20, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {
     uint32_t count;  /* at least 1 */
-    bool is_stalled; /* the first sentence is the cause of a stall */
+    bool is_stalled; /* the first sentence is the cause of a stall, or a failure */
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
 };
 /* `stall` is NULL in lessons, which explain their stalls themselves. */
 void summary_write(const struct cluster_state *state, const struct stall_report *stall,
                    struct summary *summary);
+/* Put the cluster's failure before the other sentences, such as "Peer 2 crashed." */
+void summary_add_failure(const struct cluster_state *state, struct summary *summary);
 /* Write a clause that starts in lower case as a sentence, with a capital letter and a period. */
 void summary_add_sentence(struct out *out, const char *clause);
 /* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "Seven peers". */

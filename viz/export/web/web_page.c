@@ -23,6 +23,7 @@
 #include "viz/export/web/web_operations.h"
 #include "viz/export/web/web_state.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
@@ -176,6 +177,7 @@ static json_t *lesson_json(const struct lesson_page *page)
 static const char *failure_verdict(const struct recording *recording)
 {
     uint64_t first = recording_first(recording), end = recording_end(recording);
+    if (violation_is_crash(recording_violation(recording))) return "Crashed";
     if (recording_find(recording, first, false, FIND_UNSAFE) != end) return "Safety violated";
     if (recording_failure(recording) == FAILURE_TEST_FAILED) return "Test failed";
     return recording_violation(recording)->reason != VIOLATION_NONE ? "Plan failed" : NULL;
@@ -356,14 +358,22 @@ static void put_summary(FILE *file, const struct recording *recording)
 static void put_verdict(FILE *file, const struct recording *recording)
 {
     const char *failure = failure_verdict(recording);
-    if (failure != NULL)
+    if (failure != NULL) {
         fprintf(file, "<button id=verdict data-do=failure title='Go to the failure: !'>%s</button>",
                 failure);
-    else if (recording_end_state(recording)->page.missed > 0)
-        fputs("<b id=verdict class=unverified>Unverified</b>", file);
-    else if (coverage_is_partial(state_coverage(recording_end_state(recording))))
-        fputs("<b id=verdict class=unverified>Partly checked</b>", file);
-    else fputs("<b id=verdict class=safe>Safe</b>", file);
+        return;
+    }
+
+    const struct cluster_state *end = recording_end_state(recording);
+    enum running_verdict verdict = running_verdict_of((struct run_so_far){
+        .missed_events = end->page.missed,
+        .reads = (enum read_check)end->page.reads,
+        .coverage = state_coverage(end),
+    });
+    const char *words = running_verdict_words(verdict);
+    fprintf(file, "<b id=verdict class=%s>%c%s</b>",
+            verdict == RUNNING_SAFE ? "safe" : "unverified", toupper((unsigned char)words[0]),
+            words + 1);
 }
 
 /* Write the summary of a failure's explanation, which names the mistake. */

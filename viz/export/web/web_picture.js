@@ -538,7 +538,9 @@ function drawPicture(state, columns, isNarrow) {
       make(
           "b", {class: state.verdict},
           state.verdict + (state.violation ? `: ${state.violation}` : "")),
-      state.isFailure && !state.violation ? make("b", {class: "failed"}, "FAILED") : "");
+      state.isFailure && !/UNSAFE|CRASHED/.test(state.verdict)
+          ? make("b", {class: "failed"}, "FAILED")
+          : "");
   const sentences =
       (state.headline ? [state.headline] : state.summary.slice(0, 2))
           .flatMap(

@@ -324,6 +324,7 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     struct summary summary;
     struct stall_report report = model_stall(model);
     summary_write(cluster, strip_is_active(view) ? NULL : &report, &summary);
+    if (!strip_is_active(view)) model_lead_with_failure(model, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         json_array_append_new(sentences, json_string(summary.sentence[i]));
 
@@ -334,9 +335,8 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     for (uint32_t id = 1; id <= cluster->slots; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
 
-    enum failure_kind broken = model_broken_rule(model);
-    bool has_gaps = cluster->page.missed > 0 || coverage_is_partial(state_coverage(cluster));
-    const char *verdict = broken != FAILURE_NONE ? "UNSAFE" : has_gaps ? "unverified" : "safe";
+    enum failure_kind broken = model_shown_rule(model);
+    const char *verdict = running_verdict_words(model_verdict(model));
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));

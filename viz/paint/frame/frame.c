@@ -130,7 +130,7 @@ static int paint_table(const struct layout *layout, const struct model *model,
 static enum ink state_ink(const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
-    if (header_violation(model) != FAILURE_NONE) return INK_BAR_BAD;
+    if (running_verdict_is_failure(model_verdict(model))) return INK_BAR_BAD;
 
     for (uint32_t id = 1; id <= cluster->slots; id++)
         if (peer_ink(model, id) == INK_STALE_LEADER) return INK_BADGE_STALE_LEADER;
