@@ -88,9 +88,10 @@ run: all
 	@scripts/run.sh $(PROGRAM)
 
 # Run the tests of VARIANT, JOBS programs at a time. TESTS="kv check/" runs only kv_test.c and the folder
-# tests/check, with their medium tests, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the
-# machine had booted SECONDS ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the
-# time, so several run on each CPU. They use the system's Python, because wrappers such as pyenv start slowly.
+# tests/check, with their medium tests, and TESTS=course:correct runs one test. SKIP leaves programs or folders out.
+# UPTIME=SECONDS runs them as if the machine had booted SECONDS ago, and SLOW=SECONDS lists the tests that take so long.
+# Many programs sleep most of the time, so several run on each CPU. They use the system's Python, because wrappers such
+# as pyenv start slowly.
 JOBS ?= $(shell expr 3 '*' $(CPUS))
 RUN_TESTS = PATH="/usr/bin:$$PATH" scripts/run_tests.py --suite $@ --build $(OUT) $(SKIP:%=--skip %) $(TESTS)
 

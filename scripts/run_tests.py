@@ -49,6 +49,7 @@ class Program:
     path: str
     sizes: set
     source: Path = None  # unknown if the command line has named the built program
+    only_test: str = None  # the one test to run, whatever its size is
 
 
 def name_of(source):
@@ -56,7 +57,8 @@ def name_of(source):
 
 
 def matches(source, word):
-    """A word is the name of a program, or a folder below tests/ with a final slash."""
+    """A word is the name of a program, PROGRAM:TEST, or a folder below tests/ with a final slash."""
+    word = word.partition(":")[0]
     return Path(f"tests/{word}") in source.parents if word.endswith("/") else name_of(source) == word
 
 
@@ -106,6 +108,11 @@ def sizes_to_run(source, options):
     return SIZES_OF_SUITE[options.suite]
 
 
+def tests_named(source, options):
+    """Return the single tests of this program that the command line names, as in course:correct."""
+    return [word.partition(":")[2] for word in options.programs if ":" in word and matches(source, word)]
+
+
 def find_sources(options):
     """Return the sources that the command line asks for, in the order in which their programs should start."""
     sources = [path for pattern in SOURCES for path in sorted(Path().glob(pattern))]
@@ -128,9 +135,11 @@ def select_programs(options):
 
     programs, left_out = [], 0
     for source in find_sources(options):
+        path = str(source) if source.suffix == ".sh" else f"{options.build}/tests/{source.stem}"
         sizes = sizes_to_run(source, options)
-        if sizes & declared_sizes(source):
-            path = str(source) if source.suffix == ".sh" else f"{options.build}/tests/{source.stem}"
+        if tests := tests_named(source, options):
+            programs += [Program(path, {LONG}, source, test) for test in tests]
+        elif sizes & declared_sizes(source):
             programs.append(Program(path, sizes, source))
         elif MEDIUM in declared_sizes(source):
             left_out += 1
@@ -140,6 +149,8 @@ def select_programs(options):
 def settings_for(program, options):
     """Return the variables for tests/harness/, and the seconds after which a test counts as hung."""
     variables = {"CMOCKA_MESSAGE_OUTPUT": "TAP", "TEST_JOBS": str(options.jobs), "TEST_BUILD": options.build}
+    if program.only_test:
+        variables["ONLY_TEST"] = program.only_test
     if program.sizes == {LONG}:
         return {**variables, "LONG": "1", "PATIENCE": os.environ.get("PATIENCE", "600")}, 900
 
@@ -222,6 +233,8 @@ def run_program(program, prefix, options):
     run = Run(os.path.basename(program.path))
     began = time.monotonic()
     command = ["setpriv", "--pdeathsig", "KILL", *prefix(), *options.emulator, program.path]
+    if program.only_test and program.source.suffix == ".sh":
+        command.append(program.only_test)
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                stderr=subprocess.STDOUT, start_new_session=True, env={**os.environ, **variables})
     running.add(process)
@@ -282,7 +295,7 @@ def print_left_out_by_name(options):
     """Say which of the programs that the user has chosen have tests that only another suite runs."""
     left = {"test-all": set(), "test-long": set()}
     for source in find_sources(options):
-        for names, _ in declarations(source):
+        for names, _ in [] if tests_named(source, options) else declarations(source):
             if not names & sizes_to_run(source, options):
                 left["test-long" if LONG in names else "test-all"].add(name_of(source))
 
@@ -325,7 +338,7 @@ def main():
     parser.add_argument("--build", default="build/release", help="the folder in which the suite is built")
     parser.add_argument("--skip", action="append", default=[], help="leave this name or folder out of the suite")
     parser.add_argument("--list", action="store_true", help="only print the paths of the programs")
-    parser.add_argument("programs", nargs="*", help="paths; with --suite, names such as kv and folders such as check/")
+    parser.add_argument("programs", nargs="*", help="paths; with --suite, names such as kv, course:correct and check/")
     options = parser.parse_args()
 
     programs, programs_left_out = select_programs(options)

@@ -3,6 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 permissions:
   contents: read
 jobs:
@@ -11,9 +13,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, test, sanitize]
+        # Each change passes the three parts of the gate, side by side. The full run is for the night.
+        part: ${{ fromJSON(github.event_name == 'schedule' && '["full"]' || '["lint", "test", "sanitize"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     container:
       image: debian:12
       # The tests create namespaces, need an init process that reaps orphans, and keep files in /dev/shm.

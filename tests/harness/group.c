@@ -61,6 +61,9 @@ static unsigned current_runs(void)
 
 bool is_in_this_run(const char *name)
 {
+    const char *only = getenv("ONLY_TEST"); /* set by `make test TESTS=PROGRAM:TEST` */
+    if (only != NULL) return fnmatch(only, name, 0) == 0;
+
     return (runs_of(name) & current_runs()) != 0;
 }
 

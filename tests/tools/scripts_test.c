@@ -232,6 +232,7 @@ static const struct selection {
     { "test node/network/ --skip wire", "b/tests/link_test\n" },
     { "test kv shm/ --skip shm/", "b/tests/kv_test\n" },
     { "test scenario course", "tests/host/course.sh b/tests/scenario_test\n" },
+    { "test course:correct", "tests/host/course.sh\n" },
     { "test museum", "b/tests/museum_test\n" },
     { "test-long museum", "no test program is selected\n" },
     { "test-all scenario go", "b/tests/go_test\n" },
@@ -296,6 +297,22 @@ static void runner_understands_the_declaration(void **state)
     free(output);
 }
 
+/* CI relies on this for its few long tests, so a misspelled name must not pass. */
+static void runner_runs_a_single_test(void **state)
+{
+    UNUSED(state);
+    setenv("D", sandbox_path(""), 1);
+    setenv("PROGRAM", program_path(), 1);
+#define RUN_ONLY "scripts/run_tests.py --build ${PROGRAM%/*} --suite test >$D/output scripts:"
+
+    assert_int_equal(system(RUN_ONLY "short_suite_builds_no_*"), 0);
+    char *output = file_read_text(sandbox_path("output"));
+    assert_contains(output, "\n1 passed, 0 failed, 0 skipped\n");
+    free(output);
+
+    assert_int_not_equal(system(RUN_ONLY "no_such_test"), 0);
+}
+
 static void short_suite_builds_no_program_without_short_tests(void **state)
 {
     UNUSED(state);
@@ -314,6 +331,7 @@ int main(void)
 {
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX(short_suite_builds_no_program_without_short_tests));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(runner_runs_a_single_test));
     GROUP_ROWS_WITH(selections, words, runner_selects_programs, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(declarations, name, runner_understands_the_declaration, sandbox_setup,
                     sandbox_teardown);
