@@ -167,9 +167,6 @@ static err_t record(const struct test *test, struct plan_run *written,
     if (run->shrunk_from != NULL) path = "smallest.plan";
 
     recording.shrunk_from = run->shrunk_from;
-    if (!interrupt_has_arrived())
-        sim_record_harm(&recording, &plan_run->plan, path, &plan_run->result, &run->harm);
-
     if (run->shrunk_from != NULL && test->plan != NULL) {
         recording.shrunk_from = NULL;
         sim_find_mistake(&recording, &plan_run->plan, &plan_run->result);
@@ -177,6 +174,8 @@ static err_t record(const struct test *test, struct plan_run *written,
         path = test->name;
     }
 
+    if (!interrupt_has_arrived())
+        sim_record_harm(&recording, &plan_run->plan, path, &plan_run->result, &run->harm);
     recording.harm_path = run->harm.files.recording;
     return sim_record_failure(&recording, &plan_run->plan, path, NULL, &run->files,
                               &plan_run->result);

@@ -13,8 +13,8 @@
 static void failed_seed_reports_its_harm(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--no-shrink", "--seeds", "1..1", "--bug",
-                               "commit-by-counting", "plans/bugs/commit-by-counting.plan");
+    struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
     assert_contains(output.out, "\n# harm, if the run continues: state-machine-safety: ");
 }
 
@@ -23,8 +23,8 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
     UNUSED(state);
     for (int has_seeds = 0; has_seeds < 2; has_seeds++) {
         const char *out =
-            RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
-                "plans/bugs/commit-by-counting.plan", has_seeds ? "--seeds" : NULL, "1..1")
+            RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
+                has_seeds ? "--seeds" : NULL, "1..1")
                 .out;
         int length = 0;
         assert_contains(out, "\n# state-machine-safety requires that ");
@@ -62,6 +62,19 @@ static void harmless_run_names_one_with_harm(void **state)
     UNUSED(state);
     assert_contains(RUN("sim", "--seeds", "1..20", "--bug", "commit-by-counting").out,
                     "causes harm: ringside bugs commit-by-counting --play\n");
+}
+
+static void harm_gets_a_recording_of_its_own(void **state)
+{
+    UNUSED(state);
+    const char *harm = sandbox_path("f-harm.rec");
+    const char *out = RUN("sim", "--seeds", "1..1", "--bug", "vote-not-stored", "--record",
+                          sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
+                          .out;
+    assert_contains(out, "\n# harm, if the run continues: election-safety: ");
+    assert_string_equal(value_after(out, " of the harm: ringside play "), harm);
+    assert_contains(RUN("play", harm, "--dump").out, "<<TWO_LEADERS>>");
+    assert_contains(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec");
 }
 
 static void shrunk_plan_names_the_seed_that_found_it(void **state)
@@ -142,6 +155,7 @@ int main(void)
         IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
         IN_SANDBOX_FAILED(deletion_after_a_commit_is_not_an_early_commit),
         IN_SANDBOX_FAILED(early_stop_is_reported),
+        IN_SANDBOX_FAILED(harm_gets_a_recording_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
         IN_SANDBOX_FAILED(last_time_of_a_shrunk_plan_is_explained),
         IN_SANDBOX_FAILED(range_of_seeds_records_its_first_failure),
