@@ -29,7 +29,7 @@ static err_t run_cluster(const struct bench *bench, bool is_checked, struct figu
     err_t err = supervisor_open(&config, &supervisor);
     if (err != ERR_OK) return err;
 
-    char line[] = "load";
+    char line[] = "load put+get";
     struct command load;
     struct parse_error error;
     struct command_effect effect;

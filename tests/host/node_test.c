@@ -257,7 +257,10 @@ static void misbehaving_node_is_reported_once(void **state)
     control_do(&cluster.control, "put x 3");
     WAIT_UNTIL(ringside_peer_number(&cluster, 2, "protocol_errors") > 0);
     assert_in_range(private_kib(2), 1, MEMORY_KIB);
-    assert_int_equal(ringside_down(&cluster), 0);
+
+    /* as in `run`, an invalid report is a failure, and any other invalid line a warning */
+    bool is_failure = strcmp(bad->mode, "bad_report") == 0;
+    assert_int_equal(ringside_down(&cluster), is_failure ? 3 : 0);
     assert_int_equal(count_problems(), 1);
 }
 
@@ -407,7 +410,7 @@ static void death_of_a_node_is_explained(void **state)
     json_decref(status);
     control_do(&cluster.control, "put x 3");
     control_do(&cluster.control, "restart 2");
-    assert_int_equal(ringside_down(&cluster), 0);
+    assert_int_equal(ringside_down(&cluster), 3);
     assert_true(count_events("<<DIED trace other=2 death='its program failed'>>") > 0);
 }
 

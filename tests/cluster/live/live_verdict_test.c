@@ -118,7 +118,7 @@ static void stale_read_after_a_long_load_is_unsafe(void **state)
     UNUSED(state);
     UP("--preset", "hand", "--bug", "read-without-quorum");
     elect(1);
-    DO("load keys 1 clients 64");
+    DO("load put+get keys 1 clients 64");
     wait_for_commits(1, 1500);
     DO("load off");
     DO("history");     /* this waits for the load's end */

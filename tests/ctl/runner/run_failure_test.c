@@ -433,7 +433,7 @@ static void last_line_names_the_recording_of_the_written_plan(void **state)
     const char *recording = value_after(rest, "\n# recording: ringside play ");
     assert_memory_equal(strstr(rest, recording) + strlen(recording), "\n# 1 distinct", 13);
     const char *frame = RUN("play", recording, "--dump").out;
-    assert_contains(frame, " UNSAFE: sent before stored ");
+    assert_contains(frame, " The store-first rule is broken.  ");
     assert_contains(frame, "skew"); /* the smallest plan has none */
 }
 

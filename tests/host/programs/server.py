@@ -1,4 +1,4 @@
-"""A command for --server. All peers use the store on n1. Reading some keys runs an experiment."""
+"""A command for --server. All peers use the store on n1. Writing some keys runs an experiment."""
 import errno
 import os
 import select
@@ -48,6 +48,7 @@ def count_busy_sockets():
 
 
 EXPERIMENTS = {
+    "setup": lambda: call("setup"),
     "busy-sockets": count_busy_sockets,
     "connect": lambda: connect(STORE),
     "knock": lambda: connect(STORE, 0.2),
@@ -59,8 +60,12 @@ EXPERIMENTS = {
 }
 
 
-def read(key):
-    return EXPERIMENTS[key]() if key in EXPERIMENTS else call(key)
+def write(key, value):
+    """An experiment succeeds if its result is `value`. As the answer to a read, that would be a wrong answer."""
+    if key not in EXPERIMENTS:
+        call(key, value)
+    elif str(result := EXPERIMENTS[key]()) != str(value):
+        raise ringside.Refused(str(result))
 
 
 def status():
@@ -71,5 +76,5 @@ def status():
     return {"role": "leader" if socket.gethostname() == "n1" else "follower", "term": 4, "leader": "n1"}
 
 
-ringside.serve(start, read, call, status=status, setup=lambda: call("setup", "done"),
+ringside.serve(start, call, write, status=status, setup=lambda: call("setup", "done"),
                start_timeout_s=0.3 if "deaf" in sys.argv else 100)
