@@ -185,12 +185,14 @@ static void add_candidacy(struct evidence *evidence, const struct trace_event *e
     if (event->term > reign->term) add_rival(evidence, event->self, event->time_ns);
 }
 
-/* The first peer that is in a term has begun it. */
+/* The first peer that is in a term has begun it, even if it reports no candidacy. */
 static void add_term(struct evidence *evidence, const struct trace_event *event)
 {
     struct peer_evidence *peer = &evidence->peer[event->self];
     bool lacks_own_vote = event->kind == TRACE_TERM_SEEN && event->extra != 0;
-    bool has_begun_it = (peer->hides_votes || lacks_own_vote) && event->term > evidence->term;
+    bool is_unprompted = event->other == PEER_NONE; /* no message has told it of the term */
+    bool has_begun_it =
+        (peer->hides_votes || lacks_own_vote || is_unprompted) && event->term > evidence->term;
     if (event->kind == TRACE_BECAME_CANDIDATE || has_begun_it) add_candidacy(evidence, event);
 
     peer->term = event->term;

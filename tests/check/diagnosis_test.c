@@ -395,6 +395,10 @@ static const struct node_row {
               "prev_log_index=0, prev_log_term=0, leader_commit=0, entries=[]); "
               "Raft.on_appended = lambda *a, **k: 0"),
       "cluster 3\nput a 1\n", "leads, but does not send entry 1" },
+    { "a lone peer whose term rises has started elections", "sim",
+      CHANGED("old = Raft.start_election; Raft.start_election = lambda s, *a: "
+              "(old(s, *a), setattr(s, \"role\", FOLLOWER), setattr(s, \"voted_for\", None))"),
+      "cluster 1\nexpect leader within 9s\n", "but did not become the leader" },
     { "a voter is not blamed for a wrong request", "sim",
       SENDS("k | {\"last_log_term\": 0} if type == \"request_vote\" else k"),
       "cluster 3\nput a 1\nwait 1s\nkill leader\nexpect leader within 9s\n",
