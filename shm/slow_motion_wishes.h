@@ -20,11 +20,14 @@ struct slow_motion_wishes {
     atomic_uint requests;
 };
 
-/* Return true if the event is a change that slow motion shows. A follower's append and a commit are
- * not, because they end an exchange of messages. */
+/* Return true if the event is a change that slow motion shows. A follower's append, its first
+ * contact with a leader, a late vote and a commit are not, because they end an exchange of
+ * messages. */
 static inline bool slow_motion_shows(const struct trace_event *event)
 {
-    if (event->kind == TRACE_APPENDED) return false;
+    bool ends_exchange = event->kind == TRACE_APPENDED || event->kind == TRACE_LEADER_KNOWN ||
+                         event->kind == TRACE_VOTE_LATE;
+    if (ends_exchange) return false;
 
     enum topic topic = trace_topic(event->kind);
     return topic == TOPIC_VOTE || topic == TOPIC_TERM || topic == TOPIC_LEAD ||

@@ -41,10 +41,11 @@ static void down(void)
 
 struct snapshot {
     double rate;
-    uint32_t leader;    /* a running leader of the highest term, or 0 */
-    long long term;     /* the highest term of a running peer */
-    long long last;     /* the highest index in any log */
-    bool is_replicated; /* all running peers have committed that index */
+    uint32_t leader;      /* a running leader of the highest term, or 0 */
+    long long term;       /* the highest term of a running peer */
+    long long last;       /* the highest index in any log */
+    long long least_last; /* the end of the shortest log */
+    bool is_replicated;   /* all running peers have committed that index */
 };
 
 static struct snapshot look(void)
@@ -56,6 +57,7 @@ static struct snapshot look(void)
 
     size_t i;
     long long least_commit = INT32_MAX;
+    seen.least_last = INT32_MAX;
     json_array_foreach (peers, i, peer) {
         if (!json_flag(peer, "alive")) continue;
 
@@ -65,6 +67,7 @@ static struct snapshot look(void)
         if (term == seen.term && strcmp(json_text(peer, "role"), "leader") == 0)
             seen.leader = (uint32_t)i + 1;
         seen.last = MAX_OF(seen.last, json_number(peer, "last_index"));
+        seen.least_last = MIN_OF(seen.least_last, json_number(peer, "last_index"));
         least_commit = MIN_OF(least_commit, json_number(peer, "commit_index"));
     }
 
@@ -188,13 +191,58 @@ static void speed_scales_slow_motion_with_the_preset_hand(void **state)
     UNUSED(state);
     UP("-n", "3", "--preset", "hand");
     terminal_type(&terminal, "\f", "quit");
-    terminal_type(&terminal, "1T", "");
-    double usual = slow_rate();
+    command("timeout 1");
     WAIT_UNTIL(is_calm(look()));
 
-    terminal_type(&terminal, "-2T", "");
+    terminal_type(&terminal, "wx=1\r", "");
+    double usual = slow_rate();
+    WAIT_UNTIL(look().last == 1 && is_calm(look()));
+
+    terminal_type(&terminal, "-wx=2\r", "");
     assert_float_equal(slow_rate(), usual / 2, 0.0001);
     WAIT_UNTIL(look().rate == 0.5);
+    down();
+}
+
+/* With these trips, entries that follow a probe arrive later than the longest round trip. */
+#define SLOW_LINKS "delay 11ms"
+
+/* The votes can return within 10 ms, and the empty entry is shown for 45 ms. */
+static void votes_get_as_much_time_as_the_empty_entry(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3", "--election", "500s..600s");
+    command(SLOW_LINKS);
+    terminal_type(&terminal, "\f", "quit");
+    terminal_type(&terminal, "1T", "");
+
+    struct snapshot seen;
+    double slowest = 1;
+    WAIT_UNTIL((seen = look(), slowest = MIN_OF(slowest, seen.rate), seen.least_last == 1));
+    assert_true(seen.rate < 1);
+    assert_in_range((int)(100 * seen.rate / slowest), 445, 455);
+    down();
+}
+
+/* Step 2 of the README's tour: the leader steps down, another is elected, and repairs the log. */
+static void healing_is_shown_until_the_log_is_repaired(void **state)
+{
+    UNUSED(state);
+    UP("-n", "5", "--seed", "725");
+    command("rate 2");
+    WAIT_UNTIL(look().leader != 0);
+    command("isolate 1");
+    command("put x 1");
+
+    long long term = look().term;
+    WAIT_UNTIL(look().term > term);
+    command("rate 1");
+    command("heal");
+    command(SLOW_LINKS);
+
+    struct snapshot seen;
+    WAIT_UNTIL((seen = look()).least_last >= 2);
+    assert_true(seen.rate < 1);
     down();
 }
 
@@ -427,6 +475,8 @@ int main(void)
         IN_SANDBOX(election_waits_for_a_starved_supervisor),
         IN_SANDBOX(typed_write_is_shown_and_appended_once),
         IN_SANDBOX(speed_scales_slow_motion_with_the_preset_hand),
+        IN_SANDBOX(votes_get_as_much_time_as_the_empty_entry),
+        IN_SANDBOX(healing_is_shown_until_the_log_is_repaired),
         IN_SANDBOX(repair_of_a_log_is_shown),
         IN_SANDBOX(exercise_of_a_lesson_is_shown),
         IN_SANDBOX(waiting_program_suspends_slow_motion),

@@ -7,24 +7,37 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
-/* These are real times. The first two hold at the speed 1. */
+/* These are real times. The first one holds at the speed 1. */
 #define SHOWN_TRIP_NS (750 * NS_PER_MS)
-#define BUDGET_NS (10 * SHOWN_TRIP_NS)
 #define POLL_GAP_NS (50 * NS_PER_MS) /* a slow clock waits for a poll that is later than this */
 
 #define MARGIN_NS NS_PER_MS       /* cluster time before a timeout that is already slow */
 enum { SLOWEST_PPM = PPM / 500 }; /* at this rate, a message already takes five seconds */
 
+/* The votes must get at least as much real time as the new leader's empty entry, which is shown
+ * for three trips. The fastest votes return within two thirds of one trip. */
+#define VOTE_TRIP_NS (2250 * NS_PER_MS)
+#define EMPTY_ENTRY_TRIP_NS (500 * NS_PER_MS)
+
+/* The budget. Messages can cause each other forever, so a long change counts as several. */
+enum { CHANGES_MAX = 5, CHANGE_TRIPS_MAX = 12 };
+
 struct slow_motion {
     struct supervisor *supervisor;
     struct slow_motion_wishes *wishes;
     unsigned requests_seen;
-    uint64_t spent_ns; /* of the budget */
-    bool has_clock;    /* this module has set the clock's rate and stop, and not yet undone that */
+    unsigned changes_shown; /* to their end, since the user's last action */
+    bool has_clock; /* this module has set the clock's rate and stop, and not yet undone that */
 
     /* These are cluster times. */
-    uint64_t changed_ns; /* of the change that is being shown, or 0 */
+    uint64_t begun_ns;   /* of the change that is being shown */
+    uint64_t changed_ns; /* its last round trip begins then; 0 if there is no such change */
     uint64_t polled_ns;
+
+    struct pace {
+        uint64_t shown_trip_ns; /* replaces SHOWN_TRIP_NS during an election */
+        uint64_t until_ns;      /* cluster time */
+    } pace;
 };
 
 struct slow_motion_wishes *slow_motion_open(struct supervisor *supervisor)
@@ -45,14 +58,6 @@ void slow_motion_close(struct slow_motion *slow)
     free(slow);
 }
 
-void slow_motion_see(struct slow_motion *slow, const struct trace_event *event)
-{
-    if (trace_has(event->kind, IS_ACTION) || event->kind == TRACE_TIMEOUT_FORCED)
-        slow->spent_ns = 0;
-
-    if (slow_motion_shows(event)) slow->changed_ns = MAX_OF(slow->changed_ns, event->time_ns);
-}
-
 /* Return the longest trip of a message on the fastest link, in cluster time. */
 static uint64_t find_trip_ns(const struct cluster *cluster)
 {
@@ -63,6 +68,40 @@ static uint64_t find_trip_ns(const struct cluster *cluster)
                 trip_ns =
                     MIN_OF(trip_ns, MAX_OF(cluster->links.rule[from][to].delay_max_ns, usual_ns));
     return MAX_OF(trip_ns, NS_PER_MS);
+}
+
+/* Return true if the peer can exchange messages with a quorum of running voters. */
+static bool reaches_quorum(const struct cluster *cluster, uint32_t peer)
+{
+    struct cluster_view view;
+    cluster_get_view(cluster, &view);
+
+    peer_set reached = view.alive & ~view.paused;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        bool is_cut_off = link_rule_blocks(&cluster->links.rule[peer][id]) ||
+                          link_rule_blocks(&cluster->links.rule[id][peer]);
+        if (id != peer && is_cut_off) reached &= ~peer_bit(id);
+    }
+    return configuration_has_quorum(&view.configuration, reached);
+}
+
+void slow_motion_see(struct slow_motion *slow, const struct trace_event *event)
+{
+    if (trace_has(event->kind, IS_ACTION) || event->kind == TRACE_TIMEOUT_FORCED)
+        slow->changes_shown = 0;
+
+    if (!slow_motion_shows(event)) return;
+
+    /* A leader first probes a follower's log. Its entries arrive only after three trips. */
+    const struct cluster *cluster = slow->supervisor->cluster;
+    bool has_won = event->kind == TRACE_BECAME_LEADER;
+    bool probes = has_won || event->kind == TRACE_BACKED_OFF;
+    uint64_t trip_ns = find_trip_ns(cluster);
+    slow->changed_ns = MAX_OF(slow->changed_ns, event->time_ns + (probes ? trip_ns : 0));
+
+    if (has_won) slow->pace = (struct pace){ EMPTY_ENTRY_TRIP_NS, event->time_ns + 3 * trip_ns };
+    if (event->kind == TRACE_BECAME_CANDIDATE && reaches_quorum(cluster, event->self))
+        slow->pace = (struct pace){ VOTE_TRIP_NS, event->time_ns + 2 * trip_ns };
 }
 
 /* Return the cluster time at which the next election timer runs out, or TIME_NEVER. Users' nodes
@@ -92,8 +131,10 @@ static void set_clock(struct slow_motion *slow, const struct clock_state *clock,
     uint64_t stop_ns = timeout_ns == TIME_NEVER ? 0 : timeout_ns - MARGIN_NS;
 
     if (slow->changed_ns != 0 || timeout_ns <= now_ns + MARGIN_NS) {
+        uint64_t shown_ns = now_ns < slow->pace.until_ns ? slow->pace.shown_trip_ns : SHOWN_TRIP_NS;
+
         /* the lower limit must not make a clock faster that is already slower (SM2) */
-        rate_ppm = MAX_OF(rate_ppm * trip_ns / SHOWN_TRIP_NS, MIN_OF(rate_ppm, SLOWEST_PPM));
+        rate_ppm = MAX_OF(rate_ppm * trip_ns / shown_ns, MIN_OF(rate_ppm, SLOWEST_PPM));
         stop_ns = now_ns + POLL_GAP_NS * rate_ppm / PPM;
     }
     clock_slow_down(region_clock(cluster->region), real_now_ns(), rate_ppm, stop_ns);
@@ -113,6 +154,20 @@ static void release_clock(struct slow_motion *slow, const struct clock_state *cl
     cluster_set_clock_rate(cluster, clock_chosen_rate(clock));
 }
 
+/* End the change if a round trip has passed without an event. Only then does it use up the budget,
+ * so that the last change is also shown in full. */
+static void follow_change(struct slow_motion *slow, uint64_t trip_ns)
+{
+    uint64_t now_ns = slow->polled_ns;
+    bool has_ended = now_ns >= slow->changed_ns + 2 * trip_ns;
+    bool is_long = now_ns >= slow->begun_ns + CHANGE_TRIPS_MAX * trip_ns;
+    if (slow->changed_ns != 0 && !has_ended && !is_long) return;
+
+    if (slow->changed_ns != 0 && slow->has_clock) slow->changes_shown++;
+    slow->begun_ns = now_ns;
+    if (has_ended) slow->changed_ns = 0;
+}
+
 void slow_motion_poll(struct slow_motion *slow)
 {
     const struct cluster *cluster = slow->supervisor->cluster;
@@ -120,25 +175,24 @@ void slow_motion_poll(struct slow_motion *slow)
     CHECK(clock_read(region_clock(cluster->region), &clock));
 
     uint64_t now_ns = clock_time_at(&clock, real_now_ns()), trip_ns = find_trip_ns(cluster);
-    if (clock_is_slow_motion(&clock))
-        slow->spent_ns += MIN_OF(now_ns - slow->polled_ns, trip_ns) * SHOWN_TRIP_NS / trip_ns;
     slow->polled_ns = now_ns;
+    follow_change(slow, trip_ns);
 
     unsigned requests = atomic_load(&slow->wishes->requests);
     if (requests != slow->requests_seen) {
         slow->requests_seen = requests;
-        slow->spent_ns = 0;
-        slow->changed_ns = now_ns;
+        slow->changes_shown = 0;
+        slow->changed_ns = MAX_OF(slow->changed_ns, now_ns);
     }
 
     bool is_awaited = cluster->page.load_on != 0 ||
                       control_server_has_waiting(slow->supervisor->control,
                                                  atomic_load(&slow->wishes->dashboard));
-    if (is_awaited || now_ns >= slow->changed_ns + 2 * trip_ns) slow->changed_ns = 0;
+    if (is_awaited) slow->changed_ns = 0;
 
     /* slow motion must not delay a waiting program, or the manual delivery of messages (SM1) */
     bool is_free = !is_awaited && cluster->page.holding == 0 && clock_chosen_rate(&clock) != 0;
-    if (is_free && atomic_load(&slow->wishes->is_on) && slow->spent_ns < BUDGET_NS)
+    if (is_free && atomic_load(&slow->wishes->is_on) && slow->changes_shown < CHANGES_MAX)
         set_clock(slow, &clock, trip_ns);
     else release_clock(slow, &clock);
 }

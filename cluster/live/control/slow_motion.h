@@ -8,8 +8,9 @@
  *
  * There is one rule. After a peer has changed its term, vote, role or log, the clock is slow for a
  * round trip, which then takes 1.5 s at the speed 1. If its messages change another peer, the clock
- * stays slow. An isolated peer would change its term forever, so there is a budget of five round
- * trips, which each action of the user renews.
+ * stays slow, and all of that is one change. An election has its own pace, so that the votes get
+ * the most time. An isolated peer would change its term forever, so there is a budget of five
+ * changes, which each action of the user renews.
  *
  * Owns   the choice of the moments to show, and the clock's rate while they last.
  * Leaves the choice of the user's own rate to the verb `rate`.
