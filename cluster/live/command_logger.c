@@ -20,16 +20,21 @@ static void publish(struct command_log *log, const struct out *out)
     else atomic_store(&log->is_full, 1);
 }
 
-static void append(struct command_log *log, uint64_t time_ns, const struct command *command)
+static void append_step(struct command_log *log, uint64_t time_ns, struct step step)
 {
     if (atomic_load(&log->is_full)) return;
 
     struct out out = open_end(log);
     out_add(&out, "at %lluns ", U(time_ns));
     if (out.length < out.size)
-        out.length += command_print(command, out.text + out.length, out.size - out.length);
+        out.length += step_print(&step, out.text + out.length, out.size - out.length);
     out_add(&out, "\n");
     publish(log, &out);
+}
+
+static void append(struct command_log *log, uint64_t time_ns, const struct command *command)
+{
+    append_step(log, time_ns, (struct step){ .kind = STEP_COMMAND, .command = command });
 }
 
 void command_logger_begin(const struct cluster *cluster, const char *options)
@@ -174,4 +179,10 @@ void command_logger_add(const struct cluster *cluster, struct command_moment mom
                    preset_repeats_elections(&cluster->config.settings);
     if (repeats || keeps_numbers) append(log, moment.time_ns, &noted);
     else if (!append_with_roles(log, noted, &moment)) atomic_store(&log->lacks_roles, 1);
+}
+
+void command_logger_add_refusal(const struct cluster *cluster, const struct command *change)
+{
+    struct step step = { .kind = STEP_COMMAND, .command = change, .outcomes = OUTCOMES_REFUSAL };
+    append_step(region_command_log(cluster->region), cluster_now_ns(cluster), step);
 }

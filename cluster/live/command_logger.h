@@ -25,5 +25,8 @@ struct command_moment command_logger_moment(const struct cluster *cluster);
  * they follow from `moment`. Commands that only move the clock or ask a question are omitted. */
 void command_logger_add(const struct cluster *cluster, struct command_moment moment,
                         const struct command *command, peer_set peers);
+/* Note that the latest change with this verb was refused, by repeating it with `expect refusal`.
+ * A refused operation needs no such line, because its answer is an event. */
+void command_logger_add_refusal(const struct cluster *cluster, const struct command *change);
 
 #endif

@@ -193,8 +193,15 @@ static err_t make_plan(const struct recording *recording, struct saved_plan *sav
     *text = knows_timeouts ? search(recording, &commands, saved)
                            : plan_writer_print(recording, &commands, loose_style);
     list_omissions(recording, &commands, saved);
+
+    bool has_failed = plan_writer_has_failed(recording);
+    bool compares_logs = knows_timeouts && !has_failed && plan_clients(&commands) == 0;
+    add_caveat(saved, compares_logs && !trial_run_knows_commands(recording),
+               "some entries were not compared, because the recording lacks their full commands");
     add_caveat(saved, !knows_timeouts,
-               "your program chooses its own timeouts, so other peers may lead");
+               has_failed
+                   ? "your program chooses its own timeouts; if the plan passes, try --seeds"
+                   : "your program chooses its own timeouts, so leaders and logs may differ");
     plan_free(&commands);
 
     const char *options = recording_reproducer(recording, REPRODUCER_OPTIONS);

@@ -2,6 +2,8 @@
 #include "ctl/save/trial_run.h"
 
 #include "cluster/sim/runner.h"
+#include "node/entry_text.h"
+#include "replay/record/entry_texts.h"
 
 #include <string.h>
 #include <xxhash.h>
@@ -9,9 +11,14 @@
 struct outline {
     uint64_t from_ns, until_ns; /* other events are ignored */
     uint64_t leaders_hash;
+    uint64_t entries_hash; /* of the index and the term of each entry that a leader has appended */
     struct log_end {
         uint64_t term, index;
     } last[PEER_MAX + 1];
+
+    /* The commands are compared as text, because their bytes include the client's session. */
+    const struct entry_texts *recorded_texts;
+    bool has_other_command;
 };
 
 static uint64_t stop_ns; /* static, because the simulator's callback has no argument */
@@ -19,6 +26,11 @@ static uint64_t stop_ns; /* static, because the simulator's callback has no argu
 static bool is_overdue(void)
 {
     return cpu_now_ns() >= stop_ns;
+}
+
+static uint64_t hash_entry_id(uint64_t index, uint64_t term)
+{
+    return XXH3_64bits_withSeed(&index, sizeof(index), term);
 }
 
 static void add_event(void *context, const struct trace_event *event)
@@ -30,9 +42,20 @@ static void add_event(void *context, const struct trace_event *event)
     if (event->kind == TRACE_BECAME_LEADER)
         outline->leaders_hash +=
             XXH3_64bits_withSeed(&event->term, sizeof(event->term), event->self);
+    if (event->kind == TRACE_PROPOSED) /* the sum does not depend on how entries are batched */
+        outline->entries_hash += hash_entry_id(event->last_index, event->term) -
+                                 hash_entry_id(event->first_index - 1, event->term);
     if (event->kind == TRACE_STORED)
         outline->last[event->self] =
             (struct log_end){ .term = event->last_term, .index = event->last_index };
+}
+
+static void compare_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
+{
+    struct outline *outline = context;
+    const char *recorded = entries_text(outline->recorded_texts, peer, index, entry->term);
+    if (recorded != NULL && strcmp(recorded, entry_preview(index, entry).text) != 0)
+        outline->has_other_command = true;
 }
 
 static bool is_same_run(const struct recording *recording, const struct outline *simulated,
@@ -44,7 +67,9 @@ static bool is_same_run(const struct recording *recording, const struct outline 
         add_event(&recorded, &event);
 
     /* a load chooses other operations in each run */
-    bool has_same_logs = memcmp(recorded.last, simulated->last, sizeof(recorded.last)) == 0;
+    bool has_same_logs = memcmp(recorded.last, simulated->last, sizeof(recorded.last)) == 0 &&
+                         recorded.entries_hash == simulated->entries_hash &&
+                         !simulated->has_other_command;
     return recorded.leaders_hash == simulated->leaders_hash && (has_same_logs || has_load);
 }
 
@@ -56,14 +81,17 @@ enum trial_outcome trial_run(const struct recording *recording, const char *text
     if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK) return TRIAL_UNMET;
 
     /* compare up to the last `at`, because the expectations after it add reads to the logs */
-    struct outline simulated = { .from_ns = recording_missing_ns(recording) };
+    struct outline simulated = { .from_ns = recording_missing_ns(recording),
+                                 .recorded_texts = recording_texts(recording) };
     for (size_t i = 0; i < plan.count; i++)
         if (plan.steps[i].kind == STEP_AT) simulated.until_ns = plan.steps[i].time_ns;
 
     const char *bug = recording_get_header(recording)->bug;
-    struct runner_config config = { .bug = bug[0] != '\0' ? bug_find(bug) : NULL,
-                                    .observer = { .each_event = add_event, .context = &simulated },
-                                    .stopped = is_overdue };
+    struct runner_config config = {
+        .bug = bug[0] != '\0' ? bug_find(bug) : NULL,
+        .observer = { .each_event = add_event, .each_entry = compare_entry, .context = &simulated },
+        .stopped = is_overdue
+    };
     struct run_result result;
     stop_ns = deadline_ns;
     runner_run(&config, &plan, NULL, &result);
@@ -79,4 +107,34 @@ enum trial_outcome trial_run(const struct recording *recording, const char *text
 
     bool is_same = !failure_is_rule(failure) && is_same_run(recording, &simulated, has_load);
     return is_same ? TRIAL_SAME : TRIAL_DIFFERS;
+}
+
+/* Return true if the entry's text may be truncated, and an earlier entry of its term has it too. */
+static bool is_ambiguous(const struct entry_texts *texts, uint32_t peer,
+                         const struct preview_entry *entry)
+{
+    enum { CHARACTER_BYTES_MAX = 4 };
+    if (strlen(entry->text) + CHARACTER_BYTES_MAX < sizeof(entry->text) - 1) return false;
+
+    const char *earlier;
+    for (uint64_t index = entry->index - 1;
+         (earlier = entries_text(texts, peer, index, entry->term)) != NULL; index--)
+        if (strcmp(earlier, entry->text) == 0) return true;
+    return false;
+}
+
+bool trial_run_knows_commands(const struct recording *recording)
+{
+    const struct entry_texts *texts = recording_texts(recording);
+    struct trace_event event;
+    for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++) {
+        if (event.kind != TRACE_PROPOSED || event.extra != PROPOSAL_CLIENTS) continue;
+        if (event.self > PEER_MAX) return false; /* the recording is untrusted */
+
+        for (uint64_t index = event.first_index; index <= event.last_index; index++) {
+            const struct preview_entry *entry = entries_find(texts, event.self, index, event.term);
+            if (entry == NULL || is_ambiguous(texts, event.self, entry)) return false;
+        }
+    }
+    return true;
 }

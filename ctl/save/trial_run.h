@@ -1,6 +1,7 @@
 /* ctl/save/trial_run.h - simulates a plan, and compares the run with a recording.
- * Owns   what "the same run" means: the same peers lead the same terms, and each peer's log ends
- *        with the same index and term. After a violation, only the broken rule must be the same.
+ * Owns   what "the same run" means: the same peers lead the same terms, they append entries with
+ *        the same indexes and commands, and each peer's log ends with the same one. After a
+ *        violation, only the broken rule must be the same.
  * Leaves the choice of plans to ctl/save/saved_plan.h. */
 #ifndef CTL_SAVE_TRIAL_RUN_H
 #define CTL_SAVE_TRIAL_RUN_H
@@ -19,5 +20,8 @@ enum trial_outcome {
  * reaches `deadline_ns`. No other simulation may be running in this process. */
 enum trial_outcome trial_run(const struct recording *recording, const char *text,
                              uint64_t deadline_ns);
+/* Return false if TRIAL_SAME could hide another order of the writes. A recording misses some
+ * commands of a busy cluster, and has only the beginning of a long command. */
+bool trial_run_knows_commands(const struct recording *recording);
 
 #endif

@@ -20,6 +20,7 @@ struct action {
     bool follows_election; /* a peer has become the leader since the previous action */
     bool may_lack_leader;  /* the faults before it may hit other peers in the next run */
     bool is_unsure;        /* its recorded answer says nothing about the next run */
+    bool is_refused;       /* it has certainly had no effect, but it could in the next run */
     enum answer_kind answer;
     uint64_t answered_ns; /* TIME_NEVER without an answer */
 };
@@ -33,6 +34,7 @@ struct writer {
     size_t *operations; /* for each operation in the order of the calls, its index in `actions` */
     size_t operation_count;
     bool has_load;
+    bool has_failed; /* the recorded run has, so its answers and its end may be wrong */
     bool names_candidate;
     struct role_drift drift; /* after the last action */
 };
@@ -42,15 +44,32 @@ bool plan_writer_keeps(const struct command *command)
     return node_restrictions_check(command, (struct coverage){ 0 }, true) == ERR_OK;
 }
 
+bool plan_writer_has_failed(const struct recording *recording)
+{
+    enum failure_kind failure = recording_failure(recording);
+    return violation_is_crash(recording_violation(recording)) ||
+           (failure != FAILURE_NONE && !failure_is_unmet(failure));
+}
+
 uint64_t plan_writer_end_ns(const struct recording *recording)
 {
-    struct trace_event unsafe;
-    uint64_t at = recording_find(recording, recording_first(recording), false, FIND_UNSAFE);
-    return recording_event(recording, at, &unsafe) ? unsafe.time_ns
-                                                   : recording_end_state(recording)->time_ns;
+    bool has_own_peer_died = recording_violation(recording)->reason == VIOLATION_PEER_DIED;
+    uint64_t at = recording_find(recording, recording_first(recording), false,
+                                 has_own_peer_died ? FIND_PLAN_FAILED : FIND_UNSAFE);
+
+    struct trace_event failure;
+    return recording_event(recording, at, &failure) ? failure.time_ns
+                                                    : recording_end_state(recording)->time_ns;
 }
 
 /* ---- the actions and their outcomes ---- */
+
+static void refuse_latest(struct writer *writer, enum verb verb)
+{
+    size_t i = writer->count;
+    while (i > 0 && writer->actions[i - 1].command->verb != verb) i--;
+    if (i > 0) writer->actions[i - 1].is_refused = true;
+}
 
 static void collect_actions(struct writer *writer, const struct plan *commands)
 {
@@ -60,6 +79,12 @@ static void collect_actions(struct writer *writer, const struct plan *commands)
          step++) {
         if (step->kind == STEP_AT) action.time_ns = step->time_ns;
         if (step->kind != STEP_COMMAND || action.time_ns > writer->end_ns) continue;
+
+        /* such a line is no command, but the outcome of an earlier one */
+        if (step->outcomes != 0) {
+            refuse_latest(writer, step->command->verb);
+            continue;
+        }
 
         action.command = step->command;
         action.delay_ns = MAX_OF(action.delay_ns, step->command->rule.delay_max_ns);
@@ -89,12 +114,15 @@ static void find_outcomes(struct writer *writer, const struct recording *recordi
             writer->actions[next].follows_election = true;
 
         bool is_known = has_numbers && event.extra >= 1 && event.extra <= writer->operation_count;
-        if (event.kind != TRACE_ANSWERED || !is_known) continue;
+        bool is_answer = event.kind == TRACE_ANSWERED || event.kind == TRACE_CONFLICTING;
+        if (!is_answer || !is_known) continue;
 
         struct action *action = &writer->actions[writer->operations[event.extra - 1]];
-        if (action->is_unsure) continue;
+        enum answer_kind answer = operation_event_decode(&event).answer;
+        action->is_refused = answer == ANSWER_ERROR;
+        if (action->is_unsure || action->is_refused) continue;
 
-        action->answer = operation_event_decode(&event).answer;
+        action->answer = answer;
         action->answered_ns = event.time_ns;
     }
 }
@@ -118,9 +146,27 @@ static void print_time(const struct writer *writer, uint64_t time_ns, const char
     print_step(writer, (struct step){ .kind = STEP_AT, .time_ns = rounded_ns }, after);
 }
 
+/* Return how many peers must exist from the start. Even a refused `add 6` has started peer 6, and
+ * later lines may name it. */
+static uint32_t count_first_peers(const struct writer *writer, uint32_t peers)
+{
+    peer_set known = peers_up_to(peers);
+    for (const struct action *action = writer->actions; action < writer->actions + writer->count;
+         action++) {
+        peer_set added = action->command->group[0].peers & ~known;
+        known |= added;
+        if (action->is_refused && added != 0) peers = peer_count(known);
+    }
+    return peers;
+}
+
 static void print_start(const struct writer *writer, const struct plan *commands)
 {
     struct plan start = *commands;
+    start.peers = count_first_peers(writer, commands->peers);
+    if (start.peers > commands->peers)
+        start.settings.voters = settings_voters(&commands->settings, commands->peers);
+
     start.count = 0;
     while (start.count < commands->count && start.steps[start.count].kind == STEP_LOG)
         start.count++;
@@ -142,7 +188,7 @@ static bool is_sent_again(const struct action *action, const struct action *next
  * NULL after the last action. */
 static bool is_awaited(const struct action *action, const struct action *next)
 {
-    if (action->answer == ANSWER_NONE || action->answer == ANSWER_ERROR) return false;
+    if (action->answer == ANSWER_NONE) return false;
     return next == NULL || action->answered_ns <= next->time_ns;
 }
 
@@ -180,14 +226,24 @@ static void print_action(const struct writer *writer, size_t index)
     if (!is_last && is_sent_again(action, action + 1)) return;
 
     struct command command = *action->command;
+    struct step step = { .kind = STEP_COMMAND, .command = &command };
+    if (action->is_refused) {
+        fprintf(writer->file, "# refused: ");
+        print_time(writer, action->time_ns, " ");
+        print_step(writer, step, "\n");
+        return;
+    }
+
+    /* an answer may be due to the bug, such as that of a deposed leader to a read */
     command.is_nowait = !is_awaited(action, is_last ? NULL : action + 1);
+    step.any_result = writer->has_failed && !command.is_nowait;
 
     /* the same election may take longer in the next run */
     if (action->follows_election && names_roles(&command) && !action->may_lack_leader)
         fprintf(writer->file, "wait leader\n");
 
     print_time(writer, action->time_ns, " ");
-    print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &command }, "\n");
+    print_step(writer, step, "\n");
     if (command.verb == VERB_TIMEOUT_NOW && action->is_held && writer->style.splits_votes)
         print_lost_votes(writer, action);
 }
@@ -218,12 +274,10 @@ static bool is_final_write(const struct writer *writer, const struct action *wri
         const struct action *other = &writer->actions[writer->operations[i]];
         if (other == write || strcmp(other->command->key, write->command->key) != 0) continue;
 
-        bool has_no_effect = other->command->verb == VERB_GET || other->answer == ANSWER_FALSE;
+        bool has_no_effect =
+            other->command->verb == VERB_GET || other->answer == ANSWER_FALSE || other->is_refused;
         bool is_earlier = other < write && other->answered_ns <= write->time_ns;
-
-        /* even a write that was refused may succeed in the next run */
-        bool has_failed = other->answer == ANSWER_NONE || other->answer == ANSWER_ERROR;
-        bool seems_lost = has_failed && writer->style.guesses_values;
+        bool seems_lost = other->answer == ANSWER_NONE && writer->style.guesses_values;
         if (!has_no_effect && !is_earlier && !seems_lost) return false;
     }
     return true;
@@ -360,6 +414,7 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
     struct writer writer = { .file = open_memstream(&text, &length),
                              .style = style,
                              .end_ns = plan_writer_end_ns(recording),
+                             .has_failed = plan_writer_has_failed(recording),
                              .actions = xcalloc(commands->count + 1, sizeof(struct action)),
                              .operations = xcalloc(commands->count + 1, sizeof(size_t)) };
     CHECK_ALLOCATED(writer.file);
@@ -372,11 +427,14 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
 
     /* round up, so that the plan contains the recording's last event */
     uint64_t end_ns = MIN_OF(writer.end_ns, TIME_MAX_NS / 2) + style.grain_ns / 2;
-    enum failure_kind failure = recording_failure(recording);
-    if (failure_is_rule(failure)) {
-        fprintf(writer.file, "\n# The run then broke the rule %s, which every plan checks.\n",
+    if (writer.has_failed) {
+        bool is_crash = violation_is_crash(recording_violation(recording));
+        enum failure_kind failure = is_crash ? FAILURE_CRASH : recording_failure(recording);
+        fprintf(writer.file, "\n# The run then %s %s, which every plan checks.\n",
+                failure_is_rule(failure) ? "broke the rule" : "ended with the failure",
                 failure_name(failure));
-        print_time(&writer, end_ns + 5 * NS_PER_S, "\n");
+        print_time(&writer, end_ns, " ");
+        print_step(&writer, (struct step){ .kind = STEP_WAIT, .time_ns = 5 * NS_PER_S }, "\n");
     } else if ((recording_get_header(recording)->traits & RECORDS_FULL_LOG) == 0) {
         fprintf(writer.file, "\n# The end of the recording, and what was true then.\n");
         print_time(&writer, end_ns, "\n");

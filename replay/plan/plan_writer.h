@@ -28,7 +28,11 @@ struct plan_style {
 
 /* Return false for a command that is left out, because the simulator would refuse it. */
 bool plan_writer_keeps(const struct command *command);
-/* Return the cluster time at which a rule was broken, or else at which the recording ends. */
+/* Return true if the run has failed in a way that every plan checks, such as a broken rule or a
+ * crash. Its plan then ends at the failure and expects nothing, so that a repaired program passes.
+ */
+bool plan_writer_has_failed(const struct recording *recording);
+/* Return the cluster time at which the run failed, or else at which the recording ends. */
 uint64_t plan_writer_end_ns(const struct recording *recording);
 /* Write only the expectations about the leader and the logs, which need no client. */
 void plan_writer_expect_state(FILE *file, const struct cluster_state *state);

@@ -3,6 +3,7 @@
 #include "cluster/live/control/control_request.h"
 
 #include "base/raft/time_scale.h"
+#include "cluster/live/command_logger.h"
 #include "cluster/live/control/control_json.h"
 #include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/status_json.h"
@@ -153,9 +154,12 @@ static bool may_wait_for_leader(const struct supervisor *supervisor,
 /* If the request gets no reply here, it is sent again. */
 static void reply_to_change(struct control_request *request, const struct client_result *result)
 {
+    const struct supervisor *supervisor = request->peer_request.context;
     enum change_outcome outcome = client_change_outcome(result);
+    if (change_is_refused(outcome))
+        command_logger_add_refusal(supervisor->cluster, &request->command);
     if (change_order_is_retried(&request->command, outcome,
-                                may_wait_for_leader(request->peer_request.context, request)))
+                                may_wait_for_leader(supervisor, request)))
         return;
 
     if (outcome == CHANGE_DONE) {

@@ -3,6 +3,7 @@
 #include "cluster/live/control/live_backend.h"
 
 #include "base/events/trace_text.h"
+#include "cluster/live/command_logger.h"
 #include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/status_json.h"
@@ -109,6 +110,9 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     pending->failure_reason = client_result_reason(result);
     if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
     else if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
+
+    if (change_is_refused(pending->outcome))
+        command_logger_add_refusal(pending->supervisor->cluster, &pending->command);
 }
 
 static err_t submit(void *state, const struct command *command, struct pending_operation **started)

@@ -375,6 +375,7 @@ err_t live_submit_change(struct supervisor *supervisor, const struct command *co
     bool has_started_peers = cluster->peers > moment.view.slots;
     if (err == ERR_OK || has_started_peers)
         command_logger_add(cluster, moment, command, order.request.peers);
+    if (err != ERR_OK && has_started_peers) command_logger_add_refusal(cluster, command);
     if (err != ERR_OK) return err;
     if (!cluster_peer_has_started(cluster, order.peer))
         return err_set(ERR_FULL, "peer %u is still starting", order.peer);

@@ -130,6 +130,73 @@ static void broken_rule_fails_the_plan(void **state)
     assert_int_equal(RUN("sim", "--no-shrink", "--bug", "half-is-enough", path).code, 3);
 }
 
+static void stale_read_fails_the_plan_only_with_the_bug(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--preset", "hand", "--bug", "read-without-quorum");
+    act("timeout 1");
+    WAIT_UNTIL(has_flag("state 1", "isLeader"));
+    act("put x old on 1");
+    act("isolate 1");
+    act("timeout 2");
+    WAIT_UNTIL(has_flag("state 2", "isLeader"));
+    act("put x new on 2");
+    act("get x on 1");
+    WAIT_UNTIL(strstr(RUN("status").out, "paused") != NULL);
+
+    struct output saved = stop_and_save(3);
+    assert_string_equal(saved.err, "");
+
+    const char *path = sandbox_file("a.plan", saved.out);
+    assert_passes(RUN("sim", path));
+    assert_contains(RUN("sim", "--no-shrink", "--bug", "read-without-quorum", path).out,
+                    "\"linearizability\"");
+}
+
+static void crash_fails_the_plan_until_it_is_repaired(void **state)
+{
+    static const char buggy[] =
+        "python3 -S -B -c 'from examples.raft import *; old = Raft.execute; "
+        "Raft.execute = lambda s, *a, **k: 1 / (\"boom\" not in str((a, k))) and old(s, *a, **k); "
+        "main()'";
+    UNUSED(state);
+    UP("--headless", "-n3", "--node", buggy);
+    act("put a 1");
+    act("put boom 1 nowait");
+    WAIT_UNTIL(
+        !has_flag("state 1", "ok") + !has_flag("state 2", "ok") + !has_flag("state 3", "ok") >= 2);
+    act("restart all");
+
+    struct output saved = stop_and_save(3);
+    assert_lacks(saved.out, "restart");
+
+    const char *path = sandbox_file("a.plan", saved.out);
+    assert_passes(RUN("sim", "--node", "examples/raft.py", path));
+    assert_contains(RUN("sim", "--no-shrink", "--node", buggy, path).out, "\"crash\"");
+}
+
+static void refused_commands_have_no_effect(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--preset", "hand");
+    act("timeout 1");
+    WAIT_UNTIL(has_number(2, "leader", 1));
+    assert_false(has_flag("put x refused on 2", "ok"));
+    assert_false(has_flag("add 4 on 2", "ok"));
+    act("kill 4");
+
+    struct output saved = stop_and_save(0);
+    assert_string_equal(saved.err, "");
+    assert_contains(saved.out, "\ncluster 4 ");
+    assert_contains(saved.out, " voters 3");
+
+    const char *first = strstr(saved.out, "\n# refused: ");
+    assert_non_null(first);
+    assert_non_null(strstr(first + 1, "\n# refused: "));
+    assert_lacks(saved.out, "nowait");
+    assert_passes(RUN("sim", sandbox_file("a.plan", saved.out)));
+}
+
 static void held_messages_are_admitted(void **state)
 {
     UNUSED(state);
@@ -227,9 +294,19 @@ static const struct log_row {
       "at 3s add 6 nowait\n", "Note" },
     { "a split vote needs no held messages", WATCH "at 3s timeout all\nat 8s\n",
       WATCH "at 3s hold on\ntimeout 1\nhold off\n", "\ndrop 100% on all > 1 ", "in sim" },
-    { "a refused write may succeed next time",
+    { "a refused write cannot succeed next time",
       WATCH "at 3s put x 1\nat 4s put x 2 on 1 nowait\nat 5s\n",
-      WATCH "at 3s put x 1\nat 4s put x 2\n", "at 4s put x 2 nowait\n", "value x" },
+      WATCH "at 3s put x 1\nat 4s put x 2\n", "\nexpect value x 1 ", "\nat 4s put" },
+    { "another order of the entries is admitted",
+      WATCH "at 3s put x 1\nat 4s put y 2\nat 5s put z 3\nat 6s\n",
+      WATCH "at 3s put y 2\nat 4s put x 1\nat 5s put z 3\n", "# Note: in sim, the leaders or",
+      "expect term" },
+    { "a missing lost entry is admitted",
+      WATCH "at 3s isolate 2\npropose a on 2\nat 8s heal\nat 9s\n",
+      WATCH "at 3s isolate 2\nat 8s heal\n", "# Note: in sim, the leaders or", "expect term" },
+    { "long commands that look alike are admitted",
+      WATCH "at 3s put x " LONG_VALUE "\nat 4s put x " LONG_VALUE "\nat 5s\n", NULL,
+      "# Note: some entries were not compared", "in sim" },
     { "another course is admitted", WATCH "at 3s kill 2\nat 8s\n", WATCH "at 3s kill 1\n",
       "# Note: in sim, the leaders", "expect term" },
     { "events stand in for a missing log", WATCH "at 3s isolate 1\nat 4s put x 1\nat 5s kill 3\n",
@@ -316,6 +393,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(lost_write_is_repeated),
         IN_SANDBOX_FAILED(broken_rule_fails_the_plan),
+        IN_SANDBOX_FAILED(stale_read_fails_the_plan_only_with_the_bug),
+        IN_SANDBOX_FAILED(crash_fails_the_plan_until_it_is_repaired),
+        IN_SANDBOX(refused_commands_have_no_effect),
         IN_SANDBOX(held_messages_are_admitted),
         IN_SANDBOX(plan_of_a_node_names_roles),
         IN_SANDBOX(partial_restart_may_elect_a_leader),
@@ -327,6 +407,7 @@ int main(void)
     GROUP_ROWS_WITH(log_rows, name, plan_follows_the_log, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(role_rows, name, plan_passes_with_other_seeds, sandbox_setup, sandbox_teardown);
 
+    TESTS_IN(MEDIUM_RUN, "crash_fails_the_plan_until_it_is_repaired");
     TESTS_IN(MEDIUM_RUN, "plan_of_a_node_names_roles");
     TESTS_IN(MEDIUM_RUN, "dashboard_keeps_an_existing_plan");
     TESTS_IN(SHORT_RUN, "*");
