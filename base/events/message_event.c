@@ -74,6 +74,11 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
     return true;
 }
 
+bool message_is_old(const struct message_event *message_event)
+{
+    return message_event->is_copy && message_event->event != TRACE_HELD;
+}
+
 void message_type_pack(const char *type, uint64_t words[2])
 {
     char bytes[2 * sizeof(uint64_t)] = { 0 };

@@ -23,7 +23,7 @@ struct message_event {
     /* replies: true if the vote was granted or the request succeeded; MESSAGE_NODE: true for
      * replies */
     bool granted;
-    bool is_copy; /* true for the copy of a duplicated message */
+    bool is_copy; /* HELD: the copy of a duplicated message. Otherwise, see message_is_old(). */
     /* A user's node has sent the message. Its append replies have no indexes. */
     bool is_from_node;
     /* number of entries after prev_index that the request carries or the reply acknowledges */
@@ -49,6 +49,9 @@ void message_event_encode(const struct message_event *message_event, struct trac
 bool message_event_decode(const struct trace_event *event, struct message_event *message_event);
 /* Return the last index carried by an append request, or acknowledged by its reply. */
 uint64_t message_event_last_index(const struct message_event *append);
+/* Return true if the event is the arrival or the loss of a copy that `dup PERCENT old` has made of
+ * an earlier message. Such a copy has no SENT or HELD event, and its sender may be dead. */
+bool message_is_old(const struct message_event *message_event);
 /* Store the type of a message between nodes, such as "append_entries", in two 64-bit words. Only
  * the first 16 bytes are kept. */
 void message_type_pack(const char *type, uint64_t words[2]);

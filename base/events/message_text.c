@@ -15,6 +15,7 @@ void message_event_describe(struct spans *spans, const struct message_event *mes
     uint64_t prev = message_event->prev_index, last = message_event_last_index(message_event);
     bool granted = message_event->granted;
     const char *word = message_words_of(message_event)->word;
+    if (message_is_old(message_event)) out_add(out, "old ");
 
     switch (message_event->kind) {
     case MESSAGE_VOTE_REQUEST:

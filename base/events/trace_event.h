@@ -211,7 +211,7 @@ enum trait {
     X(DROPPED_CORRUPT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                              \
     /* A message to `other` is dropped, because the ring is full. */                               \
     X(DROPPED_FULL, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                 \
-    /* A message from `other` arrives twice. */                                                    \
+    /* A message from `other` arrives twice. extra is 1 for an old copy (message_is_old). */       \
     X(DUPLICATED, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                   \
     /* A command kills `other`. is_power_cut is 1 for `power-cut`. */                              \
     X(KILLED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \

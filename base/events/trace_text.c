@@ -138,6 +138,9 @@ static bool find_fact(const struct trace_event *event, struct template_name name
         { "refused", change_is_refused(event->extra) },
         { "restored", event->extra == CONFIGURATION_RESTORED },
 
+        /* DUPLICATED */
+        { "old", event->extra == 1 },
+
         /* READS_CONFIRMED */
         { "by_quorum", event->extra == READ_BY_QUORUM },
         { "by_lease", event->extra == READ_BY_LEASE },
@@ -209,6 +212,9 @@ static bool put_phrase(struct out *out, const struct narration *narration,
     else if (name_is(name, "commands")) out_add(out, "%s", narration->commands);
     else if (name_is(name, "messages"))
         out_add(out, narration->count > 1 ? "%llu messages" : "a message", U(narration->count));
+    else if (name_is(name, "old_messages"))
+        out_add(out, narration->count > 1 ? "%llu old messages" : "an old message",
+                U(narration->count));
     else if (name_is(name, "message")) put_message(out, event);
     else if (name_is(name, "operation")) operation_event_describe(out, event);
     else if (name_is(name, "configuration")) configuration_print(out, &configuration);

@@ -224,7 +224,10 @@ static const struct words {
     [TRACE_DROPPED_FULL] = {
         .text = "cannot send [repeated?{messages} ]to {other}[why?: the ring is full]",
     },
-    [TRACE_DUPLICATED] = { .text = "receive{s} {messages} from {other} twice[why? (duplicated)]" },
+    [TRACE_DUPLICATED] = {
+        .text = "receive{s} [old?{old_messages} from {other}|{messages} from {other} twice]"
+                "[why? (duplicated)]",
+    },
     [TRACE_RULE] = { .text = "sets the rule of link {other} > {to}" },
     [TRACE_SENT] = { .text = "sends to {other}: {message}" },
     [TRACE_HELD] = { .text = "link {other} > {self} delays a message[why?: {message}]" },

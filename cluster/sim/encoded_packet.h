@@ -9,6 +9,7 @@ struct encoded_packet {     /* a packet as bytes */
     struct delayed delayed; /* must be the first member, because network_take() relies on it */
     struct encoded_packet *prev, *next; /* for utlist, in a machine's inbox or outbox */
     uint32_t from, to;
+    bool is_old; /* it is a copy from cluster/sim/old_messages.h */
     size_t length;
     size_t attached_bytes; /* a checker's data follows the bytes; peers and faults ignore it */
     uint64_t bytes[];

@@ -53,7 +53,19 @@ static void trace_arrival(struct world *world, const struct encoded_packet *enco
                   (struct message_event){ .event = kind,
                                           .from = (uint8_t)encoded->from,
                                           .to = (uint8_t)encoded->to,
+                                          .is_copy = encoded->is_old,
                                           .detail = frame.sent_ns });
+
+    /* Lists of events omit messages, so they need an event that explains the peer's reaction. Only
+     * the observer gets it, because it must not change the run or its hash. */
+    if (!encoded->is_old || kind != TRACE_RECEIVED || world->observer.each_event == NULL) return;
+
+    struct trace_event event = { .time_ns = world->now_ns,
+                                 .kind = TRACE_DUPLICATED,
+                                 .self = (uint8_t)encoded->to,
+                                 .other = (uint8_t)encoded->from,
+                                 .extra = 1 };
+    world->observer.each_event(world->observer.context, &event);
 }
 
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
@@ -139,10 +151,12 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
         trace_message(world, &sent, message);
     }
     for (uint32_t i = 0; i < outcome.copies; i++) {
-        if (outcome.deliver_at_ns[i] <= world->now_ns) continue;
+        /* as in a live cluster, every copy has this event, so that a recording can count it */
+        message.is_copy = i > 0;
+        if (outcome.deliver_at_ns[i] <= world->now_ns && !message.is_copy) continue;
+
         message.event = TRACE_HELD;
         message.detail = outcome.deliver_at_ns[i];
-        message.is_copy = i > 0;
         trace_message(world, &sent, message);
     }
 }

@@ -61,7 +61,10 @@ static void deliver_old(struct network *network, const struct encoded_packet *ol
 
     network->counts[COUNT_DUPLICATED]++;
     link->duplicates++;
-    put_in_flight(network, packet_copy(old), now_ns, link);
+
+    struct encoded_packet *copy = packet_copy(old);
+    copy->is_old = true;
+    put_in_flight(network, copy, now_ns, link);
 }
 
 /* Remember a message, even if it is about to be lost, and perhaps let an old one precede it. */

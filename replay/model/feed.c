@@ -40,6 +40,7 @@ static bool is_same_kind(const struct trace_event *x, const struct trace_event *
     switch (x->kind) {
     case TRACE_PROPOSED:
     case TRACE_CHANGE:
+    case TRACE_DUPLICATED:
     case TRACE_PRE_VOTE_REJECTED:
     case TRACE_READS_CONFIRMED: return x->extra == y->extra;
     case TRACE_CONFIGURED:
@@ -363,6 +364,21 @@ static uint64_t first_index_of(const struct feed *feed, const struct trace_event
     return event->first_index;
 }
 
+/* Return true if the event rejects a peer, in the turn in which an old message from it arrived. */
+static bool answers_old_message(const struct feed *feed, const struct trace_event *event)
+{
+    if (!trace_has(event->kind, IS_PROBLEM) || trace_topic(event->kind) == TOPIC_DROP) return false;
+
+    for (uint32_t i = feed->count; i > 0; i--) {
+        const struct trace_event *arrival = &feed->lines[i - 1].event;
+        if (arrival->time_ns != event->time_ns) return false;
+
+        bool is_old = arrival->kind == TRACE_DUPLICATED && arrival->extra == 1;
+        if (is_old && arrival->self == event->self && arrival->other == event->other) return true;
+    }
+    return false;
+}
+
 void feed_add(struct feed *feed, const struct trace_event *event)
 {
     /* ignore invalid events, because shared memory is untrusted */
@@ -380,6 +396,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
         return;
     }
     if (line != NULL) {
+        line->answers_old = answers_old_message(feed, event);
         if (merge_event(line, event)) restore_order(feed, line);
         return;
     }
@@ -389,6 +406,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
                                            .others = trace_others(event),
                                            .count = 1,
                                            .ends_candidacy = event->kind == TRACE_BECAME_FOLLOWER,
+                                           .answers_old = answers_old_message(feed, event),
                                            .first_ns = event->time_ns,
                                            .first_index = first_index_of(feed, event) });
 }

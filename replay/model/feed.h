@@ -36,6 +36,7 @@ struct feed_line {
     bool is_fault_step;
     bool is_split_vote;  /* no candidate can win; `peers` are the candidates */
     bool ends_candidacy; /* `peers` were candidates, and have seen a higher term */
+    bool answers_old;    /* the newest event rejects a peer whose old message has just arrived */
     uint32_t repairs;    /* if not 0, the line stands for this many repairs of a follower's log */
     uint32_t own_ms[PEER_MAX + 1]; /* for each of `peers`, the time of its newest event, or 0 */
 };

@@ -210,7 +210,8 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
         *row = (struct space_time_row){ .first_ns = event->time_ns };
     }
     row->event = *event;
-    row->is_copy = event->kind == TRACE_RECEIVED && received_before(diagram, &message);
+    row->is_copy = event->kind == TRACE_RECEIVED && !message_is_old(&message) &&
+                   received_before(diagram, &message);
     row->is_probe = space_time_is_probe(diagram, &message);
     find_entry_terms(row, state, &message);
     row->position = position;
@@ -353,7 +354,8 @@ static void describe_message(struct spans *spans, const struct space_time_row *r
 
     bool has_old_entries =
         row->first_term != 0 && row->last_term != 0 && row->first_term != message->term;
-    if (row->is_probe) out_add(out, "probe, term %llu", U(message->term));
+    if (message_is_old(message)) message_event_describe(spans, message);
+    else if (row->is_probe) out_add(out, "probe, term %llu", U(message->term));
     else if (is_for_screen && has_old_entries) add_old_entries(spans, row, message);
     else message_event_describe(spans, message);
     if (is_sent) return;

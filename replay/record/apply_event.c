@@ -252,9 +252,15 @@ static void count(struct cluster_state *state, const struct message_event *messa
 {
     struct model_link *link = &state->link[message->from][message->to];
     if (state_is_lost_silently(state, message)) state_count_loss(state, message, LOSS_DOWN);
+
+    /* Whatever can be lost counts as sent, even if it has no SENT event. */
+    bool has_missed_ring = message->event == TRACE_LOST_FULL && !state->is_simulated;
+    link->sent += message->is_copy || has_missed_ring;
+    link->duplicated += message->is_copy;
+
     switch (message->event) {
     case TRACE_SENT: link->sent++; break;
-    case TRACE_HELD: link->duplicated += message->is_copy; break;
+    case TRACE_HELD: break;
     case TRACE_RECEIVED: link->delivered++; break;
     default: state_count_loss(state, message, message->event - TRACE_LOST_LOSS);
     }

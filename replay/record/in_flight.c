@@ -69,6 +69,13 @@ static void end_transit(struct in_flight *in_flight, const struct transit *trans
 static void end_message(struct in_flight *in_flight, const struct message_event *message,
                         uint64_t seen_ns)
 {
+    /* the original of an old message may still be in flight, and must stay there */
+    if (message_is_old(message)) {
+        struct transit old = { .sent = *message, .begun_ns = seen_ns, .is_copy = true };
+        end_transit(in_flight, &old, message->event, seen_ns);
+        return;
+    }
+
     uint32_t first = find(in_flight, message, false), second = find(in_flight, message, true);
     if (first == in_flight->count ||
         (second != in_flight->count && in_flight->transit[second].deliver_at_ns != 0 &&

@@ -73,7 +73,6 @@ static void read_link(struct reader *reader, uint32_t from, uint32_t to)
     struct ring ring = region_ring(region, from, to);
     const struct link_counts *counts = region_link_counts(region, from, to);
     link->queued_bytes = ring_depth(&ring);
-    link->sent = counter_read(&ring.producer->sent);
     link->delivered = counter_read(&counts->delivered);
     link->lost[LOSS_DROP] = counter_read(&counts->lost);
     link->lost[LOSS_CUT] = counter_read(&counts->cut);
@@ -84,6 +83,9 @@ static void read_link(struct reader *reader, uint32_t from, uint32_t to)
         link->dropped += link->lost[cause];
     link->duplicated = counter_read(&counts->duplicated);
     link->held = counter_read(&counts->held);
+
+    /* this is read last, so that it includes every message that has been counted as lost */
+    link->sent = counter_read(&ring.producer->sent) + link->lost[LOSS_FULL] + link->duplicated;
 }
 
 static void read_peers(struct reader *reader, uint64_t now_ns)

@@ -66,6 +66,7 @@ bool caption_of_message(struct out *out, const struct space_time_row *row)
     } else if (is_sent) out_add(out, "peer %u sends ", message.from);
     else out_add(out, "the network %s ", message.event == TRACE_HELD ? "holds" : "loses");
 
+    if (message_is_old(&message)) out_add(out, "an old copy of ");
     add_message(out, &message, row->is_probe);
     if (!is_sent) out_add(out, " from peer %u%s", message.from, row->is_copy ? " again" : "");
     if (!is_received) {

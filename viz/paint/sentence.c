@@ -295,6 +295,7 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
     else if (death != NULL) spans_add(spans, SPAN_MORE, "; %s", death);
     else if (is_single_commit && is_verified && !model->past)
         spans_add(spans, SPAN_WHY, ": a majority has it");
+    if (line->answers_old) spans_add(spans, SPAN_ALWAYS, " (after an old message)");
 
     /* the text of a frequent event has a count or a range */
     bool is_repeated = line->count > (uint64_t)peer_count(line->peers) * peer_count(line->others);

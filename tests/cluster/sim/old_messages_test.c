@@ -2,6 +2,7 @@
 #include "base/exit_code.h"
 #include "cluster/sim/counts.h"
 #include "cluster/sim/network.h"
+#include "replay/record/recording.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 
@@ -70,10 +71,51 @@ static void only_simulated_links_between_peers_accept_old(void **state)
     assert_contains(RUN("sim", plan).err, "omit `old`");
 }
 
+static struct recording *record(const char *plan)
+{
+    struct recording *recording;
+    bool is_truncated;
+    const char *path = sandbox_path("a.rec");
+    assert_int_equal(RUN("sim", "--record", path, sandbox_file("a.plan", plan)).code, EXIT_OK);
+    assert_int_equal(recording_load(sandbox_path("a.rec"), &recording, &is_truncated), ERR_OK);
+    return recording;
+}
+
+static void message_from_a_dead_peer_is_shown_as_old(void **state)
+{
+    UNUSED(state);
+    recording_free(record("cluster 3\ndup 80% old\ntimeout 1\nput x 1\n"
+                          "repeat 5\nkill leader\nwait leader\nwait 1s\nrestart all\nend\n"));
+
+    const char *path = sandbox_path("a.rec");
+    const char *events = RUN("play", path, "--dump", "events", "--size", "140x200").out;
+    assert_contains(events, " old messages from ");
+    assert_contains(events, " (after an old message)");
+    assert_contains(RUN("play", path, "--dump", "lanes", "--size", "140x80").out, " old ");
+}
+
+static void link_loses_no_more_than_it_has_sent(void **state)
+{
+    static const char *const plans[] = {
+        "cluster 3\ndup 100%\ntimeout 1\nwait leader\nkill 2\nwait 2s\n",
+        "cluster 3\ndup 100% old\ntimeout 1\nwait leader\nkill 2\nwait 2s\n",
+    };
+    UNUSED(state);
+
+    for (size_t i = 0; i < COUNT(plans); i++) {
+        struct recording *recording = record(plans[i]);
+        const struct model_link *link = &recording_end_state(recording)->link[1][2];
+        assert_in_range(link->dropped, link->duplicated + 1, link->sent);
+        recording_free(recording);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
         IN_SANDBOX(only_simulated_links_between_peers_accept_old),
+        IN_SANDBOX(message_from_a_dead_peer_is_shown_as_old),
+        IN_SANDBOX(link_loses_no_more_than_it_has_sent),
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS(rows, name, old_vote_returns);

@@ -114,6 +114,7 @@ void transit_text(const struct transit *transit, bool several, char text[LABEL_M
     struct out out = { text, LABEL_MAX, 0 };
     text[0] = '\0';
 
+    if (message_is_old(sent)) out_add(&out, "old ");
     if (sent->kind == MESSAGE_NODE) out_characters(&out, node_type, sizeof(node_type));
     else if (!has_entries) out_add(&out, "%s", message_words_of(sent)->label);
     else if (several) out_add(&out, "entries");
