@@ -20,7 +20,8 @@ static const char description[] =
     "or lin-kv "
     "workload, or one of Porcupine's key-value histories. Any file can be compressed with gzip.\n\n"
     "If the history is not linearizable, the contradicting operations are printed with their line "
-    "numbers. Times are relative to the first call.\n\nExit codes: 0 linearizable, 1 bad input, 2 "
+    "numbers, and drawn as bars. Times are relative to the first call.\n\nExit codes: 0 "
+    "linearizable, 1 bad input, 2 "
     "undecided (a limit was reached, or no read or no write succeeded), 3 not linearizable.";
 
 static const struct option_row option_rows[] = {

@@ -3,15 +3,17 @@
 #include "check/history/verdict.h"
 
 #include "base/character.h"
+#include "base/events/operation_bar.h"
 #include "base/raft/raft_types.h"
 #include "base/text.h"
 #include "check/history/history_attempts.h"
+#include "check/history/history_event.h"
 #include "check/history/missing_write.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { SHOWN_MAX = 40, VALUE_SHOWN = 32 };
+enum { SHOWN_MAX = 40, VALUE_SHOWN = 32, DRAWING_BYTES = 1024 };
 
 /* The output file, and the format of times. */
 struct report {
@@ -148,6 +150,67 @@ static int decimals_of(const struct report *report, const struct linearizable_re
     return decimals;
 }
 
+/* ---- the drawing ---- */
+
+static struct operation_bar bar_of(const struct operation *operation)
+{
+    struct operation_bar bar = { history_event(operation, TRACE_CALLED, 0), { 0 } };
+    bool is_answered = operation->status != HISTORY_UNKNOWN;
+    if (is_answered) bar.answer = history_event(operation, TRACE_ANSWERED, 0);
+
+    bar.call.time_ns = operation->call_ns;
+    bar.answer.time_ns = is_answered ? operation->return_ns : TIME_NEVER;
+    return bar;
+}
+
+/* Draw the last `max` (up to BARS_MAX) operations of the counterexample, if it has several. */
+static void draw_bars(struct out *out, const struct history *history,
+                      const struct linearizable_result *result, size_t max)
+{
+    enum { BAR_COLUMNS = 24 };
+    size_t count = MIN_OF(result->counterexample_count, max);
+    const size_t *indexes = result->counterexample + result->counterexample_count - count;
+    if (count < 2) return;
+
+    struct operation_bar bars[BARS_MAX];
+    struct bar_axis axis = { 0 };
+    char requests[BARS_MAX][64];
+    int width = 0;
+    for (size_t i = 0; i < count; i++) {
+        bars[i] = bar_of(&history->operations[indexes[i]]);
+        bar_axis_add(&axis, &bars[i]);
+        operation_event_describe(&(struct out){ requests[i], sizeof(requests[i]), 0 },
+                                 &bars[i].call);
+        width = MAX_OF(width, text_width(requests[i]));
+    }
+
+    out_add(out, "from call to answer, not to scale:\n");
+    for (size_t i = 0; i < count; i++) {
+        char cells[BAR_COLUMNS + 1], answer[32];
+        bool is_wrong = &history->operations[indexes[i]] == result->reason.suspect;
+        operation_bar_draw(&bars[i], &axis, BAR_COLUMNS, cells);
+        operation_bar_add_answer(&(struct out){ answer, sizeof(answer), 0 }, &bars[i]);
+
+        out_add(out, "  %s%*s  %s  %s%s\n", requests[i], width - text_width(requests[i]), "", cells,
+                answer, is_wrong ? " (wrong)" : "");
+    }
+}
+
+const char *verdict_drawing(const struct violation *violation)
+{
+    size_t at = strlen(violation->detail) + 1;
+    bool has_room = at < sizeof(violation->detail);
+    return has_room && violation_kind(violation) == FAILURE_LINEARIZABILITY ? violation->detail + at
+                                                                            : "";
+}
+
+void verdict_set_drawing(struct violation *violation, const char *drawing)
+{
+    size_t at = strlen(violation->detail) + 1, room = sizeof(violation->detail) - at;
+    out_add(&(struct out){ violation->detail + at, room, 0 }, "%s",
+            strlen(drawing) < room ? drawing : "");
+}
+
 /* ---- the simple reason ---- */
 
 static void write_peer(const struct report *report, const struct operation *operation)
@@ -266,7 +329,7 @@ static bool may_be_initial_value(const struct history *history, const struct rea
 }
 
 static void write_contradiction(FILE *file, const struct history *history,
-                                const struct linearizable_result *result)
+                                const struct linearizable_result *result, bool has_bars)
 {
     struct report report = { file, history, origin_of(history), 0 };
     report.decimals = decimals_of(&report, result);
@@ -278,6 +341,11 @@ static void write_contradiction(FILE *file, const struct history *history,
         fprintf(file, "  %zu earlier operations\n", omitted_count(result));
     for (size_t i = omitted_count(result); i < result->counterexample_count; i++)
         write_operation(&report, &history->operations[result->counterexample[i]]);
+
+    char drawing[DRAWING_BYTES] = "";
+    if (has_bars)
+        draw_bars(&(struct out){ drawing, sizeof(drawing), 0 }, history, result, BARS_MAX);
+    fputs(drawing, file);
 
     if (may_be_initial_value(history, &result->reason))
         fprintf(file, "keys start without a value (nil); if this one has an initial value, add a "
@@ -342,6 +410,11 @@ static struct violation violation_of(const struct history *history,
     fclose(detail);
     add_missing_write(history, result, &violation);
 
+    char drawing[DRAWING_BYTES] = "";
+    draw_bars(&(struct out){ drawing, sizeof(drawing), 0 }, history, result,
+              COUNT(violation.operations));
+    verdict_set_drawing(&violation, drawing);
+
     if (reason->kind == REASON_OVERWRITTEN || reason->kind == REASON_APPEND_LOST)
         violation.missed_operation = history_number_of(history, reason->other);
     if (reason->kind == REASON_APPEND_REPEATED) {
@@ -378,7 +451,8 @@ enum linearizable_verdict verdict_write(FILE *file, const struct history *histor
     if (result.verdict == LINEARIZABLE_EMPTY) write_empty(file, history);
     if (result.verdict == LINEARIZABLE_UNDECIDED)
         write_undecided(&(struct report){ file, history, 0, 0 }, &result);
-    if (result.verdict == LINEARIZABLE_NO) write_contradiction(file, history, &result);
+    if (result.verdict == LINEARIZABLE_NO)
+        write_contradiction(file, history, &result, violation == NULL);
     if (violation != NULL && result.verdict == LINEARIZABLE_NO)
         *violation = violation_of(history, &result);
     free(result.counterexample);

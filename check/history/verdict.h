@@ -8,10 +8,16 @@
 #include "check/history/linearizable.h"
 
 /* Check the history and write the verdict, for example "120 operations on 4 keys are linearizable".
- * Return the verdict. Unless `violation` is NULL, fill it with the
- * wrong answer, if there is one. */
+ * Return the verdict. If an answer is wrong, fill in `violation`, including a drawing of the
+ * operations that conflict. If `violation` is NULL, write that drawing to the file instead. */
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
                                         const struct linearizable_limits *limits,
                                         struct violation *violation);
+
+/* Return the lines that draw the operations of a wrong answer as bars, or "" if there are none.
+ * They are stored in `detail`, behind its null byte. */
+const char *verdict_drawing(const struct violation *violation);
+/* Store a drawing, unless it does not fit. Call this again after each change of `detail`. */
+void verdict_set_drawing(struct violation *violation, const char *drawing);
 
 #endif

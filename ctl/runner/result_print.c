@@ -1,6 +1,7 @@
 /* ctl/runner/result_print.c - prints the result of one run as TAP. */
 #include "ctl/runner/result_print.h"
 
+#include "check/history/verdict.h"
 #include "ctl/runner/printer.h"
 
 #include <string.h>
@@ -176,6 +177,7 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
     const char *details = violation_stall_details(&result->violation);
     for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
         tap_comment(tap, "%s%.*s", printer_of(tap)->evidence_indent, (int)(end - details), details);
+    tap_listing(tap, verdict_drawing(&result->violation));
     result_print_points(result, tap);
 
     const char *passed = result->ignored.first_passed.text;

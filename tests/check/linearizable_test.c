@@ -318,7 +318,23 @@ static const struct report_row {
       "2\n"
       "  operation 1  client 1     0.000000000s ..   0.000000001s  put k 1\n"
       "  operation 2  client 2     3.000000000s ..   3.000000001s  put k 2\n"
-      "  operation 3  client 3     4.000000000s ..   4.000000300s  get k: 1\n" },
+      "  operation 3  client 3     4.000000000s ..   4.000000300s  get k: 1\n"
+      "from call to answer, not to scale:\n"
+      "  put k 1  |---|                     ok\n"
+      "  put k 2           |---|            ok\n"
+      "  get k                      |----|  1 (wrong)\n" },
+    { "report: the bar of an operation without an answer stays open",
+      "put 1 @1-2; put 2 @3-?; get 2 @4-5; get 1 @6-7",
+      "not linearizable: key k: operation 4 read 1, but operation 3 had already read 2\n"
+      "  operation 1  client 1        0ns ..      1ns  put k 1\n"
+      "  operation 2  client 2        2ns ..        ?  put k 2: unknown\n"
+      "  operation 3  client 3        3ns ..      4ns  get k: 2\n"
+      "  operation 4  client 4        5ns ..      6ns  get k: 1\n"
+      "from call to answer, not to scale:\n"
+      "  put k 1  |--|                      ok\n"
+      "  put k 2        |---------------->  no answer\n"
+      "  get k             |---|            2\n"
+      "  get k                    |--|      1 (wrong)\n" },
 };
 
 /* Check a history that is not linearizable, and return the report. If `has_origin` is true, the
