@@ -117,7 +117,7 @@
     X(PROPOSE, "propose", propose, ON_PEERS, "VALUE [on PEERS]", 0, NULL,                          \
       "ask leaders to append an entry, without waiting for the result")                            \
     X(PUT, "put", operation, ONE_PEER, "KEY VALUE [on PEER]", 'w', NULL, "write a value")          \
-    X(GET, "get", operation, ONE_PEER, "KEY [on PEER]", 0, NULL, "read a value")                   \
+    X(GET, "get", operation, ONE_PEER, "KEY [on PEER]", 'a', NULL, "read a value")                 \
     X(DEL, "del", operation, ONE_PEER, "KEY [on PEER]", 0, NULL, "delete a key")                   \
     X(APPEND, "append", operation, ONE_PEER, "KEY VALUE [on PEER]", 0, NULL, "append to a value")  \
     X(CAS, "cas", operation, ONE_PEER, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                    \

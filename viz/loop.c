@@ -1,6 +1,7 @@
 /* viz/loop.c - the dashboard's main loop: terminal, frames, keys and signals. It draws a frame at
  * regular intervals and after each key, and sleeps in poll in between. */
 #include "replay/explain/causal_chain/chain_search.h"
+#include "replay/model/client.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
 #include "replay/record/wrong_answer.h"
@@ -320,19 +321,6 @@ static void wait_for_reply(struct view *view, const struct model *live,
     commands_show_replies(view, live, options);
 }
 
-static void send_commands(struct view *view, struct scene *scene, const struct model *model,
-                          const struct viz_options *options)
-{
-    while (view->outgoing[0] != '\0') {
-        /* highlight what the command changes, unless it only turns a lesson page */
-        if (scene->live != NULL && !strip_owns_command(view)) model_set_baseline(scene->live);
-        commands_send(view, model, options);
-        wait_for_reply(view, scene->live, options);
-        /* the effect of the next key may depend on what the command has changed */
-        read_cluster(scene, view);
-    }
-}
-
 struct exchange {
     struct view *view;
     struct scene *scene;
@@ -359,6 +347,24 @@ static void show_frames(void *context, uint64_t duration_ns)
         if (poll(&keys, 1, wait_ms) != 0) return;
         read_cluster(with->scene, with->view);
         draw_frame(with->scene, with->view);
+    }
+}
+
+static void send_commands(struct view *view, struct scene *scene, const struct model *model,
+                          const struct viz_options *options)
+{
+    while (view->outgoing[0] != '\0') {
+        /* A request travels to its peer before it is sent, so that the peer reacts only when it
+         * arrives. A key ends the trip at once, so no later command can overtake it. */
+        if (scene->live != NULL && commands_depart(view, scene->live))
+            show_frames(&(struct exchange){ view, scene, options }, CLIENT_TRIP_NS);
+
+        /* highlight what the command changes, unless it only turns a lesson page */
+        if (scene->live != NULL && !strip_owns_command(view)) model_set_baseline(scene->live);
+        commands_send(view, model, options);
+        wait_for_reply(view, scene->live, options);
+        /* the effect of the next key may depend on what the command has changed */
+        read_cluster(scene, view);
     }
 }
 

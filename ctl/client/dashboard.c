@@ -133,6 +133,7 @@ static void read_reply(json_t *object, struct command_reply *reply)
 
     const char *reason = json_string_value(json_object_get(object, "reason"));
     if (reason != NULL) snprintf(reply->reason, sizeof(reply->reason), "%s", reason);
+    reply->operation_number = (uint32_t)json_integer_value(json_object_get(object, "operation"));
     if (json_object_get(object, "column") != NULL) reply->outcome = COMMAND_INVALID;
     if (json_is_true(json_object_get(object, "not_leader"))) reply->outcome = COMMAND_NOT_LEADER;
     json_decref(object);

@@ -205,6 +205,8 @@ static void add_operation(struct recorder *recorder, const struct history *histo
     const struct operation *operation = &history->operations[index];
     struct trace_event event = history_event(operation, TRACE_CALLED, (uint32_t)index + 1);
     event.time_ns = operation->call_ns - history->origin_ns;
+    if (!operation->is_load)
+        event.other = operation->asked_peer != 0 ? operation->asked_peer : operation->peer;
     recorder->operations[recorder->operation_count++] = event;
     if (history_stop_event(operation, (uint32_t)index + 1, &event)) {
         event.time_ns -= history->origin_ns;

@@ -96,6 +96,8 @@ void model_observe(struct model *model, const struct trace_event *event)
     }
     evidence_add(behavior->evidence, event);
     deleted_terms_add_event(&model->deleted_terms, event);
+    client_operations_event(&model->client, event, &model->cluster.page.first_violation,
+                            model->view_ns);
 
     /* the dashboard skips the messages of a busy cluster, also in the recordings that it saves */
     bool lacks_messages = behavior->message_ns + model->cluster.election_min_ns < event->time_ns;

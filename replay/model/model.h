@@ -9,6 +9,7 @@
 
 #include "check/running_verdict.h"
 #include "replay/model/causal_chain.h"
+#include "replay/model/client_operations.h"
 #include "replay/model/feed.h"
 #include "replay/model/node_output.h"
 #include "replay/model/space_time.h"
@@ -60,6 +61,7 @@ struct model {
     struct feed feed;
     struct timeline timeline;
     struct space_time space_time;
+    struct client_operations client;
     struct causal_chain chain;
     struct numbers numbers;
     struct behavior behavior;
@@ -87,7 +89,8 @@ enum running_verdict model_verdict(const struct model *model);
  * the leader of that term. `after` is the state of the cluster after the event. */
 void model_detect_split_vote(struct model *model, const struct trace_event *event,
                              const struct cluster_state *after);
-/* Add an event to `behavior` and `deleted_terms`, after it has been applied to the cluster. */
+/* Add an event to `behavior`, `deleted_terms` and `client`, after it has been applied to the
+ * cluster. */
 void model_observe(struct model *model, const struct trace_event *event);
 /* Note that events are missing, so that no peer is blamed for its silence until now. */
 void model_observe_gap(struct model *model);

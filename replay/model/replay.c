@@ -45,6 +45,7 @@ static void replay_earlier_blocks(const struct recording *recording, uint32_t be
     numbers_clear(&model->numbers);
     model_forget_behavior(model);
     memset(&model->deleted_terms, 0, sizeof(model->deleted_terms));
+    memset(&model->client, 0, sizeof(model->client));
     space_time_clear(&model->space_time);
 
     for (uint32_t at = 0; at < before; at++) {

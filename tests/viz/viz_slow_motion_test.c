@@ -178,6 +178,25 @@ static void typed_write_is_shown_and_appended_once(void **state)
     down();
 }
 
+/* curses sends only the cells that change, so ask for whole frames. */
+static void see(const char *text)
+{
+    WAIT_UNTIL((terminal_type(&terminal, "\f", "quit"), strstr(terminal.output, text) != NULL));
+}
+
+static void typed_read_travels_and_shows_its_answer(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(is_calm(look()));
+    command("put color red");
+    see("put color red");
+
+    terminal_type(&terminal, "a\r", "slow motion");
+    see("get color: red");
+    down();
+}
+
 /* Wait for slow motion, and return its rate. */
 static double slow_rate(void)
 {
@@ -474,6 +493,7 @@ int main(void)
         IN_SANDBOX(every_election_shows_its_requests_and_votes),
         IN_SANDBOX(election_waits_for_a_starved_supervisor),
         IN_SANDBOX(typed_write_is_shown_and_appended_once),
+        IN_SANDBOX(typed_read_travels_and_shows_its_answer),
         IN_SANDBOX(speed_scales_slow_motion_with_the_preset_hand),
         IN_SANDBOX(votes_get_as_much_time_as_the_empty_entry),
         IN_SANDBOX(healing_is_shown_until_the_log_is_repaired),

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check/history/history_event.h"
 #include "replay/model/entries.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
@@ -453,18 +452,17 @@ static void write_waits_for_a_failed_disk(void **state)
     free(model);
 }
 
-/* Plans, logs and events each quote and shorten a value in their own way. */
+/* Plans and logs each quote and shorten a value in their own way. */
 static const struct spelling_row {
-    const char *line, *value, *entry;
+    const char *line, *entry;
 } spelling_rows[] = {
-    { "put x \"<b>\" on 1", "<b>", "put x <b>" },
-    { "put x \"a\\\"b\" on 1", "a\"b", "put x a\\x22b" },
-    { "put x a:b on 1", "a:b", "put x a:b" },
-    { "put x \"a b\" on 1", "a b", "put x a b" }, /* as examples/raft.py reports it */
-    { "put x 1 on 1 nowait", "1", "put x 1" },
-    { "put x \"a rather long value\" on 1", "a rather long value",
-      "put x \"a rather long value\"" },
-    { "put x \"\\n\\n\\n\\n\\n\\n\\n\\n\\n\\n\\n\" on 1", "\n\n\n\n\n\n\n\n\n\n\n",
+    { "put x \"<b>\" on 1", "put x <b>" },
+    { "put x \"a\\\"b\" on 1", "put x a\\x22b" },
+    { "put x a:b on 1", "put x a:b" },
+    { "put x \"a b\" on 1", "put x a b" }, /* as examples/raft.py reports it */
+    { "put x 1 on 1 nowait", "put x 1" },
+    { "put x \"a rather long value\" on 1", "put x \"a rather long value\"" },
+    { "put x \"\\n\\n\\n\\n\\n\\n\\n\\n\\n\\n\\n\" on 1",
       "put x \\x0a\\x0a\\x0a\\x0a\\x0a\\x0a\\x0a\\x0a\\x0a..." },
 };
 
@@ -476,9 +474,6 @@ static void loss_of_odd_value_is_found(void **state)
     state_derive(&model->cluster);
     writes_add(&writes, model, row->line, 1);
 
-    struct operation put = { .op = OPERATION_PUT, .key = "x", .value = row->value };
-    struct trace_event call = history_event(&put, TRACE_CALLED, 7);
-    space_time_event(&model->space_time, &model->cluster, &call, 0);
     append(model, 1, 4, row->entry);
     writes_update(&writes, model);
     assert_int_equal(writes.write[0].index, 16);
@@ -487,7 +482,13 @@ static void loss_of_odd_value_is_found(void **state)
     model->cluster.peer[3].page.commit_index = 16;
     model->cluster.peer[1].page = model->cluster.peer[3].page;
     writes_update(&writes, model);
-    assert_true(writes_is_lost(&writes, 7, TIME_NEVER));
+    assert_true(writes.write[0].is_lost);
+
+    struct command_reply reply = { COMMAND_FAILED, .operation_number = 7 };
+    snprintf(reply.operation, sizeof(reply.operation), "%s", row->line);
+    writes_reply(&writes, model, &reply);
+    assert_int_equal(writes_fate(&writes, 7, TIME_NEVER), FATE_LOST);
+    assert_int_equal(writes_fate(&writes, 6, TIME_NEVER), FATE_UNKNOWN);
     free(model);
 }
 

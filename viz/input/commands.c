@@ -2,7 +2,9 @@
 #include "viz/input/commands.h"
 
 #include "base/text.h"
+#include "check/history/history_event.h"
 #include "replay/explain/election.h"
+#include "replay/model/client.h"
 #include "replay/model/summary/summary.h"
 #include "replay/record/recording.h"
 #include "viz/input/prompt_keys.h"
@@ -27,6 +29,13 @@ bool commands_controls_clock(const char *line)
     return text_begins_with_word(line, "rate") || text_begins_with_word(line, "step");
 }
 
+/* Return the peer whose number follows "on" in an operation, or 0. */
+static uint32_t named_peer(const struct command *command)
+{
+    peer_set named = command->groups > 0 ? command->group[0].peers : 0;
+    return named != 0 ? (uint32_t)__builtin_ctzll(named) : 0;
+}
+
 /* If the command is an operation, track its outcome. Another command removes the old outcomes,
  * unless it only controls the clock. */
 static void track_operation(struct view *view, const struct model *model, const char *line)
@@ -44,8 +53,7 @@ static void track_operation(struct view *view, const struct model *model, const 
         return;
     }
 
-    peer_set named = command.groups > 0 ? command.group[0].peers : 0;
-    writes_add(&view->writes, model, line, named != 0 ? (uint32_t)__builtin_ctzll(named) : 0);
+    writes_add(&view->writes, model, line, named_peer(&command));
 }
 
 static bool is_verb(const struct model *model, const char *line)
@@ -57,13 +65,40 @@ static bool is_verb(const struct model *model, const char *line)
     return command_parse_line(copy, model->cluster.slots, &command, &error) == ERR_OK;
 }
 
+bool commands_depart(struct view *view, struct model *live)
+{
+    struct command command;
+    struct parse_error error;
+    char copy[LINE_MAX_BYTES];
+    snprintf(copy, sizeof(copy), "%s", view->outgoing);
+
+    /* these are the cases in which the supervisor grants slow motion */
+    const struct cluster_page *page = &live->cluster.page;
+    bool is_free = !page->load_on && !page->holding && !model_is_stopped(live);
+    if (!view_wants_slow_motion(view) || !is_free || view->past) return false;
+    if (command_parse_line(copy, live->cluster.slots, &command, &error) != ERR_OK ||
+        !verb_is_operation(command.verb))
+        return false;
+
+    struct operation operation = { .op = verb_operation(command.verb),
+                                   .key = command.key,
+                                   .value = command.value,
+                                   .expect = command.expected };
+    struct trace_event call = history_event(&operation, TRACE_CALLED, 0);
+    call.other = (uint8_t)(command.groups > 0 ? named_peer(&command) : live->cluster.leader);
+    call.time_ns = live->cluster.time_ns;
+    client_operations_depart(&live->client, &call, live->view_ns);
+
+    atomic_fetch_add(&view->slow_motion->requests, 1);
+    return true;
+}
+
 /* Ask for slow motion if the outgoing command makes a peer send messages, and send the command. */
 static bool send_outgoing(const struct view *view, const struct viz_options *options, char *reply,
                           size_t size)
 {
     enum verb verb = verb_of_line(view->outgoing);
-    bool is_write = verb_is_operation(verb) && verb != VERB_GET;
-    bool is_request = is_write || verb_is_change(verb) || verb == VERB_TIMEOUT_NOW ||
+    bool is_request = verb_is_operation(verb) || verb_is_change(verb) || verb == VERB_TIMEOUT_NOW ||
                       verb == VERB_HEARTBEAT || verb == VERB_PROPOSE;
     if (is_request && view->slow_motion != NULL) atomic_fetch_add(&view->slow_motion->requests, 1);
 
@@ -103,6 +138,23 @@ void commands_send(struct view *view, const struct model *model, const struct vi
     view->next_command[0] = '\0';
 }
 
+/* Say once that an answer was wrong. That replaces the message with the answer itself. */
+static void report_wrong_answer(struct view *view, const struct model *model)
+{
+    const struct client_operation *wrong = client_model_wrong_answer(model);
+    if (wrong == NULL || wrong->bar.call.extra == view->reported_wrong) return;
+
+    char text[MESSAGE_MAX];
+    struct out out = { text, sizeof(text), 0 };
+    operation_event_describe(&out, &wrong->bar.call);
+    out_add(&out, ": ");
+    operation_bar_add_answer(&out, &wrong->bar);
+    out_add(&out, " is a wrong answer. F2 shows the conflict, and v explains it.");
+
+    view_show_message(view, false, text);
+    view->reported_wrong = wrong->bar.call.extra;
+}
+
 void commands_track_writes(struct view *view, const struct model *model)
 {
     const struct tracked_write *newest =
@@ -112,6 +164,7 @@ void commands_track_writes(struct view *view, const struct model *model)
                         view->message_topic == ABOUT_SENT_COMMAND;
     /* a message hides the writes, because they share the status row */
     if (is_announced || (has_news && !view->message_is_error)) view->message[0] = L'\0';
+    report_wrong_answer(view, model);
 }
 
 void commands_track_election(struct view *view, const struct model *model)
@@ -258,6 +311,9 @@ static void show_effect(struct view *view, const struct model *model,
 static void show_operation(struct view *view, const struct model *model,
                            const struct command_reply *reply)
 {
+    /* the verdict can arrive before the reply, which must not replace its message */
+    if (reply->operation_number == view->reported_wrong) view->reported_wrong = 0;
+
     if (writes_reply(&view->writes, model, reply)) {
         if (strcmp(reply->operation, view->last_command) == 0) view->message[0] = L'\0';
         return;

@@ -15,12 +15,35 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Write the key of the latest operation that is not from a load, if there is one. */
+static void add_latest_key(struct out *out, const struct client_operations *client)
+{
+    for (uint32_t i = client->count; i-- > 0;) {
+        struct operation_event operation = operation_event_decode(&client->operation[i].bar.call);
+        if (operation.is_load) continue;
+
+        /* an event has only the end of a long key */
+        if (strlen(operation.key) + 1 < sizeof(operation.key)) out_word(out, operation.key);
+        return;
+    }
+}
+
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb)
 {
-    char start[64];
+    char start[96];
     uint32_t side = verb_is_operation(verb) ? side_suggest(view, &model->cluster) : 0;
     uint32_t leader = side != 0 ? side : summary_reachable_leader(&model->cluster, view->selected);
-    snprintf(start, sizeof(start), "%s ", verb_rows[verb].word);
+
+    /* a read goes to the selected peer even if that does not lead, because it might answer */
+    bool is_selected_alive = model->cluster.peer[view->selected].process.alive;
+    if (verb == VERB_GET && view->has_selected && is_selected_alive) {
+        side = 0;
+        leader = view->selected;
+    }
+
+    struct out out = { start, sizeof(start), 0 };
+    out_add(&out, "%s ", verb_rows[verb].word);
+    if (verb == VERB_GET) add_latest_key(&out, &model->client);
     size_t cursor = strlen(start);
     if (verb_is_operation(verb) && leader != 0)
         snprintf(start + cursor, sizeof(start) - cursor, " on %u", leader);

@@ -210,5 +210,7 @@ void live_model_read(struct live_model *live, uint64_t now_ns)
     /* start again after a stop, so that the rate neither decays nor includes the stopped time */
     if (cluster->clock.rate_ppm == 0) live->commits.count = 0;
     model->commits_per_s = rate_of(&live->commits, now_ns, cluster->commit_index);
+    model->client.load_per_s =
+        (uint64_t)rate_of(&live->load_operations, now_ns, cluster->page.operations);
     if (is_first && cluster->page.load.samples > 0) join_load(model);
 }

@@ -22,7 +22,7 @@ struct live_model {
     struct rate {        /* samples of a counter from the last second of real time */
         uint32_t count, next;
         uint64_t time_ns[RATE_SAMPLES], value[RATE_SAMPLES];
-    } commits;
+    } commits, load_operations;
 };
 
 /* Create an empty model of the cluster in `region`. Aborts if out of memory. */

@@ -18,8 +18,9 @@ struct command_reply {
     peer_set peers; /* those that were affected at once, or the one whose links have all changed */
     uint32_t links; /* the number of one-way links that have changed */
     char operation[48]; /* for a client operation, the start of the line that was sent; else "" */
-    char text[400];     /* for people */
-    char reason[96];    /* the main part of an operation's error, or "" */
+    uint32_t operation_number; /* its number in the events, or 0 if it was never called */
+    char text[400];            /* for people */
+    char reason[96];           /* the main part of an operation's error, or "" */
 };
 
 static inline bool reply_is_done(const struct command_reply *reply)

@@ -1,15 +1,13 @@
 /* viz/model/writes.c - finds an operation's log entry by comparing commands. */
 #include "viz/model/writes.h"
 
-#include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
 #include "base/raft/preview_text.h"
 #include "base/text.h"
-#include "check/history/history_event.h"
+#include "replay/model/client.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
-#include "replay/record/recording.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -81,11 +79,10 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
         if (writes->write[i].state == WRITE_UNANSWERED && strcmp(writes->write[i].line, line) == 0)
             writes->write[i] = (struct tracked_write){ 0 };
     bool is_to_side = peer != 0 && follow_partition(writes, &model->cluster);
-    if (is_to_side) writes->written |= peer_bit(peer);
+    if (is_to_side && typed.command.verb != VERB_GET) writes->written |= peer_bit(peer);
     *write = (struct tracked_write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
                                      .visible = is_to_side || has_open_write(writes),
                                      .changed_ns = model->now_ns };
-    if (model->recording != NULL) write->position = recording_end(model->recording);
     snprintf(write->line, sizeof(write->line), "%s", line);
     spell_as_entry(&(struct out){ write->command, sizeof(write->command), 0 }, &typed.command,
                    false);
@@ -192,11 +189,10 @@ static struct out *begin_status(struct tracked_write *write)
     return spans_next(&write->status, (struct span){ 0 });
 }
 
-static bool bypasses_log(const struct tracked_write *write, const struct cluster_state *cluster)
+static bool is_read(const struct tracked_write *write)
 {
     struct typed typed;
-    return cluster->features.reads != READS_LOG && parse(write->line, &typed) &&
-           typed.command.verb == VERB_GET;
+    return parse(write->line, &typed) && typed.command.verb == VERB_GET;
 }
 
 /* Say why no peer has an entry for the operation yet. */
@@ -204,7 +200,8 @@ static void describe_unstored(struct out *out, const struct tracked_write *write
                               const struct cluster_state *cluster)
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
-    if (bypasses_log(write, cluster)) out_add(out, "waiting until a majority confirms the leader");
+    bool bypasses_log = is_read(write) && cluster->features.reads != READS_LOG;
+    if (bypasses_log) out_add(out, "waiting until a majority confirms the leader");
     else if (peer_count(write->peers) == 1 && cluster->peer[peer].page.role != LEADER)
         out_add(out, "waiting: peer %u is not the leader", peer);
     else if (cluster->leader == 0) out_add(out, "waiting for a leader");
@@ -309,47 +306,35 @@ static void update(struct tracked_write *write, const struct model *model)
     }
 }
 
-/* Return true if a CALLED event has the write's operation, which events store in a short form. */
-static bool is_call_of(const struct trace_event *event, const struct tracked_write *write)
-{
-    struct typed typed;
-    if (!parse(write->line, &typed) || !verb_is_operation(typed.command.verb)) return false;
-
-    struct operation operation = { .op = verb_operation(typed.command.verb),
-                                   .key = typed.command.key,
-                                   .value = typed.command.value,
-                                   .expect = typed.command.expected };
-    struct trace_event call = history_event(&operation, TRACE_CALLED, 0);
-    struct operation_event ours = operation_event_decode(&call);
-    struct operation_event theirs = operation_event_decode(event);
-    if (ours.op != theirs.op || strcmp(ours.key, theirs.key) != 0) return false;
-
-    return ours.op == OPERATION_GET ||
-           (strcmp(ours.value, theirs.value) == 0 && strcmp(ours.expected, theirs.expected) == 0);
-}
-
-/* Remember the call of a lost write: the first call with its command after it was sent. */
-static void add_loss(struct writes *writes, const struct tracked_write *write,
+/* If the client has given up on a write, and its entry is committed or lost, remember that. */
+static void add_fate(struct writes *writes, const struct tracked_write *write,
                      const struct model *model)
 {
-    for (uint64_t age = SPACE_TIME_ROWS + SPACE_TIME_KEPT; age-- > 0;) {
-        const struct space_time_row *row = space_time_row_at(&model->space_time, age);
-        if (row == NULL || row->event.kind != TRACE_CALLED || row->position < write->position)
-            continue;
-        if (!is_call_of(&row->event, write)) continue;
+    bool is_settled = write->is_lost || write->state == WRITE_DONE;
+    if (write->operation == 0 || !is_settled) return;
 
-        writes->lost[writes->losses++ % WRITES] =
-            (struct lost_call){ row->event.extra, model->cluster.time_ns };
-        return;
-    }
+    writes->fate[writes->fates++ % WRITES] =
+        (struct known_fate){ write->operation, write->is_lost ? FATE_LOST : FATE_COMMITTED,
+                             model->cluster.time_ns };
 }
 
-bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t time_ns)
+enum write_fate writes_fate(const struct writes *writes, uint32_t operation, uint64_t time_ns)
 {
-    for (uint32_t i = 0; i < MIN_OF(writes->losses, (uint32_t)WRITES); i++)
-        if (writes->lost[i].operation == operation && writes->lost[i].lost_ns <= time_ns)
-            return true;
-    return false;
+    for (uint32_t i = 0; i < MIN_OF(writes->fates, (uint32_t)WRITES); i++)
+        if (writes->fate[i].operation == operation && writes->fate[i].known_ns <= time_ns)
+            return writes->fate[i].fate;
+    return FATE_UNKNOWN;
+}
+
+/* If the operation's answer has turned out to be wrong, stop showing it as a success. */
+static void check_answer(struct tracked_write *write, const struct model *model)
+{
+    const struct client_operation *wrong = client_model_wrong_answer(model);
+    if (write->state != WRITE_DONE || wrong == NULL || wrong->bar.call.extra != write->operation)
+        return;
+
+    set_outcome(write, WRITE_FAILED, model->now_ns);
+    client_model_add_answer(begin_status(write), model, wrong);
 }
 
 bool writes_update(struct writes *writes, const struct model *model)
@@ -364,13 +349,15 @@ bool writes_update(struct writes *writes, const struct model *model)
         if (write->state == WRITE_WAITING) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;
             update(write, model);
-            if (write->state == WRITE_FAILED) add_loss(writes, write, model);
+            add_fate(writes, write, model);
             has_news |= write->visible && write->state >= WRITE_DONE;
         } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct tracked_write){ 0 };
         else if (write->state == WRITE_UNANSWERED) {
             find_entry(write, model);
             if (write->index != 0) update(write, model);
+            add_fate(writes, write, model);
         }
+        check_answer(write, model);
     }
     return has_news;
 }
@@ -421,12 +408,15 @@ bool writes_reply(struct writes *writes, const struct model *model,
         if (write->answered || strcmp(write->line, reply->operation) != 0) continue;
 
         write->answered = true;
+        write->operation = reply->operation_number;
+        if (!is_done) add_fate(writes, write, model);
+
         /* The client has given up. The entry may still be committed, or is known to be lost. */
         if (!is_done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
 
         set_outcome(write, is_done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
         begin_status(write);
-        const char *done = bypasses_log(write, &model->cluster) ? "answered" : "committed";
+        const char *done = is_read(write) ? reply->text : "committed";
         spans_either(&write->status, SPAN_WHY, reply->text, is_done ? done : reason);
         if (reply->outcome == COMMAND_NOT_LEADER) suggest_leader(write, &model->cluster);
         return write->visible;

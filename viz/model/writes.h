@@ -17,6 +17,7 @@
 
 enum { WRITES = 8 };
 enum write_state { WRITE_WAITING, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
+enum write_fate { FATE_UNKNOWN, FATE_COMMITTED, FATE_LOST };
 struct tracked_write {
     char line[48];    /* the command, such as "put color red on 1"; "" if the slot is free */
     char command[48]; /* the same without "on 1", as logs show it */
@@ -32,7 +33,7 @@ struct tracked_write {
     bool answered;                /* the client has received a reply, or has given up */
     peer_set peers;               /* peers to which the client may send the write */
     uint64_t after[PEER_MAX + 1]; /* the last index of each log when the write was sent */
-    uint64_t position;            /* the end of the recording when the write was sent */
+    uint32_t operation;           /* its number in the events; 0 until the supervisor replies */
     uint32_t peer;                /* a peer that has stored the write in its log */
     /* index and term of the write's entry in that log; `index` is 0 until the entry is found */
     uint64_t index, term;
@@ -42,11 +43,13 @@ struct writes {
     struct tracked_write write[WRITES];
     peer_set written; /* the peers that operations were sent to during the current partition */
     peer_set sides[PEER_MAX]; /* the sides of that partition */
-    /* the calls of the newest lost writes, which outlast their rows in `write` */
-    uint32_t losses;
-    struct lost_call {
-        uint64_t operation, lost_ns; /* the operation's number, and the cluster time of the loss */
-    } lost[WRITES];
+    /* the fates of the newest writes that got no answer, which outlast their rows in `write` */
+    uint32_t fates;
+    struct known_fate {
+        uint32_t operation;
+        enum write_fate fate;
+        uint64_t known_ns; /* cluster time */
+    } fate[WRITES];
 };
 
 /* Remember an operation that was sent to `peer`, or to the leader if `peer` is 0. */
@@ -58,8 +61,9 @@ void writes_dismiss(struct writes *writes);
 /* Update all writes. Call it once per frame. Return true if a visible write has just been
  * committed or lost. */
 bool writes_update(struct writes *writes, const struct model *model);
-/* Return true if the write with this operation number was lost by cluster time `time_ns`. */
-bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t time_ns);
+/* Return what had become of an operation's entry by cluster time `time_ns`. That is known only if
+ * the user has sent the operation, and its client has given up. */
+enum write_fate writes_fate(const struct writes *writes, uint32_t operation, uint64_t time_ns);
 /* Write "put x 1 on 3" as "x=1 to peer 3", because the logs say "x=1". Copy other commands. */
 void writes_spell(const char *line, struct out *out);
 /* Handle the reply to an operation. Return true if the write is visible, so the reply needs no

@@ -1,5 +1,6 @@
 /* viz/paint/help.c - the help page, generated from the tables of keys, commands and glyphs. */
 #include "viz/view/key_table.h"
+#include "viz/view/verb_line.h"
 
 #include "viz/paint/frame/panes.h"
 
@@ -172,8 +173,8 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
         {
             { "g K",
               { "Kill the leader.", "The others elect a new one. r restarts the dead peer." } },
-            { "w",
-              { "Write: type \"x 1\".", "In a partition, the next w picks the other leader." } },
+            { "w a",
+              { "Write \"x 1\", and read it.", "In a partition, the next w changes sides." } },
             { "g I", { "Isolate the leader.", isolated } },
             { can_split ? "V" : "A", can_split ? split : members },
             { "v",
@@ -249,6 +250,8 @@ static const char *const verb_key_help[VERB_COUNT] = {
     [VERB_REMOVE] = "expel the peer from the configuration; it keeps running",
     [VERB_TRANSFER] = "give the leadership to the selected peer",
     [VERB_PUT] = "write a key and a value, such as \"x 1\"",
+    [VERB_GET] = "ask for a key's value, at the selected peer if you have selected one; the events "
+                 "pane shows the latest operations as bars",
 };
 
 static void paint_verb_keys(struct page *page)
@@ -259,8 +262,7 @@ static void paint_verb_keys(struct page *page)
         const struct verb_row *verb = &verb_rows[i];
         if (verb->key == 0) continue;
         put_char(page->area, page->row, KEY, INK_KEY, (wchar_t)verb->key);
-        put_text(page->area, page->row, WORD, INK_QUIET, "%s",
-                 i == VERB_PUT ? "write" : verb->word);
+        put_text(page->area, page->row, WORD, INK_QUIET, "%s", verb_line_label((enum verb)i));
         describe(page, TEXT, INK_PLAIN, verb_key_help[i] != NULL ? verb_key_help[i] : verb->help);
     }
 }

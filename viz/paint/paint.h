@@ -90,9 +90,10 @@ enum area_name {
     AREA_FIGURE, /* the logs with wide cells */
     AREA_PANE,   /* the selected pane, unless the diagram or the figure stands for it */
     AREA_EVENTS,
-    AREA_CURRENT, /* a box with the current event or a failure */
-    AREA_LATEST,  /* the same without a box */
-    AREA_STEPS,   /* a box with the steps of an explanation */
+    AREA_OPERATIONS, /* a box with the latest operations, above the events */
+    AREA_CURRENT,    /* a box with the current event or a failure */
+    AREA_LATEST,     /* the same without a box */
+    AREA_STEPS,      /* a box with the steps of an explanation */
     AREA_TIMELINE,
     AREA_LESSON,
     AREA_EXPLANATION, /* one step; it can cover the lower edge of the boxes */
@@ -326,6 +327,10 @@ int cluster_columns(uint32_t peers);
 /* Return true if a cluster pane in this area has room for wires between the peers. */
 bool cluster_has_wires(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
+/* Draw a box with as many of the latest operations as fit, as bars on a time axis. */
+void paint_operations(const struct area *box, const struct model *model, const struct view *view);
+/* Return the color of what a client was told. */
+enum ink ink_of_answer(const struct model *model, const struct client_operation *operation);
 void paint_links(const struct area *pane, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view);
 enum { GRAPH_MIN_ROWS = 7 };

@@ -28,6 +28,7 @@ static void write_example(struct out *out, enum verb verb, const struct cluster_
                           uint32_t selected)
 {
     if (verb == VERB_PUT) describe_target(out, cluster, selected);
+    if (verb == VERB_GET) out_add(out, "read a value, such as: get x");
     if (verb == VERB_LOAD) out_add(out, "such as: 50/s, or put+cas 200/s keys 4");
     if (verb_line_example(verb) != NULL)
         out_add(out, "such as: %s on %u", verb_line_example(verb), selected);
@@ -47,7 +48,8 @@ static bool paint_side_hint(const struct area *row, const struct model *model,
     if (view->prompt.side != 0) {
         side_describe(&out, &model->cluster, view->prompt.side);
         /* the second write switches sides automatically, and Tab would switch back */
-        bool is_first = side_switches_next(view, &model->cluster);
+        bool is_first = prompt_verb(&view->prompt) != &verb_rows[VERB_GET] &&
+                        side_switches_next(view, &model->cluster);
         key = is_first ? "Tab or next w:" : "Tab:";
         label = "other side";
     } else {

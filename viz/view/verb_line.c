@@ -51,6 +51,12 @@ enum line_source verb_line(const struct view *view, const struct model *model, e
     return line != NULL ? fill_line(view, model, line, text, size) : LINE_FROM_PROMPT;
 }
 
+const char *verb_line_label(enum verb verb)
+{
+    if (verb == VERB_PUT) return "write";
+    return verb == VERB_GET ? "read" : verb_rows[verb].word;
+}
+
 const char *verb_line_example(enum verb verb)
 {
     if (verb == VERB_DELAY) return "100ms";

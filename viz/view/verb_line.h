@@ -20,5 +20,7 @@ enum line_source verb_line(const struct view *view, const struct model *model, e
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size);
 /* Return a typical amount for a link fault, such as "30%", or NULL if the verb needs none. */
 const char *verb_line_example(enum verb verb);
+/* Return the word for a verb's key, such as "write" for `put`. */
+const char *verb_line_label(enum verb verb);
 
 #endif

@@ -125,6 +125,7 @@ struct view {
     bool splits_vote;         /* the user has asked for a split vote (viz/input/split_vote.h) */
     uint32_t replies_pending; /* number of commands that have not been answered yet */
     struct writes writes;     /* writes waiting to be committed */
+    uint32_t reported_wrong;  /* the operation whose wrong answer has had its message, or 0 */
     char page_to_save[LINE_MAX_BYTES]; /* a web page for viz/page_saver.h to write, or "" */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     char plan_command[LINE_MAX_BYTES]; /* runs the plan that the user saved last, or "" */

@@ -80,6 +80,13 @@ static void add_diagnosis(json_t *answer, const struct control_request *request,
     status_add_cause(answer, &diagnosis);
 }
 
+/* Reply with the number that the operation has in the events, so that a dashboard can find it. */
+static void reply_with_number(struct control_request *request, json_t *answer)
+{
+    json_object_set_new(answer, "operation", json_integer(request->peer_request.operation_number));
+    reply(request, answer);
+}
+
 /* Reply to an operation that did not succeed. */
 static void reply_to_failure(struct control_request *request, const struct client_result *result)
 {
@@ -95,7 +102,7 @@ static void reply_to_failure(struct control_request *request, const struct clien
     bool is_node_error = result->reply == REPLY_REFUSED || result->reply == REPLY_OUTCOME_UNKNOWN;
     if (result->packet == NULL || is_node_error)
         add_diagnosis(answer, request, supervisor, has_timed_out);
-    reply(request, answer);
+    reply_with_number(request, answer);
 }
 
 static void reply_to_operation(struct control_request *request, const struct client_result *result)
@@ -115,7 +122,7 @@ static void reply_to_operation(struct control_request *request, const struct cli
         json_set_output(object, frame->flag ? result->packet->body : NULL, frame->body_bytes);
     if (verb == VERB_CAS || verb == VERB_DEL)
         json_object_set_new(object, "output", json_boolean(frame->flag));
-    reply(request, object);
+    reply_with_number(request, object);
 }
 
 static void reply_to_verb(struct control_request *request, const struct command_effect *effect)

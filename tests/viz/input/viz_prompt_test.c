@@ -163,9 +163,9 @@ static void help_scrolls_to_its_last_symbol(void **state)
 static void help_in_a_recording_names_no_commands(void **state)
 {
     static const char *const live[] = {
-        "Kill the leader", "Write: type", "cause faults",
-        "K  kill",         "step mode:",  "step mode  W",
-        "mark or unmark",  "X cuts",      "return to the live cluster"
+        "Kill the leader", "Write \"x 1\"", "cause faults",
+        "K  kill",         "step mode:",    "step mode  W",
+        "mark or unmark",  "X cuts",        "return to the live cluster"
     };
     UNUSED(state);
     struct model *model = scene_steady();

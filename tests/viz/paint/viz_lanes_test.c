@@ -379,6 +379,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     write->peer = 1;
     write->term = 1;
     write->index = model->cluster.peer[1].page.last_index;
+    write->operation = 2;
     model->cluster.time_ns += NS_PER_S;
     writes_update(&view->writes, model);
     assert_true(write->is_lost);

@@ -105,6 +105,10 @@ static void join_wires_to_boxes(const struct diagram *diagram)
         for (uint32_t b = 1; b <= PLACED_MAX; b++)
             if (peer_in(diagram->wired[a], b))
                 router_put_ends(diagram->router, &diagram->wire[a][b]);
+
+    for (uint32_t i = 0; i < CLIENT_MESSAGES; i++)
+        if (route_length(&diagram->client.wire[i]) > 0)
+            router_put_ends(diagram->router, &diagram->client.wire[i]);
 }
 
 /* Return true if a peer has voted for peer `id`, but the vote is in flight or lost. */
@@ -286,12 +290,15 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram_summarize(&diagram);
     reserve_cards(&diagram);
     diagram_paint_walls(&diagram);
+    diagram_place_client(&diagram);
     diagram_add_links(&diagram);
     paint_long_labels(&diagram);
     diagram_add_messages(&diagram);
+    diagram_paint_client_wires(&diagram);
     diagram_paint_wires(&diagram);
     diagram_paint_tails(&diagram);
     /* Marks and labels compete for cells, so draw the most important ones first. */
+    diagram_paint_client(&diagram);
     diagram_paint_link_faults(&diagram, false);
     diagram_paint_arrowheads(&diagram, true);
     if (!diagram.is_still) diagram_paint_link_faults(&diagram, true);

@@ -10,7 +10,7 @@ static bool *cells_at(const struct diagram *diagram, struct point p)
     return diagram->occupied + p.y * diagram->area->columns + p.x;
 }
 
-static bool is_free(const struct diagram *diagram, struct point p, int width)
+bool diagram_is_free(const struct diagram *diagram, struct point p, int width)
 {
     if (p.y < 0 || p.y >= diagram->area->rows || p.x < 0 || p.x + width > diagram->area->columns)
         return false;
@@ -19,7 +19,7 @@ static bool is_free(const struct diagram *diagram, struct point p, int width)
 
 bool diagram_reserve(const struct diagram *diagram, struct point p, int width)
 {
-    if (!is_free(diagram, p, width)) return false;
+    if (!diagram_is_free(diagram, p, width)) return false;
     memset(cells_at(diagram, p), true, (size_t)width);
     return true;
 }
@@ -46,7 +46,7 @@ static bool covers_wire(const struct diagram *diagram, struct point p, int width
 
 static bool is_clear(const struct diagram *diagram, struct point p, int width)
 {
-    return is_free(diagram, p, width) && !covers_wire(diagram, p, width);
+    return diagram_is_free(diagram, p, width) && !covers_wire(diagram, p, width);
 }
 
 /* Find a free place for a label right next to `at`. Unless `may_cover` is set, no wire crosses
@@ -60,7 +60,8 @@ static bool find_place(const struct diagram *diagram, struct point at, int width
                                    { -1, 1 - width }, { 1, 0 },         { 1, 1 - width } };
     for (size_t i = 0; i < COUNT(sides); i++) {
         *place = (struct point){ at.y + sides[i].y, at.x + sides[i].x };
-        if (is_free(diagram, *place, width) && (may_cover || !covers_wire(diagram, *place, width)))
+        if (diagram_is_free(diagram, *place, width) &&
+            (may_cover || !covers_wire(diagram, *place, width)))
             return true;
     }
     return false;
@@ -152,7 +153,7 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
         for (int x = -1; x + width < diagram->area->columns; x++) {
             int distance = 2 * abs(y - wanted.y) + abs(x + width / 2 - wanted.x);
             place = (struct point){ y, x + 1 };
-            if (!is_free(diagram, place, width)) continue;
+            if (!diagram_is_free(diagram, place, width)) continue;
             if (covers_wire(diagram, place, width)) distance += diagram->area->columns;
             if (distance >= best) continue;
             best = distance;

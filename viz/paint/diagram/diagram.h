@@ -5,6 +5,7 @@
 #ifndef VIZ_PAINT_DIAGRAM_DIAGRAM_H
 #define VIZ_PAINT_DIAGRAM_DIAGRAM_H
 
+#include "replay/model/client.h"
 #include "viz/paint/diagram/message_position.h"
 #include "viz/paint/diagram/placement.h"
 
@@ -25,6 +26,20 @@ struct peer_label {
     enum ink ink;
     /* links in these directions need no label of their own if they have this rule */
     const struct link_rule *outgoing, *incoming;
+};
+enum { CLIENT_MESSAGES = 2 }; /* enough for a write to each side of a partition */
+/* The client, and its requests and answers, the most important one first. */
+struct drawn_client {
+    bool is_shown, is_load;
+    struct rectangle box;
+    uint32_t count;
+    struct client_message {
+        const struct client_operation *operation;
+        struct client_trip trip;
+    } message[CLIENT_MESSAGES];
+    /* The wire of each message, from its sender to its receiver. Without messages, the first one
+     * belongs to the load. An unused wire is { 0 }, so its length is negative. */
+    struct route wire[CLIENT_MESSAGES];
 };
 struct diagram {
     const struct area *area;
@@ -47,10 +62,13 @@ struct diagram {
     uint32_t focus;
     uint32_t messages;
     struct drawn_message message[IN_FLIGHT_MAX + IN_FLIGHT_ENDED];
+    struct drawn_client client;
 };
 
 /* ---- free cells: diagram.c ---- */
 
+/* Return true if `width` cells are inside the area, and not reserved. */
+bool diagram_is_free(const struct diagram *diagram, struct point p, int width);
 /* If `width` cells are free, reserve them and return true. */
 bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
 /* Record the cells of a wire, so that labels can avoid them. */
@@ -141,5 +159,14 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still);
  * than one broadcast needs. If most links carry a message, shorten the labels to one word. In a
  * still picture, omit a label that would cover a wire only to repeat its sender's other label. */
 void diagram_paint_message_labels(const struct diagram *diagram);
+
+/* ---- the client: diagram_client.c ---- */
+
+/* If the client has an operation or a load, find a place for it. Call this before adding wires. */
+void diagram_place_client(struct diagram *diagram);
+/* Route and draw the client's wires. Call this after adding all other wires. */
+void diagram_paint_client_wires(struct diagram *diagram);
+/* Draw the client's box, its messages and their labels. */
+void diagram_paint_client(const struct diagram *diagram);
 
 #endif

@@ -130,7 +130,7 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     bool has_target =
         (verb == VERB_CUT || verb == VERB_PARTITION) &&
         verb_line(bar->view, bar->model, verb, command, sizeof(command)) != LINE_FROM_PROMPT;
-    add_hint(bar, shown, has_target ? command : verb == VERB_PUT ? "write" : row->word, hit);
+    add_hint(bar, shown, has_target ? command : verb_line_label(verb), hit);
 }
 
 /* Return true if the selected or marked peers have no links to any other peer. */
@@ -434,6 +434,8 @@ void paint_keys(const struct layout *layout, int legend_x, const struct model *m
     add_common_keys(&bar, is_wide && has_peer_keys && view->pane != PANE_PENDING);
     add_pane_keys(&bar);
 
+    /* a narrow row has no room for both a and S, and a read makes sense only after a write */
+    if (model->client.count > 0 && !row.options.turns_pages) add_keys(&bar, "a");
     if (is_wide && !row.options.turns_pages) add_look_back(&bar);
     if (!row.options.turns_pages) add_keys(&bar, "S");
     if (layout->part[AREA_KEYS].columns >= WIDE_COLUMNS) add_keys(&bar, "SR");

@@ -2,6 +2,7 @@
  * the modes of the view become an arrangement of parts, and options for the painters. */
 #include "viz/paint/frame/panes.h"
 
+#include "replay/model/client.h"
 #include "viz/paint/diagram/placement.h"
 #include "viz/paint/sentence.h"
 #include "viz/paint/split.h"
@@ -374,6 +375,21 @@ static bool place_steps(struct area *part, const struct screen *screen)
     return true;
 }
 
+/* Take a third of the events' rows for the latest operations, if there are any. */
+static void place_operations(struct area *part, const struct screen *screen)
+{
+    struct area *events = &part[screen->view->pane == PANE_EVENTS ? AREA_PANE : AREA_EVENTS];
+    int count = MIN_OF((int)screen->model->client.count, MIN_OF(events->rows / 3, BARS_MAX));
+    if (count == 0 || events->rows < LIST_ROWS || has(screen, LESSON | HELP)) return;
+
+    /* the events that explain another kind of failure need all rows */
+    if (screen->model->chain.count > 0 && client_model_wrong_answer(screen->model) == NULL) return;
+
+    int rows = count + BORDERS;
+    part[AREA_OPERATIONS] = area_part(events, 0, 0, rows, events->columns);
+    *events = area_part(events, rows, 0, events->rows - rows, events->columns);
+}
+
 /* If the help has no place of its own, it covers the lower part of the diagram and the logs. Its
  * first page also puts numbers before some rows. */
 static void place_help(struct area *part, const struct view *view, int columns)
@@ -505,6 +521,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     if (view->help) place_help(layout.part, view, all->columns);
     if (view->help && view->help_top > 0)
         layout.manual = area_part(all, 1, 0, all->rows - 2, all->columns);
+    if (explanation == 0) place_operations(layout.part, &screen);
     if (explanation == 0 || place_steps(layout.part, &screen)) return layout;
 
     /* The explanation covers the timeline and the latest event. A long one also covers the lower

@@ -66,7 +66,7 @@ static void describe_row(struct spans *spans, const struct shown_row *shown,
     if (is_full && lane_flight_time(event, time)) spans_add(spans, SPAN_ALWAYS, ", %s", time);
 
     if (is_unanswered(event, model)) {
-        if (writes_is_lost(&view->writes, event->extra, model->cluster.time_ns))
+        if (writes_fate(&view->writes, event->extra, model->cluster.time_ns) == FATE_LOST)
             spans_either(spans, SPAN_LONG, ": lost (the client got no answer)",
                          ": lost (no answer)");
         else spans_add(spans, SPAN_WHY, ": no answer");

@@ -115,7 +115,8 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     uint64_t lost = 0;
     for (uint32_t i = 0; i < numbers->open_calls; i++)
-        lost += writes_is_lost(writes, numbers->open_call[i].operation, model->cluster.time_ns);
+        lost += writes_fate(writes, (uint32_t)numbers->open_call[i].operation,
+                            model->cluster.time_ns) == FATE_LOST;
     if (lost > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "including %llu lost write%s", U(lost),
                     lost == 1 ? "" : "s");
