@@ -21,20 +21,25 @@ bool client_model_has_load(const struct model *model)
 
 const struct client_operation *client_model_wrong_answer(const struct model *model)
 {
-    const struct cluster_page *page = &model->cluster.page;
+    const struct violation *violation = &model->cluster.page.first_violation;
+    uint32_t unanswered = 0;
+    for (size_t i = 0; i < COUNT(violation->operations); i++)
+        unanswered += violation->operations[i] != 0;
+
     const struct client_operation *last = NULL;
     for (uint32_t i = 0; i < model->client.count; i++) {
         const struct client_operation *operation = &model->client.operation[i];
         if (!is_named(model, operation) || !operation_bar_is_answered(&operation->bar)) continue;
 
         uint64_t answer_ns = operation->bar.answer.time_ns;
-        if (answer_ns == page->first_violation.answer_ns) return operation;
+        if (answer_ns == violation->answer_ns) return operation;
         if (last == NULL || answer_ns >= last->bar.answer.time_ns) last = operation;
+        unanswered--;
     }
 
-    /* A live history has a clock of its own, so its times differ from those of the events. A
-     * recording knows its violation from the start, so wait until that has happened. */
-    return page->violations > 0 ? last : NULL;
+    /* A live violation does not have the time of its answer, so blame the last one. A recording
+     * knows its violation from the start, so wait until the contradiction is complete. */
+    return unanswered == 0 || model->cluster.page.violations > 0 ? last : NULL;
 }
 
 enum client_verdict client_model_verdict(const struct model *model,

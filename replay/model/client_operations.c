@@ -2,6 +2,7 @@
 #include "replay/model/client_operations.h"
 
 #include "base/raft/raft_types.h"
+#include "check/history/history.h"
 
 #include <string.h>
 
@@ -67,7 +68,10 @@ void client_operations_event(struct client_operations *client, const struct trac
 
     if (event->kind == TRACE_CALLED) add_call(client, event, violation, seen_ns);
     else add_answer(client, event, seen_ns);
-    if (operation_event_decode(event).is_load) measure_load(client, event);
+
+    /* a live cluster traces only those operations of its load that conflict */
+    bool is_sample = event->extra >= LOAD_NUMBER_MIN;
+    if (operation_event_decode(event).is_load && !is_sample) measure_load(client, event);
 }
 
 void client_operations_depart(struct client_operations *client, const struct trace_event *call,

@@ -116,6 +116,17 @@ static void typed_request_travels_before_it_is_sent(void **state)
     assert_false(commands_depart(view, model));
 }
 
+static void only_a_waiting_operation_stays_beside_a_newer_one(void **state)
+{
+    UNUSED(state);
+    open_scene(scene_steady());
+    add(TRACE_CALLED, 1, 1, PUT("1"));
+    complete(2, 3, PUT("2"));
+    complete(3, 2, PUT("3"));
+    pass(NS_PER_S);
+    assert_true(shows("put x 1") && !shows("put x 2") && shows("put x 3: ok"));
+}
+
 static void recording_shows_the_trips_while_it_plays(void **state)
 {
     UNUSED(state);
@@ -220,12 +231,15 @@ static void recording_marks_no_conflict_before_the_wrong_answer(void **state)
     UNUSED(state);
     read_stale_value();
     add(TRACE_CALLED, 4, 2, GET("1"));
-    model->cluster.page.first_violation = VIOLATION(
-        WRONG_ANSWER, .operations = { 2, 4 }, .answer_ns = model->cluster.time_ns + NS_PER_MS);
+    model->cluster.page.first_violation = VIOLATION(WRONG_ANSWER, .operations = { 2, 4 });
     assert_null(client_model_wrong_answer(model));
 
     add(TRACE_ANSWERED, 4, 2, GET("1"));
     assert_ptr_equal(client_model_wrong_answer(model), &model->client.operation[3]);
+
+    /* a plan's violation names the answer, which need not be the last one */
+    model->cluster.page.first_violation.answer_ns = model->client.operation[1].bar.answer.time_ns;
+    assert_ptr_equal(client_model_wrong_answer(model), &model->client.operation[1]);
 }
 
 /* ---- the status row ---- */
@@ -284,6 +298,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(answer_leaves_after_the_request_has_arrived),
         cmocka_unit_test(typed_request_travels_before_it_is_sent),
+        cmocka_unit_test(only_a_waiting_operation_stays_beside_a_newer_one),
         cmocka_unit_test(recording_shows_the_trips_while_it_plays),
         cmocka_unit_test(client_fits_beside_up_to_seven_peers),
         cmocka_unit_test(load_is_one_box_with_its_rate),

@@ -26,7 +26,9 @@ static void add_message(struct diagram *diagram, const struct client_operation *
     if (would_distract || client->count == COUNT(client->message)) return;
     if (!client_model_trip(diagram->model, operation, &trip)) return;
 
-    if (!has_message_for(client, trip.peer))
+    /* an answer that has arrived makes way, so that it is clear which label belongs to whom */
+    bool is_over = trip.is_answer && trip.progress >= 1 && client->count > 0;
+    if (!is_over && !has_message_for(client, trip.peer))
         client->message[client->count++] =
             (struct client_message){ .operation = operation, .trip = trip };
 }
