@@ -3,7 +3,10 @@
 
 #include "base/raft/time_scale.h"
 
-#define SHOWN_NS (3 * NS_PER_S) /* how long the diagram shows an operation after its end */
+/* How long the diagram shows an operation after its end, in real time. A recording that is not
+ * playing has only cluster time. */
+#define SHOWN_NS (3 * NS_PER_S)
+#define PAUSED_SHOWN_NS (50 * NS_PER_MS)
 
 static bool is_named(const struct model *model, const struct client_operation *operation)
 {
@@ -75,7 +78,7 @@ uint32_t client_model_latest(const struct model *model, const struct client_oper
 
 /* The times of an operation, on the clock of the animation. */
 struct trip_times {
-    uint64_t now_ns, called_ns, answered_ns, trip_ns;
+    uint64_t now_ns, called_ns, answered_ns, trip_ns, shown_ns;
 };
 
 static struct trip_times times_of(const struct model *model,
@@ -85,12 +88,15 @@ static struct trip_times times_of(const struct model *model,
         return (struct trip_times){ .now_ns = model->cluster.time_ns,
                                     .called_ns = operation->bar.call.time_ns,
                                     .answered_ns = operation->bar.answer.time_ns,
-                                    .trip_ns = FLIGHT_NS / PPM * model->play_ppm };
+                                    .trip_ns = FLIGHT_NS / PPM * model->play_ppm,
+                                    .shown_ns =
+                                        MAX_OF(SHOWN_NS / PPM * model->play_ppm, PAUSED_SHOWN_NS) };
 
     return (struct trip_times){ .now_ns = model->view_ns,
                                 .called_ns = operation->called_ns,
                                 .answered_ns = operation->answered_ns,
-                                .trip_ns = operation->is_typed ? CLIENT_TRIP_NS : FLIGHT_NS };
+                                .trip_ns = operation->is_typed ? CLIENT_TRIP_NS : FLIGHT_NS,
+                                .shown_ns = SHOWN_NS };
 }
 
 /* No event says that a client has given up on a typed operation, so go by its usual patience. */
@@ -123,8 +129,8 @@ bool client_model_trip(const struct model *model, const struct client_operation 
 
     /* the supervisor never calls a request that it cannot send, such as one to an unknown peer */
     bool has_end = trip->is_answer || operation == &model->client.departure;
-    return has_end ? passed_ns < times.trip_ns + SHOWN_NS
-                   : !is_given_up(model, operation, SHOWN_NS);
+    return has_end ? passed_ns < times.trip_ns + times.shown_ns
+                   : !is_given_up(model, operation, times.shown_ns);
 }
 
 void client_model_add_answer(struct out *out, const struct model *model,

@@ -1,6 +1,7 @@
 /* viz/view/playback.c - advances a recording from one frame to the next. */
 #include "viz/view/playback.h"
 
+#include "base/events/operation_event.h"
 #include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/election.h"
 #include "replay/explain/lag.h"
@@ -61,6 +62,11 @@ static uint64_t visible_until(const struct playback *playback, const struct trac
 {
     struct message_event message;
     uint64_t slow_rate_ppm = playback_slow_rate(playback), due_ns = event->due_ns;
+
+    /* an answer may have to wait for its request to arrive, so allow for both trips */
+    if (trace_is_operation(event->kind) && !operation_event_decode(event).is_load)
+        return event->time_ns + 2 * FLIGHT_NS / PPM * slow_rate_ppm;
+
     if (!message_event_decode(event, &message) || message.event == TRACE_RECEIVED) return 0;
     if (message.event == TRACE_SENT) return event->time_ns + FLIGHT_NS / PPM * slow_rate_ppm;
     if (message.event != TRACE_HELD) return event->time_ns + LOST_VISIBLE_NS / PPM * slow_rate_ppm;

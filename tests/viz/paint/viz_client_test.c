@@ -140,6 +140,10 @@ static void recording_shows_the_trips_while_it_plays(void **state)
     assert_trip(false, 0.5);
     model->cluster.time_ns += FLIGHT_NS;
     assert_trip(true, 0.5);
+
+    /* in slow motion, that much cluster time has taken long enough */
+    model->play_ppm = PPM / 50;
+    assert_false(shows("client"));
 }
 
 static void client_fits_beside_up_to_seven_peers(void **state)
