@@ -3,42 +3,45 @@
 
 #include "base/raft/raft_types.h"
 
-#include <string.h>
+static bool precedes(struct bar_end a, struct bar_end b)
+{
+    return a.time_ns != b.time_ns ? a.time_ns < b.time_ns : !a.is_answer && b.is_answer;
+}
 
-/* Return the number of times on the axis that precede `time_ns`. */
-static int rank_of(const struct bar_axis *axis, uint64_t time_ns)
+/* Return the number of points on the axis that precede `end`. */
+static int rank_of(const struct bar_axis *axis, struct bar_end end)
 {
     int rank = 0;
-    while (rank < axis->count && axis->time_ns[rank] < time_ns) rank++;
+    while (rank < axis->count && precedes(axis->end[rank], end)) rank++;
     return rank;
 }
 
-static void add_time(struct bar_axis *axis, uint64_t time_ns)
+static void add_end(struct bar_axis *axis, struct bar_end end)
 {
-    int rank = rank_of(axis, time_ns);
-    if (rank < axis->count && axis->time_ns[rank] == time_ns) return;
+    int rank = rank_of(axis, end);
+    if (rank < axis->count && !precedes(end, axis->end[rank])) return;
 
-    CHECK(axis->count < (int)COUNT(axis->time_ns));
-    for (int i = axis->count++; i > rank; i--) axis->time_ns[i] = axis->time_ns[i - 1];
-    axis->time_ns[rank] = time_ns;
+    CHECK(axis->count < (int)COUNT(axis->end));
+    for (int i = axis->count++; i > rank; i--) axis->end[i] = axis->end[i - 1];
+    axis->end[rank] = end;
 }
 
 void bar_axis_add(struct bar_axis *axis, const struct operation_bar *bar)
 {
-    add_time(axis, bar->call.time_ns);
-    add_time(axis, bar->answer.time_ns);
+    add_end(axis, (struct bar_end){ bar->call.time_ns, false });
+    add_end(axis, (struct bar_end){ bar->answer.time_ns, true });
 }
 
-static int column_of(const struct bar_axis *axis, uint64_t time_ns, int width)
+static int column_of(const struct bar_axis *axis, struct bar_end end, int width)
 {
-    return rank_of(axis, time_ns) * (width - 1) / MAX_OF(axis->count - 1, 1);
+    return rank_of(axis, end) * (width - 1) / (axis->count - 1);
 }
 
 void operation_bar_draw(const struct operation_bar *bar, const struct bar_axis *axis, int width,
                         char *cells)
 {
-    int first = column_of(axis, bar->call.time_ns, width);
-    int last = column_of(axis, bar->answer.time_ns, width);
+    int first = column_of(axis, (struct bar_end){ bar->call.time_ns, false }, width);
+    int last = column_of(axis, (struct bar_end){ bar->answer.time_ns, true }, width);
 
     for (int x = 0; x < width; x++) cells[x] = x > first && x < last ? '-' : ' ';
     cells[first] = '|';

@@ -22,9 +22,13 @@ struct operation_bar {
     struct trace_event answer; /* its time is TIME_NEVER if the client has no answer */
 };
 
-/* The times at which the bars begin or end, in order and without duplicates. */
+/* The points at which the bars begin or end, in order and without duplicates. At the same time,
+ * calls precede answers, because the checker lets such operations overlap. */
 struct bar_axis {
-    uint64_t time_ns[2 * BARS_MAX];
+    struct bar_end {
+        uint64_t time_ns;
+        bool is_answer;
+    } end[2 * BARS_MAX];
     int count;
 };
 

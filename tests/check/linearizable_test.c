@@ -323,6 +323,14 @@ static const struct report_row {
       "  put k 1  |---|                     ok\n"
       "  put k 2           |---|            ok\n"
       "  get k                      |----|  1 (wrong)\n" },
+    { "report: an operation that takes no time still has a bar", "put 1 @1-1; get - @2-2",
+      "not linearizable: key k: operation 2 found no value, but operation 1 had already written "
+      "1\n"
+      "  operation 1  client 1        0ns ..      0ns  put k 1\n"
+      "  operation 2  client 2        1ns ..      1ns  get k: (absent)\n"
+      "from call to answer, not to scale:\n"
+      "  put k 1  |------|                  ok\n"
+      "  get k                   |-------|  no value (wrong)\n" },
     { "report: the bar of an operation without an answer stays open",
       "put 1 @1-2; put 2 @3-?; get 2 @4-5; get 1 @6-7",
       "not linearizable: key k: operation 4 read 1, but operation 3 had already read 2\n"

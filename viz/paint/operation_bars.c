@@ -56,9 +56,9 @@ static void paint_bar(const struct area *row, const struct operation_bar *bar,
 static void paint_axis(const struct area *edge, const struct bar_axis *axis)
 {
     char first[32], last[32];
-    int x = put_text(edge, 0, 0, INK_QUIET, " %s ", text_brief_time(axis->time_ns[0], first));
+    int x = put_text(edge, 0, 0, INK_QUIET, " %s ", text_brief_time(axis->end[0].time_ns, first));
 
-    uint64_t last_ns = axis->time_ns[axis->count - 1];
+    uint64_t last_ns = axis->end[axis->count - 1].time_ns;
     const char *end = last_ns == TIME_NEVER ? "now" : text_brief_time(last_ns, last);
     int end_x = edge->columns - (int)strlen(end) - 2;
     if (end_x >= x) put_text(edge, 0, end_x, INK_QUIET, " %s ", end);
