@@ -16,8 +16,9 @@ enum {
 };
 static const struct linearizable_limits round_limits = { 256 << 20, 5 * NS_PER_S };
 static const uint64_t ROUND_INTERVAL_NS = 100 * NS_PER_MS;
-/* Each round checks the kept operations again. If there are many, rounds become rarer. */
-static const uint64_t INTERVAL_PER_OPERATION_NS = 10 * NS_PER_US;
+/* A large round is followed by a longer pause, because each fork also costs the supervisor a copy of
+ * every page that it then writes. */
+static const uint64_t LARGE_ROUND_INTERVAL_NS = 400 * NS_PER_MS;
 /* A round that takes longer than this cannot show a wrong answer within two seconds. */
 static const uint64_t LATE_ROUND_NS = NS_PER_S;
 
@@ -26,9 +27,9 @@ struct live_check {
     size_t handed_count;   /* how many of them some round has already got */
     struct live_call *open_calls;
     struct checker_process checker;
-    uint64_t round_began_ns; /* real time */
-    bool has_skipped;        /* some operations will never get a verdict (LC2) */
-    bool has_given_up;       /* and neither will any later ones */
+    uint64_t round_began_ns, next_round_ns; /* real time */
+    bool has_skipped;                       /* some operations will never get a verdict (LC2) */
+    bool has_given_up;                      /* and neither will any later ones */
 };
 
 static struct history empty_window(void)
@@ -95,6 +96,8 @@ static void begin_round(struct live_check *check, const struct load *load)
     check->has_skipped |= checker_process_start(&check->checker, window, &round_limits) != ERR_OK;
 
     bool is_small = window->count <= WHOLE_WINDOW_OPERATIONS && window->bytes <= WHOLE_WINDOW_BYTES;
+    check->next_round_ns =
+        check->round_began_ns + (is_small ? ROUND_INTERVAL_NS : LARGE_ROUND_INTERVAL_NS);
     if (is_small) window->count = finished_count;
     else history_forget(window);
     check->handed_count = window->count;
@@ -117,11 +120,8 @@ static const struct wrong_answer *poll_round(struct live_check *check)
 
 static bool is_round_due(const struct live_check *check)
 {
-    uint64_t interval_ns =
-        MAX_OF(ROUND_INTERVAL_NS, check->handed_count * INTERVAL_PER_OPERATION_NS);
     bool has_news = check->window.count > check->handed_count;
-    return check->checker.pid == 0 && has_news &&
-           real_now_ns() >= check->round_began_ns + interval_ns;
+    return check->checker.pid == 0 && has_news && real_now_ns() >= check->next_round_ns;
 }
 
 const struct wrong_answer *live_check_poll(struct live_check *check, struct load *load)
