@@ -29,6 +29,8 @@ struct cluster_page {
     struct load_report load;
     struct violation first_violation;
 };
+/* The bytes before `first_violation`, which has padding, so that memcmp cannot compare it. */
+#define CLUSTER_PAGE_COUNTER_BYTES offsetof(struct cluster_page, first_violation)
 #define CLUSTER_PAGE_WORDS (sizeof(struct cluster_page) / sizeof(uint64_t))
 _Static_assert(sizeof(struct cluster_page) % sizeof(uint64_t) == 0,
                "a latch copies whole 64-bit words");

@@ -34,7 +34,7 @@ void bar_axis_add(struct bar_axis *axis, const struct operation_bar *bar)
 
 static int column_of(const struct bar_axis *axis, struct bar_end end, int width)
 {
-    return rank_of(axis, end) * (width - 1) / (axis->count - 1);
+    return rank_of(axis, end) * (width - 1) / MAX_OF(axis->count - 1, 1);
 }
 
 void operation_bar_draw(const struct operation_bar *bar, const struct bar_axis *axis, int width,

@@ -156,6 +156,6 @@ void trace_monitor_poll(struct trace_monitor *monitor)
         else if (monitor->logs_messages) write_event(monitor, &event);
     }
     if (monitor->config.log != NULL) event_log_flush(monitor->config.log);
-    if (memcmp(&before, &monitor->cluster->page, sizeof(before)) != 0)
+    if (memcmp(&before, &monitor->cluster->page, CLUSTER_PAGE_COUNTER_BYTES) != 0)
         cluster_publish_page(monitor->cluster);
 }

@@ -354,9 +354,9 @@ static void describe_message(struct spans *spans, const struct space_time_row *r
 
     bool has_old_entries =
         row->first_term != 0 && row->last_term != 0 && row->first_term != message->term;
-    if (message_is_old(message)) message_event_describe(spans, message);
-    else if (row->is_probe) out_add(out, "probe, term %llu", U(message->term));
-    else if (is_for_screen && has_old_entries) add_old_entries(spans, row, message);
+    bool is_new = !message_is_old(message);
+    if (is_new && row->is_probe) out_add(out, "probe, term %llu", U(message->term));
+    else if (is_new && is_for_screen && has_old_entries) add_old_entries(spans, row, message);
     else message_event_describe(spans, message);
     if (is_sent) return;
 

@@ -16,8 +16,8 @@ enum {
 };
 static const struct linearizable_limits round_limits = { 256 << 20, 5 * NS_PER_S };
 static const uint64_t ROUND_INTERVAL_NS = 100 * NS_PER_MS;
-/* A large round is followed by a longer pause, because each fork also costs the supervisor a copy of
- * every page that it then writes. */
+/* A large round is followed by a longer pause, because each fork also costs the supervisor a copy
+ * of every page that it then writes. */
 static const uint64_t LARGE_ROUND_INTERVAL_NS = 400 * NS_PER_MS;
 /* A round that takes longer than this cannot show a wrong answer within two seconds. */
 static const uint64_t LATE_ROUND_NS = NS_PER_S;

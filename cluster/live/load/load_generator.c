@@ -176,7 +176,7 @@ void load_poll(struct load *load)
     for (uint32_t i = 0; i < load->cluster->config.clients; i++)
         report_process(load, i, &page->load);
     if (real_now_ns() >= load->kill_at_ns) kill_processes(load);
-    if (memcmp(page, &before, sizeof(before)) != 0) cluster_publish_page(load->cluster);
+    if (memcmp(page, &before, CLUSTER_PAGE_COUNTER_BYTES) != 0) cluster_publish_page(load->cluster);
 }
 
 /* ---- the history ---- */
