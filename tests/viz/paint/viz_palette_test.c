@@ -232,13 +232,6 @@ static void term_colors_differ_from_state_colors(void **state)
         }
 }
 
-/* Return true if two colors have hues that are `degrees` apart, or differ clearly in lightness. */
-static bool are_distinct(int color, int other, double degrees)
-{
-    return hue_distance(color, other) > degrees ||
-           contrast_of(color_rgb(color, 0), color_rgb(other, 0)) > 1.7;
-}
-
 /* Logs often contain entries of consecutive terms next to each other, so their hues must differ. */
 static void all_terms_have_different_colors(void **state)
 {
