@@ -33,8 +33,8 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state)
 {
     const struct model_peer *leader = &state->peer[state->leader];
-    cell->has_leader =
-        state->leader != 0 && !leader->process.paused && leader->page.disk_errno == 0;
+    bool is_paused_by_fault = leader->process.paused && !state_is_halted(state);
+    cell->has_leader = state->leader != 0 && !is_paused_by_fault && leader->page.disk_errno == 0;
     cell->term = cell->has_leader ? leader->page.term : state->term;
 }
 

@@ -242,7 +242,7 @@ static err_t start_check(struct live_backend *live, struct expected_failures exp
     history.shorten = load_mix_shorten;
     history.expected = expected;
     history.is_live = live->supervisor->config.is_watched;
-    live->checker.has_old_values = live->supervisor->config.cluster.data_dir != NULL;
+    live->checker.has_old_values = live->supervisor->has_old_data;
     err_t err = live_backend_history(live, &history);
     if (err == ERR_OK) err = checker_process_start(&live->checker, &history, &limits);
     history_free(&history);

@@ -514,9 +514,11 @@ void status_print(json_t *status, FILE *file)
             json_number_value(json_object_get(json_object_get(status, "clock"), "rate")),
             integer(status, "pid"));
     const char *rule = json_string_value(json_object_get(failure, "invariant"));
-    if (rule != NULL)
-        fprintf(file, "%s: %s: %s\n", rule, failure_title(failure_find(rule)),
-                json_string_value(json_object_get(failure, "text")));
+    if (rule != NULL) {
+        char label[128];
+        failure_add_label(&(struct out){ label, sizeof(label), 0 }, failure_find(rule), true);
+        fprintf(file, "%s%s\n", label, json_string_value(json_object_get(failure, "text")));
+    }
 
     struct configuration configuration = configuration_of(status);
     fprintf(file,

@@ -10,6 +10,7 @@
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -61,10 +62,23 @@ void supervisor_release_signals(void)
     received_signal = 0;
 }
 
+/* Return true if a directory has any entries. `path` may be NULL, and need not exist. */
+static bool has_entries(const char *path)
+{
+    DIR *directory = path != NULL ? opendir(path) : NULL;
+    if (directory == NULL) return false;
+
+    int count = 0;
+    while (readdir(directory) != NULL) count++;
+    closedir(directory);
+    return count > 2; /* "." and ".." */
+}
+
 err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor)
 {
     memset(supervisor, 0, sizeof(*supervisor));
     supervisor->config = *config;
+    supervisor->has_old_data = has_entries(config->cluster.data_dir);
     supervisor->history.has_numeric_keys =
         !program_has(config->cluster.program.kind, SERVES_SESSIONS);
     err_t err = open_signal_fd();
@@ -88,7 +102,7 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
     supervisor->client = live_client_open(supervisor->cluster->region, SUPERVISOR,
                                           live_client_new_session(), &timeouts);
 
-    if (config->is_watched) supervisor->check = live_check_open(config->cluster.data_dir != NULL);
+    if (config->is_watched) supervisor->check = live_check_open(supervisor->has_old_data);
     supervisor->cluster->page.reads = config->is_watched ? READS_CHECKED : READS_AT_END;
     cluster_publish_page(supervisor->cluster);
     return ERR_OK;

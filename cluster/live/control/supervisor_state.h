@@ -50,6 +50,7 @@ struct supervisor {
     struct slow_motion *slow_motion; /* NULL unless the caller opens one; closed with the rest */
     struct history_file history;
     uint32_t operation_count; /* number of operations that the supervisor has submitted */
+    bool has_old_data;        /* the data directory has files of an earlier run */
     struct live_check *check; /* NULL unless config.is_watched */
     /* The first crash or invalid report; its reason is VIOLATION_NONE if there has been none. */
     struct node_failure peer_failure;

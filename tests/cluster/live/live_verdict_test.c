@@ -66,6 +66,19 @@ static void wait_for_commits(uint32_t peer, long long count)
     WAIT_UNTIL(ringside_peer_number(&cluster, peer, "commit_index") >= before + count);
 }
 
+/* Return the path of the template, with one more statement before it executes each command. */
+static const char *write_node(const char *statement)
+{
+    static char path[512];
+    char command[1024];
+    snprintf(path, sizeof(path), "%s", sandbox_path("node.py"));
+    snprintf(command, sizeof(command),
+             "sed 's/^    def execute(.*/&\\n        %s/' examples/raft.py >%s", statement, path);
+    assert_int_equal(system(command), 0);
+    assert_int_equal(chmod(path, 0700), 0);
+    return path;
+}
+
 /* ---- wrong answers ---- */
 
 static void depose_leader_and_write(const char *key)
@@ -86,7 +99,8 @@ static void stale_read_is_unsafe_on_every_screen(void **state)
 
     DO("get x on 1");
     WAIT_UNTIL(has_verdict("UNSAFE"));
-    assert_contains(RUN("status", "--name", cluster.name).out, "operation 3 read old on peer 1");
+    assert_contains(RUN("status", "--name", cluster.name).out,
+                    "\nlinearizability: not linearizable: key x: operation 3 read old on peer 1");
     assert_contains(live_frame(""), "UNSAFE: not linearizable");
     assert_contains(live_frame(""), "A client got a wrong answer.");
     assert_null(strstr(live_frame(""), "are paused"));
@@ -175,6 +189,16 @@ static void values_of_an_earlier_run_are_no_alarm(void **state)
     assert_int_equal(ringside_down(&cluster), 3);
 }
 
+static void new_data_directory_excuses_no_value(void **state)
+{
+    UNUSED(state);
+    const char *node = write_node("self.store.setdefault(key, 42)");
+    UP("--node", node, "--data", sandbox_path("data"));
+
+    DO("get x");
+    assert_int_equal(ringside_down(&cluster), 3);
+}
+
 static void correct_cluster_under_load_and_faults_stays_safe(void **state)
 {
     UNUSED(state);
@@ -211,25 +235,10 @@ static void too_many_keys_are_not_called_safe(void **state)
 
 /* ---- crashes ---- */
 
-/* Return the path of the template, changed so that it fails an assertion at the key "boom". */
-static const char *write_crashing_node(void)
-{
-    static char path[512];
-    char command[1024];
-    snprintf(path, sizeof(path), "%s", sandbox_path("node.py"));
-    snprintf(command, sizeof(command),
-             "sed 's/^    def execute(.*/&\\n        assert key != \"boom\", \"no boom\"/' "
-             "examples/raft.py >%s",
-             path);
-    assert_int_equal(system(command), 0);
-    assert_int_equal(chmod(path, 0700), 0);
-    return path;
-}
-
 static void crash_of_a_node_is_not_a_kill(void **state)
 {
     UNUSED(state);
-    const char *node = write_crashing_node();
+    const char *node = write_node("assert key != \"boom\", \"no boom\"");
     UP("--node", node);
     DO("kill 3");
     DO("put a 1");
@@ -277,6 +286,7 @@ int main(void)
         VERDICT_TEST(stale_read_after_a_long_load_is_unsafe),
         VERDICT_TEST(wrong_answer_to_the_load_is_explained),
         VERDICT_TEST(values_of_an_earlier_run_are_no_alarm),
+        VERDICT_TEST(new_data_directory_excuses_no_value),
         VERDICT_TEST(correct_cluster_under_load_and_faults_stays_safe),
         VERDICT_TEST(too_many_keys_are_not_called_safe),
         VERDICT_TEST(crash_of_a_node_is_not_a_kill),
