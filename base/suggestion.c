@@ -2,9 +2,13 @@
 #include "base/suggestion.h"
 
 #include "base/base.h"
+#include "base/control_character.h"
 
+#include <dirent.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { EDITS_MAX = 2, WORD_BYTES = 64 };
 
@@ -27,12 +31,21 @@ static size_t edit_distance(const char *a, size_t a_length, const char *b, size_
     return row[b_length];
 }
 
+/* Swapped neighbors are one slip of the fingers, although they are two edits. */
+static bool is_swap(const char *typed, const char *word, size_t length)
+{
+    size_t i = 0;
+    while (i + 2 < length && typed[i] == word[i]) i++;
+    return length >= 2 && typed[i] == word[i + 1] && typed[i + 1] == word[i] &&
+           memcmp(typed + i + 2, word + i + 2, length - i - 2) == 0;
+}
+
 /* Return true if the typed word is what other tools call `word`. */
 static bool is_synonym(const struct suggestion *suggestion, const char *word)
 {
     static const char *const synonyms[][2] = {
-        { "crash", "kill" }, { "duplicate", "dup" }, { "latency", "delay" },
-        { "loss", "drop" },  { "sleep", "wait" },    { "split", "partition" },
+        { "crash", "kill" }, { "duplicate", "dup" },   { "latency", "delay" }, { "loss", "drop" },
+        { "sleep", "wait" }, { "split", "partition" }, { "nodes", "peers" },
     };
     for (size_t i = 0; i < COUNT(synonyms); i++) {
         bool is_typed = suggestion->length == strlen(synonyms[i][0]) &&
@@ -52,6 +65,9 @@ void suggestion_consider(struct suggestion *suggestion, const char *candidate)
     size_t length = strlen(candidate), distance = 0;
     if (!is_synonym(suggestion, candidate))
         distance = edit_distance(suggestion->typed, suggestion->length, candidate, length);
+    if (distance == 2 && length == suggestion->length &&
+        is_swap(suggestion->typed, candidate, length))
+        distance = 1;
 
     bool is_similar = distance <= EDITS_MAX && distance + 1 < length;
     bool is_nearest = suggestion->word == NULL || distance < suggestion->distance;
@@ -60,4 +76,30 @@ void suggestion_consider(struct suggestion *suggestion, const char *candidate)
     suggestion->word = candidate;
     suggestion->distance = distance;
     snprintf(suggestion->text, sizeof(suggestion->text), "; did you mean '%s'?", candidate);
+}
+
+const char *suggestion_for_file(const char *path)
+{
+    static char text[PATH_MAX];
+    char folder[PATH_MAX];
+    const char *name = basename(path);
+    int folder_length = (int)(name - path);
+    snprintf(folder, sizeof(folder), "%.*s.", folder_length, path);
+
+    text[0] = '\0';
+    size_t length = strlen(name), best = EDITS_MAX + 1;
+    DIR *files = access(path, F_OK) != 0 ? opendir(folder) : NULL;
+    for (const struct dirent *file; files != NULL && (file = readdir(files)) != NULL;) {
+        const char *other = file->d_name;
+        bool lacks_suffix = strncmp(other, name, length) == 0 && other[length] == '.';
+        size_t distance = lacks_suffix ? 1 : edit_distance(name, length, other, strlen(other));
+        if (other[0] == '.' || distance >= best || distance + 1 >= strlen(other)) continue;
+
+        best = distance;
+        snprintf(text, sizeof(text), "; did you mean '%.*s%s'?", folder_length, path, other);
+        text_replace_controls(text);
+    }
+
+    if (files != NULL) closedir(files);
+    return text;
 }

@@ -19,5 +19,8 @@ struct suggestion suggestion_for(const char *typed);
 /* Keep `candidate` if it is at most two edits away, and nearer than all earlier candidates. The
  * case of the typed word is ignored. `candidate` must outlive the suggestion. */
 void suggestion_consider(struct suggestion *suggestion, const char *candidate);
+/* If `path` does not exist but its folder has a similar name, return "; did you mean 'PATH'?".
+ * Otherwise, return "". The next call overwrites the text. */
+const char *suggestion_for_file(const char *path);
 
 #endif

@@ -1,7 +1,10 @@
 /* ctl/check.c - `ringside check`: check whether a recorded history is linearizable. */
 #include "check/history/verdict.h"
-#include "ctl/options/options.h"
+#include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
 
 static const char description[] =
     "Check whether a history is linearizable: whether all results can be explained by executing "
@@ -24,12 +27,18 @@ static const char description[] =
     "linearizable, 1 bad input, 2 "
     "undecided (a limit was reached, or no read or no write succeeded), 3 not linearizable.";
 
+struct command_line {
+    struct linearizable_limits limits;
+    struct test_options results; /* only for --json */
+};
+
 static const struct option_row option_rows[] = {
     { "memory", 0, "SIZE",
       "memory limit for the history and, separately, for the search (default: 1G)",
-      SETS_BYTES(linearizable_limits, memory_bytes) },
+      SETS_BYTES(command_line, limits.memory_bytes) },
     { "timeout", 0, "TIME", "CPU time limit for the search (default: 60s)",
-      SETS_TIME(linearizable_limits, timeout_ns) },
+      SETS_TIME(command_line, limits.timeout_ns) },
+    { INCLUDES(command_line, results, test_options, json_option_rows) },
     { 0 },
 };
 
@@ -44,25 +53,62 @@ const struct syntax check_syntax = {
     .offer = OFFER_FILES,
 };
 
+/* Describe the check as a run of servers, which are also known only by their answers. */
+static void fill_result(const struct history *history, enum linearizable_verdict verdict,
+                        const struct violation *violation, struct run_result *result)
+{
+    static const enum run_count counts[HISTORY_STATUS_COUNT] = {
+        [HISTORY_OK] = COUNT_OPERATIONS_OK,
+        [HISTORY_FAIL] = COUNT_OPERATIONS_FAIL,
+        [HISTORY_UNKNOWN] = COUNT_OPERATIONS_UNKNOWN,
+    };
+    result->end = PLAN_DONE;
+    result->coverage.program = PROGRAM_SERVER;
+    for (size_t i = 0; i < history->count; i++)
+        result->counts[counts[history->operations[i].status]]++;
+
+    struct attempts proof = { "history", .is_required = true, .tried = 1,
+                              .worked = verdict != LINEARIZABLE_EMPTY };
+    attempt_list_add(&result->attempts, &proof);
+    if (verdict == LINEARIZABLE_NO) run_result_set_unsafe(result, violation);
+    if (verdict == LINEARIZABLE_UNDECIDED)
+        caveat_add(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL, "a limit was reached");
+}
+
+static int check(const struct command_line *line, const char *path, struct history *history)
+{
+    err_t err = history_load(history, path);
+    if (err == ERR_INPUT && fnmatch("*.plan", path, 0) == 0)
+        err_set(err, "%s is a plan, not a history; to run it: ringside sim %s", path, path);
+    if (err != ERR_OK && err != ERR_TOO_LARGE) return subcommand_fail("check");
+
+    struct violation violation = { 0 };
+    enum linearizable_verdict verdict = LINEARIZABLE_UNDECIDED;
+    if (err == ERR_OK) verdict = verdict_write_alone(stdout, history, &line->limits, &violation);
+    else printf("undecided: %s; to raise the limit, use --memory\n", err_context());
+
+    struct run_result *result = xcalloc(1, sizeof(*result));
+    fill_result(history, verdict, &violation, result);
+    int code = suite_judge_run("check", &line->results, &(struct test){ path, .job_count = 1 },
+                               result, STOP_NONE);
+    free(result);
+    return code;
+}
+
 int check_main(int argc, char **argv)
 {
-    static const int codes[] = { [LINEARIZABLE_YES] = EXIT_OK,
-                                 [LINEARIZABLE_NO] = EXIT_UNSAFE,
-                                 [LINEARIZABLE_EMPTY] = EXIT_UNMET,
-                                 [LINEARIZABLE_UNDECIDED] = EXIT_UNMET };
-    struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES, LINEARIZABLE_TIMEOUT_NS };
-    int first = options_parse(&check_syntax, &limits, argc, argv);
-    if (first < 0) return EXIT_INPUT;
+    struct command_line line = { { LINEARIZABLE_MEMORY_BYTES, LINEARIZABLE_TIMEOUT_NS },
+                                 test_options_default() };
+    line.results.is_strict = true; /* an unchecked history leaves nothing that could pass */
+
+    int first = options_parse(&check_syntax, &line, argc, argv);
+    if (first < 0) return suite_refuse(&line.results);
+    if (suite_begin(&line.results) != ERR_OK) return subcommand_fail("check");
+
     struct history history;
-    int code = EXIT_INPUT;
     history_init(&history);
-    history.bytes_max = limits.memory_bytes;
-    err_t err = history_load(&history, argv[first]);
-    if (err == ERR_TOO_LARGE) {
-        printf("undecided: %s; to raise the limit, use --memory\n", err_context());
-        code = EXIT_UNMET;
-    } else if (err != ERR_OK) subcommand_fail("check");
-    else code = codes[verdict_write(stdout, &history, &limits, NULL)];
+    history.bytes_max = line.limits.memory_bytes;
+    int code = check(&line, argv[first], &history);
     history_free(&history);
     return code;
 }

@@ -42,7 +42,7 @@ static const struct option_row get_option_rows[] = {
 };
 static const struct option_row status_option_rows[] = {
     { .table = name_option_rows },
-    { "json", 'j', NULL, "print a JSON object; docs/control-socket.md describes it",
+    { "json", 0, NULL, "print a JSON object; docs/control-socket.md describes it",
       SETS_FLAG(cli, is_json) },
     { 0 },
 };

@@ -100,7 +100,7 @@ static struct grading begin_grading(struct grade *grade)
     size_t count = grade->suite.count;
     struct grading grading = { grade,
                                { &grade->suite, .skips_evidence = grade->report.is_summary &&
-                                                                  !grade->report.is_json },
+                                                                  grade->report.json == NULL },
                                test_options_summary(&grade->options, grade->tests, count),
                                xcalloc(count, sizeof(*grading.cases)) };
     grading.summary.is_graded = true;
@@ -118,6 +118,15 @@ static void end_grading(struct grading *grading)
                       grading->cases);
     summary_free(&grading->summary);
     free(grading->cases);
+}
+
+/* Fail all tests for the reason in err_context(). */
+static void fail_submission(struct grading *grading, const char *obstacle)
+{
+    struct grade *grade = grading->grade;
+    for (size_t i = 0; i < grade->suite.count; i++)
+        grading->cases[i] = junit_case(JUNIT_FAILED, err_context());
+    grade_report_not_run(&grade->report, &grade->suite, &grading->summary, obstacle, err_context());
 }
 
 /* Allow the paths that the user has named. A lab's whole command would also have the letter of its
@@ -146,7 +155,9 @@ static err_t grade_program(struct grade *grade, const char *executable)
     grade->report.sandbox = grading.runner.sandbox = grade->no_sandbox ? NULL : &sandbox;
 
     err_t err = grade->no_sandbox ? ERR_OK : allow_program(&sandbox, parts, executable);
-    if (err == ERR_OK) err = run_jobs(&grading);
+    if (err == ERR_OK && grade_check_start(&grading.runner) != ERR_OK)
+        fail_submission(&grading, "not started");
+    else if (err == ERR_OK) err = run_jobs(&grading);
 
     grade->report.sandbox = NULL;
     sandbox_free(&sandbox);
@@ -155,10 +166,12 @@ static err_t grade_program(struct grade *grade, const char *executable)
     return err;
 }
 
+/* A command has no row that could say why it does not start. */
 static err_t grade_node(struct grade *grade)
 {
-    err_t err = child_check_path(grade->options.shared.program.command);
-    return err == ERR_OK ? grade_program(grade, NULL) : err;
+    const struct grade_submission *submission = &grade->report.submission;
+    err_t err = grade_program(grade, NULL);
+    return submission->obstacle != NULL ? err_set(ERR_DOWN, "%s", submission->reason) : err;
 }
 
 /* A submission that does not build gets a result. Only problems of this machine are errors. */
@@ -173,9 +186,7 @@ static err_t grade_folder(struct grade *grade)
     if (err != ERR_INPUT) return err == ERR_OK ? grade_program(grade, executable) : err;
 
     struct grading grading = begin_grading(grade);
-    for (size_t i = 0; i < grade->suite.count; i++)
-        grading.cases[i] = junit_case(JUNIT_FAILED, err_context());
-    grade_report_not_built(&grade->report, &grade->suite, &grading.summary, err_context());
+    fail_submission(&grading, "not built");
     end_grading(&grading);
     return ERR_OK;
 }
@@ -204,6 +215,16 @@ static err_t grade_submissions(struct grade *grade)
     if (grade->labs.count > 0) return grade_folders(grade, &grade->labs);
     if (grade->adapters.count > 0) return grade_folders(grade, &grade->adapters);
     return grade_node(grade);
+}
+
+static err_t grade_with_json(struct grade *grade)
+{
+    const char *path = grade->options.json_path;
+    if (path == NULL) return grade_submissions(grade);
+
+    grade->report.json = output_open(path);
+    err_t err = grade->report.json != NULL ? grade_submissions(grade) : ERR_OK;
+    return output_close("--json", path, grade->report.json) == ERR_OK ? err : ERR_SYSTEM;
 }
 
 /* ---- the command line ---- */
@@ -282,7 +303,7 @@ static int grade_all(struct grade *grade)
 
     interrupt_catch();
     fputs(JUNIT_BEGIN, grade->junit);
-    int code = grade_submissions(grade) == ERR_OK ? EXIT_OK : subcommand_fail("grade");
+    int code = grade_with_json(grade) == ERR_OK ? EXIT_OK : subcommand_fail("grade");
     fputs(code == EXIT_OK ? JUNIT_END : JUNIT_INCOMPLETE JUNIT_END, grade->junit);
     CHECK(fclose(grade->junit) == 0);
 
@@ -295,10 +316,7 @@ static int grade_all(struct grade *grade)
 
 static int run(struct grade *grade, char **arguments, size_t count)
 {
-    const char *junit = grade->options.junit_path;
-    bool has_two_documents = grade->report.is_json && junit != NULL && strcmp(junit, "-") == 0;
-    err_t err =
-        has_two_documents ? err_set(ERR_INPUT, SUITE_TWO_DOCUMENTS) : suite_begin(&grade->options);
+    err_t err = suite_begin(&grade->options);
     if (err == ERR_OK) err = take_arguments(grade, arguments, count);
     if (err == ERR_OK) err = choose_tests(grade);
     int code = err == ERR_OK ? grade_all(grade) : subcommand_fail("grade");
@@ -316,8 +334,6 @@ static const struct option_row option_rows[] = {
     { "course", PARSES(grade, labs, add_path) },
     { "go", PARSES(grade, adapters, add_path) },
     { INCLUDES(grade, options.shared, shared_options, race_option_rows) },
-    { .heading = "Output" },
-    { "json", 'j', NULL, "print one JSON object per line", SETS_FLAG(grade, report.is_json) },
     { .heading = "Which runs" },
     { JOBS_OPTION(grade, options.workers,
                   "number of tests that run at once (default: one per allowed CPU)") },
@@ -346,10 +362,23 @@ const struct syntax grade_syntax = {
     0,
     INT_MAX,
     .examples = { "ringside grade --node ./my-raft.py", "ringside grade --course src/raft --part B",
-                  "ringside grade --json --course submissions/*" },
+                  "ringside grade --json scores.json --course submissions/*" },
     .options = option_rows,
     .offer = OFFER_FILES,
 };
+
+/* Until version 1.5, --json took no value, so a submission may follow it. If that is a broken link,
+ * the student must not get to choose which file Ringside creates. */
+static bool check_json_path(struct test_options *options, bool is_first_mistake)
+{
+    const char *path = options->json_path;
+    if (path == NULL || strcmp(path, "-") == 0 || !is_folder(path)) return true;
+
+    options->json_path = NULL;
+    err_set(ERR_INPUT, "--json %.512s: a broken link; to print the JSON, write --json -", path);
+    if (is_first_mistake) subcommand_fail("grade");
+    return false;
+}
 
 int grade_main(int argc, char **argv)
 {
@@ -359,6 +388,7 @@ int grade_main(int argc, char **argv)
         lists[i]->paths = xcalloc((size_t)argc, sizeof(char *));
 
     int first = options_parse(&grade_syntax, &grade, argc, argv);
+    if (!check_json_path(&grade.options, first >= 0)) first = -1;
     int code = first < 0 ? suite_refuse(&grade.options)
                          : run(&grade, argv + first, (size_t)(argc - first));
     for (size_t i = 0; i < COUNT(lists); i++) free(lists[i]->paths);

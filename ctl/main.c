@@ -31,10 +31,28 @@ static int refuse_command(char *name)
     return EXIT_INPUT;
 }
 
+static void add_owners(struct out *out, const char *option)
+{
+    const char *owners[64];
+    size_t count = 0;
+    CHECK(subcommand_count <= COUNT(owners));
+    for (size_t i = 0; i < subcommand_count; i++) {
+        struct option_list list;
+        options_list(subcommands[i].syntax, &list);
+        if (options_find(&list, option) != NULL) owners[count++] = subcommands[i].name;
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        const char *separator = i + 1 == count ? " and " : ", ";
+        out_add(out, "%s%s", i == 0 ? "; it works with: ringside " : separator, owners[i]);
+    }
+}
+
 static int run(int argc, char **argv)
 {
     static char up[] = "up", watch[] = "watch";
     setlocale(LC_CTYPE, "");
+    options_set_owner_search(add_owners);
     if (argc > 1 && (strncmp(argv[1], "--dump", 6) == 0 || strncmp(argv[1], "--svg", 5) == 0)) {
         /* `ringside --dump cluster` is short for `ringside watch --dump cluster` */
         argv[0] = watch;

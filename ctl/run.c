@@ -81,6 +81,7 @@ int run_main(int argc, char **argv)
     line.options.workers = 1;
 
     int first = options_parse(&run_syntax, &line, argc, argv);
+    if (first == argc) test_options_select_seed(&line.options);
     return first < 0 ? suite_refuse(&line.options)
                      : run(&line.options, line.name, argv + first, (size_t)(argc - first));
 }

@@ -50,6 +50,7 @@ static const char *plan_argument(const struct command_line *line)
     if (line->should_merge) return "--merge";
     if (line->argument_count > 0) return "a plan";
     if (options->shows_plans) return "--show";
+    if (options->peers != 0) return "--peers";
     if (options->shared.program.part != 0) return "--part";
     if (options->shared.log_path != NULL) return "--log";
     return options->shared.history_path != NULL ? "--history" : NULL;
@@ -84,6 +85,7 @@ static const char *shard_option(const struct test_options *options)
     if (buggify_choice_is_made(&options->shared.buggify)) return "--buggify";
     if (options->has_seeds) return "--seeds";
     if (options->has_seed) return "--seed";
+    if (options->peers != 0) return "--peers";
     if (options->shard_text != NULL) return "--shard";
     if (options->shared.bug != NULL) return "--bug";
     if (options->shared.detects_races) return "--race";
@@ -258,6 +260,7 @@ int sim_main(int argc, char **argv)
     if (first < 0) return suite_refuse(options);
     line.arguments = argv + first;
     line.argument_count = (size_t)(argc - first);
+    if (line.argument_count == 0) test_options_select_seed(options);
 
     if (check_debugger(&line) != ERR_OK) return subcommand_fail("sim");
     if (line.should_merge && line.tests == NULL) return merge(&line);

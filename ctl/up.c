@@ -9,7 +9,7 @@
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/recorder.h"
-#include "ctl/runner/summary.h"
+#include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"
@@ -28,6 +28,7 @@ struct up {
     struct supervisor_config config;
     struct dashboard_options dashboard;
     struct shared_options shared;
+    struct test_options results; /* only for --json */
     uint64_t duration_ns;
     const char *overrides[SETTING_COUNT]; /* the values of --voters and so on, or NULL */
     struct recorder recorder;  /* records the run if a recording or a diagram was requested */
@@ -139,6 +140,7 @@ static err_t open_log(struct up *up)
     const char *option = is_stdout(up->shared.exports.lanes) ? "--lanes"
                          : is_stdout(up->shared.log_path)    ? "--log"
                                                              : NULL;
+    if (is_stdout(up->results.json_path)) option = "--json";
     if (option != NULL && !up->is_headless)
         return err_set(ERR_INPUT,
                        "%s - and the dashboard cannot share the terminal; add --headless", option);
@@ -354,7 +356,8 @@ static int run(struct up *up, char *plan_path)
     config->cluster.defers_stderr = !up->is_headless;
     up->dashboard.ends_cluster = true;
     up->dashboard.name = config->cluster.name;
-    err_t err = export_options_check(&up->shared.exports);
+    err_t err = suite_begin(&up->results);
+    if (err == ERR_OK) err = export_options_check(&up->shared.exports);
     if (err == ERR_OK && plan_path != NULL) err = load_plan(up, plan_path);
     if (err == ERR_OK) err = override_preset(up);
     if (err == ERR_OK && !up->is_headless) err = terminal_check();
@@ -380,7 +383,8 @@ static int run(struct up *up, char *plan_path)
     supervisor_close(&supervisor);
     if (up->runner.interpreter != NULL) page_runner_close(&up->runner);
     close_recorder(up);
-    return summary_judge_run(&result, up->has_error ? STOP_ERROR : STOP_NONE);
+    return suite_judge_run("up", &up->results, &(struct test){ "cluster", .job_count = 1 }, &result,
+                           up->has_error ? STOP_ERROR : STOP_NONE);
 }
 
 #define SETTING_OPTION(name, word, value, help)                                                    \
@@ -420,10 +424,11 @@ static const struct option_row option_rows[] = {
       SETS_FLAG(up, is_headless) },
     { "for", 0, "TIME", "stop the cluster after TIME", SETS_TIME(up, duration_ns) },
     { "seed", 0, "S", "seed for random timeouts and link faults (default: the current time)",
-      SETS_FLAG(up, has_seed), SETS_NUMBER(up, config.cluster.seed, 0, UINT64_MAX) },
+      SETS_FLAG(up, has_seed), PARSES(up, config.cluster.seed, seed_option_parse) },
     { INCLUDES(up, shared, shared_options, shared_option_rows) },
     { INCLUDES(up, shared, shared_options, server_option_rows) },
     { .heading = "Output" },
+    { INCLUDES(up, results, test_options, json_option_rows) },
     { INCLUDES(up, shared.exports, export_options, export_option_rows) },
     { .heading = "Dashboard" },
     { INCLUDES(up, dashboard, dashboard_options, dashboard_option_rows) },
@@ -458,10 +463,11 @@ int up_main(int argc, char **argv)
                                  .listen = true,
                                  .is_watched = true },
                      .shared.topics = TOPICS_DEFAULT,
+                     .results = test_options_default(),
                      .dashboard = dashboard_defaults("up"),
                      .duration_ns = TIME_NEVER };
     int first = options_parse(&up_syntax, &up, argc, argv);
-    if (first < 0) return EXIT_INPUT;
+    if (first < 0) return suite_refuse(&up.results);
 
     int code = run(&up, first < argc ? argv[first] : NULL);
     plan_files_free(&up.plans);

@@ -238,6 +238,7 @@ struct command_effect {
     uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */
     /* For commands on links, the peers that words such as `leader` chose: "3 > 1". May be "". */
     char chosen[64];
+    peer_set bridges;           /* live peers that a partition has left linked to all its groups */
     uint64_t moved_ns;          /* how far `step` has advanced the clock */
     bool holding;               /* true if messages are held */
     struct prospects prospects; /* the answer to `electable` */

@@ -88,6 +88,13 @@ static void describe_links(struct out *out, const struct command *command,
     else out_add(out, "%u one-way links %s", effect->changed, result);
     if (effect->chosen[0] != '\0' && effect->hub == 0) out_add(out, " (%s)", effect->chosen);
     if (effect->cut > (is_cut ? effect->changed : 0)) out_add(out, ", %u cut now", effect->cut);
+    if (effect->bridges == 0) return;
+
+    bool is_single = peer_count(effect->bridges) == 1;
+    out_add(out, is_single ? "; peer " : "; peers ");
+    out_peers(out, effect->bridges);
+    out_add(out, " still reach%s %s sides", is_single ? "es" : "",
+            command->groups == 2 ? "both" : "all");
 }
 
 static void describe_message(struct out *out, const struct command *command,

@@ -252,6 +252,22 @@ static uint32_t find_hub(const struct link_table *before, const struct link_tabl
     return 0;
 }
 
+/* A partition cuts no link of a peer that it does not name, which surprises many users. */
+static peer_set find_bridges(const struct command *partition, const struct link_table *links,
+                             const struct cluster_view *view)
+{
+    peer_set named = 0;
+    for (uint32_t i = 0; i < MIN_OF(partition->groups, GROUPS_MAX); i++)
+        named |= partition->group[i].peers;
+
+    peer_set bridges = view->alive & ~named;
+    for (uint32_t id = 1; id <= view->slots; id++)
+        for (uint32_t other = 1; other <= view->slots; other++)
+            if (peer_in(named, other) && (links->rule[id][other].cut || links->rule[other][id].cut))
+                bridges &= ~peer_bit(id);
+    return bridges;
+}
+
 static err_t execute_on_links(const struct execute_target *target, const struct command *command,
                               struct command_effect *effect)
 {
@@ -263,6 +279,8 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     struct out chosen = { effect->chosen, sizeof(effect->chosen), 0 };
     resolve_words(&resolved, &view, target->rng, &chosen);
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
+    if (command->verb == VERB_PARTITION)
+        effect->bridges = find_bridges(&resolved, target->links, &view);
     if (view.slots > 2 && effect->changed == 2 * (view.slots - 1))
         effect->hub = find_hub(&before, target->links, view.slots);
     for (uint32_t from = LINK_CLIENTS; from <= view.slots; from++)

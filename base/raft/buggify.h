@@ -5,6 +5,9 @@
  * enables some of them (docs/testing-a-library.md). Ringside cannot know the names in advance. It
  * gives all nodes of a run one number to choose by, and the nodes say which points have fired.
  *
+ * A point that fires now and then is a fault. Like other faults, it must not be blamed on the
+ * library, so Ringside tells the nodes to keep it silent while the plan requires progress.
+ *
  * Owns   sets of points, and the syntax of --buggify.
  * Leaves the messages to host/node/protocol.h. */
 #ifndef BASE_RAFT_BUGGIFY_H
@@ -32,6 +35,7 @@ struct buggify_choice {
 struct buggify_run {
     const struct buggify_choice *choice; /* NULL disables all points */
     uint32_t seed;                       /* the same for all nodes and starts */
+    bool is_calm; /* the plan requires progress, so no point may inject a fault now */
     struct buggify_points fired;
 };
 

@@ -5,6 +5,7 @@
 #include "check/history/history_line.h"
 #include "check/history/json_events.h"
 
+#include "base/suggestion.h"
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
@@ -342,7 +343,11 @@ err_t history_load(struct history *history, const char *path)
 {
     if (strcmp(path, "-") == 0) return history_read(history, stdin, "standard input");
     FILE *file = fopen(path, "re");
-    if (file == NULL) return err_set(ERR_SYSTEM, "%s: %s", path, strerror(errno));
+    if (file == NULL) {
+        const char *reason = strerror(errno);
+        return err_set(ERR_SYSTEM, "%s: %s%s", path, reason, suggestion_for_file(path));
+    }
+
     err_t err = history_read(history, file, path);
     fclose(file);
     return err;

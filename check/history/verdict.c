@@ -438,12 +438,27 @@ static struct violation violation_of(const struct history *history,
     return violation;
 }
 
-enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
-                                        const struct linearizable_limits *limits,
-                                        struct violation *violation)
+/* Return what a history lacks to prove anything by itself, or NULL. */
+static const char *missing_proof(const struct history *history)
+{
+    struct history_attempts attempts = history_count_attempts(history, history->expected);
+    if (attempts.reads.worked == 0) return "read";
+    return attempts.writes.worked == 0 && attempts.read_back.worked == 0 ? "write" : NULL;
+}
+
+static enum linearizable_verdict write_verdict(FILE *file, const struct history *history,
+                                               const struct linearizable_limits *limits,
+                                               struct violation *violation, bool stands_alone)
 {
     struct linearizable_result result;
     linearizable_check(history, limits, &result);
+    const char *missing =
+        stands_alone && result.verdict == LINEARIZABLE_YES ? missing_proof(history) : NULL;
+    if (missing != NULL) {
+        fprintf(file, "nothing to check: the history has no successful %s\n", missing);
+        return LINEARIZABLE_EMPTY;
+    }
+
     if (result.verdict == LINEARIZABLE_YES)
         fprintf(file, "%zu operation%s on %zu key%s %s linearizable\n", result.operations,
                 result.operations == 1 ? "" : "s", result.keys, result.keys == 1 ? "" : "s",
@@ -452,9 +467,23 @@ enum linearizable_verdict verdict_write(FILE *file, const struct history *histor
     if (result.verdict == LINEARIZABLE_UNDECIDED)
         write_undecided(&(struct report){ file, history, 0, 0 }, &result);
     if (result.verdict == LINEARIZABLE_NO)
-        write_contradiction(file, history, &result, violation == NULL);
+        write_contradiction(file, history, &result, stands_alone || violation == NULL);
     if (violation != NULL && result.verdict == LINEARIZABLE_NO)
         *violation = violation_of(history, &result);
     free(result.counterexample);
     return result.verdict;
+}
+
+enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
+                                        const struct linearizable_limits *limits,
+                                        struct violation *violation)
+{
+    return write_verdict(file, history, limits, violation, false);
+}
+
+enum linearizable_verdict verdict_write_alone(FILE *file, const struct history *history,
+                                              const struct linearizable_limits *limits,
+                                              struct violation *violation)
+{
+    return write_verdict(file, history, limits, violation, true);
 }

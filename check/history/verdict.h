@@ -13,6 +13,11 @@
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
                                         const struct linearizable_limits *limits,
                                         struct violation *violation);
+/* Do the same for a history that is the only evidence, without a plan or reports. It is
+ * LINEARIZABLE_EMPTY unless both a read and a write have worked. The file gets the drawing. */
+enum linearizable_verdict verdict_write_alone(FILE *file, const struct history *history,
+                                              const struct linearizable_limits *limits,
+                                              struct violation *violation);
 
 /* Return the lines that draw the operations of a wrong answer as bars, or "" if there are none.
  * They are stored in `detail`, behind its null byte. */

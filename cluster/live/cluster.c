@@ -1,6 +1,7 @@
 /* cluster/live/cluster.c - starts and stops a cluster, reads the state of its peers, and publishes
  * the supervisor's state in shared memory. cluster/live/peer_processes.c controls the processes. */
 #include "cluster/live/cluster_internal.h"
+#include "host/process/start_advice.h"
 #include "host/server/server.h"
 
 #include "base/exit_code.h"
@@ -256,7 +257,9 @@ static err_t start_error(struct cluster *cluster, uint32_t id, const siginfo_t *
 {
     char reason[880], logs[PATH_MAX];
     exit_reason_describe(&cluster->last_errors[id], info, reason, sizeof(reason));
-    quote_output(&(struct out){ reason, sizeof(reason), strlen(reason) }, &cluster->node_files, id);
+    struct out out = { reason, sizeof(reason), strlen(reason) };
+    start_advice_add(&out, cluster->config.program.kind, cluster->config.program.command);
+    quote_output(&out, &cluster->node_files, id);
 
     /* Discard the rest, because other peers may still be writing the same message. */
     close(cluster->stderr_fd);

@@ -19,6 +19,7 @@ struct node_driver {
     __typeof__(virtual_nodes_add_panic) *add_panic;
     __typeof__(virtual_nodes_cut_power) *cut_power;
     __typeof__(virtual_nodes_disk_gaps) *disk_gaps;
+    __typeof__(virtual_nodes_set_calm) *set_calm;
     /* Return true if the node has begun a write, and has not synced it. */
     bool (*is_writing)(const struct virtual_nodes *nodes, uint32_t id);
 };

@@ -6,6 +6,7 @@
 #include "cluster/sim/checks/machine_checks.h"
 #include "cluster/sim/given_disk.h"
 #include "cluster/sim/sim_backend.h"
+#include "fault/plan/calm.h"
 #include "node/peer_config.h"
 
 #include <setjmp.h>
@@ -169,12 +170,15 @@ static void run_until(uint64_t plan_ns)
 }
 
 /* Run all steps of the plan. Return false if config->stopped() stopped it. */
-static bool run_all_steps(const struct runner_config *config)
+static bool run_all_steps(const struct runner_config *config, const struct plan *plan)
 {
     while (interpreter_poll(run.interpreter) == PLAN_RUNNING) {
         if (config->stopped != NULL && config->stopped()) return false;
         if (config->each_wait != NULL)
             config->each_wait(config->observer.context, run.interpreter, run.world.now_ns);
+        if (config->nodes != NULL)
+            run.world.node_driver->set_calm(
+                config->nodes, plan_needs_calm(plan, interpreter_current_step(run.interpreter)));
 
         uint64_t slice_ns = run.backend.backend.now(&run.backend) + NS_PER_S;
         run_until(MIN_OF(interpreter_wake_ns(run.interpreter), slice_ns));
@@ -190,7 +194,7 @@ static void run_world(const struct runner_config *config, const struct plan *pla
 
     if (setjmp(run.check_jump) == 0) {
         check_set_handler(handle_failed_check);
-        bool has_ended = run_all_steps(config);
+        bool has_ended = run_all_steps(config, plan);
         check_set_handler(NULL);
         if (has_ended) {
             const struct history *history = &run.backend.workload.history;

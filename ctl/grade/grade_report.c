@@ -33,10 +33,11 @@ static const char *const verdict_names[] = {
 };
 
 /* Print and free the object. */
-static void print_json(json_t *object)
+static void print_json(const struct grade_report *report, json_t *object)
 {
-    json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
-    printf("\n");
+    json_dumpf(object, report->json, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
+    fputc('\n', report->json);
+    fflush(report->json);
     json_decref(object);
 }
 
@@ -89,7 +90,7 @@ static void print_heading(const struct grade_report *report)
 
 void grade_report_begin(const struct grade_report *report)
 {
-    if (report->is_json || report->is_summary) return;
+    if (report->is_summary) return;
 
     const struct grade_printer *printer = grade_printer_of(report);
     if (printer->begin != NULL) printer->begin(report);
@@ -202,10 +203,11 @@ static void keep_row(struct grade_report *report, const struct grade_test *test,
                      const struct grade_result *result)
 {
     struct grade_submission *submission = &report->submission;
-    if (report->is_json) {
+    if (report->json != NULL) {
         if (submission->rows == NULL) submission->rows = json_array();
         json_array_append_new(submission->rows, row_json(test, result));
-    } else if (result->verdict > submission->worst) {
+    }
+    if (result->verdict > submission->worst) {
         submission->worst = result->verdict;
         snprintf(submission->reason, sizeof(submission->reason), "%s: %s", test->name,
                  result->reason);
@@ -232,8 +234,8 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
     struct grade_result shown = *result;
     clean_text(shown.reason);
     if (report->is_summary) keep_row(report, test, &shown);
-    else if (report->is_json) print_json(row_json(test, &shown));
     else grade_printer_of(report)->row(report, test, &shown);
+    if (!report->is_summary && report->json != NULL) print_json(report, row_json(test, &shown));
     fflush(stdout);
 }
 
@@ -342,7 +344,7 @@ static void print_totals(struct grade_report *report, const struct summary *summ
 
 static const char *overall_verdict(const struct grade_submission *submission, const int *total)
 {
-    return submission->is_unbuilt ? "not built" : worst_verdict(total);
+    return submission->obstacle != NULL ? submission->obstacle : worst_verdict(total);
 }
 
 static void print_share(const char *label, const int *counts)
@@ -385,7 +387,7 @@ static json_t *totals_json(const struct grade_report *report, const struct summa
     if (submission->name != NULL) set_text(totals, "submission", submission->name);
     set_text(totals, "folder", submission->folder);
     set_text(totals, "verdict", overall_verdict(submission, total));
-    if (submission->is_unbuilt) set_text(totals, "failure", submission->reason);
+    if (submission->obstacle != NULL) set_text(totals, "failure", submission->reason);
 
     json_object_set_new(totals, "parts", parts);
     json_object_set_new(totals, "total", counts_json(total));
@@ -404,25 +406,25 @@ void grade_report_end(struct grade_report *report, const struct summary *summary
         for (int verdict = 0; verdict < GRADE_VERDICT_COUNT; verdict++)
             total[verdict] += submission->counts[part][verdict];
 
-    if (report->is_json) print_json(totals_json(report, summary, total));
-    else if (report->is_summary || submission->is_unbuilt) print_summary(report, total);
-    else print_totals(report, summary, total);
+    if (report->json != NULL) print_json(report, totals_json(report, summary, total));
+    if (!report->is_summary && submission->obstacle == NULL) print_totals(report, summary, total);
+    else if (submission->name != NULL) print_summary(report, total);
     fflush(stdout);
 
     json_decref(submission->rows);
     submission->rows = NULL;
 }
 
-void grade_report_not_built(struct grade_report *report, const struct grade_suite *suite,
-                            const struct summary *summary, const char *reason)
+void grade_report_not_run(struct grade_report *report, const struct grade_suite *suite,
+                          const struct summary *summary, const char *obstacle, const char *reason)
 {
     struct grade_submission *submission = &report->submission;
-    submission->is_unbuilt = true;
+    submission->obstacle = obstacle;
     snprintf(submission->reason, sizeof(submission->reason), "%s", reason);
     clean_text(submission->reason);
 
     for (size_t i = 0; i < suite->count; i++)
         submission->counts[suite->tests[i].part - 'A'][GRADE_FAILED]++;
-    report->code = MAX_OF(report->code, EXIT_UNMET);
+    report->code = MAX_OF(report->code, EXIT_INPUT);
     grade_report_end(report, summary);
 }

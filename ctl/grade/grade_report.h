@@ -1,4 +1,4 @@
-/* ctl/grade/grade_report.h - prints the results of `ringside grade`, as a table or as JSON lines.
+/* ctl/grade/grade_report.h - prints the results of `ringside grade`, as a table and as JSON lines.
  * Always (GP1) text from a submission is printed only as printable ASCII, in an indented line
  *              or in a JSON string, so it cannot forge a row. */
 #ifndef CTL_GRADE_GRADE_REPORT_H
@@ -10,8 +10,8 @@
 struct grade_submission {
     const char *name;      /* the folder as it was given, or NULL for --node */
     char folder[PATH_MAX]; /* its real path, or "" if it does not exist */
-    bool is_unbuilt;
-    bool is_provisional; /* a lab has passed a test in which Ringside could not read its log */
+    const char *obstacle;  /* its verdict if no test could run, such as "not built"; or NULL */
+    bool is_provisional;   /* a lab has passed a test in which Ringside could not read its log */
     int counts[GRADE_PARTS][GRADE_VERDICT_COUNT];
     struct coverage coverage;
     struct caveat_list warnings; /* that the table has shown */
@@ -20,7 +20,7 @@ struct grade_submission {
     struct json_t *rows; /* for a summary in JSON; NULL before the first test */
 };
 struct grade_report {
-    bool is_json;
+    FILE *json;      /* of --json, or NULL */
     bool is_summary; /* each submission has one row, instead of one for each test */
     bool has_sandbox;
     const struct program_under_test *program;
@@ -32,9 +32,10 @@ struct grade_report {
 
 /* Go on to the submission in the folder `name`, which must outlive the report. */
 void grade_report_select(struct grade_report *report, const char *name);
-/* Print the whole result of a submission that does not build. All its tests count as failed. */
-void grade_report_not_built(struct grade_report *report, const struct grade_suite *suite,
-                            const struct summary *summary, const char *reason);
+/* Print the whole result of a submission that cannot run. `obstacle` is its verdict, and must
+ * outlive the report. All its tests count as failed, and the exit code is that of bad input. */
+void grade_report_not_run(struct grade_report *report, const struct grade_suite *suite,
+                          const struct summary *summary, const char *obstacle, const char *reason);
 
 void grade_report_begin(const struct grade_report *report);
 /* Count a result and print its row. */

@@ -151,7 +151,7 @@ static struct node_traits probe(const struct grade_runner *runner)
     return traits;
 }
 
-static err_t begin_test(struct grade_runner *runner, const struct grade_test *test)
+static err_t open_nodes(struct grade_runner *runner, const struct grade_test *test)
 {
     grade_runner_close(runner);
     runner->test = test;
@@ -162,9 +162,49 @@ static err_t begin_test(struct grade_runner *runner, const struct grade_test *te
                                        .kind = options_of(runner)->program.kind,
                                        .sandbox = runner->sandbox,
                                        .ignores_reset = !has_seeds };
-    err_t err = virtual_nodes_open(program, &runner->nodes);
-    if (err == ERR_OK && has_seeds) runner->traits = probe(runner);
+    return virtual_nodes_open(program, &runner->nodes);
+}
+
+static err_t begin_test(struct grade_runner *runner, const struct grade_test *test)
+{
+    err_t err = open_nodes(runner, test);
+    if (err == ERR_OK && test->first_seed != 0) runner->traits = probe(runner);
     return err;
+}
+
+/* Return false if the nodes do not start in virtual time, although the machine works. */
+static bool may_start(struct grade_runner *runner, const struct plan *plan)
+{
+    if (open_nodes(runner, runner->suite->tests) != ERR_OK) return true;
+
+    struct coverage coverage;
+    runner_probe_start(runner->nodes, plan, &coverage);
+    bool is_excused = virtual_nodes_check_machine(runner->nodes, false) != ERR_OK;
+    bool has_started = virtual_nodes_check_start(runner->nodes) == ERR_OK;
+    grade_runner_close(runner);
+    return has_started || is_excused;
+}
+
+err_t grade_check_start(struct grade_runner *runner)
+{
+    /* use the cluster of the first test, because a node may need a certain size */
+    struct step wait = { .kind = STEP_WAIT, .time_ns = NS_PER_MS };
+    struct plan start = runner->suite->tests->plan;
+    start.steps = &wait;
+    start.count = 1;
+
+    err_t err = ERR_OK;
+    if (!may_start(runner, &start)) {
+        struct job_outcome outcome;
+        struct run_config config = { .shared = *options_of(runner),
+                                     .sandbox = runner->sandbox,
+                                     .keeps = KEEPS_NOTHING,
+                                     .hides_stderr = true };
+        err = run_plan(&config, runner->test->name, &start, &(struct tap){ 0 }, &outcome);
+    }
+
+    runner->test = NULL; /* each worker opens its own nodes */
+    return err == ERR_DOWN && !interrupt_has_arrived() ? ERR_DOWN : ERR_OK;
 }
 
 /* A busy machine is no fault of the student's. */

@@ -40,8 +40,11 @@ struct grade_result {
     const struct run_result *failed; /* the run that `reason` describes, or NULL */
 };
 
-/* Run a job in a worker (ctl/runner/job_loop.h). A node that does not start fails its test, so the
- * only error is a signal. */
+/* Start the nodes once. Return ERR_DOWN, with the program's untrusted error, if they start neither
+ * in virtual nor in real time. Any other problem is left to the tests. */
+err_t grade_check_start(struct grade_runner *runner);
+/* Run a job in a worker (ctl/runner/job_loop.h). A node that does not start this time fails its
+ * test, so the only error is a signal. */
 err_t grade_run_job(struct grade_runner *runner, const struct job *job,
                     struct job_outcome *outcome);
 /* Stop the worker's nodes. */

@@ -8,6 +8,7 @@
 #include "ctl/modes/failure_search.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/modes/twice.h"
+#include "ctl/options/usage.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/races.h"
 #include "ctl/runner/result_print.h"
@@ -61,6 +62,25 @@ static bool will_pass(const struct suite *suite, const struct plan *plan)
     return result.end == PLAN_DONE;
 }
 
+/* Return an error if the run says nothing about Raft. --ignore cannot hide a failed start. */
+static err_t check_nodes(const struct suite *suite, const struct job *job,
+                         const struct run_result *result)
+{
+    if (result->end != PLAN_DONE) {
+        err_t err = virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(result));
+        if (err != ERR_OK) return err;
+    }
+
+    /* If only this seed or its buggify points keep a node from starting, that is a real failure.
+     * Random plans have had their probe already. */
+    struct coverage coverage;
+    bool may_be_chance = suite->options->has_seeds || result->fired.count > 0;
+    if (may_be_chance && job->test->plan != NULL &&
+        virtual_nodes_check_start(suite->nodes) != ERR_OK)
+        runner_probe_start(suite->nodes, job->test->plan, &coverage);
+    return virtual_nodes_check_start(suite->nodes);
+}
+
 /* Without --seeds, the first run writes the named files, and a failure replaces them. A pipe cannot
  * take a run back, so it gets this one only if it passes. */
 static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
@@ -79,8 +99,7 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
     if (err != ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
     races_judge(virtual_nodes_races(suite->nodes), outcome);
-    if (outcome->result.end == PLAN_DONE) return ERR_OK;
-    return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
+    return check_nodes(suite, job, &outcome->result);
 }
 
 static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
@@ -107,8 +126,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     plan_run_free(&random);
     races_judge(virtual_nodes_races(suite->nodes), outcome);
 
-    if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
-    return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
+    return interrupt_has_arrived() ? interrupt_check() : check_nodes(suite, job, &outcome->result);
 }
 
 /* ---- shrinking a failure ---- */
@@ -455,5 +473,10 @@ int sim_mode_run(const struct test_options *options, struct virtual_nodes *nodes
     struct suite suite = { "sim", options, options->has_seeds ? &range : &single, .nodes = nodes };
 
     if (nodes != NULL && files->count == 0) suite.traits = runner_probe(nodes);
-    return options->debugger.is_wanted ? debug(&suite, files) : suite_run_plans(&suite, files);
+    if (options->debugger.is_wanted) return debug(&suite, files);
+
+    /* without the traits, --show would print other plans than those that run */
+    if (options->shows_plans && virtual_nodes_check_start(nodes) != ERR_OK)
+        return subcommand_fail("sim");
+    return suite_run_plans(&suite, files);
 }

@@ -3,13 +3,16 @@
 #include "ctl/options/options.h"
 
 #include "base/base.h"
+#include "base/control_character.h"
 #include "base/size.h"
+#include "base/suggestion.h"
 #include "ctl/options/usage.h"
-#include "fault/command.h"
+#include "fault/plan/plan.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,6 +29,8 @@ struct parser {
     char **arguments;                /* the positional ones */
     int argument_count;
     bool wants_help;
+    const struct option_row *command_row; /* of a command that is a single word, or NULL */
+    const char *command, *after_command;  /* that word, and the next one or NULL */
 };
 
 /* ---- tables ---- */
@@ -135,14 +140,24 @@ bool output_can_be_rewritten(const char *path)
     return strcmp(path, "-") != 0 && (stat(path, &file) != 0 || S_ISREG(file.st_mode));
 }
 
+FILE *output_open(const char *path)
+{
+    if (strcmp(path, "-") != 0) return fopen(path, "we");
+    return reserved_stdout != NULL ? reserved_stdout : stdout;
+}
+
+err_t output_close(const char *option, const char *path, FILE *file)
+{
+    bool ok = file != NULL && !ferror(file);
+    if (file != NULL && (strcmp(path, "-") == 0 ? fflush(file) : fclose(file)) != 0) ok = false;
+    return ok ? ERR_OK : err_set(ERR_SYSTEM, "%s %s: %s", option, path, strerror(errno));
+}
+
 err_t output_write(const char *option, const char *path, const char *text)
 {
-    bool is_stdout = strcmp(path, "-") == 0;
-    FILE *standard = reserved_stdout != NULL ? reserved_stdout : stdout;
-    FILE *file = is_stdout ? standard : fopen(path, "we");
-    bool ok = file != NULL && fputs(text, file) != EOF;
-    if (file != NULL && (is_stdout ? fflush(file) : fclose(file)) != 0) ok = false;
-    return ok ? ERR_OK : err_set(ERR_SYSTEM, "%s %s: %s", option, path, strerror(errno));
+    FILE *file = output_open(path);
+    if (file != NULL) fputs(text, file);
+    return output_close(option, path, file);
 }
 
 static err_t set_output(const char *name, const char *value, const char **path)
@@ -257,6 +272,132 @@ void options_print_help(const struct syntax *syntax, const char *name)
         printf("  %s\n", syntax->examples[i]);
 }
 
+/* ---- mistakes ---- */
+
+static void (*add_owners_of)(struct out *out, const char *option);
+
+void options_set_owner_search(void (*add_owners)(struct out *out, const char *option))
+{
+    add_owners_of = add_owners;
+}
+
+const struct option_row *options_find(const struct option_list *list, const char *word)
+{
+    if (word[0] != '-' || word[1] == '\0') return NULL;
+
+    size_t length = strcspn(word + 2, "=");
+    for (const struct option_row *row = list->rows; row->name != NULL; row++) {
+        bool has_name = strlen(row->name) == length && strncmp(row->name, word + 2, length) == 0;
+        if (word[1] == '-' ? has_name : word[1] == row->letter && word[2] == '\0') return row;
+    }
+    return NULL;
+}
+
+static void add_quoted_command(struct out *out, const struct parser *parser)
+{
+    out_add(out, "; if it belongs to the command, add quotes: --%s '%.128s %.128s'",
+            parser->command_row->name, parser->command, parser->after_command);
+}
+
+/* Append the options that begin with `name`, or else the one that is most like it. */
+static void add_nearest_option(struct out *out, const struct option_list *list, const char *name)
+{
+    struct suggestion suggestion = suggestion_for(name);
+    size_t length = strlen(name), start = out->length;
+    for (const struct option_row *row = list->rows; row->name != NULL; row++) {
+        suggestion_consider(&suggestion, row->name);
+        if (length > 1 && strncmp(row->name, name, length) == 0)
+            out_add(out, "%s--%s", out->length == start ? "; did you mean " : " or ", row->name);
+    }
+
+    if (out->length > start) out_add(out, "?");
+    else if (suggestion.word != NULL) out_add(out, "; did you mean --%s?", suggestion.word);
+}
+
+static err_t refuse_option(const struct parser *parser, const char *name, const char *word)
+{
+    char option[64], text[512] = "";
+    struct out out = { text, sizeof(text), 0 };
+    snprintf(option, sizeof(option), "%.*s", (int)strcspn(word, "="), word);
+    text_replace_controls(option);
+
+    const struct option_row *row = options_find(&parser->list, option);
+    if (row != NULL) return err_set(ERR_INPUT, "--%s takes no value; write %s", row->name, option);
+
+    if (add_owners_of != NULL) add_owners_of(&out, option);
+    if (out.length == 0) add_nearest_option(&out, &parser->list, option + strspn(option, "-"));
+    if (out.length == 0 && word == parser->after_command) add_quoted_command(&out, parser);
+    if (out.length == 0) out_add(&out, "; for a list: %s --help", subcommand_title(name));
+    return err_set(ERR_INPUT, "unknown option '%s'%s", option, text);
+}
+
+/* Until version 1.5, `grade --json` took no value, and printed its result. */
+static err_t add_output_advice(const struct option_row *row)
+{
+    if (row->type != OPTION_OUTPUT || strcmp(row->name, "json") != 0) return ERR_INPUT;
+
+    char error[1024];
+    snprintf(error, sizeof(error), "%s", err_context());
+    return err_set(ERR_INPUT, "%s; to print the JSON, write --json -", error);
+}
+
+/* `next` is the option that stands in the place of the value, or NULL. */
+static err_t refuse_missing_value(const struct option_row *row, const char *next)
+{
+    err_set(ERR_INPUT, "--%s lacks its value (expected %s%s%.64s)", row->name, row->value,
+            next != NULL ? " before " : "", next != NULL ? next : "");
+    return add_output_advice(row);
+}
+
+/* Return true for a file such as raft.py, which has another suffix and does not parse as a plan. */
+static bool is_other_file(const char *path)
+{
+    struct stat status;
+    bool has_suffix = strchr(basename(path), '.') != NULL && fnmatch("*.plan", path, 0) != 0;
+    if (!has_suffix || stat(path, &status) != 0 || !S_ISREG(status.st_mode)) return false;
+
+    struct plan plan;
+    struct parse_error error;
+    bool is_plan = plan_load(path, &plan, &error) == ERR_OK;
+    plan_free(&plan);
+    return !is_plan;
+}
+
+/* Append how to write a word that was not meant as a plan, or nothing if it may be one. */
+static void add_argument_advice(struct out *out, const struct parser *parser, const char *word)
+{
+    bool is_missing = strcmp(word, "-") != 0 && access(word, F_OK) != 0;
+    bool is_number = word[0] != '\0' && word[strspn(word, "0123456789")] == '\0';
+
+    if (word == parser->after_command) {
+        /* as in `cargo run` */
+        bool is_subcommand =
+            is_missing && strchr(word, '.') == NULL && strchr(parser->command, '/') == NULL;
+        if (is_subcommand || is_other_file(word)) add_quoted_command(out, parser);
+    } else if (is_missing && is_number && options_find(&parser->list, "--seeds") != NULL) {
+        out_add(out, "; for so many seeds, write --seeds 1..%.20s", word);
+    } else if (access(word, X_OK) == 0 && fnmatch("*.json", word, 0) != 0 && is_other_file(word)) {
+        out_add(out, "; to test this program, write --node %s%.128s",
+                strchr(word, '/') == NULL ? "./" : "", word);
+    }
+}
+
+/* Refuse `--node python3 raft.py` and the like, before the script is read as a plan. */
+static bool check_plans(const struct parser *parser)
+{
+    bool takes_plans = options_find(&parser->list, "--node") != NULL;
+    for (int i = 0; takes_plans && i < parser->argument_count; i++) {
+        char advice[384] = "";
+        add_argument_advice(&(struct out){ advice, sizeof(advice), 0 }, parser,
+                            parser->arguments[i]);
+        if (advice[0] == '\0') continue;
+
+        err_set(ERR_INPUT, "%.128s is not a plan%s", parser->arguments[i], advice);
+        return false;
+    }
+    return true;
+}
+
 /* ---- parsing ---- */
 
 /* An option without a letter has the key KEY_FIRST plus its index. */
@@ -270,6 +411,15 @@ static bool is_negative_number(const char *word)
     return word[0] == '-' && isdigit((unsigned char)word[1]);
 }
 
+/* getopt would read -node as -n with the value "ode". */
+static bool lacks_dash(const struct option_list *list, const char *word)
+{
+    char repaired[64];
+    snprintf(repaired, sizeof(repaired), "-%s", word);
+    return word[0] == '-' && options_find(list, repaired) != NULL;
+}
+
+/* Return the key of the next word, '?' for an unknown option, ':' if a value is missing, or -1. */
 static int next_key(const struct option_list *list, int argc, char **argv)
 {
     if (optind < argc && is_negative_number(argv[optind])) { /* as in "skew -5%" */
@@ -277,10 +427,15 @@ static int next_key(const struct option_list *list, int argc, char **argv)
         return KEY_ARGUMENT;
     }
 
+    if (optind < argc && lacks_dash(list, argv[optind])) {
+        optind++;
+        return '?';
+    }
+
     struct option names[OPTIONS_MAX + 1] = { 0 };
-    char letters[3 * OPTIONS_MAX + 3];
+    char letters[3 * OPTIONS_MAX + 4];
     struct out out = { letters, sizeof(letters), 0 };
-    out_add(&out, "-h"); /* with "-", getopt reads all words in their order */
+    out_add(&out, "-:h"); /* getopt then reads all words in their order, and prints nothing */
 
     for (size_t i = 0; i < list->count; i++) {
         const struct option_row *row = &list->rows[i];
@@ -293,34 +448,42 @@ static int next_key(const struct option_list *list, int argc, char **argv)
     return getopt_long(argc, argv, letters, names, NULL);
 }
 
-/* Return true if `word` is one of the long options, with or without a value. */
-static bool is_option(const struct option_list *list, const char *word)
-{
-    if (strncmp(word, "--", 2) != 0) return false;
-
-    const char *name = word + 2;
-    size_t length = strcspn(name, "=");
-    for (const struct option_row *row = list->rows; row->name != NULL; row++)
-        if (strlen(row->name) == length && strncmp(row->name, name, length) == 0) return true;
-    return false;
-}
-
 /* Set the option that getopt has just read. It takes any next word for the value. */
 static err_t take_option(struct parser *parser, size_t index, char **argv)
 {
     const struct option_row *row = &parser->list.rows[index];
     bool is_next_word = optarg != NULL && optarg == argv[optind - 1];
-    if (is_next_word && is_option(&parser->list, optarg)) {
+    if (is_next_word && options_find(&parser->list, optarg) != NULL) {
         optind--;
-        return err_set(ERR_INPUT, "--%s lacks its value (expected %s before %.64s)", row->name,
-                       row->value, optarg);
+        return refuse_missing_value(row, optarg);
+    }
+
+    if (row->is_command && optarg != NULL && strchr(optarg, ' ') == NULL) {
+        parser->command_row = row;
+        parser->command = optarg;
+        parser->after_command = argv[optind];
     }
 
     if (row->has_flag) *(bool *)(parser->target + row->flag_offset) = true;
     void *variable = parser->target + row->offset;
     err_t err = set_variable(row, optarg, variable);
     parser->values[index] = row->type == OPTION_OUTPUT ? *(const char **)variable : optarg;
-    return err;
+    return err == ERR_OK ? ERR_OK : add_output_advice(row);
+}
+
+/* Handle what getopt has read, which began in `word`. */
+static err_t take_key(struct parser *parser, int key, const char *name, char *word, char **argv)
+{
+    parser->wants_help |= key == 'h'; /* it may be the start of a mistake, such as -html */
+    if (key == KEY_ARGUMENT) parser->arguments[parser->argument_count++] = optarg;
+    if (key == '?') return refuse_option(parser, name, word);
+
+    for (size_t i = 0; i < parser->list.count; i++) {
+        if (key_of(&parser->list, i) == key) return take_option(parser, i, argv);
+        if (key == ':' && key_of(&parser->list, i) == optopt)
+            return refuse_missing_value(&parser->list.rows[i], NULL);
+    }
+    return ERR_OK;
 }
 
 /* Report only the first mistake, but read on, so that all outputs and inputs are known. */
@@ -330,19 +493,15 @@ static bool parse_options(struct parser *parser, const char *name, int argc, cha
     bool is_valid = true;
     optind = 0;
     (void)getopt(1, argv, "-"); /* start over, without reading a word */
-    opterr = true;
 
-    for (int key; (key = next_key(list, argc, argv)) != -1; opterr = is_valid) {
-        parser->wants_help |= key == 'h'; /* it may be the start of a mistake, such as -html */
-        if (key == '?') is_valid = false; /* getopt has reported it */
-        if (key == KEY_ARGUMENT) parser->arguments[parser->argument_count++] = optarg;
+    for (;;) {
+        char *word = argv[optind];
+        int key = next_key(list, argc, argv);
+        if (key == -1) break;
+        if (take_key(parser, key, name, word, argv) == ERR_OK) continue;
 
-        for (size_t i = 0; i < list->count; i++) {
-            if (key_of(list, i) != key || take_option(parser, i, argv) == ERR_OK) continue;
-
-            if (is_valid) subcommand_fail(name);
-            is_valid = false;
-        }
+        if (is_valid) subcommand_fail(name);
+        is_valid = false;
     }
 
     /* the words after "--" */
@@ -368,7 +527,7 @@ static bool check_outputs(const struct parser *parser)
 {
     int count = parser->argument_count;
     struct named_file outputs[OPTIONS_MAX];
-    const char **variables[OPTIONS_MAX];
+    const struct option_row *rows[OPTIONS_MAX];
     struct named_file *inputs = xcalloc(OPTIONS_MAX + (size_t)count, sizeof(*inputs));
     size_t output_count = 0, input_count = 0;
     for (int i = 0; i < count; i++) inputs[input_count++].path = parser->arguments[i];
@@ -379,7 +538,7 @@ static bool check_outputs(const struct parser *parser)
         if (file.path != NULL && row->is_input) inputs[input_count++] = file;
         if (file.path == NULL || row->type != OPTION_OUTPUT) continue;
 
-        variables[output_count] = (const char **)(parser->target + row->offset);
+        rows[output_count] = row;
         outputs[output_count++] = file;
     }
 
@@ -388,7 +547,8 @@ static bool check_outputs(const struct parser *parser)
     for (size_t i = output_count; i-- > 0;) {
         if (output_guard_check(&outputs[i], outputs, output_count, inputs, input_count) == ERR_OK)
             continue;
-        *variables[i] = NULL;
+        add_output_advice(rows[i]);
+        *(const char **)(parser->target + rows[i]->offset) = NULL;
         are_safe = false;
     }
 
@@ -417,12 +577,8 @@ int options_parse(const struct syntax *syntax, void *target, int argc, char **ar
     struct parser parser = { .target = target, .arguments = xcalloc((size_t)argc, sizeof(*argv)) };
     options_list(syntax, &parser.list);
 
-    char title[64];
-    snprintf(title, sizeof(title), "%s", subcommand_title(name));
-    argv[0] = title; /* getopt's errors begin with it */
     bool has_valid_options = parse_options(&parser, name, argc, argv);
-    argv[0] = name;
-    bool has_safe_outputs = check_outputs(&parser);
+    bool has_valid_files = check_outputs(&parser) && check_plans(&parser);
 
     int first = argc - parser.argument_count;
     for (int i = first; i < argc; i++) argv[i] = parser.arguments[i - first];
@@ -430,7 +586,7 @@ int options_parse(const struct syntax *syntax, void *target, int argc, char **ar
 
     if (!has_valid_options) return -1;
     if (parser.wants_help) exit_with_help(syntax, name);
-    if (has_safe_outputs && check_count(syntax, name, argc - first, argv + first)) return first;
+    if (has_valid_files && check_count(syntax, name, argc - first, argv + first)) return first;
 
     subcommand_fail(name);
     return -1;

@@ -6,11 +6,13 @@
 #define CTL_OPTIONS_OPTIONS_H
 
 #include "base/err.h"
+#include "base/text.h"
 #include "ctl/options/output_guard.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 enum { OPTIONS_MAX = 64, OPTION_HEADINGS_MAX = 12 };
 
@@ -49,7 +51,8 @@ struct option_row {
     enum offer offer;
     /* the value is optional; if it is omitted, `parse` gets NULL */
     bool is_value_optional;
-    bool is_input; /* the value is a path or a shell command, whose files no output may replace */
+    bool is_input;   /* the value is a path or a shell command, whose files no output may replace */
+    bool is_command; /* the value is a shell command, so it needs quotes if it has arguments */
     /* Start a group in the help. It lasts until the next heading, also across nested tables. Groups
      * with equal headings are merged. The other members of this row must be unset. */
     const char *heading;
@@ -122,6 +125,11 @@ void options_list(const struct syntax *syntax, struct option_list *list);
  * one line to stderr and return -1. The variables of outputs are then set only if it is safe to
  * replace their files. */
 int options_parse(const struct syntax *syntax, void *target, int argc, char **argv);
+/* Let the error for an unknown option name the subcommands that have it. `add_owners` appends them,
+ * or nothing. It gets the option as it was typed, such as "-n" or "--seeds". */
+void options_set_owner_search(void (*add_owners)(struct out *out, const char *option));
+/* Return the option that `word` names exactly, such as "-n" or "--seeds=1", or NULL. */
+const struct option_row *options_find(const struct option_list *list, const char *word);
 /* Print the help of the subcommand `name`. */
 void options_print_help(const struct syntax *syntax, const char *name);
 /* Print `text` up to its end or a \v, within 79 columns, and end the line. The cursor is in column
@@ -132,6 +140,10 @@ void options_print_wrapped(const char *text, int indent);
 err_t output_reserve_stdout(void);
 /* Return false for standard output, a pipe or a terminal, which must get only the final result. */
 bool output_can_be_rewritten(const char *path);
+/* Open `path` for writing, or return standard output for "-". Return NULL and set errno on failure.
+ * Close the file with output_close(), which returns ERR_SYSTEM if any write has failed. */
+FILE *output_open(const char *path);
+err_t output_close(const char *option, const char *path, FILE *file);
 /* Write `text` to `path`, or to standard output if `path` is "-". Return ERR_SYSTEM on failure,
  * with a message that names `option`. */
 err_t output_write(const char *option, const char *path, const char *text);

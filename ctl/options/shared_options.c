@@ -4,6 +4,7 @@
 #include "base/base.h"
 
 #include "base/text.h"
+#include "ctl/options/shell_command.h"
 #include "fault/plan/run_result.h"
 #include <ctype.h>
 #include <stdlib.h>
@@ -35,23 +36,28 @@ static bool is_chosen(const struct shared_options *options, enum program_kind ki
     return options->chosen_kinds >> kind & 1;
 }
 
-static bool is_blank(const char *command)
+/* The command stays valid until the next call. */
+static err_t choose_command(struct shared_options *options, enum program_kind kind,
+                            const char *command, const char *example)
 {
-    return command[strspn(command, " \t")] == '\0';
+    static char *quoted;
+    free(quoted);
+    quoted = shell_command_quote_paths(command);
+    shared_options_choose(options, kind, quoted);
+
+    if (command[strspn(command, " \t")] != '\0') return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --%s '' (expected a command such as %s)",
+                   program_rows[kind].option, example);
 }
 
 static err_t parse_node(const char *command, void *options)
 {
-    shared_options_choose(options, PROGRAM_NODE, command);
-    if (!is_blank(command)) return ERR_OK;
-    return err_set(ERR_INPUT, "invalid --node '' (expected a command such as ./my-raft.py)");
+    return choose_command(options, PROGRAM_NODE, command, "./my-raft.py");
 }
 
 static err_t parse_server(const char *command, void *options)
 {
-    shared_options_choose(options, PROGRAM_SERVER, command);
-    if (!is_blank(command)) return ERR_OK;
-    return err_set(ERR_INPUT, "invalid --server '' (expected a command such as ./server.py)");
+    return choose_command(options, PROGRAM_SERVER, command, "./server.py");
 }
 
 static err_t parse_course(const char *folder, void *options)
@@ -84,14 +90,14 @@ err_t cluster_name_parse(const char *text, void *context)
 const struct option_row server_option_rows[] = {
     { "server", 0, "COMMAND",
       "run COMMAND in each peer's own network, to test an unmodified server (docs/servers.md)",
-      .is_input = true, .parse = parse_server },
+      .is_input = true, .is_command = true, .parse = parse_server },
     { 0 },
 };
 
 const struct option_row node_option_rows[] = {
     { "node", 0, "COMMAND",
       "run COMMAND as each peer: your own Raft, in any language (docs/node-protocol.md)",
-      .is_input = true, .parse = parse_node },
+      .is_input = true, .is_command = true, .parse = parse_node },
     { "course", 0, "DIR",
       "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
       .is_input = true, .parse = parse_course, .offer = OFFER_FILES },

@@ -1,9 +1,14 @@
 /* ctl/options/shell_command.c - splits a command as the shell would, and also more crudely. */
 #include "ctl/options/shell_command.h"
 
+#include "base/base.h"
+#include "base/text.h"
+
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <wordexp.h>
 
 void shell_command_each_word(const char *command,
@@ -27,4 +32,34 @@ void shell_command_each_word(const char *command,
         visit(context, word, memchr(command, '>', gap) != NULL);
         command += gap + length;
     }
+}
+
+/* Find the shortest run of words at the start of `text` that names a regular file. Return its
+ * length, or 0 if there is none. */
+static size_t find_path(const char *text, char path[PATH_MAX])
+{
+    for (size_t length = 1; length < PATH_MAX && text[length - 1] != '\0'; length++) {
+        if (text[length] != ' ' && text[length] != '\0') continue;
+
+        struct stat status;
+        snprintf(path, PATH_MAX, "%.*s", (int)length, text);
+        if (stat(path, &status) == 0 && S_ISREG(status.st_mode)) return length;
+    }
+    return 0;
+}
+
+char *shell_command_quote_paths(const char *command)
+{
+    size_t size = 4 * strlen(command) + 1; /* a quote becomes four characters */
+    struct out out = { xcalloc(size, 1), size, 0 };
+    while (*command != '\0') {
+        char path[PATH_MAX];
+        size_t word = strcspn(command, " "), length = find_path(command, path);
+        if (length > word) out_shell_word(&out, path);
+        else out_add(&out, "%.*s", (int)word, command);
+
+        command += MAX_OF(length, word);
+        if (*command == ' ') out_add(&out, "%c", *command++);
+    }
+    return out.text;
 }

@@ -1,4 +1,5 @@
-/* ctl/options/shell_command.h - finds the words of a shell command that may name files. */
+/* ctl/options/shell_command.h - finds the words of a shell command that may name files, and
+ * protects paths with spaces from the shell. */
 #ifndef CTL_OPTIONS_SHELL_COMMAND_H
 #define CTL_OPTIONS_SHELL_COMMAND_H
 
@@ -9,5 +10,8 @@
 void shell_command_each_word(const char *command,
                              void (*visit)(void *context, const char *word, bool is_redirection),
                              void *context);
+/* Return a copy of `command` with quotes around each run of words that together name a file. In
+ * --node "./my raft.py", the user's own shell has removed the quotes. The caller frees it. */
+char *shell_command_quote_paths(const char *command);
 
 #endif

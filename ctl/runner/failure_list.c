@@ -246,12 +246,13 @@ void failure_list_to_json(const struct failure_list *list, json_t *object)
 
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct failed_seed *first = &list->distinct[i].first;
-        json_array_append_new(distinct, json_pack("{ss,sI,sI,so,so*,so}", "id", first->id.text,
+        const char *command = list->distinct[i].command; /* `up` and `check` have none */
+        json_array_append_new(distinct, json_pack("{ss,sI,sI,so,so*,so*}", "id", first->id.text,
                                                   "count", (json_int_t)list->distinct[i].count,
                                                   "first_seed", (json_int_t)first->seed, "text",
                                                   json_any_text(first->failure), "mistake",
                                                   optional_text(first->mistake), "command",
-                                                  json_any_text(list->distinct[i].command)));
+                                                  optional_text(command != NULL ? command : "")));
     }
 
     if (list->command != NULL) json_object_set_new(object, "command", json_any_text(list->command));

@@ -195,6 +195,17 @@ void report_answers(const struct test_point *point, struct tap *tap)
     tap_comment(tap, "%s", answers);
 }
 
+/* A run is safe without these members, but they reveal bugs before these do any harm. */
+static void print_optional_members(struct coverage coverage, struct tap *tap)
+{
+    char names[COVERAGE_TEXT];
+    state_set missing = coverage_missing(coverage, STATE_LATER_MEMBERS);
+    if (missing == 0) return;
+
+    coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);
+    tap_comment(tap, "for a stronger test, report %s (docs/node-protocol.md)", names);
+}
+
 void report_unchecked(struct coverage coverage, struct tap *tap)
 {
     state_set missing = coverage_missing_for_all_rules(coverage);
@@ -204,6 +215,8 @@ void report_unchecked(struct coverage coverage, struct tap *tap)
         char reason[COVERAGE_TEXT];
         coverage_explain_missing(&(struct out){ reason, sizeof(reason), 0 }, coverage, missing);
         tap_comment(tap, "not checked: some rules, because %s", reason);
+    } else if (can_show_more && program_has(coverage.program, DECLARES_TRAITS)) {
+        print_optional_members(coverage, tap);
     }
     report_disk_gaps(coverage, tap);
 }
@@ -235,7 +248,10 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 
     char text[160];
     struct out list = { text, sizeof(text), 0 };
-    if (point->summary->is_volatile) add_item(&list, "restarts (the node stores nothing)");
+    if (point->summary->is_volatile) {
+        add_item(&list, "restarts (the node stores nothing)");
+        coverage.disk_gaps = 0; /* so no disk fault applies */
+    }
     if (coverage.disk_gaps >> GAP_UNDECLARED & 1) add_item(&list, "power cuts (declare `syncs`)");
     coverage.disk_gaps &= (uint8_t) ~(1u << GAP_UNDECLARED);
 

@@ -47,7 +47,8 @@ err_t suite_begin(const struct test_options *options)
     if (options->shows_plans) return ERR_OK;
 
     int documents = is_stdout(options->json_path) + is_stdout(options->junit_path);
-    if (documents > 1) return err_set(ERR_INPUT, SUITE_TWO_DOCUMENTS);
+    if (documents > 1)
+        return err_set(ERR_INPUT, "--json and --junit cannot both write to standard output");
     if (documents == 1 && output_reserve_stdout() != ERR_OK) return ERR_SYSTEM;
 
     err_t err = write_file("--json", options->json_path, xstrdup(SUMMARY_JSON_PENDING), false);
@@ -90,9 +91,8 @@ char *suite_plan_text(const struct suite *suite, const struct test *test, uint64
     known.replies_once = program_has(suite->options->shared.program.kind, REPLIES_ONCE);
     known.must_be_fast = program_has(suite->options->shared.program.kind, MEETS_COURSE_LIMITS);
 
-    const struct node_traits *traits = has_traits ? &known : NULL;
-    if (suite->mode->is_real_time) return random_plan_in_real_time(seed, traits);
-    return has_traits ? random_plan_for_nodes(seed, traits) : random_plan(seed);
+    return random_plan_of_size(seed, has_traits ? &known : NULL, suite->mode->is_real_time,
+                               suite->options->peers);
 }
 
 /* Append the plan's path. If its file cannot be read again, save a copy first. */
@@ -119,6 +119,7 @@ static void name_command(const struct suite *suite, const struct test *test,
     char command[5 * PATH_MAX];
     struct out out = { command, sizeof(command), 0 };
     out_add(&out, "ringside %s%s", suite->subcommand, rerun_options_text(&options->shared));
+    if (options->peers != 0) out_add(&out, " -n %u", options->peers);
     if (options->runs_twice) out_add(&out, " --twice");
     if (options->is_strict && suite->mode->is_foreign) out_add(&out, " --strict");
     if (options->has_seed) out_add(&out, " --seed %llu", U(options->seed));
@@ -302,7 +303,7 @@ static void open_summary(struct suite_run *run, size_t count)
 
     struct summary *summary = &run->summary;
     *summary = test_options_summary(options, run->tests, count);
-    summary->program = XXH32(words, strlen(words), 0);
+    summary->program = XXH32(words, strlen(words), options->peers);
     summary->is_volatile = run->suite->traits.is_volatile;
     summary->is_real_time = run->suite->mode->is_real_time;
     summary->is_foreign = run->suite->mode->is_foreign;
@@ -380,6 +381,12 @@ static int show_plans(const struct suite *suite, struct test *test)
 int suite_run_plans(struct suite *suite, const struct plan_files *files)
 {
     struct test random = { .name = "random plans" };
+    uint32_t peers = suite->options->peers, fewest = suite->traits.peers_min;
+    if (peers != 0 && peers < fewest) {
+        err_set(ERR_INPUT, "the program needs at least %u peers; write -n %u", fewest, fewest);
+        return subcommand_fail(suite->subcommand);
+    }
+
     if (suite->options->shows_plans) return show_plans(suite, &random);
     if (files->count == 0) return suite_run(suite, &random, 1);
 
@@ -389,6 +396,31 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files)
 
     int code = suite_run(suite, tests, files->count);
     free(tests);
+    return code;
+}
+
+int suite_judge_run(const char *subcommand, const struct test_options *options,
+                    const struct test *test, const struct run_result *result, enum stop_reason stop)
+{
+    struct summary summary = test_options_summary(options, test, 1);
+    struct job_outcome *outcome = xcalloc(1, sizeof(*outcome));
+    struct run_times *times = xcalloc(1, sizeof(*times));
+    summary.is_real_time = true;
+    summary.stop = stop;
+    outcome->result = *result;
+    summary_add_job(&summary, &(struct job){ .test = test, .times = times }, outcome, 0);
+
+    struct totals *total = summary_total(&summary);
+    int code = summary_exit_code(&summary, total);
+    if (write_results(options, &summary, true) != ERR_OK) {
+        subcommand_fail(subcommand);
+        code = MAX_OF(code, EXIT_INPUT);
+    }
+
+    totals_delete(total);
+    summary_free(&summary);
+    free(times);
+    free(outcome);
     return code;
 }
 

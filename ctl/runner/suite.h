@@ -47,8 +47,6 @@ struct suite {
     uint64_t until_ns;           /* the real time of the --for limit; suite_run() sets it */
 };
 
-#define SUITE_TWO_DOCUMENTS "--json and --junit cannot both write to standard output"
-
 /* Mark the files of --json and --junit as pending (TV3). Call this right after parsing. If a file
  * is "-", all other output goes to standard error. */
 err_t suite_begin(const struct test_options *options);
@@ -63,5 +61,12 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files);
 /* Run these tests, of which only the names and the plans are set. */
 int suite_run(struct suite *suite, struct test *tests, size_t count);
 int suite_merge(const struct test_options *options, char *const *paths, size_t count);
+
+/* Judge a single run in real time that its subcommand has printed itself, as `up` and `check` do.
+ * Write the file of --json, and return the exit code. `test` has a name and one job. `stop` is
+ * STOP_ERROR if Ringside itself has had an error, or else STOP_NONE. */
+int suite_judge_run(const char *subcommand, const struct test_options *options,
+                    const struct test *test, const struct run_result *result,
+                    enum stop_reason stop);
 
 #endif

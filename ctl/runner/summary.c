@@ -251,7 +251,7 @@ bool consequence_fails(enum consequence consequence, bool is_strict)
     return consequence >= (is_strict ? CONSEQUENCE_WARNING : CONSEQUENCE_FAILURE);
 }
 
-/* Every verdict of `sim`, `run`, `grade` and `up` comes from here. */
+/* Every verdict of `sim`, `run`, `grade`, `up` and `check` comes from here. */
 static enum test_verdict judge(const struct summary *summary, const struct totals *totals)
 {
     bool is_total = totals->name == NULL;
@@ -309,26 +309,6 @@ int summary_exit_code(const struct summary *summary, const struct totals *totals
                           caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL;
     int code = earns_no_point ? EXIT_UNMET : verdicts[verdict].code;
     return MAX_OF(code, failure_list_exit_code(&totals->failures));
-}
-
-int summary_judge_run(const struct run_result *result, enum stop_reason stop)
-{
-    struct summary summary = { .is_real_time = true, .stop = stop };
-    struct test test = { .name = "cluster", .job_count = 1 };
-    struct job_outcome *outcome = xcalloc(1, sizeof(*outcome));
-    struct run_times *times = xcalloc(1, sizeof(*times));
-    outcome->result = *result;
-    summary_add_tests(&summary, &test, 1, NULL);
-    summary_add_job(&summary, &(struct job){ .test = &test, .times = times }, outcome, 0);
-
-    struct totals *total = summary_total(&summary);
-    int code = summary_exit_code(&summary, total);
-
-    totals_delete(total);
-    summary_free(&summary);
-    free(times);
-    free(outcome);
-    return code;
 }
 
 static void add_lack(struct out *out, const struct totals *totals, const struct attempts *lack)

@@ -126,9 +126,6 @@ bool consequence_fails(enum consequence consequence, bool is_strict);
 /* These accept one test or the total. */
 enum test_verdict summary_verdict(const struct summary *summary, const struct totals *totals);
 int summary_exit_code(const struct summary *summary, const struct totals *totals);
-/* Return the exit code for a single run in real time that belongs to no suite, such as that of
- * `ringside up`. `stop` is STOP_ERROR if Ringside itself has had an error, or else STOP_NONE. */
-int summary_judge_run(const struct run_result *result, enum stop_reason stop);
 /* Append why the verdict is not TEST_PASSED, or nothing if it is. */
 void summary_add_reason(struct out *out, const struct summary *summary,
                         const struct totals *totals);

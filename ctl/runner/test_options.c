@@ -2,6 +2,7 @@
 #include "ctl/runner/test_options.h"
 
 #include "base/process/cpu_count.h"
+#include "fault/random/random_plan.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -32,6 +33,13 @@ static err_t parse_seeds(const char *text, void *context)
     if (is_valid && *rest == '\0' && options->to <= INT64_MAX && options->from <= options->to)
         return ERR_OK;
     return err_set(ERR_INPUT, "invalid --seeds '%.64s' (expected a range such as 1..1000)", text);
+}
+
+err_t seed_option_parse(const char *text, void *seed)
+{
+    if (strstr(text, "..") == NULL) return number_parse("--seed", text, 0, UINT64_MAX, seed);
+    return err_set(ERR_INPUT,
+                   "--seed takes one number; for a range, run and sim have --seeds %.64s", text);
 }
 
 static err_t parse_ignore(const char *name, void *ignored)
@@ -96,11 +104,18 @@ struct test_options test_options_default(void)
                                   .time_limit_ns = TIME_NEVER };
 }
 
+const struct option_row json_option_rows[] = {
+    { "json", 0, "FILE", "write the results to FILE as JSON; - is standard output",
+      SETS_OUTPUT(test_options, json_path, JSON_SIGNATURE) },
+    { 0 },
+};
+
 const struct option_row test_option_rows[] = {
     { .heading = "Failures" },
     { "strict", 0, NULL, "fail at any warning, such as a fault that hits no peer",
       SETS_FLAG(test_options, is_strict) },
     { .heading = "Output" },
+    { .table = json_option_rows },
     { "junit", 0, "FILE", "write the results to FILE as JUnit XML, for CI systems",
       SETS_OUTPUT(test_options, junit_path, JUNIT_SIGNATURE) },
     { 0 },
@@ -112,8 +127,11 @@ const struct option_row seed_option_rows[] = {
       "run PLAN with each of these seeds; without PLAN, run a random plan for each seed. A "
       "single number is one seed",
       .parse = parse_seeds },
-    { "seed", 0, "S", "use seed S instead of the plans' own seeds",
-      SETS_FLAG(test_options, has_seed), SETS_NUMBER(test_options, seed, 0, UINT64_MAX) },
+    { "seed", 0, "S",
+      "use seed S instead of the plans' own seeds; without PLAN, run its random plan",
+      SETS_FLAG(test_options, has_seed), PARSES(test_options, seed, seed_option_parse) },
+    { "peers", 'n', "N", "number of peers in random plans, 1 to 9 (default: the seed chooses)",
+      SETS_NUMBER(test_options, peers, 1, RANDOM_PEERS_MAX) },
     { "all", 0, NULL, "run all seeds, and explain each distinct failure",
       SETS_FLAG(test_options, continues_after_failure) },
     { "show", 0, NULL, "print the plans of the seeds without running them",
@@ -131,12 +149,19 @@ const struct option_row seed_option_rows[] = {
     { .heading = "Output" },
     { "verbose", 'v', NULL, "in a terminal, also show the steps and the counters",
       SETS_FLAG(test_options, is_verbose) },
-    { "json", 0, "FILE", "write the results to FILE as JSON; - is standard output",
-      SETS_OUTPUT(test_options, json_path, JSON_SIGNATURE) },
     { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
       SETS_OUTPUT(test_options, shared.history_path, HISTORY_SIGNATURE) },
     { 0 },
 };
+
+void test_options_select_seed(struct test_options *options)
+{
+    if (!options->has_seed || options->has_seeds || options->seed > INT64_MAX) return;
+
+    options->has_seed = false;
+    options->has_seeds = true;
+    options->from = options->to = options->seed;
+}
 
 err_t test_options_check(struct test_options *options, size_t tests)
 {
@@ -144,6 +169,9 @@ err_t test_options_check(struct test_options *options, size_t tests)
     if (single != NULL && tests > 1) return err_set(ERR_INPUT, "%s requires a single plan", single);
     if (options->has_seed && options->has_seeds)
         return err_set(ERR_INPUT, "--seed and --seeds cannot be combined");
+    if (options->peers != 0 && tests > 0)
+        return err_set(ERR_INPUT, "--peers does not work with a plan; set it in the plan's "
+                                  "`cluster` line");
     if (options->shows_plans && (!options->has_seeds || tests > 0))
         return err_set(ERR_INPUT, "--show requires --seeds and takes no plan");
 

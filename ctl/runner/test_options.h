@@ -15,7 +15,7 @@ struct test_options {
     /* ---- all three subcommands ---- */
     uint32_t workers; /* number of processes */
     bool is_strict;
-    const char *junit_path; /* or NULL */
+    const char *json_path, *junit_path; /* or NULL */
 
     /* ---- `run` and `sim` ---- */
     const char *shard_text;        /* the value of --shard, or NULL */
@@ -26,7 +26,7 @@ struct test_options {
     bool has_seed; /* --seed */
     uint64_t seed;
     bool continues_after_failure, shows_plans, is_verbose;
-    const char *json_path; /* or NULL */
+    uint32_t peers; /* of each random plan, or 0 if its seed chooses */
 
     /* ---- only `sim` ---- */
     bool runs_twice, no_shrink, skips_blame;
@@ -37,10 +37,16 @@ struct test_options {
 struct test_options test_options_default(void);
 /* The options of all three subcommands. */
 #define JOBS_OPTION(owner, member, help)                                                           \
-    "jobs", 0, "N", (help), SETS_NUMBER(owner, member, 1, WORKERS_MAX)
+    "jobs", 'j', "N", (help), SETS_NUMBER(owner, member, 1, WORKERS_MAX)
 extern const struct option_row test_option_rows[];
+/* The option of every subcommand that gives a verdict. */
+extern const struct option_row json_option_rows[];
 /* The further options of `run` and `sim`. */
 extern const struct option_row seed_option_rows[];
+/* Parse the value of --seed into a uint64_t. */
+err_t seed_option_parse(const char *text, void *seed);
+/* Treat --seed S as --seeds S. Call this if there is no plan whose own seed it could replace. */
+void test_options_select_seed(struct test_options *options);
 /* Set the shard. Return ERR_INPUT if the options do not suit each other, or so many tests. */
 err_t test_options_check(struct test_options *options, size_t tests);
 

@@ -48,6 +48,7 @@ static struct {
     bool is_virtual;
     int64_t now_ms, last_task;
     uint64_t random;
+    bool is_calm;                         /* the plan requires progress */
     json_t *buggify_seed, *chosen_points; /* from `init`, or NULL */
     json_t *firings;                      /* how often each point has fired */
     struct task *tasks;                   /* the earliest first */
@@ -487,7 +488,7 @@ static void fire(const char *point)
 bool rs_buggify(const char *point)
 {
     REQUIRE_KIT_THREAD();
-    if (!is_enabled(point)) return false;
+    if (kit.is_calm || !is_enabled(point)) return false;
     if (rs_random(1, BUGGIFY_ODDS * (number_in(kit.firings, point) + 1)) != 1) return false;
 
     fire(point);
@@ -1269,6 +1270,7 @@ static void read_clock(const json_t *message)
     struct timespec now;
     syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now); /* an adapter may replace the function */
     const json_t *ringside = json_object_get(json_object_get(message, "body"), "ringside");
+    kit.is_calm = json_is_true(json_object_get(ringside, "calm"));
     kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms")
                                 : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
@@ -1295,8 +1297,8 @@ static void start(json_t *init)
     kit.sessions = json_object();
     memset(&kit.state, RS_UNKNOWN, sizeof(kit.state));
 
-    json_object_update_new(kit.features, json_pack("{ss sb}", "clock", "virtual", "snapshots",
-                                                   kit.adapter.snapshot != NULL));
+    json_object_update_new(kit.features, json_pack("{ss sb sb}", "clock", "virtual", "buggify", 1,
+                                                   "snapshots", kit.adapter.snapshot != NULL));
     post(&kit.output, json_incref(json_object_get(init, "src")),
          json_pack("{ss sO sO}", "type", "init_ok", "in_reply_to", json_object_get(body, "msg_id"),
                    "ringside", kit.features));

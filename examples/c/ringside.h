@@ -159,7 +159,7 @@ void rs_defer(enum rs_work kind, void (*function)(void *), void *argument);
  * returned true, so make these calls the last part of a condition. */
 
 /* Return true now and then if the point is enabled, for example to fail one call. The chance is
- * 1/4 after each start, then 1/8, 1/12 and so on, so that the cluster still makes progress. */
+ * 1/4 after each start, then 1/8, 1/12 and so on. It is 0 while the plan requires progress. */
 bool rs_buggify(const char *point);
 
 /* Return true whenever the point is enabled, to flip an option or to drop a workaround. */

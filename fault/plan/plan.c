@@ -1,6 +1,7 @@
 /* fault/plan/plan.c - parses plans. fault/plan/plan_print.c prints them. */
 #include "fault/plan/plan.h"
 
+#include "base/suggestion.h"
 #include "fault/plan/reachable.h"
 #include "fault/settings_syntax.h"
 
@@ -544,7 +545,11 @@ static err_t read_file(const char *path, char **text, size_t *length)
     size_t capacity = 0;
     err_t err = ERR_SYSTEM;
     FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "rbe");
-    if (file == NULL) return err_set(ERR_SYSTEM, "%s: %s", path, strerror(errno));
+    if (file == NULL) {
+        const char *reason = strerror(errno);
+        return err_set(ERR_SYSTEM, "%s: %s%s", path, reason, suggestion_for_file(path));
+    }
+
     do {
         capacity = MIN_OF(MAX_OF(capacity * 2, 65536), PLAN_BYTES_MAX + 1);
         char *grown = realloc(*text, capacity);
@@ -562,6 +567,29 @@ failed:
     return err;
 }
 
+/* Append the grammar of the verb in which the error lies, if there is one. */
+static void add_usage(struct out *out, const char *text, size_t length,
+                      const struct parse_error *error)
+{
+    const char *start = text, *end = text + length, *newline;
+    for (uint32_t line = 1; line < error->line; line++)
+        if ((newline = memchr(start, '\n', (size_t)(end - start))) != NULL) start = newline + 1;
+
+    char before[128], *rest;
+    int count = (int)MIN_OF((size_t)error->column - 1, (size_t)(end - start));
+    snprintf(before, sizeof(before), "%.*s", count, start);
+
+    /* only `at` and `every`, with their times, can precede a verb */
+    const char *word = strtok_r(before, " \t", &rest);
+    bool is_timed = word != NULL && (strcmp(word, "at") == 0 || strcmp(word, "every") == 0);
+    while (is_timed && word != NULL && verb_of_line(word) == VERB_COUNT)
+        word = strtok_r(NULL, " \t", &rest);
+    if (word == NULL || verb_of_line(word) == VERB_COUNT) return;
+
+    const struct verb_row *verb = &verb_rows[verb_of_line(word)];
+    out_add(out, "; usage: %s %s", verb->word, verb->arguments);
+}
+
 err_t plan_load(const char *path, struct plan *plan, struct parse_error *error)
 {
     char *text = NULL;
@@ -571,9 +599,12 @@ err_t plan_load(const char *path, struct plan *plan, struct parse_error *error)
     err_t err = read_file(path, &text, &length);
     if (err != ERR_OK) return err;
     err = plan_parse(text, length, plan, error);
+
+    char usage[256] = "";
+    if (err == ERR_INPUT) add_usage(&(struct out){ usage, sizeof(usage), 0 }, text, length, error);
     free(text);
     if (err == ERR_INPUT)
-        return err_set(err, "%s:%u:%u: %s", path, error->line, error->column, error->text);
+        return err_set(err, "%s:%u:%u: %s%s", path, error->line, error->column, error->text, usage);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "%s", path);
 }
 

@@ -342,7 +342,7 @@ static void print_safety_phase(struct plan_generator *plan, const struct plan_ki
 }
 
 static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
-                      const struct node_traits *node)
+                      const struct node_traits *node, uint32_t peers)
 {
     char *text = NULL;
     size_t bytes;
@@ -357,9 +357,10 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
     const struct plan_kind *kind = choose_kind(&plan, seed);
     plan.load_keys = 4;
     plan.peers = choose_size(&plan, seed, kind);
-    plan.peers = MAX_OF(plan.peers, node->peers_min);
+    plan.peers = peers != 0 ? peers : MAX_OF(plan.peers, node->peers_min);
     struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
-    plan.peers = phase.peers;
+    if (peers != 0 && peers < phase.peers) phase = (struct server_phase){ 0 }; /* it needs more */
+    plan.peers = peers != 0 ? peers : phase.peers;
     plan.is_graded = node->is_graded;
     plan.lacks_cas = node->lacks_cas;
     if (plan.is_graded && plan.peers % 2 == 0 && plan.peers < PEER_MAX) plan.peers++;
@@ -380,9 +381,10 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
     return text;
 }
 
-static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits, uint32_t extra)
+static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits, uint32_t extra,
+                                uint32_t peers)
 {
-    char *text = generate(seed, PROGRAM_NODE, plan_traits_of(traits) | extra, traits);
+    char *text = generate(seed, PROGRAM_NODE, plan_traits_of(traits) | extra, traits, peers);
     if (traits->election_ms == 0) return text;
 
     struct plan plan;
@@ -397,22 +399,29 @@ static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits,
     return text;
 }
 
+char *random_plan_of_size(uint64_t seed, const struct node_traits *traits, bool is_real_time,
+                          uint32_t peers)
+{
+    uint32_t extra = is_real_time ? REAL_TIME : 0;
+    if (traits == NULL)
+        return generate(seed, PROGRAM_OWN, OWN_TRAITS | extra, &(struct node_traits){ 0 }, peers);
+
+    struct node_traits usable = *traits;
+    usable.is_virtual &= !is_real_time;
+    return generate_for_nodes(seed, &usable, extra, peers);
+}
+
 char *random_plan(uint64_t seed)
 {
-    return generate(seed, PROGRAM_OWN, OWN_TRAITS, &(struct node_traits){ 0 });
+    return random_plan_of_size(seed, NULL, false, 0);
 }
 
 char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
 {
-    return generate_for_nodes(seed, traits, 0);
+    return random_plan_of_size(seed, traits, false, 0);
 }
 
 char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits)
 {
-    if (traits == NULL)
-        return generate(seed, PROGRAM_OWN, OWN_TRAITS | REAL_TIME, &(struct node_traits){ 0 });
-
-    struct node_traits real = *traits;
-    real.is_virtual = false;
-    return generate_for_nodes(seed, &real, REAL_TIME);
+    return random_plan_of_size(seed, traits, true, 0);
 }

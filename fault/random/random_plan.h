@@ -34,4 +34,10 @@ char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits);
  * Raft. */
 char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits);
 
+enum { RANDOM_PEERS_MAX = 9 };
+/* Return one of the plans above for so many peers: from traits->peers_min to RANDOM_PEERS_MAX, or 0
+ * to let the seed choose. `traits` is NULL for Ringside's Raft. */
+char *random_plan_of_size(uint64_t seed, const struct node_traits *traits, bool is_real_time,
+                          uint32_t peers);
+
 #endif

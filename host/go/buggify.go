@@ -7,14 +7,17 @@ import "ringside/sched"
 // The odds against a point being enabled, and against its first firing.
 const buggifyOdds = 4
 
+// isCalm is true while the plan requires progress.
+var isCalm bool
+
 // Buggify returns true now and then if the point is enabled, for example to fail one call. The chance is 1/4 after each
-// start, then 1/8, 1/12 and so on, so that the cluster still makes progress.
+// start, then 1/8, 1/12 and so on. It is 0 while the plan requires progress.
 //
 // A point names a rare path that the library's contract allows, in at most 40 letters, digits, _ and inner -. Each seed
 // of `sim` enables about a quarter of the points, the same on all nodes. In real time, none is enabled. A failure names
 // the points that have returned true, so make this call the last part of a condition.
 func (n *Node) Buggify(point string) bool {
-	fires := n.isEnabled(point) && sched.Rand.Intn(buggifyOdds*(n.firings[point]+1)) == 0
+	fires := !isCalm && n.isEnabled(point) && sched.Rand.Intn(buggifyOdds*(n.firings[point]+1)) == 0
 	if fires {
 		n.fire(point)
 	}

@@ -58,6 +58,7 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 	var driver *holdupDriver
 	for calmRuntime(); ; message = read() {
 		now := time.Duration(message.Ringside.Now) * time.Millisecond
+		isCalm = message.Ringside.Calm
 		if message.Type == "init" {
 			if driver != nil {
 				driver.Stop()

@@ -66,7 +66,7 @@ func Main(features Body, start func(*Node) Adapter) {
 		n := &Node{Config: conn.Config, conn: conn, unhandled: map[string][]Message{}, calls: map[int64]chan Message{},
 			firings:  map[string]int{},
 			lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
-		conn.Accept(features.with(Body{"defers_writes": true}))
+		conn.Accept(features.with(Body{"defers_writes": true, "buggify": true}))
 
 		n.syncTime, sched.Disk = syncTimes[sched.Rand.Intn(len(syncTimes))], n.performOnDisk
 		n.provideNetwork()

@@ -74,6 +74,7 @@ type ownMembers struct {
 		Seed       int64
 		Trial      *trial
 
+		Calm        bool
 		Buggify     map[string]bool
 		BuggifySeed *uint64 `json:"buggify_seed"`
 	}
@@ -207,6 +208,7 @@ func read() (message Message) {
 
 	if _, rest, isTick := bytes.Cut(line, tickPrefix); isTick {
 		message.Type = "tick"
+		rest, _, message.Ringside.Calm = bytes.Cut(rest, []byte(`,"calm":true`))
 		message.Ringside.Now, err = strconv.ParseInt(string(bytes.TrimRight(rest, "}\n")), 10, 64)
 	} else {
 		err = json.Unmarshal(line, &message)

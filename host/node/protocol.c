@@ -224,6 +224,17 @@ char *protocol_forward(const char *text, size_t length, uint64_t now_ms)
     return line;
 }
 
+char *protocol_add_calm(char *line)
+{
+    /* in virtual time, each line ends with the member `ringside` of its body */
+    char *longer;
+    int length = (int)(strlen(line) - strlen("}}}"));
+    CHECK(strcmp(line + length, "}}}") == 0);
+    CHECK(asprintf(&longer, "%.*s,\"calm\":true}}}", length, line) >= 0);
+    free(line);
+    return longer;
+}
+
 /* Return a line from Ringside whose body has these members. For such a frequent and short line,
  * jansson would take longer than the node's whole turn. */
 static char *own_line(uint32_t self, const char *members, uint64_t now_ms)
@@ -537,6 +548,7 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         { "permanent_removal", .flag = &traits->removes_for_good },
         { "check_quorum", .flag = &traits->checks_quorum },
         { "syncs", .flag = &message->declares_sync },
+        { "buggify", .flag = &message->declares_buggify },
         { "half_elects", .flag = &message->has_unsafe_quorums },
         { "min_nodes", .count = &traits->peers_min, .low = 1, .high = PEER_MAX },
         { "compaction_writes", .number = &traits->compaction_writes, .low = 1,

@@ -54,6 +54,8 @@ char *protocol_forward(const char *text, size_t length, uint64_t now_ms);
 /* Return a `tick` message, which tells a node that virtual time has reached its wake_ms. Ticks are
  * not used in real time. */
 char *protocol_tick(uint32_t self, uint64_t now_ms);
+/* Free a line of virtual time, and return a copy that silences the node's buggify points. */
+char *protocol_add_calm(char *line);
 /* Return a request to take a snapshot. */
 char *protocol_snapshot(uint32_t self, uint64_t now_ms);
 /* Return the message that lists the slow kinds of work. `kinds` has a bit for each. */
@@ -84,6 +86,7 @@ struct protocol_message {
     struct node_traits traits; /* for INIT_OK */
     bool has_unsafe_quorums;   /* for INIT_OK: it asks for more than `half_commits` allows */
     bool has_declarations;     /* for INIT_OK: any besides `clock` and `reset` */
+    bool declares_buggify;     /* for INIT_OK: whether the node wants to be told of a calm */
     bool declares_sync;        /* for INIT_OK: whether the node claims to survive a power cut */
     const char *failure;       /* for IDLE: a bug that the node has found in itself, or NULL */
     bool is_strict;            /* for IDLE: not even a disk error explains `failure` */

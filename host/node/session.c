@@ -115,6 +115,20 @@ static void keep_last_words(struct session *session, const char *cause)
                             &child_stderr(session->child)->server);
 }
 
+/* Skip the "node: " or "./node: " with which many programs begin an error, so that a failure keeps
+ * its ID if the program is renamed. */
+static const char *without_program_name(const char *cause, const char *command)
+{
+    char prefix[PANIC_LINE_SIZE];
+    int length = (int)strcspn(command, " ");
+    snprintf(prefix, sizeof(prefix), "%.*s: ", length, command);
+
+    const char *name = basename(prefix), *found = strstr(cause, name);
+    bool is_first_word = found != NULL && found < cause + strcspn(cause, " ") &&
+                         (found == cause || found[-1] == '/');
+    return is_first_word ? found + strlen(name) : cause;
+}
+
 /* `cause` is the part of `text` that distinguishes this crash from others. */
 static void crash(struct session *session, const char *text, const char *cause)
 {
@@ -122,7 +136,8 @@ static void crash(struct session *session, const char *text, const char *cause)
     char whole[sizeof(session->failure.detail)];
     snprintf(whole, sizeof(whole), origin[0] != '\0' ? "%s (at %s)" : "%s", text, origin);
 
-    uint64_t signature = panic_scanner_signature(child_stderr(session->child), cause);
+    uint64_t signature = panic_scanner_signature(
+        child_stderr(session->child), without_program_name(cause, session->config.child.command));
     keep_last_words(session, cause);
     give_up(session, VIOLATION(NODE_CRASHED, .signature = signature), whole, false);
 }
@@ -298,6 +313,7 @@ static void process_init_ok(struct session *session, const struct protocol_messa
         session->lag_ms = session->now_ns / NS_PER_MS - session->init_ms;
 
     session->traits = message->traits;
+    session->has_buggify = message->declares_buggify;
     session->traits.is_undeclared = !message->has_declarations;
     node_disk_begin(session->disk, child_listener(session->child), message->declares_sync);
 
@@ -548,13 +564,24 @@ static char *encode_request(const struct session *session, const struct packet *
     }
 }
 
-static void reject_request(struct session *session, const struct frame *request)
+/* Return why encode_request() has refused a packet. */
+static enum reply_status refusal_of(const struct packet *packet)
 {
+    struct kv_command command;
+    bool is_operation = packet->frame.kind == MESSAGE_CLIENT_REQUEST &&
+                        kv_decode(packet->body, packet->frame.body_bytes, &command) == ERR_OK;
+    bool is_known = is_operation && command.op != OPERATION_DEL && command.op != OPERATION_APPEND;
+    return is_known ? REPLY_NOT_TEXT : REPLY_UNSUPPORTED;
+}
+
+static void reject_request(struct session *session, const struct packet *packet)
+{
+    const struct frame *request = &packet->frame;
     struct protocol_message refusal = { .client = request->from,
                                         .request = request->client.request };
     if (request->kind == MESSAGE_CHANGE_REQUEST)
         refusal.outcome = session->is_ready ? CHANGE_INVALID : CHANGE_NOT_LEADER;
-    else refusal.status = session->is_ready ? REPLY_UNSUPPORTED : REPLY_NOT_LEADER;
+    else refusal.status = session->is_ready ? refusal_of(packet) : REPLY_NOT_LEADER;
     send_reply(session, &refusal);
 }
 
@@ -572,7 +599,7 @@ static char *accept_packet(struct session *session, const struct packet *packet)
     traffic_meter_add_request(&session->traffic, &session->reported.reporter);
     session->requests += frame->kind == MESSAGE_CLIENT_REQUEST;
     char *line = session->is_ready ? encode_request(session, packet) : NULL;
-    if (line == NULL) reject_request(session, frame);
+    if (line == NULL) reject_request(session, packet);
     else request_set_add(session->config.files->requests, frame->from, frame->client.request);
     return line;
 }
@@ -622,7 +649,10 @@ char *session_next_input(struct session *session)
 
     if (line != NULL) session->is_idle = false;
     else session->sender = last_sender;
-    return line;
+
+    const struct buggify_run *buggify = session->config.buggify;
+    bool is_calm = session->has_buggify && buggify != NULL && buggify->is_calm;
+    return line != NULL && is_calm ? protocol_add_calm(line) : line;
 }
 
 uint64_t session_input_due_ns(const struct session *session)

@@ -73,6 +73,7 @@ enum session_end {
 /* A zeroed session is stopped. Hosts only read the members. */
 struct session {
     struct session_config config;
+    bool has_buggify; /* the node has declared that it has points */
     struct node_child *child;
     struct node_disk *disk;
     struct reported_state reported;

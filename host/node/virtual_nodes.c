@@ -7,6 +7,7 @@
 #include "base/rng.h"
 #include "host/node/protocol.h"
 #include "host/process/cpu_pin.h"
+#include "host/process/start_advice.h"
 #include "host/shared/node_text.h"
 #include "host/shared/request_set.h"
 
@@ -62,6 +63,7 @@ struct virtual_nodes {
     struct violation problem;     /* its reason is VIOLATION_NONE if there is none */
     struct last_words last_words; /* of the node with that problem */
     bool has_failed_start;        /* the problem is that Ringside could not start a node */
+    bool has_ever_started;        /* a node has been ready, in this run or in an earlier one */
     struct race_list races;
     struct node node[PEER_MAX + 1];
 };
@@ -83,12 +85,10 @@ static void stop_all(struct virtual_nodes *nodes)
 
 err_t virtual_nodes_open(struct virtual_program program, struct virtual_nodes **result)
 {
-    err_t err = child_check_path(program.command);
-    if (err != ERR_OK) return err;
     struct virtual_nodes *nodes = xcalloc(1, sizeof(*nodes));
     /* an untrusted program could fill the memory with files */
-    err = program.sandbox != NULL ? node_files_open(NULL, 0, &nodes->files)
-                                  : node_files_open_in_memory(&nodes->files);
+    err_t err = program.sandbox != NULL ? node_files_open(NULL, 0, &nodes->files)
+                                        : node_files_open_in_memory(&nodes->files);
     if (err != ERR_OK) {
         free(nodes);
         return err;
@@ -172,6 +172,11 @@ void virtual_nodes_allow_buggify(struct virtual_nodes *nodes, uint64_t seed)
     struct rng rng = { seed };
     nodes->buggify.seed = (uint32_t)rng_next(&rng);
     nodes->buggify.choice = &nodes->buggify_choice;
+}
+
+void virtual_nodes_set_calm(struct virtual_nodes *nodes, bool is_calm)
+{
+    nodes->buggify.is_calm = is_calm;
 }
 
 const struct buggify_run *virtual_nodes_buggify(const struct virtual_nodes *nodes)
@@ -267,6 +272,17 @@ err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes, bool has_en
     if (nodes == NULL) return ERR_OK;
     if (!nodes->has_failed_start) return node_files_check_room(&nodes->files, has_enospc);
     return err_set(ERR_SYSTEM, "node n%u %s", nodes->problem.peer, nodes->problem.detail);
+}
+
+err_t virtual_nodes_check_start(const struct virtual_nodes *nodes)
+{
+    if (nodes == NULL || nodes->has_ever_started || virtual_nodes_problem(nodes) == NULL)
+        return ERR_OK;
+
+    char advice[512] = "";
+    start_advice_add(&(struct out){ advice, sizeof(advice), 0 }, nodes->program, nodes->command);
+    return err_set(ERR_DOWN, "peer %u: the node %s%s", nodes->problem.peer, nodes->problem.detail,
+                   advice);
 }
 
 void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out, struct last_words *words)
@@ -590,6 +606,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
 
     reported_state_start(&session->reported);
     if (session->is_ready) nodes->traits = session->traits;
+    nodes->has_ever_started |= session->is_ready;
     remember_members(nodes, session);
     return ERR_OK;
 }

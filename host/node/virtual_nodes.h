@@ -47,6 +47,8 @@ enum program_kind virtual_nodes_program(const struct virtual_nodes *nodes);
 void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);
 /* Let the run that has just begun use buggify points. `seed` is that of its plan. */
 void virtual_nodes_allow_buggify(struct virtual_nodes *nodes, uint64_t seed);
+/* Silence the points that fire now and then, or let them fire again. A new run is not calm. */
+void virtual_nodes_set_calm(struct virtual_nodes *nodes, bool is_calm);
 /* Return the points of the latest run. They are valid until the next run begins. */
 const struct buggify_run *virtual_nodes_buggify(const struct virtual_nodes *nodes);
 /* Set the log file, which receives every message that a node reads or writes, one per line. If
@@ -97,5 +99,8 @@ const struct race_list *virtual_nodes_races(const struct virtual_nodes *nodes);
 /* Call this after a run has failed. Return an error if the cause is the machine: it has no room for
  * the nodes' files (see node_files_check_room), or could not start a node. `nodes` may be NULL. */
 err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes, bool has_enospc);
+/* Call this after a run. Return ERR_DOWN, with the program's error and a likely repair, if no node
+ * has ever answered `init`: the failure is then bad input, and no verdict. `nodes` may be NULL. */
+err_t virtual_nodes_check_start(const struct virtual_nodes *nodes);
 
 #endif

@@ -11,7 +11,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -58,17 +57,6 @@ struct node_child {
 };
 
 /* ---- start ---- */
-
-err_t child_check_path(const char *command)
-{
-    char path[PATH_MAX];
-    size_t length = strcspn(command, " ");
-    snprintf(path, sizeof(path), "%.*s", (int)MIN_OF(length, sizeof(path)), command);
-    if (strchr(path, '/') == NULL || strpbrk(path, "'\"\\$=~*?[;&|(){}`<>\n") != NULL)
-        return ERR_OK;
-    if (access(path, X_OK) == 0) return ERR_OK;
-    return err_set(ERR_INPUT, "cannot run %s: %s", path, strerror(errno));
-}
 
 /* Return whether `command` only names a program, with its assignments and arguments. Operators need
  * the shell, and so do the builtins that run other commands. */

@@ -41,9 +41,6 @@ struct child_config {
 };
 
 struct node_child;
-/* Check the path of the program. Return ERR_INPUT if it cannot be executed. Names that the shell
- * expands or looks up in PATH are not checked. */
-err_t child_check_path(const char *command);
 /* Run an empty command in a sandbox. Return ERR_SYSTEM with the reason if that fails. Blocks. */
 err_t child_check_sandbox(const struct sandbox *sandbox);
 err_t child_start(const struct child_config *config, struct node_child **child);

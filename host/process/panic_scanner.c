@@ -205,6 +205,19 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
     if (scanner->has_server && text[0] != '\0') scan_server_line(scanner, text);
 }
 
+/* GNU programs such as env quote names with U+2018 and U+2019, but some of our messages are limited
+ * to ASCII. */
+static void straighten_quotes(char *line)
+{
+    char *to = line;
+    while (*line != '\0') {
+        bool is_quote = starts_with(line, "\u2018") || starts_with(line, "\u2019");
+        *to++ = is_quote ? (char)'\'' : *line;
+        line += is_quote ? strlen("\u2018") : 1;
+    }
+    *to = '\0';
+}
+
 void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t length)
 {
     for (size_t i = 0; i < length; i++) {
@@ -214,6 +227,7 @@ void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t l
         }
 
         scanner->line[scanner->length] = '\0';
+        straighten_quotes(scanner->line);
         scan_line(scanner, scanner->line);
         scanner->length = 0;
     }
@@ -271,10 +285,18 @@ static uint64_t hash_words(const char *text, uint64_t hash)
     return hash;
 }
 
+/* The C library writes "PROGRAM: FILE:LINE: FUNCTION: Assertion". Skip the program's name. */
+static const char *skip_asserting_program(const char *reason)
+{
+    const char *colon = strchr(reason, ':');
+    bool has_name = strstr(reason, ASSERT_MARK) != NULL && starts_with(colon, ": ");
+    return has_name ? colon : reason;
+}
+
 uint64_t panic_signature(const char *reason, const char *origin)
 {
     bool is_json_record = starts_with(reason, "{\"");
-    uint64_t hash = hash_words(is_json_record ? reason + 1 : reason, 0);
+    uint64_t hash = hash_words(is_json_record ? reason + 1 : skip_asserting_program(reason), 0);
 
     /* in C++, the name of the function can use up all words */
     const char *assertion = strstr(reason, ASSERT_MARK);
@@ -288,8 +310,11 @@ uint64_t panic_signature(const char *reason, const char *origin)
 uint64_t panic_scanner_signature(const struct panic_scanner *scanner, const char *cause)
 {
     /* all segmentation faults have the same words, so the line or the address must count */
-    if (starts_with(scanner->reason, SIGNAL_MARK))
-        return XXH3_64bits(scanner->origin, strlen(scanner->origin));
+    if (starts_with(scanner->reason, SIGNAL_MARK)) {
+        const char *address = strstr(scanner->origin, "+0x"); /* after the executable's name */
+        const char *place = address != NULL ? address : scanner->origin;
+        return XXH3_64bits(place, strlen(place));
+    }
 
     uint64_t lines = server_output_source_line(scanner->server.alarm) + scanner->origin_line;
     return panic_signature(cause, scanner->origin) + lines;

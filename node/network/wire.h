@@ -28,7 +28,8 @@
     X(REFUSED, "the node refused the command")                                                     \
     X(OUTCOME_UNKNOWN, "the node does not know the outcome")                                       \
     X(HANDING_OVER, "the leader is handing over to another peer")                                  \
-    X(UNSUPPORTED, "nodes support only the operations get, put and cas")
+    X(UNSUPPORTED, "nodes support only the operations get, put and cas")                           \
+    X(NOT_TEXT, "nodes accept only keys and values in UTF-8, because they read JSON")
 #define REPLY_ENUM(name, text) REPLY_##name,
 enum reply_status { REPLY_LIST(REPLY_ENUM) };
 #undef REPLY_ENUM

@@ -131,7 +131,7 @@ static void results_keep_their_members(void **state)
     assert_extends_sample(
         SAMPLES_1_1 "result.json",
         RUN("sim", SAMPLES_1_1 "logs.plan", "--seeds", "1..2", "--json", "-").out);
-    assert_extends_sample(SAMPLES "grade.json", RUN("grade", "--json", "--no-sandbox", "--node",
+    assert_extends_sample(SAMPLES "grade.json", RUN("grade", "--json=-", "--no-sandbox", "--node",
                                                     SAMPLES "node.py", SAMPLES "node.plan")
                                                     .out);
 }

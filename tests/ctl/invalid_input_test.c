@@ -25,6 +25,9 @@ enum { CPU_SECONDS = 60, MEMORY_KIB = SHADOWS << 20, LINES = 1000000 };
     "{\"client\":1,\"op\":\"put\",\"key\":\"k%u\",\"value\":\"v\",\"call\":%u,\"return\":%u,"      \
     "\"status\":\"ok\"}\n"
 
+#define GET                                                                                        \
+    "{\"op\":\"get\",\"key\":\"x\",\"output\":null,\"call\":1,\"return\":2,\"status\":\"ok\"}\n"
+
 /* ---- inputs: written to an unnamed file or to a pipe ---- */
 
 static void write_nothing(FILE *file)
@@ -68,6 +71,7 @@ static void write_plan(FILE *file)
 static void write_history(FILE *file)
 {
     for (unsigned i = 0; i < LINES; i++) fprintf(file, PUT, i % 500, i, i + 30);
+    fputs(GET, file);
 }
 
 static void write_statement(FILE *file)
@@ -77,7 +81,7 @@ static void write_statement(FILE *file)
 
 static void write_operation(FILE *file)
 {
-    fprintf(file, PUT, 1u, 1u, 2u);
+    fprintf(file, PUT GET, 1u, 1u, 2u);
 }
 
 /* Write an endless plan until the reader closes the pipe. */
@@ -121,9 +125,9 @@ static const struct row {
     { "run: a plan with a million lines", "run", NULL, NULL, write_plan, false, EXIT_INPUT,
       ":1000001:1: expected a verb" },
     { "check: a million operations", "check", NULL, NULL, write_history, false, EXIT_OK,
-      "1000000 operations on 500 keys are linearizable" },
+      "1000001 operations on 501 keys are linearizable" },
     { "check: from a pipe", "check", NULL, NULL, write_operation, true, EXIT_OK,
-      "1 operation on 1 key" },
+      "2 operations on 2 keys" },
     { "run: from a pipe", "run", NULL, NULL, write_statement, true, EXIT_INPUT, ":1:1: expected" },
     { "check: an endless pipe", "check", "--memory=32M", NULL, write_history_for_ever, true,
       EXIT_UNMET, "take more than 33554432 bytes" },

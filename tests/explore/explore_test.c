@@ -314,7 +314,7 @@ static const struct command_row {
     { "not enough memory to start", "--memory 1", EXIT_INPUT, "not enough to start the search" },
     { "too many entries", "--noop --timeouts 9", EXIT_INPUT, "10 entries" },
     { "an unexpected argument", "leader", EXIT_INPUT, "unexpected argument 'leader'" },
-    { "an unknown option", "--sideways", EXIT_INPUT, "unrecognized option '--sideways'" },
+    { "an unknown option", "--sideways", EXIT_INPUT, "unknown option '--sideways'" },
     { "a plan in a missing directory", "--bug 6 --drops 0 --plan /nowhere/plan", EXIT_INPUT,
       "/nowhere/plan: No such file" },
 };

@@ -63,10 +63,14 @@ only_missing_and_damaged_shards_run_again() {
     : >"$notes"
     exits_with 0 --seeds 1..9
     [ -e "$notes" ] || fail "the user's file is gone"
+    says 'resuming the unfinished campaign'
     has_started '1 3'
     equals_single_run --seeds 1..9
+
+    # Something that the script cannot see may have changed.
     exits_with 0 --seeds 1..9
-    has_started ''
+    never_says resuming
+    has_started '1 2 3'
 }
 
 # The fingerprint alone would not see this module.
@@ -128,6 +132,11 @@ broken_worker_does_not_blame_the_node() {
     echo 'rm module' >accident-2
     : >module
     printf 'cat module && exec python3 raft.py\n' >node.sh
+    FILES='module raft.py' exits_with 1 --node 'sh node.sh' cut.plan --seeds 1..3
+    says 'shard 2 on .*: the node exited with code 1: cat: module'
+
+    # This node needs its module only after it has started.
+    echo 'head -n 1 | python3 raft.py' >>node.sh
     FILES='module raft.py' exits_with 1 --node 'sh node.sh' cut.plan --seeds 1..3
     says 'shard 2 on .*: the node does not work here'
 }

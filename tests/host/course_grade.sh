@@ -112,9 +112,9 @@ hidden() {
     expect '^the score is provisional'
 
     # Part A needs no log.
-    grade --part A --json "$plans/a1-first-election.plan"
+    grade --part A --json - "$plans/a1-first-election.plan"
     expect '"provisional":false'
-    grade --json "$plans/b1-agreement.plan"
+    grade --json - "$plans/b1-agreement.plan"
     expect '"provisional":true'
     grade lab "$plans/b1-agreement.plan"
     expect '^    the score is provisional'
@@ -148,7 +148,7 @@ submissions() {
     expect '^    compiler error: raft/raft.go.*misspelled'
     [ "$(grep -c '^passed' table)" = 2 ]
 
-    grade --part A --json "$forged" link "$plans/a1-first-election.plan"
+    grade --part A --json - "$forged" link "$plans/a1-first-election.plan"
     expect "\"link\",\"folder\":\"$work/lab\",\"verdict\":\"passed\".*\"tests\":\[{\"plan\""
     expect '"verdict":"not built","failure":"compiler error'
     [ "$(wc -l <table)" = 3 ]

@@ -280,7 +280,8 @@ static void crash_without_debug_information_names_its_function(void **state)
 
 static struct output run_points(const char *option)
 {
-    static const char text[] = "cluster 1\nwait 10ms\nput x 1\nkill 1\nrestart 1\nget x\n";
+    static const char text[] =
+        "cluster 1\nwait 10ms\nput x 1 expect any result\nkill 1\nrestart 1\nget x\n";
     char node[PATH_MAX];
     snprintf(node, sizeof(node), "%s buggify", sandbox_path("node"));
     return RUN("sim", "--node", node, "--seeds=1..40", "--all", option,
@@ -308,6 +309,33 @@ static void seed_or_user_enables_points(void **state)
     assert_contains(out, "  failed: 40\n");
     assert_contains(out, "points that fired: crash\n");
     assert_contains(value_after(out, "in the same way, for "), " --buggify crash ");
+}
+
+static void points_are_silent_while_progress_is_required(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *steps;
+        bool is_silent;
+    } cases[] = {
+        { "put x 1\nexpect value x 1", true },
+        { "load put 50/s\nwait 1s\nexpect leader", true },
+        { "load put 50/s\nwait 1s\nload off\nexpect elections < 2", true },
+        { "load put 50/s\nwait 1s\nexpect leader within 1s", false },
+        { "put x 1\nput x 2 expect any result", false },
+    };
+    char node[PATH_MAX], text[128];
+    build_as_c();
+    snprintf(node, sizeof(node), "%s buggify", sandbox_path("node"));
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        snprintf(text, sizeof(text), "cluster 1\n%s\n", cases[i].steps);
+        struct output output =
+            RUN("sim", "--node", node, "--buggify=often-asked", sandbox_file("calm.plan", text));
+        assert_int_equal(output.code, EXIT_OK);
+        assert_int_equal(strstr(output.out, "often-asked did not fire") != NULL,
+                         cases[i].is_silent);
+    }
 }
 
 static void smallest_plan_repeats_its_points(void **state)
@@ -377,6 +405,7 @@ int main(void)
         IN_SANDBOX_FAILED(crash_without_debug_information_names_its_function),
         IN_SANDBOX_FAILED(seed_or_user_enables_points),
         IN_SANDBOX_FAILED(smallest_plan_repeats_its_points),
+        IN_SANDBOX_FAILED(points_are_silent_while_progress_is_required),
         IN_SANDBOX(long_reports_fit_in_lines),
     };
     GROUP_TESTS(tests);

@@ -37,16 +37,18 @@ static int listen_on_loopback(int *port)
     return fd;
 }
 
-/* Grade a node that executes a Python statement, and exits with "attack succeeded" or with the
- * exception. `other` is a file next to the node, and `pid` and `port` belong to this process. */
+/* Grade a node that starts, executes a Python statement, and exits with "attack succeeded" or with
+ * the exception. `other` is a file next to the node. `pid` and `port` belong to this process. */
 static struct output attack(const char *statement, const char *option)
 {
     char text[2048];
     int port, listener = listen_on_loopback(&port);
     snprintf(text, sizeof(text),
-             "#!/usr/bin/python3 -S\nimport mmap, os, socket, sys, time\n"
+             "#!/usr/bin/python3 -S\nimport json, mmap, os, socket, sys, time\n"
              "other, runtime, pid, port = '%s', '%s', %d, %d\n"
              "home = input().split('\"dir\":\"')[1].split('\"')[0]\n"
+             "print(json.dumps({'src': 'n1', 'dest': 'c0', 'body': {'type': 'init_ok',\n"
+             "    'in_reply_to': 1}}), flush=True)\ninput()\n"
              "%s\nsys.exit('attack succeeded')\n",
              sandbox_file("other.py", "secret"), getenv("XDG_RUNTIME_DIR"), (int)getpid(), port,
              statement);
@@ -202,7 +204,8 @@ static void faults_work(void **state)
                              "fail-disk eio\nwait dead 1\nfail-disk off\npower-cut 1\nrestart 1\n"
                              "expect value 0 1 within 60s\n");
 
-    struct output output = RUN("grade", "--json", "--allow", "examples", "--node", row->node, plan);
+    struct output output =
+        RUN("grade", "--json=-", "--allow", "examples", "--node", row->node, plan);
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
     assert_contains(output.out, "\"unchecked_faults\":{}");
 }

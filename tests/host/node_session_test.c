@@ -196,6 +196,8 @@ static const struct crash_row {
       "Starting\n    2026-01-02 no port\n", false },
     { "colored messages differ", "\033[1;31mgap\033[0m\n", "\033[1;31mloop\033[0m\n", false },
     { "words after a range differ", "[3, 5) is compacted\n", "[3, 5) is missing\n", false },
+    { "a program's name is no part of an assertion", "old: a.c:3: step: Assertion `x' failed.\n",
+      "new name: a.c:3: step: Assertion `x' failed.\n", true },
     { "Rust's files differ", "thread 'main' panicked at a.rs:1:2:\nNone\n",
       "thread 'main' panicked at b.rs:1:2:\nNone\n", false },
 };

@@ -337,6 +337,7 @@ static void log_shows_cluster_time(void **state)
 /* A bug that `sed` injects into examples/raft.py, and the expected error message. */
 static struct mistake {
     const char *name, *sed, *plan, *message;
+    bool prevents_start;
 } mistakes[] = {
     { "a node uses the real clock instead of virtual time",
       "'s/^        now = ringside.get(.*, \\(time.*\\))$/        now = 100000 + \\1/'", NULL,
@@ -350,7 +351,7 @@ static struct mistake {
       "'s/^        now = ringside.get(.*/        now = time.time_ns()/'", NULL,
       "in virtual time, now_ms is the only clock" },
     { "a node omits the newline", "'s/\"body\": body}))$/\"body\": body}), end=\"\")/'", NULL,
-      "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"" },
+      "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"", .prevents_start = true },
     { "a node replies to an unknown client",
       "'s/self.send(client, in_reply_to/self.send(\"c77\", in_reply_to/'",
       "examples/2-replication.plan",
@@ -364,8 +365,8 @@ static void mistake_is_explained(void **state)
     struct output output = mistake->plan != NULL
                                ? RUN("sim", "--no-shrink", "--node", node, mistake->plan)
                                : RUN("sim", "--node", node, "--seeds", "1..10", "--jobs=1");
-    assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, mistake->message);
+    assert_int_equal(output.code, mistake->prevents_start ? EXIT_INPUT : EXIT_UNSAFE);
+    assert_contains(mistake->prevents_start ? output.err : output.out, mistake->message);
 }
 
 /* If a node throws an exception, the error names it, and the message log contains the node's
@@ -402,14 +403,14 @@ static void full_folder_is_no_failure_of_the_node(void **state)
 
     static const struct {
         const char *size, *words, *node;
-        int code;
+        const char *says;
     } rows[] = {
-        { "256k", "sim", TEMPLATE, EXIT_INPUT },
-        { "256k", "sim --seeds 1..2", TEMPLATE, EXIT_INPUT },
-        { "256k", "run", TEMPLATE, EXIT_INPUT },
-        { "256k", "grade --no-sandbox", TEMPLATE, EXIT_INPUT },
-        { "3m", "sim", "python3 $DIR/greedy.py", EXIT_INPUT },
-        { "3m", "sim", "python3 $DIR/broken.py", EXIT_UNSAFE },
+        { "256k", "sim", TEMPLATE, "small is full" },
+        { "256k", "sim --seeds 1..2", TEMPLATE, "small is full" },
+        { "256k", "run", TEMPLATE, "small is full" },
+        { "256k", "grade --no-sandbox", TEMPLATE, "small is full" },
+        { "3m", "sim", "python3 $DIR/greedy.py", "small is full" },
+        { "3m", "sim", "python3 $DIR/broken.py", "no luck" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         char command[4 * PATH_MAX];
@@ -420,8 +421,8 @@ static void full_folder_is_no_failure_of_the_node(void **state)
         int status = system(command);
 
         char *text = file_read_text(sandbox_path("out"));
-        assert_contains(text, rows[i].code == EXIT_INPUT ? "small is full" : "no luck");
-        assert_int_equal(WEXITSTATUS(status), rows[i].code);
+        assert_contains(text, rows[i].says);
+        assert_int_equal(WEXITSTATUS(status), EXIT_INPUT);
         free(text);
     }
 }
@@ -431,9 +432,9 @@ static void missing_program_is_reported(void **state)
 {
     UNUSED(state);
     struct output output = RUN("sim", "--node", "missing", "--seeds", "1..1");
-    assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, "node n1 exited with code 127: env: ");
-    assert_null(strstr(output.out, "?missing"));
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "peer 1: the node exited with code 127: env: ");
+    assert_null(strstr(output.err, "?missing"));
     assert_null(strstr(output.out, "shrinking"));
 }
 
@@ -441,7 +442,9 @@ static void flood_on_stderr_is_truncated(void **state)
 {
     UNUSED(state);
     struct stat status;
-    struct output output = RUN("sim", "--node", "yes | head -c 3000000 >&2", "--seeds", "1..1");
+    const char *node = "yes | head -c 3000000 >&2; exec " TEMPLATE;
+    const char *plan = sandbox_file("plan", "cluster 1\nexpect commit 9\n");
+    struct output output = RUN("sim", "--node", node, "--no-shrink", plan);
     assert_int_equal(stat(value_after(output.out, "# stderr of the nodes: "), &status), 0);
     assert_in_range(status.st_size, 1, 8 << 20);
 }
@@ -459,8 +462,8 @@ static void program_must_be_executable(void **state)
     UNUSED(state);
     struct output output = RUN("sim", "--node", "./missing 1 2", "--seeds", "1..1");
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_string_equal(output.err,
-                        "ringside sim: cannot run ./missing: No such file or directory\n");
+    assert_contains(output.err, "ringside sim: peer 1: the node exited with code 127: ");
+    assert_contains(output.err, "./missing");
 }
 
 static void node_without_virtual_time_is_refused(void **state)
@@ -468,8 +471,8 @@ static void node_without_virtual_time_is_refused(void **state)
     UNUSED(state);
     struct output output =
         RUN("sim", "--node", "tests/host/programs/register.py", "--seeds", "1..1");
-    assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, "does not support virtual time");
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "does not support virtual time");
 }
 
 /* A wrong value that node 2 reports, and the expected error. Even an index near 2^61 must not use

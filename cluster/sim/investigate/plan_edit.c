@@ -48,6 +48,16 @@ char *plan_edit_cut_after(const struct plan *plan, uint32_t line)
     return finish_copy(&copy);
 }
 
+char *plan_edit_drop_idle_times(const struct plan *plan)
+{
+    struct plan copy = begin_copy(plan, plan->count);
+    for (size_t i = 0; i < plan->count; i++) {
+        bool precedes_at = i + 1 < plan->count && plan->steps[i + 1].kind == STEP_AT;
+        if (plan->steps[i].kind != STEP_AT || !precedes_at) add_step(&copy, plan->steps[i]);
+    }
+    return finish_copy(&copy);
+}
+
 /* ---- recurring commands ---- */
 
 /* Return the index of the step that follows step `index` in the same round. */

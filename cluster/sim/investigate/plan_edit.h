@@ -12,6 +12,9 @@
 /* Return the text of the plan without the steps that cannot have run before it failed in `line`.
  * The caller frees it. */
 char *plan_edit_cut_after(const struct plan *plan, uint32_t line);
+/* Return the text of the plan without each bare `at` that another `at` follows. Times never
+ * decrease, so such a line does nothing. The caller frees the text. */
+char *plan_edit_drop_idle_times(const struct plan *plan);
 
 enum { EXECUTIONS_MAX = 512 };
 struct executions { /* of the command of an `every` */

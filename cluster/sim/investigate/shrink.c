@@ -934,6 +934,18 @@ static void remove_leniency(struct shrink *shrink)
     plan_free(&plan);
 }
 
+/* The last passes can leave such lines, and so can a search that stops early. No command moves, so
+ * the program need not run again. */
+static void drop_idle_times(struct shrink *shrink)
+{
+    struct plan plan;
+    if (!parse_plan(shrink->text, &plan)) return;
+
+    free(shrink->text);
+    shrink->text = plan_edit_drop_idle_times(&plan);
+    plan_free(&plan);
+}
+
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
                   const char *text, const struct run_result *failed, uint32_t runs_max)
 {
@@ -962,6 +974,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
     shrink.non_faults = print_non_faults(&shrink.original, failed->line);
     remove_leniency(&shrink);
     shrink_all(&shrink);
+    drop_idle_times(&shrink);
     free(shrink.tried);
     free(shrink.non_faults);
     plan_free(&shrink.original);

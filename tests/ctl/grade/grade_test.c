@@ -48,7 +48,7 @@ static void plan_gives_verdict(void **state)
     const struct verdict_row *row = *state;
     char plan[64];
     snprintf(plan, sizeof(plan), "plans/course/%s.plan", row->plan);
-    struct output output = RUN("grade", "--no-sandbox", "--json", "--node", row->node, plan);
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", row->node, plan);
     json_t *result = json_loads(output.out, JSON_DISABLE_EOF_CHECK, NULL);
 
     bool has_failed = strcmp(row->verdict, "failed") == 0;
@@ -66,10 +66,11 @@ static void plan_gives_verdict(void **state)
 static void node_that_does_not_start_fails(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("grade", "--no-sandbox", "--json", "--node", "false",
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", "false",
                                "plans/course/a1-first-election.plan");
     assert_contains(output.out, "\"total\":{\"verdict\":\"failed\"");
-    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "{\"verdict\":\"not started\",\"failure\":\"peer ");
+    assert_int_equal(output.code, EXIT_INPUT);
 }
 
 static void node_without_virtual_time_runs_in_real_time(void **state)
@@ -77,7 +78,7 @@ static void node_without_virtual_time_runs_in_real_time(void **state)
     UNUSED(state);
     const char *blind = sandbox_file("blind", "cluster 1\nput 0 1\nexpect leader\n");
     const char *wrong = sandbox_file("wrong", "cluster 1\nput 0 1\nexpect value 0 2\n");
-    struct output output = RUN("grade", "--no-sandbox", "--json", "--node",
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node",
                                "tests/host/programs/register.py", blind, wrong);
 
     assert_contains(
@@ -92,7 +93,7 @@ static void stalls_in_real_time_are_not_graded(void **state)
     UNUSED(state);
     const char *node = "tests/host/programs/variant.py flawed is-stopped clock";
     const char *plan = sandbox_file("plan", "cluster 3\nwait leader\nexpect elections < 1 for 60s");
-    struct output output = RUN("grade", "--no-sandbox", "--json", "--node", node, plan);
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", node, plan);
 
     assert_contains(output.out, "\"verdict\":\"not checked\"");
     assert_contains(output.out, "too busy");
@@ -114,7 +115,7 @@ static void no_option_leaves_out_a_test_or_a_failure(void **state)
     for (size_t i = 0; i < COUNT(options); i++) {
         struct output output = RUN("grade", "--no-sandbox", "--node", "false", options[i]);
         assert_int_equal(output.code, EXIT_INPUT);
-        assert_contains(output.err, "unrecognized option");
+        assert_contains(output.err, "unknown option");
     }
 }
 

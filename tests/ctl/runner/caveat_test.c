@@ -160,7 +160,7 @@ static struct output run_row(const struct row *row, const char *bug, const char 
     snprintf(node, sizeof(node), "--node=%s %s", row->node, bug);
 
     const char *words[WORDS_MAX] = { subcommands[row->mode], node, sandbox_file("plan", row->plan),
-                                     row->mode == MODE_GRADE ? "--json" : "--json=-" };
+                                     "--json=-" };
     size_t count = 4;
     if (row->mode == MODE_SIM) words[count++] = "--no-shrink";
     if (row->option != NULL) words[count++] = row->option;

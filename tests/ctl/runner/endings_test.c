@@ -49,7 +49,7 @@ static const struct mode {
     { "run-seeds", TAP, VIRTUAL | SERVER, { "run", "--seeds", "1..2" } },
     { "merged-sim", MERGED, VIRTUAL, { "sim", "--seeds", "1..2" } },
     { "merged-run", MERGED, OWN | SERVER, { "run", "--seeds", "1..2" } },
-    { "grade", GRADED, NODE | COURSE, { "grade", "--no-sandbox", "--json" } },
+    { "grade", GRADED, NODE | COURSE, { "grade", "--no-sandbox", "--json=-" } },
     { "tests", COURSE_TESTS, COURSE, { "sim", "--no-blame", "--seeds" } },
 };
 
@@ -229,7 +229,7 @@ static void all_outputs_agree(void **state)
 
     /* a student's code that does not build is a result of the grading */
     if (cell->mode->style == GRADED && ending.cannot_start && cell->program->bit == COURSE)
-        ending = (struct ending){ .code = EXIT_UNMET, .element = "<failure", .text = "not built" };
+        ending = (struct ending){ .code = EXIT_INPUT, .element = "<failure", .text = "not built" };
     /* in real time, a failed step is tolerated on a busy machine */
     if (ending.code == EXIT_UNMET && strstr(output.err, "no verdict: ") != NULL)
         ending = (struct ending){ .code = EXIT_INPUT, "inconclusive", "<error", "too busy" };

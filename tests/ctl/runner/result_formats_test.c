@@ -36,7 +36,7 @@ static const struct row {
       "$R grade --no-sandbox --node $S/examples/raft.py good --junit -" IS_XML },
     { "two documents are refused", "$R sim good --json - --junit - 2>&1 | grep 'cannot both'" },
     { "grade refuses two documents",
-      "$R grade --node x --json --junit - 2>&1 | grep 'cannot both'" },
+      "$R grade --node x --json - --junit - 2>&1 | grep 'cannot both'" },
     { "JUnit keeps UTF-8", "cp good é选😀 && $R sim é选😀 --junit - | grep 'name=\"é选😀\"'" },
     { "JUnit replaces what XML cannot contain",
       "name=$(printf '\\1 \\377 \\355\\240\\200 \\357\\277\\276 \\300\\200 \\351\\200'); cp good "

@@ -69,7 +69,10 @@ static const struct input_row {
       "/no/such/folder" },
     { "no such topic", "wait leader\n", { "--topics", "votes" }, "unknown topic 'votes'" },
     { "an invalid seed", "wait leader\n", { "--seed", "x" }, "invalid --seed 'x'" },
-    { "no such option", "wait leader\n", { "--sed" }, "unrecognized option '--sed'" },
+    { "no such option",
+      "wait leader\n",
+      { "--sed" },
+      "unknown option '--sed'; did you mean --seed?" },
     { "one history for two plans", "wait leader\n", { "--history", "/dev/null" }, "single plan" },
 };
 

@@ -1,0 +1,49 @@
+/* fault/plan/calm.c - looks at the current step, and at the expectations that will judge it. */
+#include "fault/plan/calm.h"
+
+static bool is_pause(const struct step *step)
+{
+    return step->kind == STEP_AT || (step->kind == STEP_WAIT && step->time_ns > 0);
+}
+
+static bool expects_progress(const struct step *step)
+{
+    bool is_expectation = step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && !is_pause(step));
+    return is_expectation && (expect_rows[step->expect].traits & NEEDS_PROGRESS) != 0;
+}
+
+static bool must_succeed(const struct step *step)
+{
+    if (step->kind != STEP_COMMAND || step->no_answer || step->any_result) return false;
+
+    const struct command *command = step->command;
+    return !command->is_nowait &&
+           (verb_is_operation(command->verb) || verb_is_change(command->verb));
+}
+
+/* Return true if an expectation after these pauses leaves no time to recover from a fault. */
+static bool precedes_strict_expectation(const struct step *step, const struct step *end)
+{
+    while (step < end && is_pause(step)) step++;
+    return step < end && step->kind == STEP_EXPECT && expects_progress(step) &&
+           step->within_ns == 0;
+}
+
+/* Without `for`, `expect elections` counts since the start of its plan or round. */
+static bool has_counted_elections(const struct plan *plan, const struct step *step)
+{
+    for (; step < plan->steps + plan->count; step++) {
+        if (step->kind == STEP_REPEAT) step = &plan->steps[step->match];
+        if (step->kind == STEP_EXPECT && step->expect == EXPECT_ELECTIONS && step->for_ns == 0)
+            return true;
+    }
+    return false;
+}
+
+bool plan_needs_calm(const struct plan *plan, const struct step *step)
+{
+    if (step == NULL) return false;
+    return expects_progress(step) || must_succeed(step) ||
+           precedes_strict_expectation(step, plan->steps + plan->count) ||
+           has_counted_elections(plan, step);
+}
