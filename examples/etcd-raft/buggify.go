@@ -9,6 +9,7 @@ type points struct {
 	seed    string          // or "" if only chosen points are enabled
 	chosen  map[string]bool // by the user
 	firings map[string]int
+	isCalm  bool // the plan requires progress
 }
 
 func pointsOf(init message) points {
@@ -37,8 +38,8 @@ func (n *node) buggifyAlways(point string) bool {
 	return true
 }
 
-// buggify returns true ever more rarely, so that the cluster still makes progress.
+// buggify returns true ever more rarely, and never while the plan requires progress.
 func (n *node) buggify(point string) bool {
 	odds := buggifyOdds * (n.points.firings[point] + 1)
-	return n.points.isEnabled(point) && libraryRandom.Intn(odds) == 0 && n.buggifyAlways(point)
+	return !n.points.isCalm && n.points.isEnabled(point) && libraryRandom.Intn(odds) == 0 && n.buggifyAlways(point)
 }

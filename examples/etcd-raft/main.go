@@ -11,12 +11,9 @@ import (
 	"io"
 	"log"
 	"math"
-	"math/rand"
 	"runtime"
-	"sync"
 	"syscall"
 	"time"
-	_ "unsafe" // for go:linkname
 
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
@@ -31,18 +28,10 @@ const (
 var useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead of ReadOnlySafe")
 
 var declarations = map[string]any{
-	"clock": "virtual", "reset": true, "syncs": true, "retries": true,
+	"clock": "virtual", "reset": true, "syncs": true, "retries": true, "buggify": true,
 	"pre_vote": true, "check_quorum": true, "election_timeout_ms": 2 * electionTicks * tickMs,
 	"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true,
 	"snapshots": true, "defers_writes": true, "defers_applies": true, "defers_snapshots": true,
-}
-
-// The library draws its election timeouts from this private generator, and has no way to seed it.
-//
-//go:linkname libraryRandom go.etcd.io/etcd/raft.globalRand
-var libraryRandom *struct {
-	sync.Mutex
-	*rand.Rand
 }
 
 // quietLogger does not even format the library's frequent remarks.
@@ -225,10 +214,17 @@ func (n *node) step(data []byte) {
 	switch after := n.BasicStatus(); {
 	case m.Type == pb.MsgSnap && after.Commit > before.Commit:
 		n.receivedSnapshot = after.Commit
-	case m.Type == pb.MsgPreVoteResp && after.Term > before.Term:
-		n.permission = permission{preVotes: n.preVotes}
 	case m.Type == pb.MsgTimeoutNow && after.Term > before.Term:
 		n.permission = permission{timeoutNow: m.From}
+	default:
+		n.notePreVotes(before)
+	}
+}
+
+// notePreVotes keeps the pre-votes that have just won, for the report of the election.
+func (n *node) notePreVotes(before raft.BasicStatus) {
+	if before.RaftState == raft.StatePreCandidate && n.BasicStatus().Term > before.Term {
+		n.permission = permission{preVotes: n.preVotes}
 	}
 }
 
@@ -239,7 +235,7 @@ func (n *node) handle(m message) {
 		return
 	}
 
-	n.nowMs = m.number("now_ms")
+	n.nowMs, n.points.isCalm = m.number("now_ms"), m.from("calm") != ""
 	n.catchUp()
 	switch kind {
 	case "read", "write", "cas":

@@ -86,7 +86,10 @@ func (n *node) advance() {
 		n.reply(r, n.store.execute(r))
 	}
 
+	// Since version 3.6, a node gets its own pre-vote here, so this call can start an election.
+	before := n.BasicStatus()
 	n.Advance(n.ready)
+	n.notePreVotes(before)
 	n.ready, n.isBusy = raft.Ready{}, false
 }
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Build the node against Debian's libraft-dev, and print the program's path:
-#     ringside sim --node "$(./build.sh)" --seeds 1..100 $(sed 's/#.*//' known-bugs)
+#     ringside sim --node "$(./build.sh)" --buggify none features.plan
 set -eu
 cd "$(dirname "$0")"
 # An installed example is read-only, so each copy of it gets a program in the cache.

@@ -448,8 +448,8 @@ static void describe_state(struct rs_state *state)
     state->role = raft.state == RAFT_LEADER ? RS_LEADER : RS_FOLLOWER;
     if (raft.state == RAFT_CANDIDATE)
         state->role = raft.candidate_state.in_pre_vote ? RS_PRE_CANDIDATE : RS_CANDIDATE;
-    if (raft.state == RAFT_CANDIDATE && raft.candidate_state.disrupt_leader)
-        state->timeout_now = prompter;
+    if (raft.state == RAFT_CANDIDATE)
+        state->timeout_now = raft.candidate_state.disrupt_leader ? prompter : 0;
     state->leader = raft.state == RAFT_LEADER ? raft.id : leader;
     state->commit = raft.commit_index;
     state->applied = raft.last_applied;
@@ -586,7 +586,7 @@ int main(int argc, char **argv)
         .features = "{\"syncs\": true, \"retries\": true, \"checks_applies\": true,"
                     " \"defers_writes\": true, \"defers_snapshots\": true, \"ordered_links\": true,"
                     " \"single_changes\": true, \"learner_changes\": true, \"transfers\": true,"
-                    " \"check_quorum\": true}",
+                    " \"check_quorum\": true, \"election_timeout_ms\": 600}",
         .start = start,
         .receive = receive,
         .request = request,

@@ -101,8 +101,8 @@ libraft() {
     shows 2 unmet-expectation/leader removed-leader
     case $(dpkg-query -W -f '${Version}' libraft-dev) in
     0.15.*)
-        # shellcheck disable=SC2046 # several options
-        passes sim --seeds 1..30 --node "$node" $(known_bugs)
+        passes sim --node "$node" --buggify none $dir/features.plan
+        expect 3 '^not ok' sim --seeds 1..30 --all --no-shrink --node "$node" --buggify -no-barrier --buggify -failed-write
         never_says 'the state machine of peer'
         shows 3 leader-append-only/leader-deletes failed-write failed-write
         shows 3 commit-quorum/commits-old-term old-term no-barrier
@@ -138,6 +138,32 @@ libraft_adapter_bugs() {
     planted 's/struct raft_apply \*apply =/if (is_read) { rs_reply(command, rs_read(command)); return; } &/' '<<WRONG_ANSWER>>'
 }
 
+# wrapped FUNCTION: build libraft's adapter with the wrapper for FUNCTION that is on standard input.
+wrapped() {
+    { printf '#include "ringside.h"\n#include <raft.h>\n'; cat; } >"$work/wrapper.c"
+    XDG_CACHE_HOME=$work CFLAGS="-O0 $work/wrapper.c -Wl,--wrap=$1" examples/libraft/build.sh
+}
+
+# The messages are encoded, so only the reports show the vote. A transfer looks much the same.
+libraft_leader_helps_rival() {
+    needs_version libraft-dev 0.15
+    printf '%s\n' 'cluster 3' 'put 1 1' 'wait 500ms' 'cut leader > follower' 'wait 2s' heal >"$work/rival.plan"
+    printf '%s\n' 'cluster 3' 'put 1 1' 'repeat 3' 'wait 500ms' 'transfer follower' end >"$work/transfer.plan"
+    passes sim --seeds 1..5 --node "$(examples/libraft/build.sh)" --buggify no-pre-vote "$work/rival.plan" "$work/transfer.plan"
+    never_says '^not ok'
+
+    node=$(wrapped recvRequestVote <<END
+int __real_recvRequestVote(struct raft *, raft_id, const char *, struct raft_request_vote *);
+int __wrap_recvRequestVote(struct raft *r, raft_id id, const char *address, struct raft_request_vote *request)
+{
+    request->disrupt_leader |= r->state == RAFT_LEADER;
+    return __real_recvRequestVote(r, id, address, request);
+}
+END
+    )
+    finds '<<LEADER_YIELDS>>' "$node" "$work/rival.plan" no-pre-vote
+}
+
 pysyncobj() {
     needs_version python3-pysyncobj 0.3.11
     dir=examples/pysyncobj
@@ -171,5 +197,6 @@ nats_server() {
     expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft libraft libraft_adapter_bugs pysyncobj etcd_server nats_server
+[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft libraft libraft_adapter_bugs libraft_leader_helps_rival \
+    pysyncobj etcd_server nats_server
 run_tests true "$@"

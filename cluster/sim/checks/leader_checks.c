@@ -61,6 +61,19 @@ void leader_checks_start(struct machine *machine)
                                    .heard_ns = contacts->heard_ns };
 }
 
+static bool is_unrecognized(const struct frame *frame)
+{
+    return frame->node.kind == MESSAGE_NODE && !frame->node.is_pre_vote;
+}
+
+/* An encoded message shows no success, so its sender's reports must show that it follows. */
+static bool is_from_follower(const struct world *world, const struct frame *frame,
+                             const struct peer_status *leader)
+{
+    const struct peer_status sender = machine_status(&world->machines[frame->from]);
+    return sender.role == FOLLOWER && sender.term == leader->term && sender.leader == frame->to;
+}
+
 /* Many followers fill in their reply before they adopt the leader's term, so a reply is old only if
  * it was also sent before the election. Once a newer message has come, a leader that works in
  * batches may be acting on that one. A reply that names its entry's term can be verified by Log
@@ -70,6 +83,7 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
 {
     struct contacts *contacts = &machine->contacts;
     bool is_success = frame->node.kind == MESSAGE_APPEND_REPLY && frame->node.granted;
+    if (is_unrecognized(frame)) is_success = is_from_follower(machine->world, frame, leader);
     if (is_success && frame->term == leader->term)
         contacts->replied_ns[frame->from] = local_now_ns(machine);
 
@@ -84,11 +98,6 @@ static void note_reply_to_node(struct machine *machine, const struct frame *fram
     contacts->old_sender = frame->from;
     contacts->old_term = frame->term;
     contacts->commit_index = leader->commit_index;
-}
-
-static bool is_unrecognized(const struct frame *frame)
-{
-    return frame->node.kind == MESSAGE_NODE && !frame->node.is_pre_vote;
 }
 
 /* Any unrecognized message may be TimeoutNow, which only a node with pre-vote must report. */
@@ -119,6 +128,24 @@ static void note_request_to_node(struct machine *machine, const struct frame *fr
     contacts->request = *frame;
 }
 
+/* An encoded message of a higher term may ask for a vote. If it does, the leader's next report
+ * shows the answer. Only a node that reports `timeout_now` can be told from a leader's chosen
+ * successor, because any encoded message may be TimeoutNow. */
+static void note_encoded_request(struct machine *machine, const struct frame *frame,
+                                 const struct peer_status *status)
+{
+    struct contacts *contacts = &machine->contacts;
+    const struct world *world = machine->world;
+    bool reports_transfers = world->node_driver->members(world->nodes) & STATE_BIT(TIMEOUT_NOW);
+    bool is_transfer = world->oracle.votes[frame->from].obeyed_term >= status->term;
+    bool is_first_news = frame->term > status->term && contacts->offered_term <= status->term;
+    if (status->role != LEADER || !reports_transfers || is_transfer || !is_first_news) return;
+
+    peer_set recent = recent_contacts(machine, shortest_timeout_ns(machine));
+    contacts->has_request = contacts->was_leader = quorum_is_met(&status->configuration, recent);
+    contacts->request = *frame;
+}
+
 static void receive_from_node(struct machine *machine, const struct frame *frame)
 {
     struct contacts *contacts = &machine->contacts;
@@ -137,6 +164,9 @@ static void receive_from_node(struct machine *machine, const struct frame *frame
         contacts->heard_ns = local_now_ns(machine);
         contacts->has_answered = false;
     }
+
+    if (is_unrecognized(frame) && traits_of(machine)->checks_quorum)
+        note_encoded_request(machine, frame, &status);
 
     bool may_ask = frame->node.kind == MESSAGE_VOTE_REQUEST || frame->node.is_pre_vote;
     if (!may_ask) contacts->offered_term = MAX_OF(contacts->offered_term, frame->term);
@@ -405,6 +435,13 @@ static void check_node_reply(struct machine *machine, const struct trace_event *
                       .other_term = contacts->old_term, .index = indexes->match_index);
 }
 
+static void check_reported_vote(struct machine *machine, const struct trace_event *vote)
+{
+    const struct contacts *contacts = &machine->contacts;
+    bool is_answer = contacts->has_request && contacts->request.from == vote->other;
+    if (is_answer && is_unrecognized(&contacts->request)) check_support(machine);
+}
+
 static void check_node_event(struct machine *machine, const struct trace_event *event)
 {
     switch (event->kind) {
@@ -414,7 +451,9 @@ static void check_node_event(struct machine *machine, const struct trace_event *
         break;
     case TRACE_TIMEOUT_NOW_OBEYED: /* that message may also have brought it a new term */
         allow_take_over(machine->world, machine->id, machine_status(machine).term - 1);
+        machine->world->oracle.votes[machine->id].obeyed_term = machine_status(machine).term - 1;
         break;
+    case TRACE_VOTE_GRANTED: check_reported_vote(machine, event); break;
     case TRACE_FOLLOWER_INDEXES: check_node_reply(machine, event); break;
     default: break;
     }

@@ -60,6 +60,7 @@ struct votes { /* the votes of a peer, by term */
     uint64_t capacity;
     uint64_t pre_vote_term[PEER_MAX + 1]; /* for each peer, the highest term of a pre-vote for it */
     uint64_t take_over_term;       /* the highest term in which TimeoutNow was sent to this peer */
+    uint64_t obeyed_term;          /* the same, if a user's node has reported that message */
     uint64_t candidacy_term;       /* the last term in which it has asked for votes */
     struct entry_id candidacy_end; /* the last entry of its log at that time */
     uint64_t granted_term;         /* the last term in which a user's node has sent its vote */

@@ -1,0 +1,13 @@
+//go:build raft36
+
+package main
+
+import (
+	cryptorand "crypto/rand"
+	"math/rand"
+)
+
+// Version 3.6 draws its election timeouts from crypto/rand, so this generator replaces the system's.
+var libraryRandom = rand.New(rand.NewSource(1))
+
+func init() { cryptorand.Reader = libraryRandom }
