@@ -83,9 +83,12 @@ list_inputs() {
 
 fingerprint() { jq -c '.fingerprint | [.version, ([.files[].hash] | unique)]' "$1"; }
 
+# Its script deletes the job only when no shard is missing.
+is_finished() { [[ -s $1/shards && ! -d $1/job ]]; }
+
 # Name the folder $results after all that a result depends on, so that other code never finds these results.
 pack_inputs() {
-    local key first_run_passes
+    local key first_run_passes number=1
     mkdir "$scratch/files"
     list_inputs | xargs -0r realpath -sz | LC_ALL=C sort -zu >"$scratch/list"
     tar -ch --null -T "$scratch/list" -P --transform 's|^/||' | tar -x -C "$scratch/files"
@@ -96,9 +99,11 @@ pack_inputs() {
         cd "$scratch/files" && cut -zc 2- ../list | xargs -0r sha256sum
     } | sha256sum)
 
+    # The key cannot cover an installed module or a variable, so a finished campaign is never reused.
     results=ringside-campaigns/${key:0:10}
+    while is_finished "$results"; do results=ringside-campaigns/${key:0:10}-$((++number)); done
     job=$results/job inbox=$results/inbox
-    name=ringside-${key:0:10}-$(cksum <<<"$UID $PWD" | cut -d ' ' -f 1)
+    name=ringside-${results##*/}-$(cksum <<<"$UID $PWD" | cut -d ' ' -f 1)
 
     first_run_passes=$(jq '.from as $from | all(.results[0].failures[]; $from and .seed != $from)' "$trial")
     printf '%s\0' "$(pwd -P)" "$results" "$first_run_passes" "${options[@]}" >"$scratch/settings"
@@ -229,7 +234,11 @@ run_campaign() {
     run_trial
     observe_first_run
     pack_inputs
-    [[ -s $results/shards ]] || check_copy
+    if [[ -s $results/shards ]]; then
+        say "resuming the unfinished campaign in $results; if your code has changed, delete this folder"
+    else
+        check_copy
+    fi
     mkdir -p "$job" "$inbox"
     count_shards
 
