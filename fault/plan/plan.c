@@ -601,7 +601,8 @@ err_t plan_load(const char *path, struct plan *plan, struct parse_error *error)
     err = plan_parse(text, length, plan, error);
 
     char usage[256] = "";
-    if (err == ERR_INPUT) add_usage(&(struct out){ usage, sizeof(usage), 0 }, text, length, error);
+    if (err == ERR_INPUT && text != NULL)
+        add_usage(&(struct out){ usage, sizeof(usage), 0 }, text, length, error);
     free(text);
     if (err == ERR_INPUT)
         return err_set(err, "%s:%u:%u: %s%s", path, error->line, error->column, error->text, usage);

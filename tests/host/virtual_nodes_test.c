@@ -341,21 +341,22 @@ static struct mistake {
 } mistakes[] = {
     { "a node uses the real clock instead of virtual time",
       "'s/^        now = ringside.get(.*, \\(time.*\\))$/        now = 100000 + \\1/'", NULL,
-      "in virtual time, now_ms is the only clock" },
+      .message = "in virtual time, now_ms is the only clock" },
     { "a node never stops writing",
       "'s/in node.messages:$/in iter(lambda: (\"ringside\", {\"type\": \"state\"}), None):/'", NULL,
-      "keeps writing instead of sending `idle`" },
+      .message = "keeps writing instead of sending `idle`" },
     { "a node writes idle twice", "'s/^        if is_virtual: .*/        for _ in range(2):/'",
-      NULL, "more than one `idle`" },
+      NULL, .message = "more than one `idle`" },
     { "a node uses the real clock in nanoseconds",
       "'s/^        now = ringside.get(.*/        now = time.time_ns()/'", NULL,
-      "in virtual time, now_ms is the only clock" },
+      .message = "in virtual time, now_ms is the only clock" },
     { "a node omits the newline", "'s/\"body\": body}))$/\"body\": body}), end=\"\")/'", NULL,
-      "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"", .prevents_start = true },
+      .message = "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"",
+      .prevents_start = true },
     { "a node replies to an unknown client",
       "'s/self.send(client, in_reply_to/self.send(\"c77\", in_reply_to/'",
       "examples/2-replication.plan",
-      "sends a reply that fits no request (c77 has not sent this msg_id)" },
+      .message = "sends a reply that fits no request (c77 has not sent this msg_id)" },
 };
 
 static void mistake_is_explained(void **state)

@@ -407,6 +407,21 @@ static void only_needless_settings_are_removed(void **state)
     free(smallest);
 }
 
+static void bare_time_before_another_is_dropped(void **state)
+{
+    UNUSED(state);
+    static const char text[] = "at 1s\nat 2s\nat 3s kill 1\nat 4s\nrepeat 2\nat 1s\nend\nat 9s\n";
+    struct plan plan;
+    struct parse_error error;
+    assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
+
+    char *edited = plan_edit_drop_idle_times(&plan);
+    assert_string_equal(strchr(edited, '\n'),
+                        "\nat 3s kill 1\nat 4s\nrepeat 2\n    at 1s\nend\nat 9s\n");
+    free(edited);
+    plan_free(&plan);
+}
+
 int main(void)
 {
     GROUP_TEST(only_needless_settings_are_removed);
@@ -415,6 +430,7 @@ int main(void)
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
     GROUP_ROWS(declaration_rows, name, reference_passes_the_plans_of_a_node);
     const struct CMUnitTest ends[] = {
+        cmocka_unit_test(bare_time_before_another_is_dropped),
         cmocka_unit_test(lines_after_the_failure_need_no_run),
         cmocka_unit_test(stopped_search_leaves_no_line_after_a_broken_rule),
         cmocka_unit_test(recurring_fault_becomes_single_ones),
