@@ -209,9 +209,9 @@ class Journal:
         self.file.seek(0)
         for line in self.file:
             try:
-                self.vote, first, entries = json.loads(line)
+                self.vote, first, entries = json.loads(line.strip("\0\n"))    # a power cut can add zeros
                 self.log[first:] = entries
-            except ValueError:                  # empty, or the process was killed during the write
+            except ValueError:                  # empty, or a crash has interrupted the write
                 pass
         self.sync()                             # the last process may have died before its sync
         directory = os.open(os.path.dirname(path), os.O_RDONLY)

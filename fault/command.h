@@ -44,8 +44,9 @@
       'K', "kill %p",                                                                              \
       "kill peers with SIGKILL: now, or when they reach the given point; off cancels a pending "   \
       "kill")                                                                                      \
-    X(POWER_CUT, "power-cut", peers, FAULT | ON_PEERS, "PEERS", 0, NULL,                           \
-      "kill peers; simulated disks also lose data that was not synced")                            \
+    X(POWER_CUT, "power-cut", power_cut, FAULT | ON_PEERS, "PEERS [zeros]", 0, NULL,               \
+      "kill peers; simulated disks also lose data that was not synced, or have zeros in its "      \
+      "place")                                                                                     \
     X(RESTART, "restart", peers, ON_PEERS, "PEERS", 'r', "restart %p",                             \
       "restart dead peers from their disks")                                                       \
     X(PAUSE, "pause", peers, FAULT | ON_PEERS, "PEERS", 'Z', "pause %p",                           \
@@ -129,7 +130,11 @@
       "16 clients, 16 keys, 16-byte values). A value such as c3-4; comes from operation 4 of "     \
       "client 3. A burst ends when one operation has succeeded on each of N keys")                 \
     X(ELECTABLE, "electable", nothing, NO_PEERS, "", 0, NULL,                                      \
-      "say which peers could win an election with their logs, and why the others cannot")
+      "say which peers could win an election with their logs, and why the others cannot")          \
+    X(CRASH_POINTS, "crash-points", crash_points, FAULT | ON_PEERS,                                \
+      "on|off|after CALL before CALL [skip N] [on PEERS]", 0, NULL,                                \
+      "in `sim`, crash and restart nodes at each new point between two file operations, or only "  \
+      "once between these two")
 #define VERB_ENUM(name, word, syntax, flags, arguments, key, line, help) VERB_##name,
 enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
 #undef VERB_ENUM
@@ -195,8 +200,10 @@ struct command {
     enum disk_work work;    /* for slow-disk: the work that it delays */
     uint32_t disk_errno;    /* for fail-disk: the errno value, or 0 to turn the fault off */
     uint32_t spared_writes; /* for fail-disk: how many writes and syncs still succeed */
+    uint32_t skips;         /* for crash-points: how often the nodes pass the point unharmed */
     bool in_snapshot;       /* for corrupt-disk: true for the snapshot, false for the log */
-    bool is_on;             /* for hold: true for `hold on`, false for `hold off` */
+    bool leaves_zeros;      /* for power-cut: files keep their size, but not their unsynced data */
+    bool is_on;             /* for hold and crash-points: false for `off` */
     bool only_cuts;         /* for heal: true to remove only cuts and keep other link faults */
     bool as_learner;        /* for add: true if the peers are not promoted */
     bool is_forced;         /* for changes: true to skip the check that the new voters reply */
@@ -207,7 +214,8 @@ struct command {
         uint32_t
             burst; /* the number of keys of a burst, or 0 if the load runs until it is stopped */
     } load;
-    /* these point into the parsed line, or are NULL if the verb does not take them */
+    /* These point into the parsed line, or are NULL if the verb does not take them. crash-points
+     * has its two calls in `key` and `value`. */
     const char *key, *value, *expected;
 };
 

@@ -146,6 +146,7 @@ bool command_is_fault(const struct command *command)
     if (verb_is_link_fault(command->verb)) return !link_rule_is_faultless(&command->rule);
     switch (command->verb) {
     case VERB_KILL: return command->kill_point != KILL_OFF;
+    case VERB_CRASH_POINTS: return command->is_on;
     case VERB_SLOW_DISK: return command->time_ns > 0;
     case VERB_FAIL_DISK: return command->disk_errno != 0;
     default: return true;

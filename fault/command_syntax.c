@@ -3,6 +3,7 @@
  * each with a leading space, so that parse_NAME accepts them (CO1). */
 #include "fault/command.h"
 
+#include "base/events/crash_point.h"
 #include "base/size.h"
 
 #include <ctype.h>
@@ -105,6 +106,20 @@ static void print_kill(struct out *out, const struct command *command)
     const char *point = kill_point_name(command->kill_point);
     print_peers(out, command);
     if (point != NULL) out_add(out, " %s", point);
+}
+
+static void parse_power_cut(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const after[] = { "zeros" };
+    selector_parse(line, peers, true, after, COUNT(after), &command->group[0]);
+    command->groups = 1;
+    command->leaves_zeros = line_accept(line, "zeros");
+}
+
+static void print_power_cut(struct out *out, const struct command *command)
+{
+    print_peers(out, command);
+    if (command->leaves_zeros) out_add(out, " zeros");
 }
 
 static void parse_cut(struct line_parser *line, uint32_t peers, struct command *command)
@@ -403,6 +418,39 @@ static void print_fail_disk(struct out *out, const struct command *command)
     uint32_t error = command->disk_errno;
     out_add(out, error == 0 ? " off" : error == EIO ? " eio" : " enospc");
     if (command->spared_writes > 0) out_add(out, " after %u", command->spared_writes);
+    print_on_peers(out, command);
+}
+
+static void parse_crash_points(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    enum { ON, OFF, AFTER };
+    static const char *const words[] = { "on", "off", "after" };
+    size_t word = line_one_of(line, "a word", words, COUNT(words));
+    command->is_on = word != OFF;
+    if (word == AFTER) {
+        command->key = line_text(line, "a file operation", 1, CRASH_CALL_SIZE);
+        if (!line_accept(line, "before")) line_expected(line, "'before' and the next operation");
+        command->value = line_text(line, "a file operation", 1, CRASH_CALL_SIZE);
+        if (line_accept(line, "skip"))
+            command->skips = (uint32_t)line_number(line, "a number of visits", 0, UINT32_MAX);
+    }
+
+    /* `crash-points on 2` is short for `crash-points on on 2` */
+    if (word == ON && !line_at_end(line) && !line_is(line, "on")) parse_peers(line, peers, command);
+    else parse_on_peers(line, peers, command);
+}
+
+static void print_crash_points(struct out *out, const struct command *command)
+{
+    if (!command->is_on) {
+        out_add(out, " off");
+    } else if (command->key != NULL) {
+        out_add(out, " after ");
+        out_word(out, command->key);
+        out_add(out, " before ");
+        out_word(out, command->value);
+        if (command->skips > 0) out_add(out, " skip %u", command->skips);
+    }
     print_on_peers(out, command);
 }
 

@@ -96,7 +96,9 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
             return driver->change_process(state, PROCESS_KILL, peer);
         *changed = driver->set_fault(state, FAULT_KILL_POINT, peer, command->kill_point);
         return ERR_OK;
-    case VERB_POWER_CUT: return driver->change_process(state, PROCESS_POWER_CUT, peer);
+    case VERB_POWER_CUT:
+        return driver->change_process(
+            state, command->leaves_zeros ? PROCESS_POWER_CUT_WITH_ZEROS : PROCESS_POWER_CUT, peer);
     case VERB_RESTART: return driver->change_process(state, PROCESS_RESTART, peer);
     case VERB_PAUSE: return driver->change_process(state, PROCESS_PAUSE, peer);
     case VERB_RESUME: return driver->change_process(state, PROCESS_RESUME, peer);
@@ -109,6 +111,10 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
         return driver->send(state, MESSAGE_START_REQUEST, peer, command->value);
     case VERB_CORRUPT_DISK: return corrupt_disk(target, command->in_snapshot, peer);
     case VERB_WIPE_DISK: return wipe_disk(target, peer);
+    case VERB_CRASH_POINTS:
+        *changed =
+            driver->set_crash_points != NULL && driver->set_crash_points(state, command, peer);
+        return ERR_OK;
     case VERB_SLOW_DISK:
         *changed = driver->set_fault(state, FAULT_SLOW_DISK, peer, command->time_ns);
         *changed |= driver->set_fault(state, FAULT_SLOW_WORK, peer, command->work);

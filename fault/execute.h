@@ -13,6 +13,7 @@
 enum process_change {
     PROCESS_KILL,
     PROCESS_POWER_CUT,
+    PROCESS_POWER_CUT_WITH_ZEROS,
     PROCESS_RESTART,
     PROCESS_PAUSE,
     PROCESS_RESUME
@@ -45,6 +46,8 @@ struct cluster_driver {
     /* true if a power cut also makes dead peers lose writes that were not synced */
     bool loses_writes;
     bool (*set_fault)(void *state, enum peer_fault fault, uint32_t peer, uint64_t value);
+    /* Apply `crash-points` to one peer. It is NULL in real time, which refuses that verb. */
+    bool (*set_crash_points)(void *state, const struct command *command, uint32_t peer);
     /* Return ERR_EMPTY if there is no snapshot to damage. Only dead peers are wiped. */
     err_t (*damage_disk)(void *state, enum disk_damage damage, uint32_t peer);
     /* Send a request to one peer: TIMEOUT_NOW, HEARTBEAT_NOW, TAKE_SNAPSHOT_REQUEST, or

@@ -125,10 +125,21 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         return err_set(
             ERR_INPUT,
             "`for` needs a --node that defers work; Ringside's Raft waits for each write");
+    if (program_has(coverage.program, USES_STORE) && command->leaves_zeros)
+        return err_set(ERR_INPUT, "`zeros` needs a program whose files Ringside intercepts, such "
+                                  "as a --node; omit it");
     if (is_virtual && (command->verb == VERB_HOLD || command_targets_message(command)))
         return err_set(
             ERR_INPUT,
             "the simulator cannot hold messages: it derives delivery times from the seed");
+
+    bool crashes = command->verb == VERB_CRASH_POINTS && command->is_on;
+    if (crashes && !is_virtual)
+        return err_set(ERR_INPUT, "only `ringside sim` can stop a node at each of its file "
+                                  "operations; in real time, use `kill PEERS before-write`");
+    if (crashes && program_has(coverage.program, USES_STORE))
+        return err_set(ERR_INPUT, "crash points need a program whose files Ringside intercepts, "
+                                  "such as a --node; use `kill PEERS before-write`");
 
     if (!is_virtual && command->spared_writes > 0)
         return err_set(ERR_INPUT, "only `ringside sim` counts a disk's writes; omit `after`");

@@ -213,7 +213,7 @@ enum trait {
     X(DROPPED_FULL, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                 \
     /* A message from `other` arrives twice. extra is 1 for an old copy (message_is_old). */       \
     X(DUPLICATED, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                   \
-    /* A command kills `other`. is_power_cut is 1 for `power-cut`. */                              \
+    /* A command kills `other`. is_power_cut is 1 for `power-cut`. extra is an enum kill_fact. */                            \
     X(KILLED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \
     /* A command pauses or resumes `other`. */                                                     \
     X(PAUSED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \
@@ -341,6 +341,12 @@ struct operation_event {
             char value[12], expected[12];
         };
     };
+};
+
+/* The bits of a KILLED event's `extra`. */
+enum kill_fact {
+    KILLED_AT_CRASH_POINT = 1,
+    KILLED_AFTER_EARLY_REPORT = 2 /* and the node is known to report changes before it syncs them */
 };
 
 #define TRACE_COMMAND_MAX ((size_t)40) /* bytes */

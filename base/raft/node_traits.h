@@ -27,6 +27,7 @@ struct node_traits {
     bool answers_anywhere : 1;  /* each peer has answered a read of ABSENT_KEY */
     bool replies_once : 1;      /* its transport returns at most one reply for each call */
     bool must_be_fast : 1;      /* it must repair logs as quickly as the course's tester demands */
+    bool has_own_files : 1;     /* its own code writes files, so it has crash points */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
     uint8_t peers_min;          /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
     bool checks_quorum;         /* it behaves as with `check_quorum` in struct features */

@@ -96,7 +96,9 @@ struct safety {
     enum program_kind program; /* as far as the events show it */
     state_set reported;        /* see struct coverage */
     bool has_half_commits;
-    peer_set unpowered;         /* the peers that have lost power since they last stored anything */
+    peer_set unpowered;         /* the peers whose latest start has followed a power cut */
+    peer_set losing_power;      /* and those whose next start will */
+    peer_set reports_on_time;   /* were last killed at a crash point, and report only after syncs */
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     uint64_t transfer_term;     /* the last term whose leader has sent TimeoutNow */
     struct observed_quorum quorums[PEER_MAX + 1];

@@ -26,9 +26,21 @@ void remember_power_cuts(struct safety *safety, const struct trace_event *event)
 {
     if (event->self > PEER_MAX || event->other > PEER_MAX) return;
 
-    if (event->kind == TRACE_KILLED && event->is_power_cut)
-        safety->unpowered |= peer_bit(event->other);
-    if (event->kind == TRACE_STORED) safety->unpowered &= ~peer_bit(event->self);
+    peer_set self = peer_bit(event->self), killed = peer_bit(event->other);
+    if (event->kind == TRACE_KILLED) {
+        bool is_crash = (event->extra & KILLED_AT_CRASH_POINT) != 0;
+        bool is_on_time = is_crash && (event->extra & KILLED_AFTER_EARLY_REPORT) == 0;
+        safety->reports_on_time = (safety->reports_on_time & ~killed) | (is_on_time ? killed : 0);
+
+        /* the verdict names a crash point, and says whether it was a power cut */
+        if (event->is_power_cut && !is_crash) safety->losing_power |= killed;
+    }
+
+    if (event->kind == TRACE_STARTED) {
+        safety->unpowered = (safety->unpowered & ~self) | (safety->losing_power & self);
+        safety->losing_power &= ~self;
+    }
+    if (event->kind == TRACE_STORED) safety->unpowered &= ~self;
 }
 
 uint32_t safety_node_problems(const struct safety *safety)
@@ -71,13 +83,15 @@ static void explain_small_quorum(const struct safety *safety, struct violation *
 
 static void name_power_cut(const struct safety *safety, struct violation *violation)
 {
-    if (peer_in(safety->unpowered, violation->peer))
+    if (peer_in(safety->unpowered | safety->losing_power, violation->peer))
         add_remark(violation, "it had a power cut, which loses data that is not synced");
 }
 
 static void explain_shorter_log(const struct safety *safety, struct violation *violation)
 {
     name_power_cut(safety, violation);
+    if (peer_in(safety->reports_on_time, violation->peer)) return;
+
     if (!(safety->reported & STATE_BIT(DURABLE)))
         add_remark(violation,
                    "if the node reports entries before they are on disk, report `durable`");

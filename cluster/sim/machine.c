@@ -5,6 +5,7 @@
 #include "base/exit_code.h"
 #include "cluster/sim/checks/leader_checks.h"
 #include "cluster/sim/checks/machine_checks.h"
+#include "host/disk/crash_search.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -148,6 +149,67 @@ void machine_kill(struct machine *machine)
     if (machine->has_found_damage) died = death_by_damage(machine);
     machine->has_found_damage = false;
     world_publish_event(machine->world, &died);
+}
+
+void machine_cut_power(struct machine *machine, bool leaves_zeros)
+{
+    struct world *world = machine->world;
+    world->counts[COUNT_POWER_CUTS]++;
+    if (!program_has(world->program, USES_STORE))
+        world->node_driver->cut_power(world->nodes, machine->id, leaves_zeros);
+    disk_contents_power_cut(&world->oracle.disks[machine->id], &world->rng);
+    real_journal_cut_power(machine->journal);
+}
+
+/* Return the crash that a node's last turn has added to the first `count` of the run, or NULL. */
+static const struct crash *take_new_crash(const struct world *world, size_t count)
+{
+    struct crash_list *crashes = &world->crash_search->crashes;
+    if (crashes->count == count) return NULL;
+
+    crashes->items[count].time_ns = world->now_ns;
+    return &crashes->items[count];
+}
+
+static void publish_command(struct world *world, struct trace_event event)
+{
+    oracle_check_event(&world->oracle, &event);
+    world_publish_event(world, &event);
+}
+
+/* Do what `kill` or `power-cut` does, and announce the restart. */
+static void crash_node(struct machine *machine, const struct crash *crash)
+{
+    struct world *world = machine->world;
+    bool is_power_cut = crash->kind == CRASH_POWER_CUT;
+    uint32_t early = machine->reports_early ? KILLED_AFTER_EARLY_REPORT : 0;
+    publish_command(world, (struct trace_event){ .kind = TRACE_KILLED,
+                                                 .other = (uint8_t)machine->id,
+                                                 .extra = KILLED_AT_CRASH_POINT | early,
+                                                 .is_power_cut = is_power_cut });
+    world->counts[COUNT_KILLS]++;
+    if (machine->up) machine_kill(machine);
+    if (is_power_cut) machine_cut_power(machine, false);
+
+    publish_command(world,
+                    (struct trace_event){ .kind = TRACE_RESTARTED, .other = (uint8_t)machine->id });
+}
+
+/* Tell the search what a node could lose in its next turn. Return the run's crashes so far. */
+static size_t prepare_crash(const struct machine *machine)
+{
+    const struct world *world = machine->world;
+    const struct disk_contents *disk = &world->oracle.disks[machine->id];
+    const struct disk_contents *committed = &world->oracle.committed;
+    uint64_t shared = MIN_OF(disk->count, committed->count);
+
+    /* if a node reports no log, only the clients' answers show that it has one */
+    bool has_entries = disk->count > 0 || world->counts[COUNT_OPERATIONS_OK] > 0;
+    bool has_conflict = stored_term(disk, shared) != stored_term(committed, shared);
+    world->crash_search->trails[machine->id].stakes =
+        (disk->voted_for != PEER_NONE ? STAKE_VOTE : 0) | (has_entries ? STAKE_ENTRIES : 0) |
+        (has_conflict ? STAKE_CONFLICT : 0);
+    return world->crash_search->crashes.count;
 }
 
 /* ---- events ---- */
@@ -390,14 +452,31 @@ static err_t start_node(struct machine *machine, struct boot *boot)
                                                  .observer = machine_node_observer(machine) },
                                    .is_restart = machine->starts > 1,
                                    .net = machine_net(machine),
+                                   .crash_search = world->crash_search,
                                    .on_kill_point = reach_kill_point,
                                    .context = machine };
     virtual_nodes_set_time(world->nodes, world->now_ns);
-    err_t err = virtual_nodes_start(world->nodes, &config, boot->local_ns, boot->random);
+    struct crash_list since_last_start = { 0 };
+    world->oracle.recent_crashes = &since_last_start;
+
+    err_t err;
+    for (;;) { /* a node that repairs its files can also crash during its start */
+        const struct crash *last = &world->crash_search->trails[machine->id].interruption;
+        if (last->peer != PEER_NONE && since_last_start.count < CRASHES_MAX)
+            since_last_start.items[since_last_start.count++] = *last;
+
+        size_t crashes = prepare_crash(machine);
+        err = virtual_nodes_start(world->nodes, &config, boot->local_ns, boot->random);
+
+        const struct crash *crash = take_new_crash(world, crashes);
+        if (crash == NULL) break;
+        crash_node(machine, crash);
+    }
 
     /* the node may be killed before it has another turn */
     const struct violation *problem = virtual_nodes_problem(world->nodes);
     if (problem != NULL) oracle_report(&world->oracle, problem);
+    world->oracle.recent_crashes = NULL;
 
     for (uint32_t to = 1; to <= world->slots; to++)
         network_link(&world->network, machine->id, to)->state.keeps_order =
@@ -415,6 +494,7 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
                                      .is_kill_pending = machine->crash_at == KILL_BEFORE_WRITE,
                                      .slow_disk = { machine->write_delay_ns, machine->slow_work } };
     virtual_nodes_set_time(world->nodes, world->now_ns);
+    size_t crashes = prepare_crash(machine);
     uint64_t due_ns = virtual_nodes_turn(world->nodes, machine->id, local_ns, &faults);
     machine->depositions += was_leader && machine_status(machine).role != LEADER;
 
@@ -425,6 +505,15 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
     }
 
     const struct session *session = virtual_nodes_session(world->nodes, machine->id);
+    machine->reports_early |= session->has_reported_early;
+
+    const struct crash *crash = take_new_crash(world, crashes);
+    if (crash != NULL && !world->oracle.violated) {
+        crash_node(machine, crash);
+        machine_start(machine);
+        return local_ns;
+    }
+
     machine->is_blocked = session_is_blocked(session);
     world->counts[COUNT_WRITES_SLOWED] += machine->is_blocked;
     if (session->end == SESSION_DAMAGED) stop_for_damage(machine);
@@ -523,7 +612,10 @@ static void take_turn(struct machine *machine)
 
 bool machine_has_pending_kill(const struct machine *machine)
 {
-    return machine->up && machine->crash_at != KILL_NOWHERE && machine->crash_at != KILL_OFF;
+    const struct crash_search *search = machine->world->crash_search;
+    bool has_kill_point = machine->crash_at != KILL_NOWHERE && machine->crash_at != KILL_OFF;
+    return machine->up &&
+           (has_kill_point || (search != NULL && peer_in(search->armed, machine->id)));
 }
 
 uint64_t machine_due_ns(const struct machine *machine)

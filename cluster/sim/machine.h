@@ -19,7 +19,7 @@ enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
 void machine_prepare_disk(struct machine *machine, const struct disk_save *save);
 /* Start the peer from its disk, if it is down and the disk is readable. */
 void machine_start(struct machine *machine);
-/* Return true if the peer is running and has a kill point set that it has not reached yet. */
+/* Return true if the peer is running and is to be killed when it reaches a certain point. */
 bool machine_has_pending_kill(const struct machine *machine);
 /* Set the rate of the peer's clock. Return false if the clock already had this rate. */
 bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
@@ -32,6 +32,8 @@ void machine_spare_writes(struct machine *machine, uint32_t count);
 int machine_disk_error(const struct machine *machine);
 /* Kill the peer immediately. */
 void machine_kill(struct machine *machine);
+/* Make the disk of a dead peer lose what is not synced. Only a node's files can get zeros. */
+void machine_cut_power(struct machine *machine, bool leaves_zeros);
 /* Deliver a packet to the machine, which takes ownership of it. */
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded);
 /* Run the next turn at `at_ns`, unless it is due earlier. */

@@ -64,6 +64,7 @@ struct machine {
     uint64_t write_delay_ns;      /* duration of a write */
     enum disk_work slow_work;     /* the work of a user's node that takes so long */
     bool is_blocked;              /* true while a user's node waits for a slow write */
+    bool reports_early;           /* true once such a node has reported a change before a sync */
     bool shows_log; /* true once a user's node has reported its log, in the current incarnation */
     /* time of the peer's next turn, unless it is paused or writing */
     uint64_t wake_ns;

@@ -7,6 +7,7 @@
 #include "cluster/sim/given_disk.h"
 #include "cluster/sim/sim_backend.h"
 #include "fault/plan/calm.h"
+#include "host/disk/crash_search.h"
 #include "node/peer_config.h"
 
 #include <setjmp.h>
@@ -66,6 +67,7 @@ static void collect_result(const struct plan *plan, struct run_result *result)
     result->reach =
         reach_of(world->situations.reached,
                  world->nodes != NULL ? world->node_driver->traits(world->nodes) : NULL);
+    if (world->crash_search != NULL) result->crashes = world->crash_search->crashes;
     if (knowledge_has_late_reports(world->oracle.knowledge))
         caveat_add(&result->caveats, CAVEAT_LATE_REPORTS, NULL, NULL);
 
@@ -136,7 +138,10 @@ static void attach_system(const struct runner_config *config, const struct plan 
 {
     run.world.node_driver = &machine_node_driver;
     run.world.nodes = config->nodes;
-    if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
+    if (config->nodes != NULL) {
+        virtual_nodes_begin(config->nodes, config->is_fresh);
+        run.world.crash_search = xcalloc(1, sizeof(*run.world.crash_search));
+    }
     if (config->nodes != NULL && !config->is_probe)
         virtual_nodes_allow_buggify(config->nodes, plan->seed);
 
@@ -280,6 +285,8 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
 
     struct node_traits traits = *virtual_nodes_traits(nodes);
     node_traits_infer_volatile(&traits, file_bytes);
+    traits.has_own_files =
+        file_bytes > 0 && !program_has(virtual_nodes_program(nodes), RUNS_IN_OUR_PROGRAM);
     return traits;
 }
 

@@ -6,6 +6,7 @@
 #include "check/history/verdict.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
+#include "host/disk/crash_search.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -138,9 +139,10 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
         world_kill(world, id);
         break;
     case PROCESS_POWER_CUT:
+    case PROCESS_POWER_CUT_WITH_ZEROS:
         trace(backend, &(struct trace_event){
                            .kind = TRACE_KILLED, .other = (uint8_t)id, .is_power_cut = true });
-        world_power_cut(world, id);
+        world_power_cut(world, id, change == PROCESS_POWER_CUT_WITH_ZEROS);
         break;
     }
     return ERR_OK;
@@ -190,6 +192,23 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
     case FAULT_CLOCK_RATE: return machine_set_clock_rate(machine, (uint32_t)value);
     }
     return value != before;
+}
+
+static bool set_crash_points(void *state, const struct command *command, uint32_t id)
+{
+    struct crash_search *search = ((struct sim_backend *)state)->world->crash_search;
+    if (search == NULL) return false;
+
+    bool was_armed = peer_in(search->armed, id);
+    search->armed &= ~peer_bit(id);
+    if (!command->is_on) return was_armed;
+
+    struct crash_point *only = &search->only;
+    snprintf(only->after, sizeof(only->after), "%s", command->key != NULL ? command->key : "");
+    snprintf(only->before, sizeof(only->before), "%s", command->key != NULL ? command->value : "");
+    search->skips = command->skips;
+    search->armed |= peer_bit(id);
+    return true;
 }
 
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t id)
@@ -436,6 +455,7 @@ static void observe(void *state, struct expect_view *view)
                                            .commits = world->oracle.committed.count,
                                            .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +
                                                         world->counts[COUNT_SNAPSHOTS_INSTALLED] };
+    if (world->crash_search != NULL) view->counts.crashes = world->crash_search->crashes.count;
     for (uint32_t id = 1; id <= view->slots; id++) {
         struct peer_facts peer = machine_facts(&world->machines[id]);
         expect_view_add(view, id, &peer);
@@ -496,6 +516,7 @@ static const struct cluster_driver driver = {
     .add_peers = add_peers,
     .loses_writes = true,
     .set_fault = set_fault,
+    .set_crash_points = set_crash_points,
     .damage_disk = damage_disk,
     .send = send_request,
     .send_change = send_change,
@@ -514,6 +535,9 @@ static err_t execute(void *state, const struct command *command, struct command_
     struct world *world = backend->world;
     struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
     err_t err = node_restrictions_check(command, sim_backend_coverage(world), true);
+    bool crashes = err == ERR_OK && command->verb == VERB_CRASH_POINTS && command->is_on;
+    if (crashes && world->node_driver->traits(world->nodes)->is_volatile)
+        err = err_set(ERR_INPUT, "the nodes declare `volatile`, so they have no crash points");
     if (err == ERR_OK) err = execute_command(&target, command, effect);
     if (command->verb == VERB_LOAD) return err;
     world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;

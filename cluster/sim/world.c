@@ -85,13 +85,10 @@ void world_kill(struct world *world, uint32_t id)
     machine_kill(&world->machines[id]);
 }
 
-void world_power_cut(struct world *world, uint32_t id)
+void world_power_cut(struct world *world, uint32_t id, bool leaves_zeros)
 {
     world_kill(world, id);
-    world->counts[COUNT_POWER_CUTS]++;
-    if (!program_has(world->program, USES_STORE)) world->node_driver->cut_power(world->nodes, id);
-    disk_contents_power_cut(&world->oracle.disks[id], &world->rng);
-    real_journal_cut_power(world->machines[id].journal);
+    machine_cut_power(&world->machines[id], leaves_zeros);
 }
 
 void world_pause(struct world *world, uint32_t id, uint64_t until_ns)
@@ -217,6 +214,7 @@ void world_close(struct world *world)
         free(world->machines[id].scratch);
     }
     free(world->machines);
+    free(world->crash_search);
     evidence_free(world->evidence);
     network_close(&world->network);
     oracle_close(&world->oracle);

@@ -35,7 +35,7 @@ void world_timeout(struct world *world, uint32_t id);
 
 void world_kill(struct world *world, uint32_t id);
 /* Crash a peer, and undo some of its writes that were not synced, starting with the newest. */
-void world_power_cut(struct world *world, uint32_t id);
+void world_power_cut(struct world *world, uint32_t id, bool leaves_zeros);
 /* Pause a peer until `until_ns`, which can be TIME_NEVER. To resume the peer, pass a time in the
  * past. */
 void world_pause(struct world *world, uint32_t id, uint64_t until_ns);

@@ -40,6 +40,7 @@ struct world {
     struct virtual_nodes *nodes; /* its programs, or NULL without RUNS_PROGRAM */
     /* needed only if there are `nodes` */
     const struct node_driver *node_driver;
+    struct crash_search *crash_search; /* NULL without `nodes`; world_close frees it */
     uint32_t slots;
     struct evidence *evidence; /* for a diagnosis, or NULL; world_close frees it */
     uint32_t spares;           /* the last so many peers have never been started */

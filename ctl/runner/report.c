@@ -73,6 +73,11 @@ void report_add_work(struct out *out, const struct totals *totals)
         add_thousands(out, count);
         out_add(out, " %s%s", rows[i].noun, plural(count));
     }
+
+    size_t points = totals->crashes.count;
+    if (points > 0)
+        out_add(out, ", %s%zu crash point%s", points == CRASHES_MAX ? "at least " : "", points,
+                plural(points));
 }
 
 bool report_skip(const struct test_point *point, const char *reason, struct tap *tap)
@@ -136,6 +141,20 @@ static void print_totals(const struct test_point *point, struct tap *tap)
     reach_tally_print(&totals->reach, tap);
 }
 
+static void print_crash_points(const struct crash_list *crashes, struct tap *tap)
+{
+    if (crashes->count == 0) return;
+    tap_yaml_number(tap, "crash_points", crashes->count);
+    if (!tap->is_verbose) return;
+
+    struct tap list = tap_yaml_list(tap, "crashed", crashes->count);
+    for (size_t i = 0; i < crashes->count; i++) {
+        char text[3 * CRASH_CALL_SIZE];
+        crash_point_describe(&(struct out){ text, sizeof(text), 0 }, &crashes->items[i].point);
+        tap_yaml_item(&list, text);
+    }
+}
+
 void report_fields(const struct test_point *point, const char *reason, struct tap *tap)
 {
     /* YAML allows each key once, and an inconclusive run has both a reason and its own failure */
@@ -150,6 +169,7 @@ void report_fields(const struct test_point *point, const char *reason, struct ta
                                                      .caveats = &point->totals->caveats,
                                                      .artifacts = &point->outcome->artifacts },
                             tap);
+    print_crash_points(&point->totals->crashes, tap);
     tap_yaml_end(tap);
 }
 

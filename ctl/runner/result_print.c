@@ -163,8 +163,26 @@ void result_add_cause(struct out *out, const struct run_result *result, bool has
     else result_add_failure(out, result, has_name);
 }
 
+/* A failure during the restart after a crash has named that crash already. */
+static void print_last_crash(const struct run_result *result, struct tap *tap)
+{
+    const struct crash_list *crashes = &result->crashes;
+    if (crashes->count == 0) return;
+
+    const struct crash *last = &crashes->items[crashes->count - 1];
+    if (last->time_ns == result->end_ns && last->peer == result->violation.peer) return;
+
+    char text[8 * CRASH_CALL_SIZE];
+    crash_list_describe_last(&(struct out){ text, sizeof(text), 0 }, crashes);
+    if (crashes->count == 1) tap_comment(tap, "at %llu ms, %s", U(last->time_ns / NS_PER_MS), text);
+    else
+        tap_comment(tap, "the last of %zu crashes: at %llu ms, %s", crashes->count,
+                    U(last->time_ns / NS_PER_MS), text);
+}
+
 void result_print_points(const struct run_result *result, struct tap *tap)
 {
+    print_last_crash(result, tap);
     if (result->fired.count == 0) return;
 
     char names[2 * sizeof(result->fired.names)];

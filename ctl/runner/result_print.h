@@ -32,7 +32,7 @@ void result_add_failure(struct out *out, const struct run_result *result, bool h
 /* The same in two parts: one sentence, and comments with the rest. */
 void result_add_cause(struct out *out, const struct run_result *result, bool has_name);
 void result_print_evidence(const struct run_result *result, struct tap *tap);
-/* Print only one part of that: the buggify points that have fired, if any. */
+/* Print only one part of that: the last crash point, and the buggify points that have fired. */
 void result_print_points(const struct run_result *result, struct tap *tap);
 /* Print both with tap_cause(). In a pipe, also name and state the broken rule. */
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap);

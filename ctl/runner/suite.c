@@ -187,7 +187,7 @@ static bool may_have_disk_faults(const struct test *test)
 
         enum verb verb = command->verb;
         if (verb == VERB_POWER_CUT || verb == VERB_FAIL_DISK || verb == VERB_SLOW_DISK) return true;
-        if (command_kills_later(command)) return true;
+        if (verb == VERB_CRASH_POINTS || command_kills_later(command)) return true;
     }
     return test->plan == NULL;
 }

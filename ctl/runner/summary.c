@@ -154,6 +154,7 @@ void summary_add_job(struct summary *summary, const struct job *job,
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) totals->counts[i] += result->counts[i];
     coverage_merge(&totals->coverage, result->coverage);
     reach_tally_add(&totals->reach, result->reach);
+    crash_list_merge(&totals->crashes, &result->crashes);
     ignore_list_merge(&totals->ignored, &result->ignored);
     ignore_list_merge(&totals->ignored, &outcome->ignored_races);
     run_times_merge(&totals->times, job->times);
@@ -192,6 +193,7 @@ void totals_add(struct totals *sum, const struct totals *part)
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) sum->counts[i] += part->counts[i];
     coverage_merge(&sum->coverage, part->coverage);
     reach_tally_merge(&sum->reach, &part->reach);
+    crash_list_merge(&sum->crashes, &part->crashes);
     ignore_list_merge(&sum->ignored, &part->ignored);
     run_times_merge(&sum->times, &part->times);
     caveat_list_merge(&sum->caveats, &part->caveats);

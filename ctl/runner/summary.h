@@ -58,7 +58,8 @@ struct totals {
     uint64_t counts[COUNT_PRINTED];
     struct coverage coverage; /* what the nodes have reported in any run */
     struct reach_tally reach;
-    double seconds; /* real time */
+    struct crash_list crashes; /* one for each distinct point */
+    double seconds;            /* real time */
     struct failure_list failures;
     struct ignore_list ignored;
     struct caveat_list caveats;

@@ -97,6 +97,33 @@ static void pack_caveats(const struct caveat_list *list, enum verdict_mode mode,
     }
 }
 
+static json_t *pack_crash_points(const struct crash_list *crashes)
+{
+    json_t *array = json_array();
+    for (size_t i = 0; i < crashes->count; i++) {
+        const struct crash_point *point = &crashes->items[i].point;
+        json_array_append_new(array,
+                              json_pack("{ss,ss}", "after", point->after, "before", point->before));
+    }
+    return array;
+}
+
+static void unpack_crash_points(struct crash_list *crashes, json_t *array)
+{
+    for (size_t i = 0; i < json_array_size(array) && crashes->count < CRASHES_MAX; i++) {
+        const char *after, *before;
+        if (json_unpack(json_array_get(array, i), "{ss,ss}", "after", &after, "before", &before) !=
+            0)
+            continue;
+
+        struct crash_point *point = &crashes->items[crashes->count++].point;
+        snprintf(point->after, sizeof(point->after), "%s", after);
+        snprintf(point->before, sizeof(point->before), "%s", before);
+        text_make_printable(point->after);
+        text_make_printable(point->before);
+    }
+}
+
 static void pack_totals(const struct summary *summary, const struct totals *totals, json_t *object)
 {
     char hash[24];
@@ -119,6 +146,8 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
     run_times_to_json(&totals->times, object);
     coverage_to_json(totals->coverage, object);
     reach_tally_to_json(&totals->reach, object);
+    if (totals->crashes.count > 0)
+        json_object_set_new(object, "crash_points", pack_crash_points(&totals->crashes));
 }
 
 static json_t *pack_head(const struct summary *summary, uint64_t runs)
@@ -282,6 +311,7 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
     totals->hash = strtoull(hash, NULL, 16);
     totals->coverage = coverage_from_json(object);
     totals->reach = reach_tally_from_json(object);
+    unpack_crash_points(&totals->crashes, json_object_get(object, "crash_points"));
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
         totals->counts[i] = get_number(counts, count_label(i), 0);
 

@@ -388,6 +388,12 @@ void interpreter_list_ineffective(struct interpreter *run)
     for (size_t i = 0, count = 0; i < run->plan->count; i++) {
         const struct step *step = &run->plan->steps[i];
         const char *reason = ineffective_reason(&run->effects[i], view.kill_pending);
+        bool crashes_nobody = run->effects[i].has_effect && view.counts.crashes == 0 &&
+                              step->command->verb == VERB_CRASH_POINTS && step->command->is_on;
+        if (crashes_nobody)
+            reason = step->command->key != NULL
+                         ? "no node has reached this point"
+                         : "no node was seen between two operations on files in its directory";
         if (reason == NULL) reason = request_watch_lack(&run->requests, step);
         if (reason == NULL) continue;
 

@@ -231,6 +231,7 @@ bool run_result_has_real_enospc(const struct run_result *result)
 static bool disturbs_writes(const struct command *command)
 {
     return command->verb == VERB_FAIL_DISK || command->verb == VERB_SLOW_DISK ||
+           command->verb == VERB_CRASH_POINTS ||
            (command->verb == VERB_KILL && command->kill_point != KILL_NOWHERE);
 }
 

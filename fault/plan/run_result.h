@@ -9,6 +9,7 @@
 
 #include "base/events/attempts.h"
 #include "base/events/caveat.h"
+#include "base/events/crash_point.h"
 #include "base/events/last_words.h"
 #include "base/exit_code.h"
 #include "base/raft/buggify.h"
@@ -59,6 +60,7 @@ struct run_result {
     struct caveat_list caveats;
     struct reach reach;
     struct buggify_points fired;
+    struct crash_list crashes;
 
     struct attempt_list attempts; /* complete after run_result_count_operations() */
     struct tolerance tolerance;

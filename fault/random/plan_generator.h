@@ -170,6 +170,9 @@ void generator_print_rounds(struct plan_generator *plan);
 enum { SWARM_NEEDS = THREE_VOTERS | VIRTUAL_CLOCK };
 void generator_print_swarm(struct plan_generator *plan);
 
+/* ---- fault/random/random_crashes.c: a crash at every point ---- */
+void generator_print_crash_tour(struct plan_generator *plan);
+
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
 /* Require a leader, and a write that succeeds. */
 void generator_expect_progress(struct plan_generator *plan);

@@ -478,11 +478,10 @@ static void print_installed_state(struct plan_generator *plan)
     print_repair(plan);
 }
 
-/* Peers crash while they replace their state on disk, or just afterwards. */
+/* Peers restore their state from a snapshot. */
 static void print_recovered_state(struct plan_generator *plan)
 {
-    emit(plan, "kill {all,random} before-write\nsnapshot all\nwait 100ms");
-    emit(plan, "{kill all off,power-cut all}");
+    emit(plan, "snapshot all\nwait 100ms\n{kill random,power-cut all}");
     print_repair(plan);
 }
 

@@ -20,6 +20,7 @@ struct plan_kind {
     uint32_t needs;                             /* without these traits, the plan has mixed moves */
     enum prelude prelude;
     bool chooses_leaders;
+    bool needs_all_voters;
 };
 
 /* ---- settings ---- */
@@ -69,7 +70,8 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed, const stru
             program_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
     if (program_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
-    bool needs_all_voters = kind->prelude != NO_PRELUDE || kind->chooses_leaders;
+    bool needs_all_voters =
+        kind->prelude != NO_PRELUDE || kind->chooses_leaders || kind->needs_all_voters;
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
@@ -310,6 +312,13 @@ static const struct plan_kind plan_kinds[] = {
     { 0, 15, print_outages, .needs = CLIENTS | RESTARTS },
 };
 
+/* A program with its own files has this kind in one of CRASH_PERIOD seeds, and crash points during
+ * the usual faults in another. Each crash costs a new process, so the other seeds have none. */
+enum { CRASH_PERIOD = 7, CRASH_TOUR_SEED = 3, CRASH_MIX_SEED = 6 };
+static const struct plan_kind crash_tour = { .print = generator_print_crash_tour,
+                                             .needs = THREE_VOTERS,
+                                             .needs_all_voters = true };
+
 /* Many users run only twenty seeds, and a random draw would often leave out a kind. The multiples
  * of an irrational number, modulo 1, spread evenly over any range of seeds (Weyl 1916). */
 static const struct plan_kind *choose_kind(const struct plan_generator *plan, uint64_t seed)
@@ -327,7 +336,7 @@ static const struct plan_kind *choose_kind(const struct plan_generator *plan, ui
 }
 
 static void print_safety_phase(struct plan_generator *plan, const struct plan_kind *kind,
-                               const struct node_traits *node)
+                               const struct node_traits *node, bool has_crash_points)
 {
     /* the phase is then a round of its own, so that its times count from the end of the prelude */
     if (kind->prelude != NO_PRELUDE) {
@@ -336,8 +345,10 @@ static void print_safety_phase(struct plan_generator *plan, const struct plan_ki
         emit(plan, "repeat 1");
     }
 
+    if (has_crash_points) emit(plan, "crash-points on");
     if (has(plan, kind->needs)) kind->print(plan);
     else print_mixed_moves(plan);
+    if (has_crash_points) emit(plan, "crash-points off");
     if (kind->prelude != NO_PRELUDE) emit(plan, "end");
 }
 
@@ -354,7 +365,9 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
 
     if (has(&plan, REAL_TIME)) set_traits(&plan, OLD_MESSAGES, false); /* only `sim` keeps them */
 
+    bool can_crash = node->has_own_files && has(&plan, RESTARTS) && !has(&plan, REAL_TIME);
     const struct plan_kind *kind = choose_kind(&plan, seed);
+    if (can_crash && seed % CRASH_PERIOD == CRASH_TOUR_SEED) kind = &crash_tour;
     plan.load_keys = 4;
     plan.peers = choose_size(&plan, seed, kind);
     plan.peers = peers != 0 ? peers : MAX_OF(plan.peers, node->peers_min);
@@ -372,7 +385,7 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
 
     print_cluster(&plan, seed, kind, node);
     if (phase.print != NULL) phase.print(&plan, node);
-    else print_safety_phase(&plan, kind, node);
+    else print_safety_phase(&plan, kind, node, can_crash && seed % CRASH_PERIOD == CRASH_MIX_SEED);
 
     if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);
     generator_print_agreement(&plan);

@@ -346,7 +346,7 @@ static enum file_call_kind decode_write(const struct seccomp_notif *request, uin
     case SCMP_SYS(writev): call->length = vector_length(request); break;
     case SCMP_SYS(fallocate):
         call->offset = arguments[2];
-        if ((arguments[1] & ~FALLOC_FL_KEEP_SIZE) == 0) call->length = 0;
+        if ((arguments[1] & ~FALLOC_FL_KEEP_SIZE) == 0) call->offset = -1; /* overwrites nothing */
         return FILE_CALL_WRITE;
     default: call->offset = 0; /* sendfile, splice and copy_file_range are rare */
     }
@@ -498,6 +498,7 @@ static enum file_call_kind decode(const struct call_row *row, const struct secco
 
     uint64_t flags = row->flags != NONE ? request->data.args[row->flags] : 0;
     if (row->number == SCMP_SYS(creat)) flags = O_WRONLY | O_CREAT | O_TRUNC;
+    call->is_exclusive = row->kind == FILE_CALL_CREATE && (flags & O_EXCL) != 0;
     if (row->path != NONE) call->inode = inode_of(call->path);
     if (row->kind == FILE_CALL_TRUNCATE) call->offset = (off_t)request->data.args[1];
 

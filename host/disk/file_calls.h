@@ -40,7 +40,10 @@ struct file_call {
     char path[PATH_MAX];   /* the absolute path of the file */
     char source[PATH_MAX]; /* the old name in a rename or a link; otherwise "" */
     uint64_t inode;        /* 0 unless it is a regular file that exists */
-    off_t offset, length;  /* what a write or a truncation may overwrite; 0 bytes for an append */
+    /* What a write or a truncation may overwrite. The length is 0 for an append, and INT64_MAX if it
+     * has no known end. */
+    off_t offset, length;
+    bool is_exclusive; /* it creates the file with O_EXCL, as mkstemp() does */
 };
 /* Remembers the descriptor that a program has used last. Close `info` unless it is -1. */
 struct file_watch {

@@ -5,6 +5,7 @@
 #include "base/events/disk_gap.h"
 #include "base/rng.h"
 #include "base/text.h"
+#include "host/disk/crash_search.h"
 #include "host/disk/file_calls.h"
 #include "host/disk/file_damage.h"
 #include "host/disk/outside_files.h"
@@ -26,6 +27,7 @@ static const uint32_t KILL_PPM = PPM / 3;
 static const uint64_t SHUTDOWN_NS = 10 * NS_PER_S;
 
 #define MARK_POWER_CUT "power-cut"
+#define MARK_ZEROS "zeros" /* that power cut leaves zeros */
 #define MARK_DAMAGED "damaged"
 #define MARK_WIPE "wipe"       /* the next start must find an empty directory */
 #define MARK_DELAYED "delayed" /* in NODE_DISK_FOLDER; cancels GAP_NO_SYNC */
@@ -50,13 +52,13 @@ struct node_disk {
     struct file_watch watch;
     struct node_disk_faults faults;
     struct rng rng;
-    uint64_t failures;
+    uint64_t failures, syncs;
     int error; /* the injected errno value, until an operation succeeds without the fault */
     bool is_error_traced, is_writing;
     uint64_t now_ns, failed_ns, recovered_ns;
     struct slow_sync *slow_syncs; /* the oldest comes first */
     enum disk_gap gap, reported_gap;
-    bool has_begun, has_seen_call, has_synced, was_slow, has_delayed, has_outside_data;
+    bool has_begun, has_seen_call, was_slow, has_delayed, has_outside_data;
 };
 
 /* ---- marks and gaps ---- */
@@ -167,10 +169,12 @@ void node_disk_forget(const char *root, uint32_t cluster)
     node_files_delete(path);
 }
 
-void node_disk_cut_power(struct node_disk_id id)
+void node_disk_cut_power(struct node_disk_id id, bool leaves_zeros)
 {
     int backup = open_backup(id);
     if (backup < 0) return;
+
+    if (leaves_zeros) set_mark(backup, MARK_ZEROS);
     set_mark(backup, MARK_POWER_CUT);
     close(backup);
 }
@@ -224,6 +228,16 @@ static void finish_wipe(struct node_disk *disk)
     unlinkat(disk->backup, MARK_WIPE, 0);
 }
 
+static void log_kept_data(void *context, const char *path, const char *what)
+{
+    const struct node_disk *disk = context;
+    char text[400];
+    snprintf(text, sizeof(text), "has lost power, and DIR%.160s keeps %s",
+             path + strlen(disk->directory), what);
+    text_make_printable(text);
+    disk->config.log(disk->config.context, text);
+}
+
 /* Discard what was not synced, if (ND1) allows it. Return false after an I/O error. */
 static bool lose_unsynced_data(struct node_disk *disk)
 {
@@ -231,9 +245,15 @@ static bool lose_unsynced_data(struct node_disk *disk)
     if (!disk->has_seen_call && node_files_bytes(disk->directory) > 0) add_gap(disk, GAP_UNSEEN);
     report_gap(disk, disk->gap);
 
-    bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call, has_spared = false;
-    if (can_lose && !synced_files_restore(disk->synced, &has_spared)) return false;
-    if (has_spared) report_gap(disk, GAP_EXEMPT);
+    struct power_cut cut = { .seed = disk->config.seed + disk->config.id.peer,
+                             .leaves_zeros = has_mark(disk->backup, MARK_ZEROS),
+                             .on_kept = log_kept_data,
+                             .context = disk };
+    bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call;
+    if (can_lose && !synced_files_restore(disk->synced, &cut)) return false;
+    if (cut.has_spared) report_gap(disk, GAP_EXEMPT);
+
+    unlinkat(disk->backup, MARK_ZEROS, 0);
     return unlinkat(disk->backup, MARK_POWER_CUT, 0) == 0;
 }
 
@@ -307,9 +327,9 @@ void node_disk_begin(struct node_disk *disk, int listener, bool declares_sync)
 
 /* ---- operations ---- */
 
-bool node_disk_has_synced(const struct node_disk *disk)
+uint64_t node_disk_syncs(const struct node_disk *disk)
 {
-    return disk->has_synced;
+    return disk->syncs;
 }
 
 bool node_disk_is_writing(const struct node_disk *disk)
@@ -346,13 +366,37 @@ void node_disk_trace(struct node_disk *disk, const struct reporter *reporter)
     reporter->config.emit(reporter->config.context, &event);
 }
 
-static void log_fault(const struct node_disk *disk, const char *fault, const struct file_call *call)
+static struct crash_visit visit_of(const struct node_disk *disk, const struct file_call *call)
+{
+    return (struct crash_visit){ .peer = disk->config.id.peer,
+                                 .call = call,
+                                 .directory = disk->directory,
+                                 .is_in_start = !disk->has_begun,
+                                 .can_lose_data = disk->gap == GAP_NONE };
+}
+
+/* Log that a kill or an error prevents a call. */
+static void note_fault(const struct node_disk *disk, enum crash_kind kind,
+                       const struct file_call *call)
 {
     char text[256];
-    snprintf(text, sizeof(text), "%s %s of DIR%.160s", fault, call->name,
+    snprintf(text, sizeof(text), "%s %s of DIR%.160s",
+             kind == CRASH_KILL ? "is killed before" : "gets an error from", call->name,
              call->path + strlen(disk->directory));
     text_make_printable(text);
     disk->config.log(disk->config.context, text);
+
+    if (disk->config.crash_search != NULL)
+        crash_search_note_fault(disk->config.crash_search, visit_of(disk, call), kind);
+}
+
+static struct file_change change_of(const struct file_call *call)
+{
+    struct file_change change = { FILE_WRITTEN, call->offset, call->length };
+    if (call->kind == FILE_CALL_TRUNCATE) change.kind = FILE_TRUNCATED;
+    else if (call->length == INT64_MAX) change.kind = FILE_CHANGED_OTHERWISE;
+    else if (call->length == 0) change.kind = FILE_APPENDED;
+    return change;
 }
 
 /* Update the backup for a call that is about to succeed. Return false after an I/O error. */
@@ -367,8 +411,7 @@ static bool update_backup(struct node_disk *disk, const struct file_call *call)
     struct synced_files *synced = disk->synced;
     switch (call->kind) {
     case FILE_CALL_WRITE:
-    case FILE_CALL_TRUNCATE:
-        return synced_files_will_change(synced, call->inode, call->offset, call->length);
+    case FILE_CALL_TRUNCATE: return synced_files_will_change(synced, call->inode, change_of(call));
     case FILE_CALL_BYPASS: return synced_files_will_bypass(synced, call->inode);
     case FILE_CALL_SYNC: return synced_files_sync(synced, call->inode);
     case FILE_CALL_SYNC_ALL: return synced_files_sync_all(synced);
@@ -392,6 +435,23 @@ static bool should_kill(struct node_disk *disk)
            (disk->faults.is_kill_pending && rng_chance(&disk->rng, KILL_PPM));
 }
 
+static bool reaches_crash_point(struct node_disk *disk, const struct file_call *call)
+{
+    bool is_bypass = call->kind == FILE_CALL_BYPASS || call->kind == FILE_CALL_SYNC_BYPASS;
+    if (disk->config.crash_search == NULL || is_bypass) return false;
+
+    const struct crash *crash = crash_search_visit(disk->config.crash_search, visit_of(disk, call));
+    if (crash == NULL) return false;
+
+    char text[3 * CRASH_CALL_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, crash->kind == CRASH_POWER_CUT ? "loses power " : "is killed ");
+    crash_point_describe(&out, &crash->point);
+    disk->config.log(disk->config.context, text);
+    report_gap(disk, disk->gap);
+    return true;
+}
+
 static bool is_error_postponed(const struct node_disk *disk)
 {
     return disk->faults.spared_writes != NULL && *disk->faults.spared_writes > 0;
@@ -413,7 +473,7 @@ static bool should_fail(const struct node_disk *disk, enum file_call_kind kind)
 
 static void fail_call(struct node_disk *disk, int listener, const struct file_call *call)
 {
-    log_fault(disk, "gets an error from", call);
+    note_fault(disk, CRASH_DISK_ERROR, call);
     disk->failures++;
     disk->error = disk->faults.error;
     file_calls_skip(listener, call, disk->faults.error);
@@ -452,7 +512,9 @@ void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults
     check_outside_data(disk); /* reads are not stopped, so no call announces them */
 
     bool is_slow = faults.sync_delay_ns > 0;
-    bool has_fault = faults.error != 0 || faults.is_kill_pending || is_slow;
+    const struct crash_search *search = disk->config.crash_search;
+    bool is_armed = search != NULL && peer_in(search->armed, disk->config.id.peer);
+    bool has_fault = faults.error != 0 || faults.is_kill_pending || is_slow || is_armed;
     bool misses_calls = disk->gap == GAP_FORBIDDEN || disk->gap == GAP_UNKNOWN_CALL;
     if (has_fault && misses_calls) report_gap(disk, disk->gap);
     if (is_slow && !disk->was_slow) set_shared_mark(disk, disk_gap_rows[GAP_NO_SYNC].key);
@@ -503,13 +565,14 @@ bool node_disk_serve(struct node_disk *disk, int listener)
     }
 
     if (accepts_faults(disk, call.kind) && should_kill(disk)) {
-        log_fault(disk, "is killed before", &call);
+        note_fault(disk, CRASH_KILL, &call);
         return false;
     }
     if (should_fail(disk, call.kind)) {
         fail_call(disk, listener, &call);
         return true;
     }
+    if (reaches_crash_point(disk, &call)) return false;
 
     bool is_working = disk->faults.error == 0 || is_error_postponed(disk);
     if (is_working && disk->error != 0) {
@@ -519,7 +582,7 @@ bool node_disk_serve(struct node_disk *disk, int listener)
 
     bool syncs = call.kind == FILE_CALL_SYNC || call.kind == FILE_CALL_SYNC_ALL ||
                  call.kind == FILE_CALL_SYNC_WRITE;
-    disk->has_synced |= syncs && disk->has_begun;
+    disk->syncs += syncs && disk->has_begun;
     if (syncs && disk->faults.sync_delay_ns > 0) delay_sync(disk, listener, &call);
     else complete_call(disk, listener, &call);
     return true;

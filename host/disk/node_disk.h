@@ -17,6 +17,8 @@
 #include "base/err.h"
 #include "host/report/reporter.h"
 
+struct crash_search;
+
 /* Identifies a disk across processes. `root` is node_files.root. `cluster` distinguishes
  * simulations that share a root, and is 0 in real time. */
 struct node_disk_id {
@@ -28,7 +30,8 @@ struct node_disk_config {
     const char *directory;          /* the node's files */
     struct node_warnings *warnings; /* host/shared/node_warnings.h */
     uint64_t seed;
-    bool is_temporary; /* true if syncs need not reach the machine's disk */
+    struct crash_search *crash_search; /* NULL in real time */
+    bool is_temporary;                 /* true if syncs need not reach the machine's disk */
     /* Receives a description of each fault, such as "is killed before fsync of journal". */
     void (*log)(void *context, const char *text);
     void *context;
@@ -48,14 +51,15 @@ struct node_disk;
  * discards what was not synced. Return ERR_STORAGE if that fails. */
 err_t node_disk_open(const struct node_disk_config *config, struct node_disk **disk);
 void node_disk_close(struct node_disk *disk); /* accepts NULL */
-/* Call this after init_ok. No faults are injected before. `listener` is child_listener(). */
+/* Call this after init_ok. Before, the only faults are crash points. `listener` is
+ * child_listener(). */
 void node_disk_begin(struct node_disk *disk, int listener, bool declares_sync);
 /* Set the faults and the time, and finish the syncs that are due. */
 void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults, uint64_t now_ns);
 /* Return when the next slow sync ends, or TIME_NEVER. */
 uint64_t node_disk_due_ns(const struct node_disk *disk);
-/* Return true if this incarnation has called for a sync since init_ok. */
-bool node_disk_has_synced(const struct node_disk *disk);
+/* Return how often this incarnation has called for a sync since init_ok. */
+uint64_t node_disk_syncs(const struct node_disk *disk);
 /* Return true if it has written to a file since its last sync ended. */
 bool node_disk_is_writing(const struct node_disk *disk);
 /* Record that a slow disk has had an effect (ND3). */
@@ -77,8 +81,9 @@ err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_s
                         struct node_warnings *warnings);
 /* Erase the files of a node that was killed. Any process may call this. */
 err_t node_disk_wipe(struct node_disk_id id, const char *directory);
-/* Record a power cut for the next node_disk_open(). Any process may call this. */
-void node_disk_cut_power(struct node_disk_id id);
+/* Record a power cut for the next node_disk_open(). Any process may call this. For `leaves_zeros`,
+ * see struct power_cut. */
+void node_disk_cut_power(struct node_disk_id id, bool leaves_zeros);
 /* Forget all disks of a cluster. */
 void node_disk_forget(const char *root, uint32_t cluster);
 /* Return a bit for each enum disk_gap that has prevented a fault in any process (ND3). `root` may

@@ -1,4 +1,4 @@
-/* host/disk/synced_files.c - keeps the backup (SY1..SY3). It contains these files:
+/* host/disk/synced_files.c - keeps the backup (SY1..SY4). It contains these files:
  *   names         "INODE PATH\0" for each name, parents first. INODE is 0 for a directory
  *   INODE.link    a hard link, which preserves a removed file and prevents reuse of its number
  *   INODE.undo    a struct undo; missing or all zeros if the file was never synced
@@ -7,6 +7,7 @@
 #include "host/disk/synced_files.h"
 
 #include "base/base.h"
+#include "base/rng.h"
 #include "base/text.h"
 #include "host/shared/node_files.h"
 
@@ -23,12 +24,22 @@
 
 enum { CHUNK_BYTES = 32 << 10, LIST_ATTEMPTS = 10, OPEN_BACKUPS_MAX = 8 };
 enum { BLOCK_BYTES_MIN = 4096, BLOCKS_MAX = 32000 }; /* a file above 125 MiB has larger blocks */
+enum { SECTOR_BYTES = 512, KEPT_BYTES_MAX = 64 << 20 };
+
+static const struct file_change ANY_CHANGE = { FILE_CHANGED_OTHERWISE, 0, INT64_MAX };
 
 /* This fits into one page, so a kill cannot interrupt its write (SY2). */
 struct undo {
     bool is_synced, is_exempt;
     off_t size;                        /* at the last sync; valid unless is_synced */
     uint8_t is_copied[BLOCKS_MAX / 8]; /* a bit for each block */
+
+    /* Ringside does not keep the data of each write. So it can tear only changes whose order in
+     * time is their order in the file: perhaps a truncation, and then ascending writes. */
+    bool can_tear;
+    off_t kept_size; /* `size`, or less after that truncation */
+    off_t start,
+        end; /* of the writes; `end` is 0 before the first, and INT64_MAX after an append */
 };
 struct open_backup {
     uint64_t inode; /* 0 if this element is unused */
@@ -150,22 +161,51 @@ static bool copy_blocks(struct undo *undo, bool is_copied, int from, int to, off
     return true;
 }
 
-bool synced_files_will_change(struct synced_files *files, uint64_t inode, off_t at, off_t length)
+/* Update what a power cut needs in order to tear the file (SY4). */
+static void follow_order(struct undo *undo, struct file_change change)
+{
+    bool has_written = undo->end > 0;
+    if (change.kind == FILE_TRUNCATED) {
+        undo->can_tear &= !has_written && change.at <= undo->kept_size;
+        undo->kept_size = change.at;
+        return;
+    }
+
+    bool is_append = change.kind == FILE_APPENDED;
+    bool is_next = !has_written || change.at == undo->end ||
+                   (change.at > undo->end && change.at <= undo->kept_size);
+    undo->can_tear &= is_append || (change.kind == FILE_WRITTEN && is_next && change.at >= 0);
+    if (!undo->can_tear) return;
+
+    if (!has_written) undo->start = is_append ? undo->kept_size : change.at;
+    undo->end = is_append ? INT64_MAX : change.at + MIN_OF(change.length, INT64_MAX - change.at);
+}
+
+bool synced_files_will_change(struct synced_files *files, uint64_t inode, struct file_change change)
 {
     struct open_backup *backup = open_backup(files, inode);
     if (backup == NULL) return errno == ENOENT;
 
     struct undo *undo = &backup->undo;
     bool was_synced = undo->is_synced;
-    if (was_synced)
-        *undo = (struct undo){ .is_exempt = undo->is_exempt,
-                               .size = lseek(backup->link_fd, 0, SEEK_END) };
+    if (was_synced) {
+        off_t size = lseek(backup->link_fd, 0, SEEK_END);
+        *undo = (struct undo){
+            .is_exempt = undo->is_exempt, .size = size, .can_tear = true, .kept_size = size
+        };
+    }
 
-    bool overwrites = length > 0 && at >= 0 && at < undo->size;
-    if (!overwrites || undo->is_exempt) return !was_synced || write_undo(backup);
+    /* Further writes at the end of the file cost no system call, because its size shows them. */
+    bool could_tear = undo->can_tear, is_first_write = undo->end == 0;
+    follow_order(undo, change);
+    bool is_news = was_synced || (could_tear && (is_first_write || !undo->can_tear));
+
+    off_t at = change.at;
+    bool overwrites = change.length > 0 && at >= 0 && at < undo->size;
+    if (!overwrites || undo->is_exempt) return !is_news || write_undo(backup);
 
     int copy = open_part(files, inode, "copy");
-    off_t end = at + MIN_OF(length, undo->size - at);
+    off_t end = at + MIN_OF(change.length, undo->size - at);
     bool is_copied = copy_blocks(undo, false, backup->link_fd, copy, at, end);
     return close(copy) == 0 && is_copied && write_undo(backup);
 }
@@ -174,7 +214,7 @@ bool synced_files_will_bypass(struct synced_files *files, uint64_t inode)
 {
     close_backup(&files->open[inode % OPEN_BACKUPS_MAX]); /* so that the mark is read */
     return close(open_part(files, inode, "bypass")) == 0 &&
-           synced_files_will_change(files, inode, 0, INT64_MAX);
+           synced_files_will_change(files, inode, ANY_CHANGE);
 }
 
 static bool save_contents(struct synced_files *files, uint64_t inode)
@@ -184,7 +224,7 @@ static bool save_contents(struct synced_files *files, uint64_t inode)
 
     backup->undo.is_synced = true;
     if (!write_undo(backup)) return false;
-    return !backup->is_bypassed || synced_files_will_change(files, inode, 0, INT64_MAX);
+    return !backup->is_bypassed || synced_files_will_change(files, inode, ANY_CHANGE);
 }
 
 /* ---- names ---- */
@@ -356,8 +396,49 @@ bool synced_files_exempt(struct synced_files *files, uint64_t inode)
 
 /* ---- a power cut ---- */
 
+/* Return the offset up to which the unsynced writes survive, or -1 if no change does. `size` is
+ * the file's before the power cut. */
+static off_t choose_tear(const struct undo *undo, off_t size, uint64_t seed)
+{
+    off_t end = size > undo->kept_size ? size : MIN_OF(undo->end, size);
+    if (!undo->can_tear || undo->end == 0 || end <= undo->start) return -1;
+
+    /* the order and the names of the files may differ between two runs, but their sizes do not */
+    struct rng rng;
+    rng_seed(&rng, seed, (uint32_t)undo->start, (uint32_t)end);
+    if (rng_chance(&rng, PPM / 2)) return -1;
+
+    off_t last_byte = undo->start + MIN_OF(end - 1 - undo->start, (off_t)KEPT_BYTES_MAX);
+    off_t first = undo->start / SECTOR_BYTES + 1, last = last_byte / SECTOR_BYTES;
+    if (first <= last) return (off_t)rng_range(&rng, first, last) * SECTOR_BYTES;
+    return undo->kept_size < undo->size ? undo->start : -1;
+}
+
+/* Give the file `fd` its synced contents from `copy`, and whatever else survives (SY4). Describe
+ * the latter in `kept`. */
+static bool lose_changes(struct undo *undo, int copy, int fd, const struct power_cut *cut,
+                         struct out *kept)
+{
+    off_t size = lseek(fd, 0, SEEK_END), tear = choose_tear(undo, size, cut->seed);
+    ssize_t bytes = tear >= 0 ? tear - undo->start : 0;
+    char *prefix = xmalloc(bytes + 1);
+    bool is_ok = pread(fd, prefix, bytes, undo->start) == bytes &&
+                 copy_blocks(undo, true, copy, fd, 0, undo->size) &&
+                 ftruncate(fd, tear >= 0 ? undo->kept_size : undo->size) == 0 &&
+                 pwrite(fd, prefix, bytes, undo->start) == bytes;
+    free(prefix);
+
+    if (tear >= 0 && undo->kept_size < undo->size)
+        out_add(kept, ", the truncation to %llu bytes", U(undo->kept_size));
+    if (bytes > 0) out_add(kept, ", the first %llu unsynced bytes", U(bytes));
+
+    off_t zeros = cut->leaves_zeros ? size - lseek(fd, 0, SEEK_END) : 0;
+    if (zeros > 0) out_add(kept, ", %llu zeros in place of unsynced bytes", U(zeros));
+    return is_ok && (zeros <= 0 || ftruncate(fd, size) == 0);
+}
+
 static bool restore_file(struct synced_files *files, uint64_t inode, const char *path,
-                         bool *has_spared)
+                         struct power_cut *cut)
 {
     struct stat status;
     if (linkat(files->backup, name_of(inode, "link").text, AT_FDCWD, path, 0) != 0) return false;
@@ -370,18 +451,21 @@ static bool restore_file(struct synced_files *files, uint64_t inode, const char 
     chmod(path, status.st_mode);
 
     bool is_restored = backup != NULL && from >= 0 && to >= 0;
-    if (is_restored && !backup->undo.is_synced) {
-        struct undo *undo = &backup->undo;
-        *has_spared |= undo->is_exempt;
-        is_restored = undo->is_exempt || (copy_blocks(undo, true, from, to, 0, undo->size) &&
-                                          ftruncate(to, undo->size) == 0);
+    bool has_changed = is_restored && !backup->undo.is_synced;
+    cut->has_spared |= has_changed && backup->undo.is_exempt;
+    if (has_changed && !backup->undo.is_exempt) {
+        char text[160];
+        struct out kept = { text, sizeof(text), 0 };
+        is_restored =
+            lose_changes(&backup->undo, from, to, cut, &kept) && save_contents(files, inode);
+        if (kept.length > 0) cut->on_kept(cut->context, path, text + strlen(", "));
     }
     if (from >= 0) close(from);
     if (to >= 0) close(to);
     return is_restored;
 }
 
-bool synced_files_restore(struct synced_files *files, bool *has_spared)
+bool synced_files_restore(struct synced_files *files, struct power_cut *cut)
 {
     int fd = openat(files->backup, "names", O_RDONLY | O_CLOEXEC);
     if (fd < 0) return false;
@@ -394,7 +478,7 @@ bool synced_files_restore(struct synced_files *files, bool *has_spared)
     bool is_ok = true;
     while (is_ok && getdelim(&line, &size, '\0', list) > 0) {
         uint64_t inode = strtoull(line, &space, 10);
-        if (inode != 0) is_ok = restore_file(files, inode, space + 1, has_spared);
+        if (inode != 0) is_ok = restore_file(files, inode, space + 1, cut);
         else is_ok = mkdir(space + 1, 0700) == 0 || errno == EEXIST;
     }
     free(line);

@@ -18,7 +18,10 @@
  *              interrupted sync may have saved a part of its changes, as on a real disk
  *        (SY3) only changes that were announced with synced_files_will_change are undone. A write
  *              that Ringside has not seen, or that takes effect late, may therefore survive without
- *              a sync. It is never lost after a sync. */
+ *              a sync. It is never lost after a sync
+ *        (SY4) a power cut may keep a prefix of a file's unsynced changes, up to the end of a
+ *              sector, as all file systems in Pillai et al. (OSDI 2014) can. It never keeps all of
+ *              them, so a missing sync cannot pass by luck. */
 #ifndef HOST_DISK_SYNCED_FILES_H
 #define HOST_DISK_SYNCED_FILES_H
 
@@ -27,6 +30,19 @@
 #include <sys/types.h>
 
 struct synced_files;
+
+struct file_change {
+    enum { FILE_WRITTEN, FILE_APPENDED, FILE_TRUNCATED, FILE_CHANGED_OTHERWISE } kind;
+    off_t at, length; /* the bytes that may be overwritten or deleted; for an append, none */
+};
+struct power_cut {
+    uint64_t seed;     /* decides what is torn */
+    bool leaves_zeros; /* a file keeps its new size, with zeros in place of the lost bytes */
+    /* Receives the path of each file that is not as it was synced, and says what it has kept. */
+    void (*on_kept)(void *context, const char *path, const char *what);
+    void *context;
+    bool has_spared; /* is set if an exempt file may have had unsynced changes */
+};
 
 /* `backup` is a descriptor of a directory on the same file system as `directory`. Both must stay
  * valid until synced_files_close(). */
@@ -39,7 +55,8 @@ int synced_files_open_copy(int backup, const char *path);
  * `inode` is the number of a regular file, or 0 for any other file, such as a directory. */
 
 /* Announce a change of a file's size or bytes. This copies those bytes, once between two syncs. */
-bool synced_files_will_change(struct synced_files *files, uint64_t inode, off_t at, off_t length);
+bool synced_files_will_change(struct synced_files *files, uint64_t inode,
+                              struct file_change change);
 /* Announce that a file can change at any time. Each of its syncs will then read all of it. */
 bool synced_files_will_bypass(struct synced_files *files, uint64_t inode);
 /* Record a sync of a file or a directory (SY1). */
@@ -47,8 +64,8 @@ bool synced_files_sync(struct synced_files *files, uint64_t inode);
 bool synced_files_sync_all(struct synced_files *files);
 /* Exempt a file from power cuts: treat all its past and future writes as synced. */
 bool synced_files_exempt(struct synced_files *files, uint64_t inode);
-/* Undo all changes that were not synced. The node must not be using its files. Set `has_spared` if
- * an exempt file may have had such changes. */
-bool synced_files_restore(struct synced_files *files, bool *has_spared);
+/* Undo the changes that were not synced (SY4). What remains counts as synced. The node must not be
+ * using its files. */
+bool synced_files_restore(struct synced_files *files, struct power_cut *cut);
 
 #endif

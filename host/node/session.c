@@ -251,7 +251,7 @@ void session_on_file_call(struct session *session)
 /* In virtual time, the report of a write stands in for a sync that Ringside does not see. */
 static void block_after_report(struct session *session)
 {
-    bool needs_delay = session->config.is_virtual && !node_disk_has_synced(session->disk);
+    bool needs_delay = session->config.is_virtual && node_disk_syncs(session->disk) == 0;
     if (!needs_delay || session->is_past_kill_point || write_delay_ns(session) == 0) return;
 
     session->stored_ns = session->now_ns;
@@ -288,6 +288,10 @@ static void process_report(struct session *session, const struct state_report *r
     struct reported_state *reported = &session->reported;
     reported_state_apply_report(reported, report, session->sender);
     session->reported_entries += report->entry_count;
+
+    bool is_on_disk = node_disk_syncs(session->disk) > session->syncs_before_turn &&
+                      !node_disk_is_writing(session->disk);
+    session->has_reported_early |= reported->has_stored && !is_on_disk;
 
     if (reported->has_stored) reach_kill_point(session, KILL_AFTER_WRITE);
     if (reported->has_committed) reach_kill_point(session, KILL_AFTER_RAFT_COMMIT);
@@ -647,12 +651,17 @@ char *session_next_input(struct session *session)
     char *line = choose_input(session);
     session->has_read_init = true;
 
-    if (line != NULL) session->is_idle = false;
-    else session->sender = last_sender;
+    if (line == NULL) {
+        session->sender = last_sender;
+        return NULL;
+    }
+
+    session->is_idle = false;
+    session->syncs_before_turn = node_disk_syncs(session->disk);
 
     const struct buggify_run *buggify = session->config.buggify;
     bool is_calm = session->has_buggify && buggify != NULL && buggify->is_calm;
-    return line != NULL && is_calm ? protocol_add_calm(line) : line;
+    return is_calm ? protocol_add_calm(line) : line;
 }
 
 uint64_t session_input_due_ns(const struct session *session)

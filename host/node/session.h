@@ -36,7 +36,8 @@ struct session_problem {
 struct session_peer {
     struct reported_state_config reported;
     struct net net;
-    bool is_restart; /* true if the node has run in this cluster before */
+    bool is_restart;                   /* true if the node has run in this cluster before */
+    struct crash_search *crash_search; /* NULL in real time */
     /* Return true if the node is killed at this point. Can be NULL. */
     bool (*on_kill_point)(void *context, enum kill_point point);
     void *context;
@@ -91,6 +92,8 @@ struct session {
     bool has_read_init, is_ready; /* is_ready is true if the node has answered `init` */
     bool is_idle;                 /* true if it has written `idle` since its last input */
     bool is_past_kill_point, has_ignored_member;
+    bool has_reported_early; /* it has reported a change without a sync earlier in that turn */
+    uint64_t syncs_before_turn;
     uint64_t wake_ms;   /* virtual time of its next tick, or TIME_NEVER */
     uint32_t sender;    /* the node that sent its last input, or 0 */
     bool is_finishing;  /* true if its last input was `finish` */

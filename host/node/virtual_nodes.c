@@ -5,6 +5,7 @@
 #include "base/bounded_log.h"
 #include "base/process/interrupt.h"
 #include "base/rng.h"
+#include "host/disk/crash_search.h"
 #include "host/node/protocol.h"
 #include "host/process/cpu_pin.h"
 #include "host/process/start_advice.h"
@@ -386,9 +387,9 @@ err_t virtual_nodes_wipe(struct virtual_nodes *nodes, uint32_t id)
     return node_disk_wipe(disk_id(nodes, id), directory);
 }
 
-void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id)
+void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id, bool leaves_zeros)
 {
-    node_disk_cut_power(disk_id(nodes, id));
+    node_disk_cut_power(disk_id(nodes, id), leaves_zeros);
 }
 
 uint64_t virtual_nodes_file_bytes(const struct virtual_nodes *nodes, uint32_t id)
@@ -506,6 +507,10 @@ static bool begin_turn(struct node *node)
     char *input = session_next_input(&node->session);
     if (input == NULL) return false;
 
+    struct crash_search *search = node->session.config.peer.crash_search;
+    if (!node->session.is_ready) crash_search_begin_start(search, node->id);
+    else if (!node->session.is_finishing) crash_search_begin_turn(search, node->id);
+
     free(node->input);
     node->input = input;
     node->written = node->nodes->error_bytes = 0;
@@ -585,6 +590,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
                   .warnings = nodes->files.warnings,
                   .directory = directory,
                   .seed = random,
+                  .crash_search = peer->crash_search,
                   .is_temporary = true,
                   .log = log_disk_fault,
                   .context = node },
@@ -603,6 +609,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
 
     virtual_nodes_turn(nodes, id, now_ns, &(struct session_faults){ 0 });
     if (session->end == SESSION_DAMAGED) return ERR_CORRUPT;
+    if (session->end == SESSION_KILLED) return ERR_DOWN;
 
     reported_state_start(&session->reported);
     if (session->is_ready) nodes->traits = session->traits;

@@ -68,15 +68,16 @@ void virtual_nodes_warnings(const struct virtual_nodes *nodes, bool has_failed,
 /* Damage a node's files; see node_disk_corrupt() and node_disk_wipe(). */
 err_t virtual_nodes_corrupt(struct virtual_nodes *nodes, uint32_t id, bool in_snapshot);
 err_t virtual_nodes_wipe(struct virtual_nodes *nodes, uint32_t id);
-/* Make a dead node lose the data that it has not synced. */
-void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id);
+/* Make a dead node lose the data that it has not synced; see node_disk_cut_power(). */
+void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id, bool leaves_zeros);
 /* Return the total size of a node's files. */
 uint64_t virtual_nodes_file_bytes(const struct virtual_nodes *nodes, uint32_t id);
 /* Return node_disk_gaps() for all runs so far. */
 uint8_t virtual_nodes_disk_gaps(const struct virtual_nodes *nodes);
 
 /* Start or restart a node. To stop it, give it no more turns. Times are on the node's clock. Return
- * ERR_CORRUPT if it refuses to start with damaged files. Other errors become the run's problem. */
+ * ERR_CORRUPT if it refuses to start with damaged files, and ERR_DOWN if it reaches a crash point.
+ * Other errors become the run's problem. `peer->crash_search` must not be NULL. */
 err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer *peer,
                           uint64_t now_ns, uint64_t random);
 /* Continue a node's turn, or give it its next input if one is due. Return when to call again. */

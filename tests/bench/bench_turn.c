@@ -3,6 +3,7 @@
 #include "tests/bench/bench.h"
 
 #include "base/process/spawn.h"
+#include "host/disk/crash_search.h"
 #include "host/node/virtual_nodes.h"
 
 #include <stdlib.h>
@@ -97,9 +98,11 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     err_t err = virtual_nodes_open(program, &nodes);
     if (err != ERR_OK) return err;
 
+    static struct crash_search no_crashes;
     struct session_peer config = {
         .reported = { .self = 1, .slots = 1, .voters = 1, .observer.on_event = ignore_event },
-        .net.receive = receive_nothing
+        .net.receive = receive_nothing,
+        .crash_search = &no_crashes
     };
     virtual_nodes_begin(nodes, true);
     err = virtual_nodes_start(nodes, &config, 0, 0);

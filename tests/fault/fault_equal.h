@@ -17,6 +17,7 @@ static inline bool command_equal(const struct command *a, const struct command *
                 memcmp(&a->rule, &b->rule, sizeof(a->rule)) == 0 && a->time_ns == b->time_ns &&
                 a->rate_ppm == b->rate_ppm && a->kill_point == b->kill_point &&
                 a->disk_errno == b->disk_errno && a->spared_writes == b->spared_writes &&
+                a->leaves_zeros == b->leaves_zeros && a->skips == b->skips &&
                 a->is_on == b->is_on && a->is_forced == b->is_forced &&
                 a->as_learner == b->as_learner && a->is_nowait == b->is_nowait &&
                 a->in_snapshot == b->in_snapshot && a->only_cuts == b->only_cuts &&

@@ -36,6 +36,7 @@
 
 enum { INCARNATIONS = 4, STEPS = 50, HANDLES = 3, FILES_MAX = INCARNATIONS * STEPS + 1 };
 enum { OFFSET_MAX = 40000, WRITE_MAX = 9000, FILE_BYTES_MAX = 1 << 19, WRITERS = 4 };
+enum { SECTOR_BYTES = 512 };
 
 static const char *const names[] = { "a", "b", "c", "sub/d", "sub/e" };
 
@@ -44,7 +45,14 @@ struct model_file {
     uint64_t hash, synced_hash;
     bool is_exempt;
     bool has_unsynced_write;
+    size_t size, tear_count; /* of its struct contents */
 };
+/* A file's bytes, and the hash of each prefix of its unsynced changes that ends with a sector or
+ * with a whole change. This is too large to be cleared for each seed. All processes share it. */
+static struct contents {
+    char bytes[FILE_BYTES_MAX];
+    uint64_t tears[INCARNATIONS * STEPS * (FILE_BYTES_MAX / SECTOR_BYTES)];
+} * contents;
 /* All processes share this. File 0 stands for a missing file. */
 static struct model {
     struct model_file files[FILES_MAX];
@@ -69,6 +77,36 @@ static uint64_t hash_of(int fd)
     return XXH3_64bits(bytes, (size_t)size);
 }
 
+/* Take the file's new contents, and add what a torn change can leave. */
+static void model_contents(unsigned number, int fd)
+{
+    static char now[FILE_BYTES_MAX];
+    struct model_file *file = &model->files[number];
+    struct contents *old = &contents[number];
+    size_t size = (size_t)pread(fd, now, sizeof(now), 0);
+
+    old->tears[file->tear_count++] = file->hash;
+    for (size_t end = SECTOR_BYTES; end < size; end += SECTOR_BYTES) {
+        size_t start = end - SECTOR_BYTES;
+        if (end <= file->size && memcmp(old->bytes + start, now + start, SECTOR_BYTES) == 0)
+            continue;
+
+        memcpy(old->bytes + start, now + start, SECTOR_BYTES);
+        old->tears[file->tear_count++] = XXH3_64bits(old->bytes, MAX_OF(end, file->size));
+    }
+
+    memcpy(old->bytes, now, size);
+    file->size = size;
+    file->hash = XXH3_64bits(now, size);
+}
+
+static bool is_tear(unsigned number, uint64_t hash)
+{
+    for (size_t i = 0; i < model->files[number].tear_count; i++)
+        if (contents[number].tears[i] == hash) return true;
+    return false;
+}
+
 /* ---- the node's operations ---- */
 
 static struct handle {
@@ -89,6 +127,7 @@ static void model_sync(unsigned number)
 {
     model->files[number].synced_hash = model->files[number].hash;
     model->files[number].has_unsynced_write = false;
+    model->files[number].tear_count = 0;
     model_sync_names();
 }
 
@@ -98,7 +137,7 @@ static void model_write(bool is_synchronous)
     uint64_t hash = hash_of(handle->fd);
     if (!file->is_exempt) file->has_unsynced_write = file->hash != file->synced_hash;
     file->has_unsynced_write |= !is_synchronous && hash != file->hash;
-    file->hash = hash;
+    model_contents(handle->file, handle->fd);
 
     file->is_exempt |= is_synchronous;
     if (is_synchronous) model_sync_names();
@@ -358,6 +397,7 @@ static struct node_disk *open_disk(void)
     struct node_disk_config config = { .id = { root, 0, 1 },
                                        .warnings = warnings,
                                        .directory = directory,
+                                       .seed = below(1000),
                                        .is_temporary = true,
                                        .log = ignore_log };
     struct node_disk *disk;
@@ -426,7 +466,7 @@ static void begin_seed(uint64_t seed)
 
 static void cut_power(void)
 {
-    node_disk_cut_power((struct node_disk_id){ root, 0, 1 });
+    node_disk_cut_power((struct node_disk_id){ root, 0, 1 }, false);
     node_disk_close(open_disk());
 }
 
@@ -440,7 +480,7 @@ static int open_file(const char *name)
 /* ---- one operation at a time ---- */
 
 struct tally {
-    unsigned lost, kept, exempt; /* files */
+    unsigned lost, torn, kept, exempt; /* files */
 };
 
 static void compare_after_power_cut(uint64_t seed, struct tally *tally)
@@ -460,8 +500,15 @@ static void compare_after_power_cut(uint64_t seed, struct tally *tally)
         else tally->kept++;
 
         must_warn |= file->is_exempt && file->has_unsynced_write;
-        if (!file->is_exempt) file->hash = file->synced_hash;
-        if (hash_of(fd) != file->hash) fail_msg("seed %llu: contents of %s", U(seed), names[i]);
+        uint64_t hash = hash_of(fd), expected = file->is_exempt ? file->hash : file->synced_hash;
+        bool is_torn = hash != expected && !file->is_exempt && is_tear(model->named[i], hash);
+        if (hash != expected && !is_torn) fail_msg("seed %llu: contents of %s", U(seed), names[i]);
+        tally->torn += is_torn;
+
+        /* the next power cut must not take what has survived this one */
+        model_contents(model->named[i], fd);
+        file->tear_count = 0;
+        if (!file->is_exempt) file->synced_hash = hash;
         close(fd);
     }
 
@@ -470,7 +517,7 @@ static void compare_after_power_cut(uint64_t seed, struct tally *tally)
     if (!is_right) fail_msg("seed %llu: gaps %#x", U(seed), gaps);
 }
 
-static void power_cut_leaves_exactly_what_was_synced(void **state)
+static void power_cut_leaves_what_was_synced_and_at_most_a_prefix(void **state)
 {
     UNUSED(state);
     skip_without_seccomp();
@@ -487,7 +534,7 @@ static void power_cut_leaves_exactly_what_was_synced(void **state)
             compare_after_power_cut(seed, &tally);
         }
     }
-    assert_true(tally.lost >= 40 && tally.kept >= 40 && tally.exempt >= 10);
+    assert_true(tally.torn >= 2 && tally.lost >= 40 && tally.kept >= 40 && tally.exempt >= 10);
 }
 
 static void write_to_received_descriptor(void)
@@ -637,7 +684,7 @@ static void run_outside_row(const struct outside_row *row)
 
         run_incarnation(take_outside_steps, 0);
         out = (struct out){ outside_steps, sizeof(outside_steps), 0 };
-        if (strcmp(step, "cut") == 0) node_disk_cut_power(id);
+        if (strcmp(step, "cut") == 0) node_disk_cut_power(id, false);
         if (strcmp(step, "wipe") == 0) assert_int_equal(node_disk_wipe(id, directory), ERR_OK);
     }
 }
@@ -815,7 +862,7 @@ static void syncs_read_only_the_blocks_that_were_written(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        IN_SANDBOX(power_cut_leaves_exactly_what_was_synced),
+        IN_SANDBOX(power_cut_leaves_what_was_synced_and_at_most_a_prefix),
         IN_SANDBOX(synced_write_to_a_received_descriptor_survives),
         IN_SANDBOX(outside_file_is_data_if_it_is_read_after_a_loss),
         IN_SANDBOX(refused_watch_is_noticed),
@@ -823,9 +870,11 @@ int main(void)
         IN_SANDBOX(syncs_read_only_the_blocks_that_were_written),
     };
     model = mmap(NULL, sizeof(*model), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    contents = mmap(NULL, FILES_MAX * sizeof(*contents), PROT_READ | PROT_WRITE,
+                    MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     GROUP_TESTS(tests);
 
-    TESTS_IN(SHORT_RUN | LONG_RUN, "power_cut_leaves_exactly_*", "synced_records_survive_*");
+    TESTS_IN(SHORT_RUN | LONG_RUN, "power_cut_leaves_*", "synced_records_survive_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("synced_files");
 }

@@ -277,7 +277,7 @@ static void execute_action(struct soak *soak, enum action action)
         break;
     case ACTION_RESTART: machine_start(&world->machines[any]); break;
     case ACTION_REPAIR_DISK: fail_disk(&world->machines[any], 0, 0); break;
-    case ACTION_POWER_CUT: world_power_cut(world, any); break;
+    case ACTION_POWER_CUT: world_power_cut(world, any, false); break;
     case ACTION_SKEW:
         machine_set_clock_rate(&world->machines[any],
                                (uint32_t)rng_range(&soak->rng, PPM / 2, 2 * PPM));

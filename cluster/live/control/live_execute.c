@@ -45,13 +45,14 @@ static void trace(void *state, struct trace_event *event)
 /* ---- peers ---- */
 
 /* For Ringside's own peers, a power cut is only a kill, because the kernel keeps their writes. */
-static err_t cut_power(struct cluster *cluster, uint32_t peer)
+static err_t cut_power(struct cluster *cluster, uint32_t peer, bool leaves_zeros)
 {
     cluster->control_page[peer].unpowered_incarnation = cluster->children[peer].incarnation;
     cluster_publish_control_page(cluster, peer);
 
     if (!program_has(cluster->config.program.kind, USES_STORE))
-        node_disk_cut_power((struct node_disk_id){ cluster->node_files.root, 0, peer });
+        node_disk_cut_power((struct node_disk_id){ cluster->node_files.root, 0, peer },
+                            leaves_zeros);
     if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
 
     return cluster_kill_peer(cluster, peer, true);
@@ -64,7 +65,8 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     case PROCESS_RESTART: return cluster_restart_peer(cluster, peer);
     case PROCESS_PAUSE: return cluster_pause_peer(cluster, peer);
     case PROCESS_RESUME: return cluster_resume_peer(cluster, peer);
-    case PROCESS_POWER_CUT: return cut_power(cluster, peer);
+    case PROCESS_POWER_CUT: return cut_power(cluster, peer, false);
+    case PROCESS_POWER_CUT_WITH_ZEROS: return cut_power(cluster, peer, true);
     case PROCESS_KILL: break;
     }
     return cluster_kill_peer(cluster, peer, false);

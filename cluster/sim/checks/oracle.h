@@ -49,6 +49,7 @@
 #ifndef CLUSTER_SIM_CHECKS_ORACLE_H
 #define CLUSTER_SIM_CHECKS_ORACLE_H
 
+#include "base/events/crash_point.h"
 #include "base/raft/program.h"
 #include "check/safety/safety.h"
 #include "cluster/sim/checks/command_outcomes.h"
@@ -106,6 +107,8 @@ struct oracle {
     bool reports_only_harm;
     /* without SHOWS_ALL_STATE, all knowledge comes from reports (cluster/sim/machine_node.c) */
     enum program_kind program;
+    /* While a user's node starts, the crash points at which it has died since its last start. */
+    const struct crash_list *recent_crashes;
     bool violated;
     struct violation violation; /* the first one */
 };

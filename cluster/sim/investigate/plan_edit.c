@@ -200,6 +200,8 @@ err_t plan_edit_for_own_raft(const struct plan *plan, const struct node_traits *
 
         struct command *command = &own->commands[own->steps[i].command - own->commands];
         command->work = WORK_ANY;
+        command->leaves_zeros = false;
+        if (command->verb == VERB_CRASH_POINTS) command->is_on = false;
         /* a node need not check that the remaining voters reply */
         command->is_forced = verb_is_change(command->verb);
     }

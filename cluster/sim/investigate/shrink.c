@@ -21,6 +21,8 @@ enum { THOROUGH_TURNS = 150000 };
 enum { SLOW_FAILURES_MAX = 4 };
 /* An `every` stays if the failure needs more of its executions. */
 enum { FEW_EXECUTIONS = 4 };
+/* How many visits to a crash point are tried as the only crash. */
+enum { VISITS_TRIED = 12 };
 enum { CORRECT_RUNS = 20 }; /* of Ringside's Raft, to show that a plan allows progress */
 
 /* How the run of a plan has ended. */
@@ -46,6 +48,7 @@ struct shrink {
     uint64_t node_turns; /* of a user's nodes, in all runs so far */
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
     uint32_t seeds;
+    bool has_crashed;     /* true if the latest candidate has reached a crash point */
     bool is_thorough;     /* true while other seeds or pairs of lines are tried */
     char *text;           /* the smallest plan so far */
     struct ending ending; /* of the run that `text` produces */
@@ -190,6 +193,7 @@ static bool is_repaired(const struct plan *plan, size_t index, uint32_t end)
                restarts_after(plan, index, end, VERB_POWER_CUT);
     case VERB_POWER_CUT: return restarts;
     case VERB_FAIL_DISK: return turns_off && loses_power; /* a node may refuse to go on */
+    case VERB_CRASH_POINTS:
     case VERB_SLOW_DISK:
     case VERB_SKEW: return turns_off;
     case VERB_PAUSE: return is_followed_by(plan, index, end, VERB_RESUME);
@@ -323,6 +327,7 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan,
     bool is_storm = violation_kind(&outcome.violation) == FAILURE_MESSAGE_STORM;
     shrink->slow_failures += is_storm || run_result_is_hang(&outcome);
 
+    shrink->has_crashed = outcome.crashes.count > 0;
     *ending = ending_of(plan, &outcome);
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
@@ -554,6 +559,10 @@ static bool weaken_command(struct command *command, uint32_t change)
         }
         return false;
     }
+    if (command->skips > 0 && change < 2) {
+        command->skips = change == 0 ? 0 : command->skips - 1;
+        return true;
+    }
     if (command->verb != VERB_LOAD || command->load.ops == 0) return false;
     if (bit <= LOAD_CAS) {
         command->load.ops &= ~bit;
@@ -728,6 +737,58 @@ static void simplify_cluster(struct shrink *shrink)
     }
 }
 
+/* ---- crash points ---- */
+
+static bool crashes_everywhere(const struct step *step)
+{
+    const struct command *command = step->command;
+    return command != NULL && command->verb == VERB_CRASH_POINTS && command->is_on &&
+           command->key == NULL;
+}
+
+/* Let `command`, which belongs to `plan`, crash only once at `point`. Try its first visits. */
+static bool try_single_crash(struct shrink *shrink, const struct plan *plan,
+                             struct command *command, const struct crash_point *point)
+{
+    command->is_on = true;
+    command->key = point->after;
+    command->value = point->before;
+    for (command->skips = 0; command->skips < VISITS_TRIED; command->skips++) {
+        shrink->has_crashed = false;
+        if (try_plan(shrink, print_plan(plan))) return true;
+        if (!shrink->has_crashed) break; /* the run has no more visits */
+    }
+
+    command->is_on = false;
+    command->key = command->value = NULL;
+    return false;
+}
+
+/* Replace all crashes with one of them. The last ones are the most likely causes. */
+static void keep_one_crash(struct shrink *shrink, size_t points_tried)
+{
+    struct plan plan;
+    if (has_reached_limit(shrink) || !parse_plan(shrink->text, &plan)) return;
+
+    struct command **lines = xcalloc(plan.count + 1, sizeof(struct command *));
+    size_t count = 0;
+    for (size_t i = 0; i < plan.count; i++)
+        if (crashes_everywhere(&plan.steps[i])) lines[count++] = command_of(&plan.steps[i]);
+
+    struct run_result outcome = { 0 };
+    if (count > 0) runner_run(&shrink->config, &plan, NULL, &outcome);
+    for (size_t i = 0; i < count; i++) lines[i]->is_on = false;
+
+    bool is_done = false;
+    const struct crash_list *crashes = &outcome.crashes;
+    for (size_t back = 1; back <= MIN_OF(crashes->count, points_tried) && !is_done; back++)
+        for (size_t i = count; i-- > 0 && !is_done;)
+            is_done = try_single_crash(shrink, &plan, lines[i],
+                                       &crashes->items[crashes->count - back].point);
+    free(lines);
+    plan_free(&plan);
+}
+
 /* ---- the end of the plan ---- */
 
 /* Remove the lines after the failure. They have never run, so the program need not run again. */
@@ -801,6 +862,7 @@ static void add_recovery(struct out *out, const struct plan *plan)
         if (command == NULL || !command_is_fault(command) || is_repaired(plan, i, UINT32_MAX))
             continue;
 
+        if (command->verb == VERB_CRASH_POINTS) continue; /* it restarts its victims */
         if (command->verb == VERB_KILL || command->verb == VERB_POWER_CUT) restarts = true;
         else if (command->verb == VERB_PAUSE) resumes = true;
         else heals = true;
@@ -880,6 +942,7 @@ static void shrink_all(struct shrink *shrink)
     if (shrink->correct == NULL) remove_commands(shrink);
     remove_lines(shrink);
     simplify_cluster(shrink);
+    keep_one_crash(shrink, 1); /* this also saves the later candidates their restarts */
     weaken_lines(shrink, false);
     remove_lines(shrink);
 
@@ -895,6 +958,7 @@ static void shrink_all(struct shrink *shrink)
     while (remove_pairs(shrink)) remove_lines(shrink);
     shrink->is_thorough = false;
 
+    keep_one_crash(shrink, CRASHES_MAX);
     remove_single_rounds(shrink);
     remove_commands(shrink);
     simplify_cluster(shrink);

@@ -94,8 +94,11 @@ class Journal(raft.Journal):
         self.vote, self.state = [0, None], [0, [], []]
         self.file = open(path, "a+")
         self.file.seek(0)
-        for line in filter(str.strip, self.file):
-            self.vote, first, entries, *state = json.loads(line)
+        for line in self.file:
+            try:
+                self.vote, first, entries, *state = json.loads(line.strip("\0\n"))
+            except ValueError:  # empty, or torn by a power cut
+                continue
             if state:
                 self.state = state[0]
                 self.log.begin(first, entries)

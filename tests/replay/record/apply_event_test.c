@@ -143,7 +143,7 @@ static void do_something(struct world *world, struct rng *rng)
     uint32_t other = (uint32_t)rng_range(rng, 1, world->slots);
     switch (rng_range(rng, 0, 9)) {
     case 0: world_kill(world, id); break;
-    case 1: world_power_cut(world, id); break;
+    case 1: world_power_cut(world, id, false); break;
     case 2:
     case 3: machine_start(&world->machines[id]); break;
     case 4:

@@ -1,0 +1,60 @@
+/* base/events/crash_point.c - compares and describes crash points. */
+#include "base/events/crash_point.h"
+
+#include <string.h>
+
+static int compare(const struct crash_point *a, const struct crash_point *b)
+{
+    int order = strcmp(a->after, b->after);
+    return order != 0 ? order : strcmp(a->before, b->before);
+}
+
+bool crash_point_equals(const struct crash_point *a, const struct crash_point *b)
+{
+    return compare(a, b) == 0;
+}
+
+void crash_point_describe(struct out *out, const struct crash_point *point)
+{
+    out_add(out, "after `%s` and before `%s`", point->after, point->before);
+}
+
+static void crash_describe(struct out *out, const struct crash *crash)
+{
+    static const char *const verbs[] = { [CRASH_KILL] = "was killed",
+                                         [CRASH_POWER_CUT] = "lost power",
+                                         [CRASH_DISK_ERROR] = "got a disk error" };
+    out_add(out, "peer %u %s %s", crash->peer, verbs[crash->kind],
+            crash->is_in_start ? "during its start, " : "");
+    crash_point_describe(out, &crash->point);
+}
+
+static void insert(struct crash_list *list, const struct crash *crash)
+{
+    size_t at = 0;
+    while (at < list->count && compare(&list->items[at].point, &crash->point) < 0) at++;
+    bool is_known = at < list->count && crash_point_equals(&list->items[at].point, &crash->point);
+    if (is_known || at == CRASHES_MAX) return;
+
+    list->count += list->count < CRASHES_MAX;
+    memmove(&list->items[at + 1], &list->items[at], (list->count - 1 - at) * sizeof(*crash));
+    list->items[at] = *crash;
+}
+
+void crash_list_merge(struct crash_list *sum, const struct crash_list *part)
+{
+    for (size_t i = 0; i < part->count; i++) insert(sum, &part->items[i]);
+}
+
+void crash_list_describe_last(struct out *out, const struct crash_list *list)
+{
+    const struct crash *last = &list->items[list->count - 1], *first = last;
+    while (first > list->items && first->is_in_start && first[-1].peer == last->peer &&
+           first[-1].time_ns == last->time_ns)
+        first--;
+
+    crash_describe(out, first);
+    if (first == last) return;
+    out_add(out, ", and then ");
+    crash_describe(out, last);
+}
