@@ -571,6 +571,14 @@ const struct raft_rule *chain_violated_rule(const struct violation *violation)
     case VIOLATION_MATCH_FROM_OLD_REPLY: return &raft_rules[MUST_IGNORE_OLD_REPLIES];
     case VIOLATION_APPEND_REPEATED: return &raft_rules[MUST_EXECUTE_ONCE];
     case VIOLATION_NEXT_NOT_ABOVE_MATCH: return &raft_rules[MUST_KEEP_NEXT_INDEX];
+    case VIOLATION_TERM_FORGOTTEN:
+    case VIOLATION_OLD_TERM_STORED: return &raft_rules[MUST_KEEP_TERM];
+
+    /* these do not show the mistake that is usual for their rule */
+    case VIOLATION_COMMITS_PAST_END:
+    case VIOLATION_DURABLE_PAST_END:
+    case VIOLATION_COMMIT_NOT_ON_DISK:
+    case VIOLATION_FORGETS_HELD_ENTRY: return NULL;
     default: break;
     }
 
@@ -579,7 +587,6 @@ const struct raft_rule *chain_violated_rule(const struct violation *violation)
     case FAILURE_ONE_VOTE: return &raft_rules[MUST_ONE_VOTE];
     case FAILURE_COMMIT_QUORUM: return &raft_rules[MUST_STORE_BEFORE_COMMIT];
     case FAILURE_MATCH_INDEX: return &raft_rules[MUST_ACKNOWLEDGE];
-    case FAILURE_MONOTONIC_TERM: return &raft_rules[MUST_KEEP_TERM];
     case FAILURE_LEADER_APPEND_ONLY: return &raft_rules[MUST_APPEND_ONLY];
     case FAILURE_COMMIT_DURABILITY: return &raft_rules[MUST_KEEP_COMMITS];
     case FAILURE_DEFINITE_FAILURE: return &raft_rules[MUST_REPORT_UNKNOWN];

@@ -307,43 +307,12 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
     },
 };
 
-static const char *find_general_remedy(const struct violation *violation)
-{
-    static const char *const remedies[FAILURE_KIND_COUNT] = {
-        [FAILURE_ELECTION_SAFETY] =
-            ("a peer votes only once in a term, and a candidate needs a majority of that term's "
-             "votes. A term therefore has at most one leader (section 5.2)."),
-        [FAILURE_LEADER_COMPLETENESS] =
-            ("a voter refuses a candidate with an older log, and a leader counts copies only "
-             "for entries of its own term. A new leader therefore has every committed entry "
-             "(section 5.4)."),
-        [FAILURE_LOG_MATCHING] =
-            ("a follower appends entries only if the index and term of the previous entry match "
-             "the "
-             "leader's. Logs that share an entry are therefore equal up to it (section 5.3)."),
-        [FAILURE_STATE_MACHINE_SAFETY] =
-            ("every leader has all committed entries, and each peer applies only those, in log "
-             "order. All peers therefore apply the same command at each index (section 5.4.3)."),
-        [FAILURE_SNAPSHOT_MATCHING] =
-            ("a snapshot contains the result of exactly the committed entries that it replaces, "
-             "and the index and term of the last one (section 7)."),
-        [FAILURE_LEADER_STABILITY] =
-            ("the leader's heartbeats reset each follower's timer long before it runs out, so "
-             "no election starts while the leader can be reached (sections 5.2 and 5.6)."),
-        [FAILURE_LINEARIZABILITY] =
-            ("a leader confirms a write only after it is committed, executes a retry only once, "
-             "and checks that it still leads before it answers a read (section 8)."),
-    };
-    return remedies[violation_kind(violation)];
-}
-
 void chain_add_remedy(struct explanation *steps, const struct recording *recording,
                       const struct causal_chain *chain, const struct raft_rule *cause)
 {
-    const char *remedy =
-        cause != NULL ? cause->remedy : find_general_remedy(recording_violation(recording));
-    if (remedy == NULL) return;
+    if (cause == NULL) return;
+
     struct explanation_step step = { .position = chain->end, .index = chain->index };
     struct out out = explanation_add_step(steps, recording, step);
-    out_add(&out, "In correct Raft, %s", remedy);
+    out_add(&out, "In correct Raft, %s", cause->remedy);
 }

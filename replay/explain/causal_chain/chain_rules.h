@@ -75,7 +75,7 @@ struct raft_rule {
 extern const struct raft_rule raft_rules[MUST_COUNT];
 
 /* Add a last step that says what correct Raft does instead of ignoring the rule `cause`. If that is
- * NULL, say only how Raft keeps the broken property, or nothing if correct Raft could also fail. */
+ * NULL, add nothing, because advice on a mistake that the events do not show would mislead. */
 void chain_add_remedy(struct explanation *steps, const struct recording *recording,
                       const struct causal_chain *chain, const struct raft_rule *cause);
 

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/explain/causal_chain/chain_rules.h"
 #include "replay/explain/causal_chain/chain_steps.h"
 #include "tests/harness/cmocka.h"
@@ -18,16 +19,15 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     assert_phrases(steps.step[steps.count - 1].text,
                    (const char *[]){ "In correct Raft, ", "own term", "all earlier ones", "5.4.2",
                                      "no noop", "not the bug", NULL });
-    /* without a cause, only a broken property gets such a step */
+    /* without a cause, advice would be a guess */
     struct causal_chain chain = { .end = 1 };
     steps.count = 0;
-    recording_set_violation(recording,
-                            &VIOLATION(STEP_FAILED, .line = 1, .headline = "wait leader"));
-    chain_add_remedy(&steps, recording, &chain, NULL);
-    assert_int_equal(steps.count, 0);
     recording_set_violation(recording, &VIOLATION(TWO_LEADERS, .peer = 1, .other = 2, .term = 2));
     chain_add_remedy(&steps, recording, &chain, NULL);
-    assert_non_null(strstr(steps.step[0].text, "at most one leader (section 5.2)."));
+    assert_int_equal(steps.count, 0);
+    assert_null(chain_violated_rule(&VIOLATION(TERM_BEHIND_LOG, .peer = 1)));
+    assert_ptr_equal(chain_violated_rule(&VIOLATION(TERM_FORGOTTEN, .peer = 1)),
+                     &raft_rules[MUST_KEEP_TERM]);
     for (size_t i = 0; i < MUST_COUNT; i++) { /* no text may lose its section */
         steps.count = 0;
         chain_add_remedy(&steps, recording, &chain, &raft_rules[i]);
