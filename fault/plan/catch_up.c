@@ -62,10 +62,34 @@ static bool sets_record(struct follower_records *records, struct position now, b
     return now.lags; /* a follower that keeps up with a load is not catching up (CP2) */
 }
 
+/* Return true if a leader may be going back through the peer's log, although nothing shows it. */
+static bool may_progress_unseen(const struct catch_up *watch, const struct expect_view *view,
+                                const struct evidence *evidence, uint32_t id)
+{
+    if (newest_appends(evidence, id) != NULL || evidence->peer[id].next_index != 0) return false;
+
+    const struct peer_facts *peer = &view->peer[id];
+    for (uint32_t sender = 1; sender <= view->slots; sender++) {
+        const struct peer_facts *leader = &view->peer[sender];
+        const struct message_event *last =
+            &exchanges_get(evidence->exchanges, EXCHANGE_OTHER, sender, id)->requests.last;
+        bool is_heard = last->kind == MESSAGE_NODE && last->time_ns > watch->sampled_ns &&
+                        peer_in(view->reaches[sender], id);
+        bool may_lead = leader->role == LEADER || !coverage_has(view->coverage, STATE_BIT(ROLE));
+        bool may_lag = !coverage_has(view->coverage, STATE_BIT(LOG)) ||
+                       peer->last_index < watch->leader_index ||
+                       peer->last_term < leader->last_term;
+        if (is_heard && may_lead && may_lag) return true;
+    }
+    return false;
+}
+
 bool catch_up_sample(struct catch_up *watch, const struct expect_view *view,
                      const struct evidence *evidence, uint64_t now_ns, bool is_overdue)
 {
-    bool has_progress = false;
+    if (!is_overdue) watch->term = view->counts.term;
+
+    bool has_progress = false, is_hidden = false;
     uint64_t leader_index = 0;
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct peer_facts *peer = &view->peer[id];
@@ -75,9 +99,13 @@ bool catch_up_sample(struct catch_up *watch, const struct expect_view *view,
             leader_index = peer->last_index;
         has_progress |=
             sets_record(&watch->follower[id], position_of(watch, view, evidence, id), is_overdue);
+        is_hidden |= may_progress_unseen(watch, view, evidence, id);
     }
 
+    /* what was not seen proves nothing (CP4), but endless elections are seen (CP3) */
+    is_hidden &= view->counts.term == watch->term;
+    watch->has_seen_progress |= has_progress;
     watch->sampled_ns = now_ns;
     watch->leader_index = leader_index;
-    return has_progress;
+    return has_progress || is_hidden;
 }

@@ -12,7 +12,9 @@
  *        (CP2) going forward counts only above all positions since then, and only while the
  *              follower lags behind. A follower that keeps up with a load is not catching up
  *        (CP3) a new leader may start again from the end of its log, but not after the step's
- *              first deadline. Otherwise, endless elections would count as progress. */
+ *              first deadline. Otherwise, endless elections would count as progress
+ *        (CP4) a follower whose position is hidden counts as making progress, as long as it may lag
+ *              and gets messages that may be appends. */
 #ifndef FAULT_PLAN_CATCH_UP_H
 #define FAULT_PLAN_CATCH_UP_H
 
@@ -21,8 +23,10 @@
 
 /* A zeroed watch has no sample. */
 struct catch_up {
-    uint64_t sampled_ns;   /* on the cluster clock */
-    uint64_t leader_index; /* the end of the leader's log at that time, or 0 if it is unknown */
+    uint64_t sampled_ns;    /* on the cluster clock */
+    uint64_t leader_index;  /* the end of the leader's log at that time, or 0 if it is unknown */
+    uint64_t term;          /* the highest one at the first deadline */
+    bool has_seen_progress; /* otherwise, any progress so far was only assumed (CP4) */
     struct follower_records {
         uint64_t term; /* in which they began, or 0 */
         uint64_t lowest, highest;

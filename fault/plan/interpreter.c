@@ -248,7 +248,11 @@ static bool run_step(struct interpreter *run, const struct step *step)
         return false;
     }
 
-    if (run->is_renewed)
+    if (run->is_renewed && !run->catch_up.has_seen_progress)
+        interpreter_add_caveat(run, CAVEAT_SLOW_CATCH_UP, step,
+                               "it took longer, and neither the RPCs nor the reports show whether "
+                               "a follower was still catching up");
+    else if (run->is_renewed)
         interpreter_add_caveat(run, CAVEAT_SLOW_CATCH_UP, step,
                                "it took longer, because a follower was still catching up; let your "
                                "leader go back, and send, more than one entry for each heartbeat");

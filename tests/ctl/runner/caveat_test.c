@@ -100,6 +100,8 @@ static const struct row {
       .plan = PATIENT "wait value 1 within 3s\n" },
     { "it crawls with unknown RPCs", CAVEAT_SLOW_CATCH_UP, CRAWLING "own-names", "starts-over",
       .plan = PATIENT "wait value 1 within 3s\n" },
+    { "it crawls unseen", CAVEAT_SLOW_CATCH_UP, CRAWLING "own-names state", "starts-over",
+      .plan = PATIENT "wait value 1 within 3s\n" },
     { "endless elections are no progress", CAVEAT_SLOW_CATCH_UP, CRAWLING, "resigns",
       .plan = PATIENT "wait value 1 within 3s\n" },
     { "a write waits for it", CAVEAT_REPEATED_OPERATION, CRAWLING, "starts-over",
