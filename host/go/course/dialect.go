@@ -381,6 +381,14 @@ func (ms *methodSamples) studyReplies() {
 	if !ms.isComplete && named.isKnown() && named.name != ms.granted.name && 3*len(refusals) > len(positive) {
 		ms.granted = named
 	}
+
+	// If all votes were for one term, any number that depends on it looks like a result. A wrong mark would hide
+	// later votes, and blame their winner.
+	_, isNumber := ms.granted.value.(int)
+	isUnconfirmed := ms.kind == voteRPC && !ms.isComplete && countTerms(ms.campaigns) < 2
+	if isNumber && isUnconfirmed && !grantedHint.matches(ms.granted.name) {
+		ms.granted = named
+	}
 }
 
 // excludePreVotes returns false if it cannot tell them from votes. Only a pre-vote can be sent in term 0.

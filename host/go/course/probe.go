@@ -66,8 +66,9 @@ func (ms *methodSamples) provokeRefusals() (refusals []rpc) {
 		rival := rivals[len(rivals)-1]
 		try(rival.from, ms.peers[ms.winner], rival.request, 0) // a second vote
 	}
-	if ms.kind == voteRPC && ms.describesLog { // an empty log
-		try(oldest.from, ms.bystander(oldest.from), oldest.request, +1)
+	// an empty log, which only a peer that has entries must refuse
+	if voter := ms.bystander(oldest.from); ms.kind == voteRPC && ms.describesLog && voter.applied > 0 {
+		try(oldest.from, voter, oldest.request, +1)
 	}
 	return refusals
 }
