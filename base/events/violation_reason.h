@@ -159,7 +159,8 @@
     X(RESTORED_STATE_DIFFERS, SNAPSHOT_MATCHING)                                                   \
     X(OWN_STATE_DIFFERS, STATE_MACHINE_SAFETY)                                                     \
     X(VOTERS_DIFFER, CONFIGURATION)                                                                \
-    X(PEER_DIED, UNMET_EXPECTATION)
+    X(PEER_DIED, UNMET_EXPECTATION)                                                                \
+    X(REPORTS_LATE, PROTOCOL_ERROR)
 #define VIOLATION_ENUM(reason, kind) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

@@ -331,6 +331,10 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_WINS_WITHOUT_OWN_VOTE] =
         "peer {peer} became leader of term {term}, but has not stored a vote for itself",
     [VIOLATION_DATA_RACE] = "{headline} has a data race",
+    [VIOLATION_REPORTS_LATE] =
+        "node n{peer} has sent a message of term {term} before it reported that term, so the "
+        "reports cannot show whether there was a majority; store and report each change before "
+        "the messages that rely on it",
 };
 
 const char *violation_words(enum violation_reason reason)

@@ -5,6 +5,8 @@
 #include "base/raft/change.h"
 #include "base/raft/operation.h"
 
+#include <string.h>
+
 enum { PEER_ERROR_TEXT = 120 };
 
 struct peer_error {
@@ -18,6 +20,20 @@ struct peer_error {
     int64_t code;
     char text[PEER_ERROR_TEXT]; /* printable ASCII; can be empty */
 };
+
+/* The last error with which one peer has answered an operation. */
+struct last_refusal {
+    struct peer_error error; /* its count is 0 if there is none */
+    uint64_t age_ns;
+};
+
+/* Return true if two errors say the same, whichever peers have sent them. */
+static inline bool peer_error_equals(const struct peer_error *a, const struct peer_error *b)
+{
+    return a->outcome == b->outcome && a->change.kind == b->change.kind &&
+           a->change.peers == b->change.peers && a->code == b->code &&
+           strcmp(a->text, b->text) == 0;
+}
 
 /* The last error that each kind of operation has received. */
 struct operation_errors {

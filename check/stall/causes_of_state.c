@@ -122,10 +122,33 @@ void cause_no_majority(struct diagnosis *diagnosis)
     add_tally(diagnosis, finder_for(diagnosis, diagnosis->focus), diagnosis->focus);
 }
 
+/* Return true if another peer should long have replaced the leader. */
+static bool is_takeover_overdue(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    bool knows_past =
+        facts->evidence != NULL && program_has(facts->coverage.program, REPORTS_EACH_CHANGE);
+    if (!knows_past || !facts_has_timers(facts) || !facts_is_settled(facts)) return false;
+
+    /* a follower rightly stays with a leader that it hears */
+    peer_set free = 0;
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        if (facts_heard_leader(facts, id) == PEER_NONE) free |= peer_bit(id);
+
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        peer_set voters = support_of(diagnosis, vote_obstacle, id) & free;
+        bool may_win = id != diagnosis->leader && peer_in(diagnosis->electable & free, id);
+        if (may_win && support_suffices(diagnosis, id, voters)) return true;
+    }
+    return false;
+}
+
 void cause_leader_without_majority(struct diagnosis *diagnosis)
 {
     uint32_t leader = diagnosis->leader;
     if (leader == PEER_NONE || diagnosis->can_commit) return;
+    if (!diagnosis->has_cause && is_takeover_overdue(diagnosis))
+        return; /* Raft survives it (DG5) */
 
     struct finding own = append_obstacle(diagnosis, leader, leader);
     if (finding_blocks(own.kind)) diagnosis_add(diagnosis, own);
@@ -371,13 +394,54 @@ void cause_slow_clients(struct diagnosis *diagnosis)
     add_client_handicaps(diagnosis, SEVERE);
 }
 
+/* Return true if peer `id` has certainly led when it sent its last error. Without reports, that is
+ * the only peer that sends appends, if there has been no election since shortly before. */
+static bool has_refused_as_leader(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct evidence *past = facts->evidence;
+    if (past == NULL || !peer_in(diagnosis->connected, id)) return false;
+
+    uint64_t refusal_ns = facts->now_ns - MIN_OF(facts->refusals[id].age_ns, facts->now_ns);
+    if (coverage_has(facts->coverage, STATE_BIT(ROLE)))
+        return diagnosis->can_commit && id == diagnosis->leader && past->leadership_ns < refusal_ns;
+
+    for (uint32_t other = 1; other <= facts->slots; other++) {
+        const struct peer_evidence *peer = &past->peer[other];
+        bool has_led = peer->append_ns + SHORTEST_TIMEOUT_NS > refusal_ns;
+        bool has_campaigned = peer->campaign_ns + SHORTEST_TIMEOUT_NS > refusal_ns;
+        if (has_led != (other == id) || has_campaigned) return false;
+    }
+    return true;
+}
+
+/* The client goes on to ask the followers, whose errors may have replaced the leader's. */
+static void recall_leaders_refusal(struct diagnosis *diagnosis)
+{
+    struct cluster_facts *facts = &diagnosis->facts;
+    const struct question *question = &diagnosis->question;
+    if (question->wait.kind != LIMIT_CLIENT || question->knows_outcome) return;
+
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        const struct peer_error *error = &facts->refusals[id].error;
+        bool has_reason = error->count > 0 && error->has_code && error->text[0] != '\0';
+        if (!question->has_failed || !has_reason || !has_refused_as_leader(diagnosis, id)) continue;
+
+        facts->error = *error;
+        diagnosis->source = SOURCE_ERROR;
+    }
+}
+
 /* The leader says itself why it does not do what the caller waits for. */
 void cause_refusal(struct diagnosis *diagnosis)
 {
     const struct question *question = &diagnosis->question;
     const struct peer_error *error = &diagnosis->facts.error;
     bool is_from_leader = error->count > 0 && peer_in(error->peers, diagnosis->leader);
-    if (!diagnosis->can_commit || !is_from_leader) return;
+    if (!diagnosis->can_commit || !is_from_leader) {
+        recall_leaders_refusal(diagnosis);
+        return;
+    }
 
     /* an error is worth quoting if the caller has not seen it */
     bool refuses_change = question->promotes && change_is_refused(error->outcome);

@@ -45,6 +45,7 @@ struct cluster_facts {
 
     const struct evidence *evidence; /* NULL if the past is unknown */
     struct peer_error error;
+    struct last_refusal refusals[PEER_MAX + 1]; /* by the ID of their sender */
 };
 
 struct faults { /* the last one can be FINDING_NONE */

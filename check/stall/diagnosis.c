@@ -3,12 +3,15 @@
 
 #include "check/stall/causes.h"
 
+#include <stdlib.h>
+
 enum cause_trait {
     IS_OBSTACLE = 1 << 0, /* the faults or the peers' state prove it */
     NEEDS_EVIDENCE = 1 << 1,
     IS_FALLBACK = 1 << 2,  /* it is only plausible, so any earlier cause rules it out */
     UNLESS_STUCK = 1 << 3, /* it would only be the effect of a missing step */
-    NEEDS_DELAY = 1 << 4   /* a cluster may work in spite of it, so progress must be overdue */
+    NEEDS_DELAY = 1 << 4,  /* a cluster may work in spite of it, so progress must be overdue */
+    IS_HANDICAP = 1 << 5   /* it names faults that a correct Raft may get past (DG5) */
 };
 
 /* The first cause that applies makes the sentence. Later ones add details. */
@@ -31,13 +34,13 @@ static const struct cause {
     { cause_refusal, IS_FALLBACK | NEEDS_DELAY },
 
     /* progress is unlikely */
-    { cause_overload, NEEDS_EVIDENCE },
-    { cause_hopeless_clients, IS_FALLBACK },
-    { cause_slow_clients, IS_FALLBACK | NEEDS_DELAY },
-    { cause_slow_candidate, IS_FALLBACK | NEEDS_DELAY },
-    { cause_slow_quorum, IS_FALLBACK | NEEDS_DELAY },
-    { cause_slow_followers, IS_FALLBACK | NEEDS_DELAY },
-    { cause_changing_leaders, NEEDS_EVIDENCE | IS_FALLBACK | NEEDS_DELAY },
+    { cause_overload, IS_HANDICAP | NEEDS_EVIDENCE },
+    { cause_hopeless_clients, IS_HANDICAP | IS_FALLBACK },
+    { cause_slow_clients, IS_HANDICAP | IS_FALLBACK | NEEDS_DELAY },
+    { cause_slow_candidate, IS_HANDICAP | IS_FALLBACK | NEEDS_DELAY },
+    { cause_slow_quorum, IS_HANDICAP | IS_FALLBACK | NEEDS_DELAY },
+    { cause_slow_followers, IS_HANDICAP | IS_FALLBACK | NEEDS_DELAY },
+    { cause_changing_leaders, IS_HANDICAP | NEEDS_EVIDENCE | IS_FALLBACK | NEEDS_DELAY },
     { cause_same_timers, IS_FALLBACK | NEEDS_DELAY },
 
     /* no fault explains what the peers do (DG2) */
@@ -87,7 +90,23 @@ static bool may_apply(const struct diagnosis *diagnosis, const struct cause *cau
     return (cause->traits & IS_FALLBACK) == 0 || !diagnosis->has_cause;
 }
 
-void diagnose(struct diagnosis *diagnosis)
+/* Return the cluster time at which the stall began, or 0 if all of the past matters. */
+static uint64_t stall_start_ns(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct question *question = &diagnosis->question;
+    if (question->keeps_leader || question->leader != PEER_NONE || !question->has_failed) return 0;
+
+    /* the last commit would be too late, because a cluster that keeps losing leaders commits */
+    uint64_t wait_ns = MIN_OF(question->wait.ns + WAIT_PRECISION_NS, facts->now_ns);
+    uint64_t start_ns = MIN_OF(facts->evidence->fault_ns, facts->now_ns - wait_ns);
+    if (!facts_has_timers(facts)) return start_ns;
+
+    /* while timers run, whatever keeps a cluster down happens again and again */
+    return MAX_OF(start_ns, facts->now_ns - MIN_OF(facts_quiet_ns(facts), facts->now_ns));
+}
+
+static void try_causes(struct diagnosis *diagnosis)
 {
     /* all causes must see the same cluster, with the same leader (DG3) */
     support_survey(diagnosis);
@@ -101,10 +120,25 @@ void diagnose(struct diagnosis *diagnosis)
         if (diagnosis->has_cause) continue;
 
         if (has_found) diagnosis->source = SOURCE_FINDINGS;
+        diagnosis->blames_handicap = has_found && (cause->traits & IS_HANDICAP) != 0;
         diagnosis->has_cause = diagnosis->source != SOURCE_NONE;
         diagnosis->cause_count = MIN_OF(diagnosis->count, CAUSE_FINDINGS_MAX);
     }
 
     diagnosis->is_unexplained = !diagnosis->has_cause && !causes_are_needless(diagnosis);
     causes_add_background(diagnosis);
+}
+
+void diagnose(struct diagnosis *diagnosis)
+{
+    /* an event from before the stall is no cause (DG4) */
+    const struct evidence *whole = diagnosis->facts.evidence;
+    uint64_t start_ns = whole != NULL ? stall_start_ns(diagnosis) : 0;
+    struct evidence *recent = start_ns != 0 ? evidence_since(whole, start_ns) : NULL;
+    if (recent != NULL) diagnosis->facts.evidence = recent;
+
+    try_causes(diagnosis);
+
+    diagnosis->facts.evidence = whole;
+    free(recent);
 }

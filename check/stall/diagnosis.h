@@ -18,7 +18,10 @@
  *              that is needed for a quorum
  *        (DG2) a peer is blamed for its behavior only if no fault explains that behavior
  *        (DG3) all findings come from the same view of the cluster, in which at most one peer
- *              counts as the leader. */
+ *              counts as the leader
+ *        (DG4) no cause rests on a refusal or a change of leaders from before the stall
+ *        (DG5) a fault is the cause only if a correct Raft would not get past it. If that is only
+ *              likely, `blames_handicap` asks cluster/sim/investigate/stall_trial.h to test it. */
 #ifndef CHECK_STALL_DIAGNOSIS_H
 #define CHECK_STALL_DIAGNOSIS_H
 

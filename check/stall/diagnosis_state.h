@@ -41,10 +41,11 @@ struct diagnosis {
     bool can_commit;                    /* there is a leader, and a quorum can answer it */
     uint32_t focus; /* that leader, or else the peer that comes closest to a majority, or 0 */
 
-    bool has_obstacle;   /* the faults or the peers' state prove that there can be no progress */
-    bool has_cause;      /* false if the cause is unknown, or if nothing is wrong */
-    bool is_unexplained; /* there is no cause, although the cluster does not seem to work */
-    bool has_hint;       /* the caller knows that a warning will name a mistake of the node */
+    bool has_obstacle;    /* the faults or the peers' state prove that there can be no progress */
+    bool has_cause;       /* false if the cause is unknown, or if nothing is wrong */
+    bool is_unexplained;  /* there is no cause, although the cluster does not seem to work */
+    bool blames_handicap; /* the cause is a fault that makes progress only unlikely */
+    bool has_hint;        /* the caller knows that a warning will name a mistake of the node */
     enum cause_source source;
 
     /* The first `cause_count` findings make the sentence, and the others are details. With

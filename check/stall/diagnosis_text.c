@@ -156,6 +156,42 @@ static peer_set peers_to_describe(const struct diagnosis *diagnosis)
     return peers;
 }
 
+/* List the last error of each peer, unless the sentence has quoted it. Return true if they include
+ * the client's very last one. */
+static bool add_refusals(struct diagnosis_text *text, const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct question *question = &diagnosis->question;
+    bool is_operation = question->wait.kind == LIMIT_CLIENT && !question->knows_outcome;
+    if (!question->has_failed || !is_operation || diagnosis->has_obstacle) return false;
+    /* a lab's errors are written by Ringside's adapter, and tell its author nothing */
+    if (program_has(facts->coverage.program, RUNS_IN_OUR_PROGRAM)) return false;
+
+    bool has_last = false;
+    peer_set listed = 0;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        struct peer_error group = facts->refusals[id].error;
+        if (group.count == 0 || peer_in(listed, id)) continue;
+
+        for (uint32_t other = id + 1; other <= facts->slots; other++) {
+            const struct peer_error *error = &facts->refusals[other].error;
+            if (error->count == 0 || !peer_error_equals(&group, error)) continue;
+
+            group.peers |= error->peers;
+            group.count += error->count;
+        }
+        listed |= group.peers;
+
+        bool is_last = peer_error_equals(&group, &facts->error);
+        has_last |= is_last;
+        if (is_last && diagnosis->source == SOURCE_ERROR) continue;
+
+        struct out line = next_detail(text);
+        add_error(&line, &group);
+    }
+    return has_last;
+}
+
 static void add_last_error(struct diagnosis_text *text, const struct diagnosis *diagnosis)
 {
     const struct peer_error *error = &diagnosis->facts.error;
@@ -164,6 +200,7 @@ static void add_last_error(struct diagnosis_text *text, const struct diagnosis *
     bool awaits_change =
         question->knows_outcome || question->promotes || question->leader != PEER_NONE;
     bool is_related = error->outcome == CHANGE_PENDING || awaits_change;
+    if (add_refusals(text, diagnosis)) return;
     if (error->is_redirection && diagnosis->has_cause) return;
 
     if (error->count > 0 && is_related && !is_known && diagnosis->source != SOURCE_ERROR) {

@@ -9,10 +9,19 @@
 
 static const uint64_t PAUSE_STEP_NS = 100 * NS_PER_MS; /* so that similar pauses are equal */
 
+static size_t count_pairs(uint32_t slots)
+{
+    return (size_t)(slots + 1) * (slots + 1);
+}
+
+static size_t evidence_bytes(uint32_t slots)
+{
+    return sizeof(struct evidence) + count_pairs(slots) * sizeof(struct refusal);
+}
+
 struct evidence *evidence_new(uint32_t slots)
 {
-    size_t pairs = (size_t)(slots + 1) * (slots + 1);
-    struct evidence *evidence = xcalloc(1, sizeof(*evidence) + pairs * sizeof(struct refusal));
+    struct evidence *evidence = xcalloc(1, evidence_bytes(slots));
     evidence->slots = slots;
     evidence->exchanges = exchanges_new(slots);
     return evidence;
@@ -22,6 +31,25 @@ void evidence_free(struct evidence *evidence)
 {
     if (evidence != NULL) free(evidence->exchanges);
     free(evidence);
+}
+
+struct evidence *evidence_since(const struct evidence *evidence, uint64_t start_ns)
+{
+    struct evidence *copy = xmalloc(evidence_bytes(evidence->slots));
+    memcpy(copy, evidence, evidence_bytes(evidence->slots));
+
+    /* the start of a reign remains, because it shows that an election was won */
+    for (struct reign *reign = copy->reigns; reign < copy->reigns + REIGNS_MAX; reign++)
+        if (reign->ended_ns != 0 && reign->ended_ns < start_ns)
+            *reign = (struct reign){ .begun_ns = reign->begun_ns };
+
+    for (size_t i = 0; i < count_pairs(copy->slots); i++)
+        if (copy->refusals[i].times.last_ns < start_ns)
+            copy->refusals[i] = (struct refusal){ .reason = FINDING_NONE };
+
+    for (uint32_t id = 1; id <= copy->slots; id++)
+        if (copy->peer[id].depositions.last_ns < start_ns) copy->peer[id].depositions.count = 0;
+    return copy;
 }
 
 static size_t pair_of(const struct evidence *evidence, uint32_t voter, uint32_t candidate)
@@ -83,6 +111,18 @@ static void reset_gauge(struct gauge *gauge, uint64_t index, uint64_t time_ns)
     *gauge = (struct gauge){ .readings[0] = { index, time_ns } };
 }
 
+/* A candidate may ask for votes, and any peer may refuse, before it has stored its term. An unknown
+ * message counts only if it answers one of that term, whose sender is really in it. Otherwise, it
+ * may belong to a pre-vote. */
+static bool relies_on_its_term(const struct evidence *evidence, const struct message_event *message)
+{
+    const struct message_event *received =
+        &exchanges_latest(evidence->exchanges, message->to, message->from)->requests.last;
+    if (message->kind == MESSAGE_NODE)
+        return received->term == message->term && evidence->peer[message->to].term >= message->term;
+    return message->kind == MESSAGE_APPEND_REQUEST || message->granted;
+}
+
 void evidence_add_message(struct evidence *evidence, const struct message_event *message)
 {
     bool is_between_peers = MIN_OF(message->from, message->to) != PEER_NONE &&
@@ -92,6 +132,9 @@ void evidence_add_message(struct evidence *evidence, const struct message_event 
     struct peer_evidence *sender = &evidence->peer[message->from];
     exchanges_add(evidence->exchanges, message);
     if (!message->is_from_node) return;
+
+    bool is_first_late = evidence->unreported.from == PEER_NONE && message->term > sender->term;
+    if (is_first_late && relies_on_its_term(evidence, message)) evidence->unreported = *message;
 
     /* the RPCs of a user's node may show more than its reports */
     if (message->kind == MESSAGE_VOTE_REQUEST) {
@@ -163,6 +206,9 @@ static void add_rival(struct evidence *evidence, uint32_t id, uint64_t now_ns)
     if (reign->leader == PEER_NONE || id == PEER_NONE || reign->rival != PEER_NONE) return;
 
     reign->rival = id;
+    reign->was_outdated = false;
+    for (uint32_t other = 1; other <= evidence->slots; other++)
+        reign->was_outdated |= other != id && evidence->peer[other].term > reign->term;
     reign->silence_ns =
         exchanges_silence_ns(evidence->exchanges, reign->leader, id, reign->begun_ns, now_ns);
 }

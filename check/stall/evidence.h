@@ -29,6 +29,7 @@ struct reign { /* the time from one election to the next */
     peer_set above;       /* the peers that already had a higher term when it began */
     uint64_t disk_ns;     /* the delay of its leader's writes when it ended */
     uint32_t rival;       /* the last peer to leave its term unasked, or the leader if it gave up */
+    bool was_outdated;    /* at that time, another peer already had a newer term */
     uint64_t silence_ns;  /* see exchanges_silence_ns(); toward that peer, at that time */
 };
 struct gauge { /* an index, at its last change in each of the last seconds in which it changed */
@@ -71,6 +72,8 @@ struct evidence {
     uint64_t proposal_ns;               /* when one first appended an entry after that */
     uint64_t configured_ns;             /* when a peer last changed its configuration */
     struct configuration configuration; /* the newest one; empty if there was no change */
+    /* The first message with a term that its sender had not reported; `from` is 0 if none. */
+    struct message_event unreported;
     uint64_t reign_count;
     struct reign reigns[REIGNS_MAX]; /* the last ones, as a ring */
     struct peer_evidence peer[PEER_MAX + 1];
@@ -80,6 +83,9 @@ struct evidence {
 /* Return an empty summary for peers 1..slots. */
 struct evidence *evidence_new(uint32_t slots);
 void evidence_free(struct evidence *evidence);
+/* Return a copy without the reigns, refusals and depositions that have ended before a cluster time.
+ * It borrows the exchanges, so release it with free(). */
+struct evidence *evidence_since(const struct evidence *evidence, uint64_t start_ns);
 /* Add an event, which may contain any bytes. Messages go to the next function instead. */
 void evidence_add(struct evidence *evidence, const struct trace_event *event);
 /* Only TRACE_SENT counts. Each sender's messages must be in order. */

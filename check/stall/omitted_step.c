@@ -300,7 +300,8 @@ static struct finding timer_is_reset(const struct pair *pair)
 
 static struct finding leader_stays(const struct pair *pair)
 {
-    return pair->reign->rival == pair->actor ? FINDING(RESIGNS, pair->actor) : nothing;
+    bool has_resigned = pair->reign->rival == pair->actor && !pair->reign->was_outdated;
+    return has_resigned ? FINDING(RESIGNS, pair->actor) : nothing;
 }
 
 static struct finding leader_is_followed(const struct pair *pair)

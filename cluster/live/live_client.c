@@ -272,3 +272,8 @@ struct peer_error live_client_last_error(struct live_client *live)
 {
     return client_last_error(live->client, client_now(live, real_now_ns()));
 }
+
+struct last_refusal live_client_last_refusal(struct live_client *live, uint32_t id)
+{
+    return client_last_refusal(live->client, id, client_now(live, real_now_ns()));
+}

@@ -49,6 +49,8 @@ uint64_t live_client_deadline(const struct live_client *live);
 void live_client_sleep(struct live_client *live, uint64_t until_ns);
 /* See client_last_error(). */
 struct peer_error live_client_last_error(struct live_client *live);
+/* See client_last_refusal(). */
+struct last_refusal live_client_last_refusal(struct live_client *live, uint32_t id);
 /* See client_operation_errors(). */
 const struct operation_errors *live_client_errors(const struct live_client *live);
 

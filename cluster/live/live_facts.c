@@ -89,6 +89,7 @@ struct cluster_facts live_facts(const struct supervisor *supervisor)
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         facts.peer[id] = live_peer_facts(cluster, id);
         facts.peer[id].has_hanging_disk = cluster_peer_is_blocked_on_disk(cluster, id);
+        facts.refusals[id] = live_client_last_refusal(supervisor->client, id);
     }
     return facts;
 }

@@ -71,8 +71,10 @@ static void collect_result(const struct plan *plan, struct run_result *result)
     if (knowledge_has_late_reports(world->oracle.knowledge))
         caveat_add(&result->caveats, CAVEAT_LATE_REPORTS, NULL, NULL);
 
-    /* the interpreter has added the exchange of a storm */
-    if (world->oracle.violated && violation_kind(&result->violation) != FAILURE_MESSAGE_STORM) {
+    /* the interpreter has added the exchange of a storm, or has seen that reports are late */
+    bool is_explained = violation_kind(&result->violation) == FAILURE_MESSAGE_STORM ||
+                        result->violation.reason == VIOLATION_REPORTS_LATE;
+    if (world->oracle.violated && !is_explained) {
         struct violation violation = world->oracle.violation;
         violation.line = result->violation.line; /* the oracle knows nothing of the plan */
         run_result_set_unsafe(result, &violation);

@@ -484,6 +484,7 @@ static void diagnose_world(void *state, struct question question, struct diagnos
 {
     const struct sim_backend *backend = state;
     const struct world *world = backend->world;
+    const struct client *client = backend->workload.endpoints[0].client;
     *diagnosis = (struct diagnosis){
         .question = question,
         .facts = { .slots = world->slots - world->spares,
@@ -493,12 +494,13 @@ static void diagnose_world(void *state, struct question question, struct diagnos
                    .rule = link_table_rule,
                    .links = &backend->table,
                    .evidence = world->evidence,
-                   .error =
-                       client_last_error(backend->workload.endpoints[0].client, world->now_ns) },
+                   .error = client_last_error(client, world->now_ns) },
     };
 
-    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
         diagnosis->facts.peer[id] = machine_facts(&world->machines[id]);
+        diagnosis->facts.refusals[id] = client_last_refusal(client, id, world->now_ns);
+    }
     diagnose(diagnosis);
     diagnosis->has_hint = question.has_failed && world->nodes != NULL && has_hints(world);
 

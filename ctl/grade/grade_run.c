@@ -3,6 +3,7 @@
 
 #include "base/process/interrupt.h"
 #include "cluster/sim/investigate/blame.h"
+#include "cluster/sim/investigate/stall_trial.h"
 #include "ctl/modes/run_plan.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/runner/races.h"
@@ -112,6 +113,7 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
                            plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
     if (failure_id_equals(rerun.id, result->id.text)) result->mistake = rerun.mistake;
     if (is_repeated && result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
+    stall_trial_run(&config, plan, result);
 
     result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
     virtual_nodes_warnings(runner->nodes, run_result_has_failed(result), &result->caveats);

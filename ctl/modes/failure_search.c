@@ -5,8 +5,8 @@
 #include "base/process/interrupt.h"
 
 enum { BLAME_SECONDS_MAX = 120 };
-/* The user learns the cause only after the shrinking, which can take long under a heavy load.
- * This counts CPU time, so that a busy machine gets the same plan. */
+/* Shrinking can take long under a heavy load. This counts CPU time, so that a busy machine gets
+ * the same plan. */
 enum { SHRINK_SECONDS_MAX = 30 };
 
 static uint64_t limit_ns;     /* real time before which the search does not stop */

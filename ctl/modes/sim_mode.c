@@ -4,6 +4,7 @@
 
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
+#include "cluster/sim/investigate/stall_trial.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
 #include "ctl/modes/sim_record.h"
@@ -22,6 +23,7 @@ struct printed_run {
     const struct plan *shrunk_from; /* the original plan, or NULL if the run has that one */
     char command[6 * PATH_MAX];     /* runs it again */
     const char *early_stop;         /* see search_smallest() */
+    bool is_announced;              /* the original's failure was printed before shrinking */
     struct artifacts files;
     struct recorded_harm harm;
 };
@@ -41,6 +43,14 @@ static struct shared_options without_files(const struct shared_options *options)
 }
 
 /* ---- the first run ---- */
+
+static void test_stall(const struct suite *suite, const struct plan *plan,
+                       struct run_result *result)
+{
+    struct runner_config config = config_of(suite);
+    config.stopped = interrupt_has_arrived;
+    if (!suite->options->skips_blame) stall_trial_run(&config, plan, result);
+}
 
 static bool can_rewrite_files(const struct shared_options *options)
 {
@@ -81,6 +91,15 @@ static err_t check_nodes(const struct suite *suite, const struct job *job,
     return virtual_nodes_check_start(suite->nodes);
 }
 
+/* The same. If the run has failed for another reason, complete its explanation. */
+static err_t examine_run(const struct suite *suite, const struct job *job, const struct plan *plan,
+                         struct run_result *result)
+{
+    err_t err = check_nodes(suite, job, result);
+    if (err == ERR_OK && result->end != PLAN_DONE) test_stall(suite, plan, result);
+    return err;
+}
+
 /* Without --seeds, the first run writes the named files, and a failure replaces them. A pipe cannot
  * take a run back, so it gets this one only if it passes. */
 static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
@@ -99,7 +118,7 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
     if (err != ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
     races_judge(virtual_nodes_races(suite->nodes), outcome);
-    return check_nodes(suite, job, &outcome->result);
+    return examine_run(suite, job, test->plan, &outcome->result);
 }
 
 static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
@@ -123,10 +142,12 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
 
     if (suite->options->runs_twice) sim_twice(&config, &plan, steps, &outcome->result);
     else runner_run(&config, &plan, steps, &outcome->result);
-    plan_run_free(&random);
     races_judge(virtual_nodes_races(suite->nodes), outcome);
 
-    return interrupt_has_arrived() ? interrupt_check() : check_nodes(suite, job, &outcome->result);
+    err_t err = interrupt_has_arrived() ? interrupt_check()
+                                        : examine_run(suite, job, &plan, &outcome->result);
+    plan_run_free(&random);
+    return err;
 }
 
 /* ---- shrinking a failure ---- */
@@ -213,12 +234,36 @@ static void print_files(const struct shared_options *files, const struct artifac
     result_print_logs(artifacts, tap);
 }
 
-/* The smallest plan has other lines and peers than the user's file. */
-static bool differs_from_written(const struct failure_case *failure, const struct printed_run *run)
+/* The smallest plan has other lines and peers than the original. */
+static bool differs_from_original(const struct failure_case *failure, const struct printed_run *run)
 {
-    return failure->test->plan != NULL && run->shrunk_from != NULL &&
+    return run->shrunk_from != NULL &&
            strcmp(failure->failed->failure,
                   violation_describe(&run->plan_run.result.violation).text) != 0;
+}
+
+static bool differs_from_written(const struct failure_case *failure, const struct printed_run *run)
+{
+    return failure->test->plan != NULL && differs_from_original(failure, run);
+}
+
+/* Print the failure before shrinking, which can take a minute. Return false if the printer has
+ * already done so in its own way, or if the smallest plan will be there at once. */
+static bool announce(const struct suite *suite, const struct failure_case *failure,
+                     const struct run_result *repeated, struct tap *tap)
+{
+    bool is_quick = suite->nodes == NULL && failure->test->plan == NULL;
+    if (!printer_of(tap)->begins_with_cause || is_quick) return false;
+
+    /* only the first run has the user's line numbers, and only the second knows the mistake */
+    if (failure->point == NULL) {
+        printer_of(tap)->failed_seed(failure->failed, tap);
+    } else {
+        struct run_result result = failure->point->outcome->result;
+        result.mistake = repeated->mistake;
+        result_print_failure("failed", &result, tap);
+    }
+    return true;
 }
 
 static void print_smallest(const struct printed_run *run, struct tap *tap)
@@ -287,15 +332,14 @@ static void print_blame(const struct suite *suite, const struct plan *plan,
 }
 
 static void print_cause(const struct suite *suite, const struct failure_case *failure,
-                        const struct printed_run *run, bool is_as_written, struct tap *tap)
+                        const struct printed_run *run, struct tap *tap)
 {
     const struct plan_run *plan_run = &run->plan_run;
     if (failure_id_equals(plan_run->result.id, failure->failed->id.text)) {
-        if (is_as_written && differs_from_written(failure, run)) {
-            report_original_failure(failure->point, failure->failed, tap);
+        if (run->is_announced && differs_from_original(failure, run)) {
             tap_cause(tap, "after shrinking", violation_describe(&plan_run->result.violation).text);
             result_print_points(&plan_run->result, tap);
-        } else {
+        } else if (!run->is_announced) {
             if (differs_from_written(failure, run) && plan_run->result.line != 0)
                 tap_comment(tap, "the line below is in the smallest plan; the files show your own");
             result_print_failure("failed", &plan_run->result, tap);
@@ -305,7 +349,7 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
         return;
     }
 
-    printer_of(tap)->failed_seed(failure->failed, tap);
+    if (!run->is_announced) printer_of(tap)->failed_seed(failure->failed, tap);
     if (suite->nodes != NULL && !interrupt_has_arrived())
         tap_comment(tap,
                     "the seed %s with new processes. Either the node keeps state when it "
@@ -344,8 +388,7 @@ static void print_run(const struct suite *suite, const struct failure_case *fail
 
     for (const enum failure_section *section = printer_of(tap)->sections;; section++) {
         switch (*section) {
-        case SECTION_CAUSE: print_cause(suite, failure, run, false, tap); break;
-        case SECTION_CAUSE_AS_WRITTEN: print_cause(suite, failure, run, true, tap); break;
+        case SECTION_CAUSE: print_cause(suite, failure, run, tap); break;
         case SECTION_REMARKS: report_failure_remarks(failure->point, tap); break;
         case SECTION_PLAN: print_plan(failure, run, tap); break;
         case SECTION_FILES: print_files(files, &run->files, tap); break;
@@ -412,6 +455,8 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     struct printed_run run = { 0 };
     snprintf(run.command, sizeof(run.command), "%s", failure->command);
     bool can_shrink = repeats && !options->no_shrink && !failed_at_start(&original.result);
+    if (repeats) memcpy(failed->mistake, original.result.mistake.text, sizeof(failed->mistake));
+    run.is_announced = can_shrink && announce(suite, failure, &original.result, tap);
     bool is_shrunk = can_shrink && shrink(suite, failure, &original, &run, tap);
     struct plan_run written = as_written(&original, failure->test->plan);
     if (is_shrunk) save_smallest(&files, failed->failure, &run);
@@ -423,14 +468,15 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     if (err == ERR_OK) err = record(failure->test, &written, recording, &run);
     if (options->has_seeds) event_log_close(files.log, "sim", EXIT_UNMET);
 
-    const struct run_result *whole = is_shrunk ? &original.result : &run.plan_run.result;
-    if (failure_id_equals(whole->id, failed->id.text))
-        memcpy(failed->mistake, whole->mistake.text, sizeof(failed->mistake));
+    struct run_result *printed = &run.plan_run.result;
+    if (!is_shrunk && failure_id_equals(printed->id, failed->id.text))
+        memcpy(failed->mistake, printed->mistake.text, sizeof(failed->mistake));
 
     if (err == ERR_OK) {
+        test_stall(suite, &run.plan_run.plan, printed);
         print_run(suite, failure, &files, &run, tap);
     } else {
-        printer_of(tap)->failed_seed(failed, tap);
+        if (!run.is_announced) printer_of(tap)->failed_seed(failed, tap);
         print_plan(failure, &run, tap);
     }
 

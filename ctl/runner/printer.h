@@ -16,8 +16,7 @@ struct test_point;
 /* What can be said about a failure in virtual time. */
 enum failure_section {
     SECTION_END,
-    SECTION_CAUSE,            /* in the smallest plan */
-    SECTION_CAUSE_AS_WRITTEN, /* the same, after the cause in the user's plan if that differs */
+    SECTION_CAUSE, /* in the smallest plan */
     SECTION_REMARKS,
     SECTION_PLAN,
     SECTION_FILES,
@@ -31,6 +30,7 @@ enum failure_section {
 struct printer {
     bool shows_steps;             /* of a single run, and what its peers write to stderr */
     bool heads_plan_with_command; /* instead of SECTION_RERUN_COMMAND */
+    bool begins_with_cause; /* `test` says nothing about a failure, so the cause must not wait */
     const char *play_label, *evidence_indent;
     const enum failure_section *sections; /* in their order, up to SECTION_END */
 

@@ -139,14 +139,46 @@ static void explain_storm(const struct interpreter *run, struct violation *storm
                            &(struct out){ storm->detail, sizeof(storm->detail), 0 });
 }
 
+/* Return true if a rule has compared one node's claim with what the others have reported. */
+static bool relies_on_other_reports(enum violation_reason reason)
+{
+    static const enum violation_reason reasons[] = {
+        VIOLATION_TOO_FEW_VOTES, VIOLATION_TOO_FEW_HOLDERS, VIOLATION_TOO_FEW_DISKS,
+        VIOLATION_TOO_FEW_HEARD, VIOLATION_MATCH_WRONG,     VIOLATION_MATCH_PAST_END,
+        VIOLATION_MATCH_HAS_GAP,
+    };
+    for (size_t i = 0; i < COUNT(reasons); i++)
+        if (reasons[i] == reason) return true;
+    return false;
+}
+
+/* If reports lag behind messages, a correct leader seems to act without a majority. */
+static void excuse_by_late_reports(const struct interpreter *run, struct violation *violation)
+{
+    const struct backend *backend = run->backend;
+    if (backend->evidence == NULL || !relies_on_other_reports(violation->reason)) return;
+
+    struct expect_view view;
+    backend->observe(backend->state, &view);
+    const struct evidence *past = backend->evidence(backend->state);
+    bool writes_reports =
+        view.coverage.program == PROGRAM_NODE && coverage_has(view.coverage, STATE_BIT(TERM));
+    if (!writes_reports || past == NULL || past->unreported.from == PEER_NONE) return;
+
+    *violation =
+        VIOLATION(REPORTS_LATE, .peer = past->unreported.from, .term = past->unreported.term);
+}
+
 void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                              const struct violation *violation)
 {
     struct violation explained = *violation;
     if (violation_kind(violation) == FAILURE_MESSAGE_STORM) explain_storm(run, &explained);
+    excuse_by_late_reports(run, &explained);
+    if (explained.reason != violation->reason) name = failure_name(violation_kind(&explained));
 
     report_failure(run, name, violation_describe(&explained).text, NULL, &explained,
-                   failure_id_of(violation));
+                   failure_id_of(&explained));
 }
 
 static void fail_step(struct interpreter *run, const struct step *step, const char *reason,
@@ -264,6 +296,7 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
 
     /* without a cause, the symptom and the states of the peers are all that the reader has */
     fail_step(run, step, reason, diagnosis.has_cause ? &words : NULL);
+    run->result.blames_handicap = diagnosis.blames_handicap;
     if (diagnosis.has_cause) run->result.stalled_peer = stalled_peer(&diagnosis);
 
     char *cause = run->result.last_words.cause;

@@ -80,7 +80,8 @@ struct run_result {
     uint32_t line;
     enum step_kind step_kind;
     char statement[256];
-    bool lacks_majority; /* it needed one, but faults had left none */
+    bool lacks_majority;  /* it needed one, but faults had left none */
+    bool blames_handicap; /* as in struct diagnosis */
 
     bool is_simulated;
     uint64_t end_ns; /* the length of the run, in virtual or real time */

@@ -70,6 +70,7 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			driver = &holdupDriver{Driver: start(conn), conn: conn, terms: map[string]int{}}
 			driver.sleep(now)
 		} else {
+			conn.stall = message.Ringside.Stall
 			driver.take(message, now)
 		}
 

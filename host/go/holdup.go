@@ -109,6 +109,14 @@ type trial struct {
 	OrderMs     int64 `json:"order_ms"`
 }
 
+// A Stall says that a trial has reached the stall that it examines.
+type Stall struct {
+	PatienceMs int64 `json:"patience_ms"` // if not 0, a call to a silent peer must fail after this time
+}
+
+// Stall returns nil unless the latest message has announced one.
+func (c *Conn) Stall() *Stall { return c.stall }
+
 // IsTrial returns true if Ringside repeats a failed run to find its cause.
 func (c *Conn) IsTrial() bool { return c.init.Ringside.Trial != nil }
 

@@ -73,6 +73,7 @@ type ownMembers struct {
 		Now        int64 `json:"now_ms"`
 		Seed       int64
 		Trial      *trial
+		Stall      *Stall
 
 		Calm        bool
 		Buggify     map[string]bool
@@ -100,6 +101,7 @@ type Conn struct {
 	features Body
 	term     int // as last reported
 	isLeader bool
+	stall    *Stall
 }
 
 func newConn(init Message) *Conn {
@@ -206,7 +208,7 @@ func read() (message Message) {
 		os.Exit(0)
 	}
 
-	if _, rest, isTick := bytes.Cut(line, tickPrefix); isTick {
+	if _, rest, isTick := bytes.Cut(line, tickPrefix); isTick && !bytes.ContainsRune(rest, ',') {
 		message.Type = "tick"
 		rest, _, message.Ringside.Calm = bytes.Cut(rest, []byte(`,"calm":true`))
 		message.Ringside.Now, err = strconv.ParseInt(string(bytes.TrimRight(rest, "}\n")), 10, 64)

@@ -20,6 +20,8 @@
     X(COMMIT, "commit", "last changed its commit index")                                           \
     X(ENTRY, "entry", "added entry")                                                               \
     X(DELETION, "deletion", "changed or deleted entry")                                            \
+    X(STEP, "step", "broke the rule in a step that handled")                                       \
+    X(WAIT, "wait", "has waited")                                                                  \
     X(FAILURE, "failure", "showed this")
 #define NOTE_ENUM(kind, word, action) NOTE_##kind,
 enum note_kind { NOTE_LIST(NOTE_ENUM) NOTE_KIND_COUNT };
@@ -32,7 +34,9 @@ struct node_note {
     uint64_t time_ns; /* on the node's clock */
     uint64_t index;   /* for ENTRY and DELETION */
     uint64_t hash;    /* for ENTRY: of its term and command */
-    char place[128];
+    uint32_t other;   /* for WAIT: the peer whose reply is missing */
+    uint64_t wait_ms; /* for WAIT: so far */
+    char place[160];  /* for STEP: the messages that the peer has handled */
 };
 
 /* A zeroed trial changes nothing, and only collects notes. */
@@ -41,6 +45,11 @@ struct node_trial {
     const struct node_trial *original;
     const struct node_note *denied;
     uint32_t order; /* if not 0, the instant of `denied` gets another order of goroutines */
+
+    /* While `is_in_stall` is true, the nodes note their waits. If `patience_ms` is not 0, they also
+     * let a call to a silent peer fail after that time. */
+    bool is_in_stall;
+    uint32_t patience_ms;
 
     uint32_t starts;
     struct node_note *notes;

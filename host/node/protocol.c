@@ -224,15 +224,27 @@ char *protocol_forward(const char *text, size_t length, uint64_t now_ms)
     return line;
 }
 
-char *protocol_add_calm(char *line)
+/* In virtual time, each line ends with the member `ringside` of its body. Add a member to that. */
+static char *extend_line(char *line, const char *member)
 {
-    /* in virtual time, each line ends with the member `ringside` of its body */
     char *longer;
     int length = (int)(strlen(line) - strlen("}}}"));
     CHECK(strcmp(line + length, "}}}") == 0);
-    CHECK(asprintf(&longer, "%.*s,\"calm\":true}}}", length, line) >= 0);
+    CHECK(asprintf(&longer, "%.*s,%s}}}", length, line, member) >= 0);
     free(line);
     return longer;
+}
+
+char *protocol_add_calm(char *line)
+{
+    return extend_line(line, "\"calm\":true");
+}
+
+char *protocol_mark_stall(char *line, uint32_t patience_ms)
+{
+    char member[64];
+    snprintf(member, sizeof(member), "\"stall\":{\"patience_ms\":%u}", patience_ms);
+    return extend_line(line, member);
 }
 
 /* Return a line from Ringside whose body has these members. For such a frequent and short line,
@@ -299,9 +311,7 @@ static enum node_problem decode_forward(const char *text, size_t length, json_t 
                                         struct protocol_message *message)
 {
     json_t *source = json_object_get(message->line, "src");
-    json_t *term = json_object_get(body, "term");
-    if (json_is_integer(term) && json_integer_value(term) > 0)
-        message->term = (uint64_t)json_integer_value(term);
+    message->term = rpc_fields_term(body);
 
     if (is_forwardable(text, length, message->line)) {
         message->text = xstrndup(text, length);
@@ -650,6 +660,8 @@ static enum node_problem decode_note(json_t *body, struct protocol_message *mess
         if (strcmp(word, words[kind]) == 0) note->kind = kind;
     note->index = (uint64_t)json_integer_value(json_object_get(body, "index"));
     note->hash = (uint64_t)json_integer_value(json_object_get(body, "hash"));
+    note->wait_ms = (uint64_t)json_integer_value(json_object_get(body, "ms"));
+    note->other = (uint32_t)json_integer_value(json_object_get(body, "peer"));
     snprintf(note->place, sizeof(note->place), "%s", place);
     node_text_clean(note->place);
     return PROBLEM_NONE;

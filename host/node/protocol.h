@@ -51,6 +51,8 @@ char *protocol_request(uint32_t self, uint32_t client, uint64_t request,
 char *protocol_change(const struct packet *packet, uint64_t now_ms);
 /* Return a message from another node (protocol_message.text), with the virtual time if any. */
 char *protocol_forward(const char *text, size_t length, uint64_t now_ms);
+/* Add the member `stall` of a trial to such a line in virtual time. Frees `line`. */
+char *protocol_mark_stall(char *line, uint32_t patience_ms);
 /* Return a `tick` message, which tells a node that virtual time has reached its wake_ms. Ticks are
  * not used in real time. */
 char *protocol_tick(uint32_t self, uint64_t now_ms);

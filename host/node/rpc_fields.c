@@ -34,6 +34,13 @@ static bool read_number(json_t *body, const char *letters, uint64_t *number)
     return json_is_integer(member) && json_integer_value(member) >= 0;
 }
 
+uint64_t rpc_fields_term(json_t *body)
+{
+    const json_t *term = json_object_get(body, "term"); /* the search is slower */
+    if (term == NULL) term = find_member(body, "term");
+    return (uint64_t)MAX_OF(json_integer_value(term), 0);
+}
+
 static bool read_result(json_t *body, const char *letters, struct node_rpc *rpc)
 {
     const json_t *member = find_member(body, letters);
@@ -77,7 +84,7 @@ static bool may_hold_term(const json_t *value, json_int_t newest)
 static bool may_name_entry_term(json_t *body)
 {
     static const char known[] = "@(type|term|msgid|inreplyto|*index)";
-    json_int_t term = json_integer_value(json_object_get(body, "term"));
+    json_int_t term = (json_int_t)rpc_fields_term(body);
     char letters[NAME_SIZE];
     for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at))
         if (may_hold_term(json_object_iter_value(at), term) &&
@@ -91,8 +98,7 @@ static enum message_kind read_rpc(json_t *body, const char *type, struct node_rp
     /* a pre-vote has the fields of a vote, but is not one [T §9.6] */
     rpc->is_pre_vote = is_pre_vote(body, type);
     rpc->grants_pre_vote = rpc->is_pre_vote && read_vote_reply(body, type, rpc) && rpc->granted;
-    if (rpc->is_pre_vote || strstr(type, "snapshot") != NULL ||
-        json_integer_value(json_object_get(body, "term")) < 1)
+    if (rpc->is_pre_vote || strstr(type, "snapshot") != NULL || rpc_fields_term(body) == 0)
         return MESSAGE_NODE;
     /* check for replies first, because some of them also describe the sender's log */
     if (read_vote_reply(body, type, rpc)) return MESSAGE_VOTE_REPLY;

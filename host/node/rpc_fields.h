@@ -12,5 +12,7 @@
 /* Describe the body of a message, which must be an object with the string `type`. Names match in
  * any spelling, such as lastLogIndex or last_log_index. */
 struct node_rpc rpc_fields_read(json_t *body);
+/* Return the term in such a body, or 0 if it has none. */
+uint64_t rpc_fields_term(json_t *body);
 
 #endif

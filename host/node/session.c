@@ -659,6 +659,9 @@ char *session_next_input(struct session *session)
     session->is_idle = false;
     session->syncs_before_turn = node_disk_syncs(session->disk);
 
+    const struct node_trial *trial = session->config.trial;
+    if (trial != NULL && trial->is_in_stall) line = protocol_mark_stall(line, trial->patience_ms);
+
     const struct buggify_run *buggify = session->config.buggify;
     bool is_calm = session->has_buggify && buggify != NULL && buggify->is_calm;
     return is_calm ? protocol_add_calm(line) : line;

@@ -71,6 +71,11 @@ struct client {
     struct peer_error error;
     uint64_t error_ns;
     bool is_error_of_write;
+    struct own_error {
+        struct peer_error error;
+        uint64_t time_ns;
+        bool is_of_write;
+    } errors_by_peer[PEER_MAX + 1];
     /* the peers that have refused a write since one has last worked, and the one among them that
      * has served a read since then, or 0 */
     peer_set refusers;
@@ -582,6 +587,14 @@ struct peer_error client_last_error(const struct client *client, uint64_t now_ns
     return is_old ? (struct peer_error){ 0 } : client->error;
 }
 
+struct last_refusal client_last_refusal(const struct client *client, uint32_t id, uint64_t now_ns)
+{
+    const struct own_error *last = &client->errors_by_peer[id];
+    uint64_t age_ns = now_ns - MIN_OF(last->time_ns, now_ns);
+    if (age_ns > client_patience_ns(client, ERROR_MEMORY_NS)) return (struct last_refusal){ 0 };
+    return (struct last_refusal){ last->error, age_ns };
+}
+
 static struct peer_error decode_error(const struct client *client, const struct slot *slot)
 {
     const struct frame *frame = &client->packet.frame;
@@ -605,13 +618,6 @@ static struct peer_error decode_error(const struct client *client, const struct 
         memcpy(error.text, client->packet.body, MIN_OF(frame->body_bytes, sizeof(error.text)));
     text_sanitize(error.text, sizeof(error.text));
     return error;
-}
-
-static bool is_same_error(const struct peer_error *a, const struct peer_error *b)
-{
-    return a->outcome == b->outcome && a->change.kind == b->change.kind &&
-           a->change.peers == b->change.peers && a->code == b->code &&
-           strcmp(a->text, b->text) == 0;
 }
 
 /* Return true if a change was refused only because there is nothing left to change. */
@@ -638,14 +644,34 @@ static void track_refusers(struct client *client, const struct slot *slot,
     }
 }
 
+/* Without reports, only the words of an error tell a leader's refusal from a follower's. */
+static void track_sender(struct client *client, const struct slot *slot, uint64_t now_ns)
+{
+    const struct frame *reply = &client->packet.frame;
+    if (reply->from > PEER_MAX) return;
+
+    struct own_error *last = &client->errors_by_peer[reply->from];
+    if (reply->client.status == REPLY_OK) {
+        if (slot->is_write || !last->is_of_write) last->error.count = 0;
+        return;
+    }
+
+    struct peer_error error = decode_error(client, slot);
+    struct peer_error old = client_last_refusal(client, reply->from, now_ns).error;
+    if (peer_error_equals(&old, &error)) error.count += old.count;
+    *last = (struct own_error){ error, now_ns, slot->is_write };
+}
+
 /* Update the last error from a reply, even if no operation waits for it. */
 static void track_errors(struct client *client, const struct slot *slot, uint64_t now_ns)
 {
     const struct frame *frame = &client->packet.frame;
     bool is_change = frame->kind == MESSAGE_CHANGE_REPLY;
     if (!is_change && frame->kind != MESSAGE_CLIENT_REPLY) return;
-    if (!is_change && !program_has(client->config.program, SERVES_SESSIONS))
+    if (!is_change && !program_has(client->config.program, SERVES_SESSIONS)) {
         track_refusers(client, slot, frame);
+        track_sender(client, slot, now_ns);
+    }
 
     if (is_change ? frame->client.index == CHANGE_DONE : frame->client.status == REPLY_OK) {
         /* a read says nothing about the refusal of a write */
@@ -678,7 +704,7 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     client->error_ns = now_ns;
     client->is_error_routine = is_routine;
     client->is_error_of_write = is_operation && slot->is_write && !is_routine;
-    if (last.count == 0 || !is_same_error(&last, &client->error)) return;
+    if (last.count == 0 || !peer_error_equals(&last, &client->error)) return;
 
     client->error.count += last.count;
     client->error.peers |= last.peers;

@@ -172,6 +172,9 @@ uint32_t client_outstanding(const struct client *client);
 const char *client_result_reason(const struct client_result *result);
 /* Return the last error, unless it is old or a request of its kind has succeeded since. */
 struct peer_error client_last_error(const struct client *client, uint64_t now_ns);
+/* The same for the operations that peer `id`, 1 .. PEER_MAX, has answered. Ringside's own peers
+ * have no words of their own, so the result is empty for them. */
+struct last_refusal client_last_refusal(const struct client *client, uint32_t id, uint64_t now_ns);
 /* Return the last errors of operations, however old they are. A redirection to the leader does not
  * replace another error. */
 const struct operation_errors *client_operation_errors(const struct client *client);

@@ -118,6 +118,14 @@ static const struct fault_row {
     { "timers have not run out",
       "cluster 3 election 10s..11s heartbeat 3s\nwait leader\nkill leader\nput a 2\n",
       "their timers have not run out yet (a timeout takes up to 11s)", "unknown" },
+    { "an old refusal is no cause",
+      "cluster 3 preset production\nwait leader\ntimeout follower\nwait 20s\nput x 1\nkill leader\n"
+      "expect leader within 100ms\n",
+      "their timers have not run out yet", "refused" },
+    { "repaired kills are no cause",
+      "cluster 4 preset hand\ntimeout 1\nwait leader\nkill 1\ntimeout 2\nwait leader\nrestart 1\n"
+      "kill 2\ntimeout 3\nwait leader\nrestart 2\nwait 1s\ntimeout 1 2 4\nwait 1s\nexpect leader\n",
+      "had already voted in term 4", "died" },
     { "an entry of an earlier term waits",
       "cluster 5 seed 3 preset lab\nwait leader\nkill leader after-raft-commit\npropose x on "
       "leader\nexpect commit 2 within 5s\n",

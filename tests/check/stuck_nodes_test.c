@@ -216,8 +216,27 @@ static void broken_step_is_named(void **state)
     }
 }
 
+/* Peer 1 leads term 1, and then starts an election itself. */
+static void leader_with_an_old_term_does_not_resign(void **state)
+{
+    UNUSED(state);
+    for (uint64_t other_term = 1; other_term <= 2; other_term++) {
+        struct scene scene = { .term = other_term, .evidence = evidence_new(3), .facts.now_ns = 1 };
+        report(&scene, true, 3, (struct trace_event){ .kind = TRACE_STARTED });
+        scene.term = 1;
+        report(&scene, true, 1, (struct trace_event){ .kind = TRACE_BECAME_LEADER });
+        scene.term = 3;
+        report(&scene, true, 1, (struct trace_event){ .kind = TRACE_BECAME_CANDIDATE });
+
+        assert_int_equal(scene.evidence->reigns[0].rival, 1);
+        assert_int_equal(scene.evidence->reigns[0].was_outdated, other_term > 1);
+        evidence_free(scene.evidence);
+    }
+}
+
 int main(void)
 {
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test(leader_with_an_old_term_does_not_resign));
     GROUP_ROWS(rows, name, broken_step_is_named);
     return group_run("stuck nodes");
 }

@@ -113,6 +113,13 @@ bool live_client_send_query(struct live_client *client, const struct client_quer
     return peer_request->give_up_ns == 0 || ask(peer_request->tag, peer_request->kind);
 }
 
+struct last_refusal live_client_last_refusal(struct live_client *client, uint32_t id)
+{
+    UNUSED(client);
+    UNUSED(id);
+    return (struct last_refusal){ 0 };
+}
+
 struct peer_error live_client_last_error(struct live_client *client)
 {
     UNUSED(client);

@@ -130,6 +130,12 @@ parts() {
     seeds_are_fully_checked
     fails sim --part C --seeds 1..20 --no-shrink --no-blame
     says 'never persisted anything.*use --part B'
+    never_says 'use --part A'
+
+    variant 's/^func (rf \*Raft) Start(.*/& if true { return -1, -1, false }/; /rf.persister.Save/d'
+    fails sim --seeds 1..3 --no-shrink --no-blame
+    says 'never sent a command.*use --part A'
+    never_says 'use --part B'
 }
 
 # The dashboard must not suggest that a lab hides a log that part A does not have.
@@ -476,6 +482,61 @@ stale_term() {
     ! grep -q 'must discard' out || fail 'the check for conflicts is blamed'
 }
 
+# The lines that have last changed the term and the log are correct, so neither is named.
+ignored_term() {
+    variant '/^func (rf \*Raft) InstallSnapshot/,/^}/s/rf.enterTerm(args.Term)/args.Term >= rf.Term/'
+    printf '%s\n' 'cluster 3' 'put a 0' 'kill 3' 'wait leader' 'kill all' 'restart 1 2' 'repeat 12' 'put a 1' end 'restart 3' \
+        'wait 2s' >plan
+    fails sim --no-shrink plan
+    says "peer 3 broke the rule in a step that handled peer .'s InstallSnapshot of term"
+    never_says 'raft.go:'
+}
+
+# The calibration sees only one election, and no follower gets an entry.
+rejected_appends() {
+    variant 's/if args.PrevLogIndex > rf.last() {/if args.PrevLogIndex >= rf.last() {/'
+    fails sim --seeds 1 --no-shrink --no-blame
+    says 'failure: .*rejects an append'
+    never_says 'use --part A'
+}
+
+# With these faults, each of the labs in tests/course/waits stalls.
+silent_peer_plan() {
+    printf '%s\n' 'cluster 3' 'isolate 3' 'expect leader within 10s' 'put a 1' 'wait 1s' 'expect one leader for 10s' \
+        'put a 2' >plan
+}
+
+blocking_calls() {
+    silent_peer_plan
+    for script in "$root"/tests/course/waits/*.sed; do
+        echo "$script"
+        variant -f "$script"
+        fails sim --part B --no-shrink plan
+        says "^  failure: .peer [12] has waited [0-9.]*s for the reply of peer 3 at .*$(sed -n 's/^# Expect: //p' "$script")"
+    done
+
+    variant -f "$root/tests/course/waits/votes-wait-group.sed"
+    fails grade --part A --no-sandbox
+    says 'has waited [0-9.]*s for the reply of peer'
+}
+
+# These labs also wait for dead peers, but that is never the cause of a stall.
+harmless_waits() {
+    silent_peer_plan
+    for script in "$root"/tests/course/waits/correct/*.sed; do
+        echo "$script"
+        variant -f "$script"
+        passes sim --part B plan
+
+        for bug in 's/^\t\trf.commit(index)$//' 's/heartbeat  *= 100/heartbeat = 2000/'; do
+            variant -f "$script" -e "$bug"
+            fails sim --part B --no-shrink plan
+            says 'unmet-expectation'
+            never_says 'has waited'
+        done
+    done
+}
+
 # A new leader gives its own term to the entries that it has inherited. The calibration has fewer peers.
 rewritten_terms() {
     variant 's/^\trf.role = leader$/&; for i := rf.last(); len(rf.peers) == 5 \&\& i > rf.commitIndex; i-- { rf.Log[i-rf.First].Term = rf.Term }/'
@@ -626,5 +687,5 @@ retried_commands() {
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     decoded_snapshot errors bugs stale_term rewritten_terms second_vote lost_vote styles saves late_saves races hidden_no_op \
-    entry_without_term retried_commands pane_in_part_a
+    entry_without_term retried_commands pane_in_part_a ignored_term rejected_appends blocking_calls harmless_waits
 run_tests needs_go "$@"

@@ -13,6 +13,7 @@
 #define DEAF VARIANT "flawed snapshots=true"
 #define COMPACTS(time) "--node=tests/host/programs/scripted.py compacts-at-" time " snapshots syncs"
 #define HESITANT VARIANT "flawed drops-first-transfer transfers=true"
+#define OBSCURE VARIANT "obscure "
 #define ONCE VARIANT "raft retries"
 
 #define SNAPSHOT "cluster 3\nput x 1\nwait 200ms\nsnapshot all\nwait 200ms\nget x\n"
@@ -26,6 +27,8 @@
 #define SPLIT "cluster 3\nwait leader\nput x 1\nisolate leader\nput x 2\nwait 2s\nget x on leader\n"
 #define STALE                                                                                      \
     "cluster 3\nawait election within 5s\nput x 1\nisolate actor\nput x 2\nget x on actor\n"
+
+#define UNANSWERED_READ "cluster 3\nskew -95%\nskew +0% on 2\nwait 2s\nwait value x within 3s\n"
 
 #define UNREPEATED "and was not repeated"
 #define MINORITY "acknowledged that write while it could not reach a majority"
@@ -105,6 +108,25 @@ static const struct row {
       "declare `retries`", "cause is unknown" },
     { "retries would not help a stuck leader", VARIANT "flawed never-commits retries",
       "cluster 3\nwait leader\nkill follower\nput x 1\n", EXIT_UNMET, "commit", UNREPEATED },
+
+    { "a leader's reason comes first", OBSCURE "refuses-reads state", UNANSWERED_READ, EXIT_UNMET,
+      "3s: peer 2 answered error 11: waiting for my first commit", NULL },
+    { "the followers' errors are listed too", OBSCURE "refuses-reads state", UNANSWERED_READ,
+      EXIT_UNMET, "peers 1 3 answered error 11: not the leader", NULL },
+    { "a redirection is no reason", VARIANT "flawed never-commits state", UNANSWERED_READ,
+      EXIT_UNMET, "does not commit", "3s: peer 2 answered" },
+    { "a term may have a capital letter", OBSCURE "capital-term refuses-reads state",
+      UNANSWERED_READ, EXIT_UNMET, "peer 2 leads", "cause is unknown" },
+    { "late reports break no rule", OBSCURE "reports-later", "cluster 3\nput x 1\n", EXIT_UNSAFE,
+      "<<REPORTS_LATE term=1>>", "election-safety" },
+    { "prompt reports prove an early commit", VARIANT "flawed commits-alone",
+      "cluster 3\nput x 1\n", EXIT_UNSAFE, "commit-quorum", "reports-late" },
+    { "a fault that Raft survives is no cause", VARIANT "flawed never-commits",
+      "cluster 3\nwait leader\ndrop 40%\nput x 1\n", EXIT_UNMET,
+      "failure: \"the cause is unknown; Ringside's own Raft gets past", NULL },
+    { "a fault that stops any Raft is one", VARIANT "raft",
+      "cluster 3\nwait leader\ndrop 97%\nput x 1\n", EXIT_UNMET, "97% of all messages",
+      "own Raft" },
 
     { "a split brain", VARIANT "flawed answers-alone", SPLIT, EXIT_UNSAFE, MINORITY, NULL },
     { "a stale read is no split brain", VARIANT "flawed reads-memory", STALE, EXIT_UNSAFE,

@@ -8,23 +8,15 @@ enum { OTHER_ORDERS = 10, COMPARED_ENTRIES_MAX = 100 };
 static const struct suspect {
     enum failure_kind kind;
     enum note_kind note;
-    bool includes_other; /* true if either of two peers may be at fault */
 } suspects[] = {
-    { FAILURE_ELECTION_SAFETY, NOTE_ROLE, true },
-    { FAILURE_ONE_VOTE, NOTE_VOTE, false },
-    { FAILURE_MONOTONIC_TERM, NOTE_TERM, false },
-    { FAILURE_LEADER_APPEND_ONLY, NOTE_DELETION, false },
-    { FAILURE_LOG_MATCHING, NOTE_ENTRY, true },
-    { FAILURE_LEADER_COMPLETENESS, NOTE_ROLE, false },
-    { FAILURE_STATE_MACHINE_SAFETY, NOTE_ENTRY, false },
-    { FAILURE_STATE_MACHINE_SAFETY, NOTE_COMMIT, false },
-    { FAILURE_SNAPSHOT_MATCHING, NOTE_COMMIT, false },
-    { FAILURE_COMMIT_DURABILITY, NOTE_DELETION, false },
-    { FAILURE_TRUNCATION, NOTE_DELETION, false },
-    { FAILURE_ELECTION_RESTRICTION, NOTE_VOTE, false },
-    { FAILURE_COMMIT_QUORUM, NOTE_COMMIT, false },
-    { FAILURE_STORE_FIRST, NOTE_ENTRY, false },
-    { FAILURE_NODE_FAILED, NOTE_FAILURE, false },
+    { FAILURE_ELECTION_SAFETY, NOTE_ROLE },       { FAILURE_ONE_VOTE, NOTE_VOTE },
+    { FAILURE_MONOTONIC_TERM, NOTE_TERM },        { FAILURE_LEADER_APPEND_ONLY, NOTE_DELETION },
+    { FAILURE_LOG_MATCHING, NOTE_ENTRY },         { FAILURE_LEADER_COMPLETENESS, NOTE_ROLE },
+    { FAILURE_STATE_MACHINE_SAFETY, NOTE_ENTRY }, { FAILURE_STATE_MACHINE_SAFETY, NOTE_COMMIT },
+    { FAILURE_SNAPSHOT_MATCHING, NOTE_COMMIT },   { FAILURE_COMMIT_DURABILITY, NOTE_DELETION },
+    { FAILURE_TRUNCATION, NOTE_DELETION },        { FAILURE_ELECTION_RESTRICTION, NOTE_VOTE },
+    { FAILURE_COMMIT_QUORUM, NOTE_COMMIT },       { FAILURE_STORE_FIRST, NOTE_ENTRY },
+    { FAILURE_NODE_FAILED, NOTE_FAILURE },
 };
 
 static bool has_index(enum note_kind kind)
@@ -83,19 +75,63 @@ static uint64_t find_difference(const struct node_trial *trial, const struct vio
     return 0;
 }
 
+static bool is_restart(const struct violation *violation)
+{
+    return violation->second.self != PEER_NONE && violation->second.kind == TRACE_STARTED;
+}
+
+/* Return the step in which the rule broke, or NULL if the peer has only started or failed. */
+static const struct node_note *find_failing_step(const struct node_trial *trial,
+                                                 const struct violation *violation)
+{
+    if (is_restart(violation) || violation_kind(violation) == FAILURE_NODE_FAILED) return NULL;
+
+    /* the run ends at the violation, so the later step of the two peers is the failing one */
+    const struct node_note *own = find_latest(trial, NOTE_STEP, violation->peer, 0);
+    const struct node_note *other = find_latest(trial, NOTE_STEP, violation->other, 0);
+    bool compares_peers = violation_kind(violation) == FAILURE_ELECTION_SAFETY ||
+                          violation_kind(violation) == FAILURE_LOG_MATCHING;
+    return compares_peers && other != NULL && (own == NULL || own < other) ? other : own;
+}
+
+/* A node notes a step after its changes, but before its entries, which belong to its report. */
+static bool is_in_step(const struct node_note *change, const struct node_note *step)
+{
+    bool is_same_turn = step->time_ns != 0 && change->time_ns == step->time_ns;
+    if (is_same_turn || change > step) return change->start == step->start;
+    if (has_index(change->kind)) return false;
+
+    for (const struct node_note *note = change; note < step; note++)
+        if (note->kind == NOTE_STEP && note->peer == step->peer) return false;
+    return true;
+}
+
+/* Return true if a change can be the mistake (BL2). `step` may be NULL. */
+static bool is_suspect(const struct node_trial *trial, const struct violation *violation,
+                       const struct node_note *change, const struct node_note *step)
+{
+    if (step != NULL) return is_in_step(change, step);
+    if (!is_restart(violation)) return true;
+
+    /* if the change was saved, the mistake is in the code that encodes or restores it */
+    return find_lasting(trial, change->peer, change->kind, NOTE_SAVE) != NULL ||
+           has_index(change->kind);
+}
+
 static void add_changes(struct blame *blame, const struct node_trial *trial,
                         const struct violation *violation)
 {
     uint64_t index = violation_index(violation);
     if (violation->reason == VIOLATION_LOG_HASHES_DIFFER) index = find_difference(trial, violation);
 
+    const struct node_note *step = find_failing_step(trial, violation);
     for (const struct suspect *row = suspects; row < suspects + COUNT(suspects); row++) {
-        if (row->kind != violation_kind(violation)) continue;
-
-        add_note(blame, find_latest(trial, row->note, violation->peer, index));
-        if (row->includes_other && violation->other != violation->peer)
-            add_note(blame, find_latest(trial, row->note, violation->other, index));
+        uint32_t peer = step != NULL ? step->peer : violation->peer;
+        const struct node_note *change = find_latest(trial, row->note, peer, index);
+        bool is_relevant = row->kind == violation_kind(violation) && change != NULL;
+        if (is_relevant && is_suspect(trial, violation, change, step)) add_note(blame, change);
     }
+    if (blame->count == 0 && failure_is_rule(violation_kind(violation))) add_note(blame, step);
 }
 
 /* Return the change with which a peer has made the mistake, or NULL. */
@@ -225,7 +261,9 @@ void blame_describe(const struct node_note *note, struct out *out)
 
     out_add(out, "%s", actions[note->kind]);
     if (has_index(note->kind)) out_add(out, " %llu", U(note->index));
-    out_add(out, " at %s", note->place);
+    if (note->kind == NOTE_WAIT)
+        out_add(out, " %.1fs for the reply of peer %u", (double)note->wait_ms / 1000, note->other);
+    out_add(out, note->kind == NOTE_STEP ? " %s" : " at %s", note->place);
 }
 
 void blame_print(const struct blame *blame, struct tap *tap)

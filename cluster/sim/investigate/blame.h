@@ -3,7 +3,7 @@
  * Suppose that two peers have won the same term. The trace shows both wins, but not the lines of
  * the student's Go code that made them. So we repeat the failed run as a trial, in which each node
  * notes the line of every change to its term, vote, role, log and commit index. The broken rule
- * says which notes matter: here, the last change of each winner's role.
+ * says which notes matter: here, the change of the second winner's role.
  *
  * A race also needs a goroutine to be preempted at the wrong place. A run has many preemptions, and
  * almost all are harmless. We cannot test them one by one, because leaving one out changes the
@@ -15,7 +15,10 @@
  * Leaves collecting the lines to host/node/node_trial.h.
  * Always (BL1) a preemption is named only if the run fails with it, passes without it, and also
  *              passes with other orders of the goroutines in its place. All these runs are
- *              identical up to that preemption. */
+ *              identical up to that preemption
+ *        (BL2) the last writer of a field is named only if it ran in the step that broke the rule,
+ *              or if a restart has lost a change that was not saved. Otherwise, the mistake is more
+ *              likely an omission, so only that step's message is named. */
 #ifndef CLUSTER_SIM_INVESTIGATE_BLAME_H
 #define CLUSTER_SIM_INVESTIGATE_BLAME_H
 

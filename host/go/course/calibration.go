@@ -7,6 +7,7 @@ package course
 // decide what is still open. The seed is fixed, so all nodes reach the same result.
 
 import (
+	"bytes"
 	"encoding/json"
 	"time"
 
@@ -108,6 +109,7 @@ func (f *findings) narrowCommits(lab Lab) {
 // conclude takes the winners. The names decide what the run has not tested.
 func (c *calibration) conclude() {
 	g := &c.guesses
+	g.onlyElects = len(c.started) > 0 && filter(c.exchanges, c.containsCommand) == nil
 	if len(c.reigns) == 0 {
 		g.term, g.vote, g.roles = g.term.named(), g.vote.named(), nil
 	}
@@ -127,6 +129,15 @@ func (c *calibration) conclude() {
 	if g.log = g.log.winners(c.running(), isSameLog); len(g.log) == 0 || !c.lab.part.hasLog() { // Raft may count its entries differently
 		g.log, g.commit = nil, nil
 	}
+}
+
+func (c *calibration) containsCommand(e *exchange) bool {
+	for proposal := range c.started {
+		if bytes.Contains(e.request.data, []byte(proposal)) {
+			return true
+		}
+	}
+	return c.peers[e.to].applied > 0 // Raft may compress its entries
 }
 
 // running returns the peers whose Make has returned.

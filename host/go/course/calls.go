@@ -4,8 +4,11 @@ package course
 // but only after seconds if the peer is dead. A node cannot tell these cases apart. So a call fails early if
 // the peer has recently answered quickly, and Raft is sending it nothing else. Otherwise the call waits,
 // which lets late replies arrive, and exposes code that waits for a dead peer.
+//
+// When Ringside repeats a stall, this file notes such waits, or cuts them short to see whether they are its cause.
 
 import (
+	"sort"
 	"time"
 
 	"ringside/sched"
@@ -15,25 +18,44 @@ const (
 	lossTimeout = 100 * time.Millisecond
 	deadTimeout = sched.DeadlockTime * 3 / 4
 	lossesMax   = 4 // in a row, after which the peer counts as dead
+
+	silenceMin   = 200 * time.Millisecond // beyond a peer's last round trip, after which it counts as silent
+	noteInterval = 100 * time.Millisecond
 )
 
 type link struct {
 	pending int
 	losses  int
 	isSlow  bool // the last reply took longer than lossTimeout
+
+	roundTrip time.Duration // of the last reply
+	silentAt  time.Time     // unless a reply arrives before; zero if there has been no call since the last one
 }
 
+func (l *link) isSilent() bool { return !l.silentAt.IsZero() && !sched.Now().Before(l.silentAt) }
+
 type call struct {
+	sched.PendingCall
+	to    int
 	link  *link
 	sent  time.Time
 	reply chan []byte
+
+	isOver, isHurried bool // it has returned; it has a timer from hurry
 }
 
 func (n *node) call(to int, request rpc) []byte {
 	n.lastCall++
 	id, link := n.lastCall, &n.links[to]
-	c := call{link, sched.Now(), make(chan []byte, 1)}
+	c := &call{to: to, link: link, sent: sched.Now(), reply: make(chan []byte, 1)}
 	n.calls[id] = c
+	if link.silentAt.IsZero() {
+		link.silentAt = c.sent.Add(link.roundTrip + silenceMin)
+	}
+	if n.IsTrial() {
+		c.PendingCall = sched.NoteCall(to + 1)
+		n.hurry(c)
+	}
 	n.send(nodeName(to), n.peer.withApplied(request.requestBody(id)))
 
 	loss := sched.Schedule(lossTimeout, func() {
@@ -52,7 +74,7 @@ func (n *node) call(to int, request rpc) []byte {
 		defer func() { link.pending-- }()
 	}
 	reply := <-sched.Receive(c.reply)
-	if reply != nil {
+	if c.isOver = true; reply != nil {
 		loss.Stop()
 		dead.Stop()
 	}
@@ -63,6 +85,52 @@ func (n *node) finishCall(id int64, reply []byte) {
 	if c, found := n.calls[id]; found {
 		delete(n.calls, id)
 		c.link.losses, c.link.isSlow = 0, sched.Since(c.sent) > lossTimeout
+		c.link.roundTrip, c.link.silentAt = sched.Since(c.sent), time.Time{}
 		sched.Offer(c.reply, reply)
+	}
+}
+
+// ---- Stalls ----
+
+// hurry lets a call fail as soon as its peer counts as silent, if the trial asks for that.
+func (n *node) hurry(c *call) {
+	stall := n.Stall()
+	if stall == nil || stall.PatienceMs == 0 || c.isHurried {
+		return
+	}
+	c.isHurried = true
+
+	// other replies may arrive meanwhile, but this call has then been lost
+	delay := c.link.silentAt.Sub(sched.Now())
+	if patience := time.Duration(stall.PatienceMs) * time.Millisecond; delay < patience {
+		delay = patience
+	}
+	sched.Schedule(delay, func() { sched.Offer(c.reply, nil) })
+}
+
+// examineCalls must be called after sched.Run.
+func (n *node) examineCalls() {
+	if n.Stall() == nil || sched.Since(n.examined) < noteInterval {
+		return
+	}
+	n.examined = sched.Now()
+
+	var ids []int64
+	for id, c := range n.calls {
+		if !c.isOver {
+			ids = append(ids, id)
+		}
+	}
+	sort.Slice(ids, func(i, j int) bool { return ids[i] < ids[j] })
+
+	// without a majority, any Raft must wait
+	silent := filter(n.links, func(l link) bool { return l.isSilent() })
+	notesWaits := n.Stall().PatienceMs == 0 && 2*len(silent) < len(n.links)
+	for _, id := range ids {
+		c := n.calls[id]
+		n.hurry(c)
+		if length := sched.Since(c.sent); notesWaits && length >= c.link.roundTrip+silenceMin {
+			n.Note("wait", c.Holdup(), body{"ms": length.Milliseconds(), "peer": c.to + 1})
+		}
 	}
 }

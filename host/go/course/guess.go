@@ -63,6 +63,7 @@ type guesses struct {
 	showsVotes        bool // in the RPCs. The field only tells whether a peer votes for itself, and remembers its vote
 	onlyLeadersAppend bool // and only in terms in which they have asked for votes
 	hasSaved          bool // in the calibration
+	onlyElects        bool // its leaders have got commands, but no RPC has contained one
 	showsCommands     bool // the persisted state contains the text of each command
 }
 

@@ -55,6 +55,9 @@ func (f findings) describeFailure() []string {
 }
 
 func (f findings) describeUnknowns(p part) (warnings []string) {
+	if f.onlyElects {
+		warnings = append(warnings, electionAdvice)
+	}
 	if f.needsMethod {
 		warnings = append(warnings, methodAdvice)
 	}
@@ -84,8 +87,9 @@ type node struct {
 	writeTimer *sched.Timer
 
 	links    []link
-	calls    map[int64]call
+	calls    map[int64]*call
 	lastCall int64
+	examined time.Time // see examineCalls
 }
 
 func nodeName(peer int) string {
@@ -102,7 +106,7 @@ func peerNumber(name string) int {
 
 func (p program) start(conn *ringside.Conn) ringside.Driver {
 	n := &node{Conn: conn, disk: openDisk(conn.Dir), waiting: map[command]attempt{},
-		links: make([]link, len(conn.Nodes)), calls: map[int64]call{},
+		links: make([]link, len(conn.Nodes)), calls: map[int64]*call{},
 		lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
 	n.Accept(body{"reset": true, "retries": true, "syncs": true, "min_nodes": 3, "trials": true, "checks_applies": true,
 		"elections_only": !p.lab.part.hasLog(), "volatile": !p.lab.part.persists()})
@@ -163,6 +167,9 @@ func (n *node) Advance(now time.Duration) {
 		}
 	}
 	sched.CheckDeadlock()
+	if sched.Failure == nil {
+		n.examineCalls()
+	}
 }
 
 func (n *node) Receive(messages ...ringside.Message) {
@@ -214,6 +221,7 @@ func (n *node) propose(c command) {
 		return
 	}
 
+	n.peer.witness.addCause("a client's command")
 	made, isLeader := promise{command: c, term: n.reporter.term}, false
 	n.waiting[c] = attempt{n.reporter.term, sched.Now()}
 	if n.peer.part.hasLog() {
@@ -286,6 +294,7 @@ func (n *node) settle() {
 		return
 	}
 
+	n.peer.witness.endStep()
 	if isKnown {
 		n.publish(next)
 	}

@@ -305,6 +305,7 @@ func (o *Observer) Call(end any, method string, args any) (finish func(isAnswere
 	}
 
 	return func(isAnswered *bool) {
+		p.witness.addReply(w.to, request, *isAnswered)
 		sched.EndCall()
 		if w.from.isBusy = true; o.isActive && c.summary != "" {
 			o.finishCall(w, c, *isAnswered)
@@ -364,6 +365,7 @@ func (o *Observer) Dispatch(server, message any) (finish func(result any)) {
 	request := decodeRPC(name, handler.Type().In(0), fields.FieldByName("args").Bytes())
 	sched.Encoded(reflect.Zero(handler.Type().In(1)).Interface())
 	c := o.receive(w, request)
+	m.peer.witness.addRequest(w.from.peer.me, request)
 	m.isBusy = true
 
 	return func(result any) {

@@ -121,6 +121,7 @@ func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *pee
 			sched.Release(&sched.Traffic)
 			data := send(to, request)
 			sched.Acquire(&sched.Traffic)
+			p.witness.addReply(to, request, data != nil)
 			if sched.EndCall(); data != nil {
 				sched.Reveal()
 				decode(data, reply)
@@ -185,6 +186,7 @@ func (p *peer) handle(from int, name string, data []byte) rpc {
 	decode(data, args.Interface())
 	request := describeRPC(name, args.Elem().Interface())
 
+	p.witness.addRequest(from, request)
 	sched.Serve()
 	sched.Acquire(&sched.Traffic)
 	p.call(method, args.Elem(), reply)

@@ -5,6 +5,7 @@ package course
 import (
 	"math"
 	"reflect"
+	"strconv"
 )
 
 type rpcKind int
@@ -85,6 +86,14 @@ func (r rpc) number(m member) int {
 		return 0
 	}
 	return larger(0, r.read(at))
+}
+
+// title names a request, as in "InstallSnapshot of term 4".
+func (r rpc) title() string {
+	if term := r.number(requestTerm); term > 0 {
+		return r.method + " of term " + strconv.Itoa(term)
+	}
+	return r.method
 }
 
 func (r rpc) has(m mark) bool { return m.isKnown() && scalar(r.field(m.name)) == m.value }

@@ -10,7 +10,10 @@ import (
 	"ringside/sched"
 )
 
-const partAdvice = "Raft has never persisted anything; if part C is not written yet, use --part B"
+const (
+	electionAdvice = "Raft elects leaders, but has never sent a command; if part B is not written yet, use --part A"
+	partAdvice     = "Raft has never persisted anything; if part C is not written yet, use --part B"
+)
 
 // An ack is a successful reply that has not been sent yet.
 type ack struct {
@@ -125,7 +128,7 @@ func (n *node) checkAck(a ack) {
 	if len(n.saves) > 0 {
 		how = "although its last call of Save lacks this entry"
 	}
-	if len(state) == 0 && !n.peer.guesses.hasSaved {
+	if len(state) == 0 && !n.peer.guesses.hasSaved && !n.peer.guesses.onlyElects {
 		sched.Warn(partAdvice)
 		how += ". " + partAdvice
 	}

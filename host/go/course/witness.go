@@ -5,6 +5,7 @@ package course
 import (
 	"fmt"
 	"hash/crc32"
+	"strings"
 
 	"ringside"
 	"ringside/sched"
@@ -21,7 +22,8 @@ type witness struct {
 	added, deleted map[instance]string // the places
 	sent           map[int]string      // the place of each ApplyMsg, by its CommandIndex
 	shortened      string              // the place that has last deleted an entry, since the last report
-	awaitsSave     bool                // the vote has changed since the last Save and the last report
+	awaitsSave     bool                // the term or the vote has changed since the last Save and the last report
+	causes         []string            // the messages that the current step has handled
 }
 
 // An instance tells equal entries apart, which the retries of a client cause.
@@ -87,7 +89,7 @@ func (w *witness) noteSave() {
 func (w *witness) compare(kind string, value any) {
 	old, isKnown := w.values[kind]
 	if w.values[kind] = value; isKnown && old != value {
-		w.awaitsSave = w.awaitsSave || kind == "vote"
+		w.awaitsSave = w.awaitsSave || kind == "vote" || kind == "term"
 		w.Note(kind, sched.Place(), nil)
 	}
 }
@@ -139,3 +141,40 @@ func (w *witness) origin(log raftLog, index int) string { return w.added[log.ins
 
 // blame names the place that has caused sched.Failure.
 func (w *witness) blame(place string) { w.Note("failure", place, nil) }
+
+// ---- Steps ----
+
+func (w *witness) isWatching() bool { return w.values != nil }
+
+func (w *witness) addCause(message string) {
+	if w.isWatching() {
+		w.causes = append(w.causes, message)
+	}
+}
+
+func (w *witness) addRequest(from int, request rpc) {
+	if w.isWatching() {
+		w.addCause(fmt.Sprintf("peer %d's %s", from+1, request.title()))
+	}
+}
+
+func (w *witness) addReply(from int, request rpc, hasArrived bool) {
+	if w.isWatching() && hasArrived {
+		w.addCause(fmt.Sprintf("peer %d's reply to its %s", from+1, request.title()))
+	}
+}
+
+// endStep says what has caused the next report and the next messages.
+func (w *witness) endStep() {
+	const causesMax = 3
+	text := strings.Join(w.causes, " and ")
+	if len(w.causes) == 0 {
+		text = "no RPC"
+	} else if len(w.causes) > causesMax {
+		text = fmt.Sprintf("%d messages at once", len(w.causes))
+	}
+
+	if w.causes = nil; w.isWatching() {
+		w.Note("step", text, nil)
+	}
+}

@@ -57,6 +57,9 @@ type goroutine struct {
 	parent    int // the ID of the goroutine that has started it
 	born      time.Duration
 	isServing bool // see Serve
+
+	lastStart  time.Duration // when it last started a goroutine
+	lastCallee int           // see NoteCall
 }
 
 var (
@@ -79,7 +82,7 @@ func (group *Group) start(f func(), ancestors int) {
 	}
 	lastID++
 	g := &goroutine{id: lastID, group: group, body: f, isAtRest: true, rounds: ancestors, ancestors: ancestors}
-	g.parent, g.born = current.id, now
+	g.parent, g.born, current.lastStart = current.id, now, now
 	goroutines[g.id] = g
 	if hasDetector { // it orders a real goroutine after the one that starts it
 		g.startWorker()

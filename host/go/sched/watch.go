@@ -41,8 +41,9 @@ func observe(watcher func()) {
 func IsInUserCode() bool { stack := currentFrames(); return len(stack) > 0 && stack[0].isUnderTest }
 
 // Place names the current line and the handler or goroutine that it belongs to, or returns "".
-func Place() string {
-	stack := currentFrames()
+func Place() string { return placeOf(currentFrames()) }
+
+func placeOf(stack []frame) string {
 	if len(stack) == 0 {
 		return ""
 	}

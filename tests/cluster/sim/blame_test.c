@@ -83,10 +83,37 @@ static void stopped_search_names_no_preemption(void **state)
     }
 }
 
+/* Peer 2 takes two steps, and changes its term before the one that `context` numbers. */
+static bool takes_two_steps(void *context, struct node_trial *trial)
+{
+    const uint64_t *changing = context;
+    for (uint64_t step = 1; step <= 2; step++) {
+        if (step == *changing)
+            node_trial_add(trial, &(struct node_note){ NOTE_TERM, 2, .time_ns = step });
+        node_trial_add(trial, &(struct node_note){ NOTE_STEP, 2, .time_ns = step });
+    }
+    return true;
+}
+
+static void writer_is_named_only_in_the_failing_step(void **state)
+{
+    UNUSED(state);
+    struct violation violation = VIOLATION(TERM_BEHIND_LOG, .peer = 2);
+    for (uint64_t changing = 1; changing <= 2; changing++) {
+        struct blame blame =
+            blame_find(&(struct failed_run){ &violation, takes_two_steps, .context = &changing });
+
+        assert_int_equal(blame.count, 1);
+        assert_int_equal(blame.notes[0].kind, changing == 2 ? NOTE_TERM : NOTE_STEP);
+    }
+}
+
 int main(void)
 {
-    struct CMUnitTest tests[COUNT(rows) + 1] = { [COUNT(rows)] = cmocka_unit_test(
-                                                     stopped_search_names_no_preemption) };
+    struct CMUnitTest tests[COUNT(rows) + 2] = {
+        [COUNT(rows)] = cmocka_unit_test(stopped_search_names_no_preemption),
+        cmocka_unit_test(writer_is_named_only_in_the_failing_step),
+    };
     for (size_t i = 0; i < COUNT(rows); i++)
         tests[i] = (struct CMUnitTest){ rows[i].name, row_holds, .initial_state = &rows[i] };
     return cmocka_run_group_tests(tests, NULL, NULL);
