@@ -40,7 +40,7 @@ class Course:
 
     def write(self, source, folder):
         shutil.copytree(ROOT / "tests/course", folder, dirs_exist_ok=True,
-                        ignore=shutil.ignore_patterns("bugs", "races", "styles"))
+                        ignore=shutil.ignore_patterns("bugs", "races", "styles", "waits"))
         (folder / "raft/raft.go").write_bytes(source)
         return ["--course", str(folder)]
 
