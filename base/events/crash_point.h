@@ -34,7 +34,7 @@ bool crash_point_equals(const struct crash_point *a, const struct crash_point *b
 /* Append "after A and before B". */
 void crash_point_describe(struct out *out, const struct crash_point *point);
 
-/* Add one crash for each point of `part` that `sum` lacks, as far as there is room. `sum` is kept in
+/* Add one crash for each point of `part` that `sum` lacks, as far as there is room. `sum` stays in
  * alphabetical order, so that it does not depend on the order in which runs end. */
 void crash_list_merge(struct crash_list *sum, const struct crash_list *part);
 /* Append "peer 2 was killed after A and before B" for the last crash, which must exist. If it has

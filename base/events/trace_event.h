@@ -213,7 +213,7 @@ enum trait {
     X(DROPPED_FULL, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                 \
     /* A message from `other` arrives twice. extra is 1 for an old copy (message_is_old). */       \
     X(DUPLICATED, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR)                                   \
-    /* A command kills `other`. is_power_cut is 1 for `power-cut`. extra is an enum kill_fact. */                            \
+    /* A command kills `other`. is_power_cut is 1 for `power-cut`. extra: enum kill_fact. */       \
     X(KILLED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \
     /* A command pauses or resumes `other`. */                                                     \
     X(PAUSED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION)                                            \

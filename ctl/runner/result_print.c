@@ -12,6 +12,8 @@
 static const char *safety_verdict(const struct run_result *result,
                                   const struct caveat_list *caveats)
 {
+    if (result->violation.reason == VIOLATION_REPORTS_LATE)
+        return "unknown, because the reports are late";
     if (result->end == PLAN_UNSAFE) return "no";
     if (ignore_list_total(&result->ignored).runs > 0)
         return "unknown, because a failure was ignored";

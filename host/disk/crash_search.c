@@ -1,4 +1,4 @@
-/* host/disk/crash_search.c - names file operations, and recognizes new crash points (CS1, CS2). */
+/* host/disk/crash_search.c - names file operations, and recognizes new crash points (CX1, CX2). */
 #include "host/disk/crash_search.h"
 
 #include <ctype.h>
@@ -15,7 +15,7 @@ static uint64_t bit_of(const char *text)
     return 1ull << hash_of(text, 0) % 64;
 }
 
-/* ---- names (CS1) ---- */
+/* ---- names (CX1) ---- */
 
 /* Which variant of a system call a program uses depends on the CPU and on the C library. */
 static const char *plain_name(const char *call)

@@ -1,19 +1,19 @@
 /* host/disk/crash_search.h - crashes the nodes of a simulated run once at each crash point.
  *
  * Suppose that a node saves its vote, and then its term in another file. Only a crash between the
- * two shows the bug, and a random kill hardly ever comes at that moment. SQLite tests its storage by
- * running a transaction again and again, with a crash one file operation later each time. A cluster
- * needs no such loop: the node restarts at once, the others repeat their request, and the next
- * attempt gets past the point that has been hit.
+ * two shows the bug, and a random kill hardly ever comes at that moment. SQLite tests its storage
+ * by running a transaction again and again, with a crash one file operation later each time. A
+ * cluster needs no such loop: the node restarts at once, the others repeat their request, and the
+ * next attempt gets past the point that has been hit.
  *
  * Two moments are the same point if they lie between the same two operations, follow the same set
  * of earlier operations, and put the same things at stake. So a loop has only a few points.
  *
  * Owns   the decision to crash before a file operation, and the list of the run's crashes.
  * Leaves killing and restarting the node to cluster/sim/machine.h.
- * Always (CS1) the decision depends only on the run's earlier operations. Whatever may differ between
- *              two runs of a seed, such as the name of a temporary file, is left out
- *        (CS2) a crash leaves only what a real kill or power cut could leave. */
+ * Always (CX1) the decision depends only on the run's earlier operations. Whatever may differ
+ *              between two runs of a seed, such as the name of a temporary file, is left out
+ *        (CX2) a crash leaves only what a real kill or power cut could leave. */
 #ifndef HOST_DISK_CRASH_SEARCH_H
 #define HOST_DISK_CRASH_SEARCH_H
 

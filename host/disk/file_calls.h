@@ -40,8 +40,8 @@ struct file_call {
     char path[PATH_MAX];   /* the absolute path of the file */
     char source[PATH_MAX]; /* the old name in a rename or a link; otherwise "" */
     uint64_t inode;        /* 0 unless it is a regular file that exists */
-    /* What a write or a truncation may overwrite. The length is 0 for an append, and INT64_MAX if it
-     * has no known end. */
+    /* What a write or a truncation may overwrite. The length is 0 for an append, and INT64_MAX if
+     * it has no known end. */
     off_t offset, length;
     bool is_exclusive; /* it creates the file with O_EXCL, as mkstemp() does */
 };
