@@ -64,7 +64,7 @@ struct cluster_driver {
     bool (*step)(void *state, uint64_t time_ns, uint64_t *moved_ns);
     err_t (*load)(void *state, const struct command *command, bool *changed);
     /* `hold` starts or stops holding all messages, and `decide_message` decides what happens to one
-     * of them. Both are NULL if the cluster cannot hold messages. */
+     * of them. The simulator has no `hold`, and can only drop a message. */
     bool (*hold)(void *state, bool on);
     err_t (*decide_message)(void *state, const struct command *command, uint32_t from, uint32_t to);
 };

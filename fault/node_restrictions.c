@@ -128,7 +128,8 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (program_has(coverage.program, USES_STORE) && command->leaves_zeros)
         return err_set(ERR_INPUT, "`zeros` needs a program whose files Ringside intercepts, such "
                                   "as a --node; omit it");
-    if (is_virtual && (command->verb == VERB_HOLD || command_targets_message(command)))
+    bool needs_held_message = command_targets_message(command) && command->verb != VERB_DROP;
+    if (is_virtual && (command->verb == VERB_HOLD || needs_held_message))
         return err_set(
             ERR_INPUT,
             "the simulator cannot hold messages: it derives delivery times from the seed");

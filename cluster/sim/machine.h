@@ -36,6 +36,8 @@ void machine_kill(struct machine *machine);
 void machine_cut_power(struct machine *machine, bool leaves_zeros);
 /* Deliver a packet to the machine, which takes ownership of it. */
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded);
+/* Lose a message that is on its way to the machine. Return false if there is no such message. */
+bool machine_drop_message(struct machine *machine, uint32_t from, uint64_t sequence);
 /* Run the next turn at `at_ns`, unless it is due earlier. */
 void machine_schedule_turn(struct machine *machine, uint64_t at_ns);
 /* Return the time of the peer's next action. */

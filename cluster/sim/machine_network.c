@@ -87,6 +87,25 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
     machine_schedule_turn(machine, world->now_ns + rng_range(&world->rng, 0, world->lag_ns));
 }
 
+bool machine_drop_message(struct machine *machine, uint32_t from, uint64_t sequence)
+{
+    struct network *network = &machine->world->network;
+    for (size_t i = 0; i < network->queue.count; i++) {
+        struct encoded_packet *encoded = (struct encoded_packet *)network->queue.heap[i];
+        const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
+        if (encoded->from != from || encoded->to != machine->id || frame->sequence != sequence)
+            continue;
+
+        delay_queue_remove(&network->queue, i);
+        network->counts[COUNT_LOST]++;
+        network_link(network, from, machine->id)->losses++;
+        trace_arrival(machine->world, encoded, TRACE_LOST_LOSS);
+        free(encoded);
+        return true;
+    }
+    return false;
+}
+
 /* ---- the network as the peer sees it ---- */
 
 static void count_frame(struct machine *machine, struct packet *packet)

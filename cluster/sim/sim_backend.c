@@ -256,6 +256,15 @@ static void publish_links(void *state)
     }
 }
 
+/* Only `drop` gets here, because node_restrictions_check() refuses the other decisions. */
+static err_t decide_message(void *state, const struct command *command, uint32_t from, uint32_t to)
+{
+    struct world *world = ((struct sim_backend *)state)->world;
+    if (machine_drop_message(&world->machines[to], from, command->sequence)) return ERR_OK;
+    return err_set(ERR_INPUT, "no message %llu is on its way from peer %u to peer %u",
+                   U(command->sequence), from, to);
+}
+
 /* ---- clients ---- */
 
 static err_t load(void *state, const struct command *command, bool *changed)
@@ -526,6 +535,7 @@ static const struct cluster_driver driver = {
     .set_rate = set_rate,
     .step = step,
     .load = load,
+    .decide_message = decide_message,
 };
 
 /* Execute a command, and record whether the cluster is healthy afterwards. Stability
