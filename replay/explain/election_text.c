@@ -352,8 +352,12 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
                 quorum_share(state, win->self, votes).text);
     out_add(out, ".");
     if (!state_is_polled(state)) put_advantage(out, groups, win, state); /* a poll shows no votes */
+
+    bool has_noop = win->extra == 1;
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
-            win->extra == 1 ? "appends a noop (an empty entry) and " : "");
+            has_noop ? "appends a noop (an empty entry) and " : "");
+    if (has_noop && win->self <= state->slots && state->peer[win->self].page.last_index > 1)
+        out_add(out, " The noop's commit also commits the older entries.");
 }
 
 /* Return true if a vote may already be lost, or was never sent because its voter has died. */

@@ -82,6 +82,11 @@ bool caption_of_message(struct out *out, const struct space_time_row *row)
 void caption_of_row(const struct space_time_row *row, char *caption, size_t size)
 {
     if (caption_of_message(&(struct out){ caption, size, 0 }, row)) return;
+    if (trace_confirms_kill(&row->event)) { /* the signal is a detail, and may be simulated */
+        snprintf(caption, size, "peer %u is dead", row->event.other);
+        return;
+    }
+
     const char *start = row->event.self == 0 ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
     snprintf(caption, size, "%s", start);
     space_time_text(row, caption + strlen(start), size - strlen(start));

@@ -267,6 +267,8 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     const struct model_peer *leader = &state->peer[state->leader];
     peer_set rivals = summary_rival_leaders(state);
     struct out out = begin_sentence(summary);
+    bool has_live_peer = false;
+    for (uint32_t id = 1; id <= state->slots; id++) has_live_peer |= state->peer[id].process.alive;
 
     if (rivals != 0) {
         summary_name_peers(&out, rivals);
@@ -284,7 +286,8 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     else if (!state_knows(state, STATE_ROLE)) out_add(&out, "The leader is unknown.");
     else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
-    else if (state->term == 0 && !state_is_polled(state)) out_add(&out, "There is no leader yet.");
+    else if (state->term == 0 && !state_is_polled(state))
+        out_add(&out, "There is no leader%s.", has_live_peer ? " yet" : "");
     else if (state->term == 0) out_add(&out, "No peer reports that it leads.");
     else if (state->leaderless_ns < NS_PER_S / 20) out_add(&out, "There is no leader.");
     else out_add(&out, "No leader for %.1f s.", (double)state->leaderless_ns / (double)NS_PER_S);
