@@ -21,7 +21,10 @@ enum { JOURNAL_SEEDS = 8 }; /* seeds that are multiples of this also run the rea
 
 static struct { /* static, because longjmp() makes local variables undefined */
     struct world world;
+    const struct runner_config *config;
     struct sim_backend backend;
+    struct backend plain;    /* the backend's own functions, some of which this module wraps */
+    struct violation passed; /* the first violation after which the run has gone on, or { 0 } */
     struct interpreter *interpreter;
     struct ignore_list ignored;
     bool is_measured;
@@ -51,6 +54,51 @@ static struct violation explain_failed_check(void)
     struct violation violation = run.world.oracle.violation;
     if (violation.detail[0] == '\0') violation_set_detail(&violation, run.failed_check.detail);
     return violation;
+}
+
+/* ---- lessons ---- */
+
+static bool report_say(void *state, const struct step *step)
+{
+    UNUSED(state);
+    UNUSED(step);
+    run.config->each_say(run.config->observer.context, run.interpreter, run.world.now_ns);
+    return true;
+}
+
+static err_t execute_and_report(void *state, const struct command *command,
+                                struct command_effect *effect)
+{
+    /* as with real processes, a lesson's `step` to a message's arrival also lets its peer read it */
+    if (run.config->is_staged && command->verb == VERB_STEP) run.world.lag_ns = 0;
+    err_t err = run.plain.execute(state, command, effect);
+    run.world.lag_ns = LAG_US * NS_PER_US;
+
+    if (err == ERR_OK && run.config->each_effect != NULL)
+        run.config->each_effect(run.config->observer.context, command, effect);
+    return err;
+}
+
+/* Record the first violation, and hide all of them from the world and the interpreter. */
+static const struct violation *pass_violation(void *state)
+{
+    struct oracle *oracle = &run.world.oracle;
+    if (oracle->violated && run.passed.reason == VIOLATION_NONE) {
+        run.passed = oracle->violation;
+        run.plain.record_failure(state, &run.passed);
+    }
+    oracle->violated = false;
+    return NULL;
+}
+
+static void wrap_backend(const struct runner_config *config, struct backend *backend)
+{
+    run.config = config;
+    run.plain = *backend;
+    run.passed = (struct violation){ 0 };
+    if (config->each_say != NULL) backend->say = report_say;
+    backend->execute = execute_and_report;
+    if (config->is_staged) backend->get_violation = pass_violation;
 }
 
 /* ---- running ---- */
@@ -158,6 +206,7 @@ static void start_run(const struct runner_config *config, const struct plan *pla
     if (plan->given != NULL) prepare_disks(plan);
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
+    wrap_backend(config, &run.backend.backend);
     run.backend.backend.ignored = &run.ignored;
     run.backend.settings = plan->settings;
     preset_apply_seed(&run.backend.settings, plan->seed);
@@ -187,7 +236,10 @@ static bool run_all_steps(const struct runner_config *config, const struct plan 
             run.world.node_driver->set_calm(
                 config->nodes, plan_needs_calm(plan, interpreter_current_step(run.interpreter)));
 
-        uint64_t slice_ns = run.backend.backend.now(&run.backend) + NS_PER_S;
+        /* a lesson's next page must show the event that the plan waits for, and nothing later */
+        bool is_exact = config->is_staged && interpreter_awaits_result(run.interpreter);
+        uint64_t slice_ns =
+            run.backend.backend.now(&run.backend) + (is_exact ? NS_PER_MS : NS_PER_S);
         run_until(MIN_OF(interpreter_wake_ns(run.interpreter), slice_ns));
     }
     return true;
@@ -220,6 +272,8 @@ static void run_world(const struct runner_config *config, const struct plan *pla
         collect_result(plan, outcome);
         run_result_set_unsafe(outcome, &violation);
     }
+
+    if (run.passed.reason != VIOLATION_NONE) run_result_set_unsafe(outcome, &run.passed);
 
     interpreter_close(run.interpreter);
     sim_backend_close(&run.backend);

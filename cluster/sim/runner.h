@@ -32,6 +32,14 @@ struct runner_config {
     /* Called with observer.context and the cluster time whenever the plan waits for the cluster,
      * which it does at least once a second. May be NULL. */
     void (*each_wait)(void *context, struct interpreter *interpreter, uint64_t now_ns);
+    /* The same at each `say`, which is then the interpreter's current step. May be NULL. */
+    void (*each_say)(void *context, struct interpreter *interpreter, uint64_t now_ns);
+    /* Called with observer.context after each command that has succeeded. May be NULL. */
+    void (*each_effect)(void *context, const struct command *command,
+                        const struct command_effect *effect);
+    /* Run a built-in lesson, whose pages show exact moments. The run goes on after a violation, to
+     * show the harm; the first one is the verdict. */
+    bool is_staged;
     bool whole_values;       /* keep the padding of values in the history */
     struct run_times *times; /* the run adds its samples; may be NULL */
 };

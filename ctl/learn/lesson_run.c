@@ -151,12 +151,6 @@ static void open_runner(struct running_lesson *lesson, const struct plan *plan)
 static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
 {
     const struct lesson_config *config = lesson->config;
-    /* Give all messages about the same latency, so that a page shows either requests or replies,
-     * but not both. */
-    struct settings settings = plan->settings;
-    settings.latency_min_ns = 9 * NS_PER_MS;
-    settings.latency_max_ns = 11 * NS_PER_MS;
-    settings.timeout_seed = plan->seed; /* every replay elects the same peers */
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
                      .slots = plan->peers,
@@ -167,7 +161,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .has_stopped_clock = true,
                      .defers_stderr = true,
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
-                     .settings = settings,
+                     .settings = lesson_settings(plan),
                      .given = plan->given,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,

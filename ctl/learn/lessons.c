@@ -32,55 +32,45 @@ EMBED(lesson_read_index, "plans/lessons/14-read-index.plan")
 
 /* Each row has a title and a summary, and for each part its file, text, bug and exit code. */
 const struct lesson lessons[] = {
-    { "an election",
-      "timers, votes, heartbeats",
-      { { "01-election.plan", embedded_lesson_election, NULL, EXIT_OK } } },
-    { "a split vote",
-      "why election timeouts are random",
-      { { "02-split-vote.plan", embedded_lesson_split_vote, NULL, EXIT_OK },
-        { "02-same-timeout.plan", embedded_lesson_same_timeout, "same-timeout", EXIT_UNMET } } },
-    { "the synchronous RPC trap",
-      "one paused peer prevents an election",
-      { { "03-sync-rpc.plan", embedded_lesson_sync_rpc, "sync-rpc", EXIT_UNMET },
-        { "03-no-trap.plan", embedded_lesson_no_trap, NULL, EXIT_OK } } },
-    { "replication and commit",
-      "the path of one command",
-      { { "04-replication.plan", embedded_lesson_replication, NULL, EXIT_OK } } },
-    { "a leader dies",
-      "how the other peers notice a dead leader",
-      { { "05-leader-dies.plan", embedded_lesson_leader_dies, NULL, EXIT_OK } } },
-    { "an old leader returns",
-      "two leaders, one majority",
-      { { "06-old-leader.plan", embedded_lesson_old_leader, NULL, EXIT_OK } } },
-    { "log repair",
-      "Figure 7 from the paper, entry by entry",
-      { { "07-log-repair.plan", embedded_lesson_log_repair, NULL, EXIT_OK } } },
-    { "a majority is not enough",
-      "Figure 8, with the rule switched off, then on",
-      { { "08-counting.plan", embedded_lesson_counting, "commit-by-counting", EXIT_UNSAFE },
-        { "08-own-term.plan", embedded_lesson_own_term, NULL, EXIT_OK },
-        { "08-safe-commit.plan", embedded_lesson_safe_commit, NULL, EXIT_OK } } },
-    { "a one-way cut",
-      "why terms keep rising",
-      { { "09-one-way.plan", embedded_lesson_one_way, NULL, EXIT_OK } } },
-    { "a paused leader wakes up",
-      "how an old leader learns about the new one",
-      { { "10-paused-leader.plan", embedded_lesson_paused_leader, NULL, EXIT_OK } } },
-    { "a snapshot",
-      "what a follower gets if old entries are gone",
-      { { "11-snapshot.plan", embedded_lesson_snapshot, NULL, EXIT_OK } } },
-    { "a partial partition",
-      "endless elections, and how pre-vote ends them",
-      { { "12-partial-partition.plan", embedded_lesson_partial_partition, NULL, EXIT_OK },
-        { "12-pre-vote.plan", embedded_lesson_pre_vote, NULL, EXIT_OK } } },
-    { "replacing a peer",
-      "learners and joint consensus",
-      { { "13-spare-peer.plan", embedded_lesson_spare_peer, NULL, EXIT_OK },
-        { "13-replace-peer.plan", embedded_lesson_replace_peer, NULL, EXIT_OK } } },
-    { "a stale read",
-      "why reads need a majority: ReadIndex",
-      { { "14-stale-read.plan", embedded_lesson_stale_read, "read-without-quorum", EXIT_UNSAFE },
-        { "14-read-index.plan", embedded_lesson_read_index, NULL, EXIT_OK } } },
+    { "an election", "timers, votes, heartbeats",
+      .parts = { { "01-election.plan", embedded_lesson_election, NULL, EXIT_OK } } },
+    { "a split vote", "why election timeouts are random",
+      .parts = { { "02-split-vote.plan", embedded_lesson_split_vote, NULL, EXIT_OK },
+                 { "02-same-timeout.plan", embedded_lesson_same_timeout, "same-timeout",
+                   EXIT_UNMET } } },
+    { "the synchronous RPC trap", "one paused peer prevents an election",
+      .parts = { { "03-sync-rpc.plan", embedded_lesson_sync_rpc, "sync-rpc", EXIT_UNMET },
+                 { "03-no-trap.plan", embedded_lesson_no_trap, NULL, EXIT_OK } } },
+    { "replication and commit", "the path of one command",
+      .parts = { { "04-replication.plan", embedded_lesson_replication, NULL, EXIT_OK } } },
+    { "a leader dies", "how the other peers notice a dead leader",
+      .parts = { { "05-leader-dies.plan", embedded_lesson_leader_dies, NULL, EXIT_OK } } },
+    { "an old leader returns", "two leaders, one majority",
+      .parts = { { "06-old-leader.plan", embedded_lesson_old_leader, NULL, EXIT_OK } } },
+    { "log repair", "Figure 7 from the paper, entry by entry",
+      .parts = { { "07-log-repair.plan", embedded_lesson_log_repair, NULL, EXIT_OK } } },
+    { "a majority is not enough", "Figure 8, with the rule switched off, then on",
+      .parts = { { "08-counting.plan", embedded_lesson_counting, "commit-by-counting",
+                   EXIT_UNSAFE },
+                 { "08-own-term.plan", embedded_lesson_own_term, NULL, EXIT_OK },
+                 { "08-safe-commit.plan", embedded_lesson_safe_commit, NULL, EXIT_OK } } },
+    { "a one-way cut", "why terms keep rising",
+      .parts = { { "09-one-way.plan", embedded_lesson_one_way, NULL, EXIT_OK } } },
+    { "a paused leader wakes up", "how an old leader learns about the new one",
+      .parts = { { "10-paused-leader.plan", embedded_lesson_paused_leader, NULL, EXIT_OK } },
+      .needs_processes = true }, /* a simulated peer reads all its messages in one order */
+    { "a snapshot", "what a follower gets if old entries are gone",
+      .parts = { { "11-snapshot.plan", embedded_lesson_snapshot, NULL, EXIT_OK } } },
+    { "a partial partition", "endless elections, and how pre-vote ends them",
+      .parts = { { "12-partial-partition.plan", embedded_lesson_partial_partition, NULL, EXIT_OK },
+                 { "12-pre-vote.plan", embedded_lesson_pre_vote, NULL, EXIT_OK } } },
+    { "replacing a peer", "learners and joint consensus",
+      .parts = { { "13-spare-peer.plan", embedded_lesson_spare_peer, NULL, EXIT_OK },
+                 { "13-replace-peer.plan", embedded_lesson_replace_peer, NULL, EXIT_OK } } },
+    { "a stale read", "why reads need a majority: ReadIndex",
+      .parts = { { "14-stale-read.plan", embedded_lesson_stale_read, "read-without-quorum",
+                   EXIT_UNSAFE },
+                 { "14-read-index.plan", embedded_lesson_read_index, NULL, EXIT_OK } } },
 };
 const uint32_t lesson_count = COUNT(lessons);
 
@@ -174,6 +164,36 @@ void lesson_set_page(struct lesson_page *page, const struct plan *plan, const st
     page->pane = say->pane;
     lesson_set_text(page, say->value);
     lesson_apply_directions(page, plan, say + 1);
+}
+
+void lesson_set_last_page(struct lesson_page *page, const char *failure)
+{
+    char text[sizeof(page->text)] = "The plan has ended, and the cluster is yours.";
+    if (failure != NULL) snprintf(text, sizeof(text), "The plan has failed: %.900s", failure);
+    lesson_set_text(page, text);
+    page->pane = PANE_CLUSTER;
+}
+
+void lesson_take_prospects(struct lesson_page *page, char *prospects)
+{
+    char text[sizeof(page->text)];
+    struct out out = { text, sizeof(text), 0 };
+    if (prospects[0] == '\0') return;
+
+    out_add(&out, "`electable`: %s. ", prospects);
+    page->question_at += out.length;
+    out_add(&out, "%s", page->text);
+    SET_TEXT(page->text, text);
+    prospects[0] = '\0';
+}
+
+struct settings lesson_settings(const struct plan *plan)
+{
+    struct settings settings = plan->settings;
+    settings.latency_min_ns = 9 * NS_PER_MS;
+    settings.latency_max_ns = 11 * NS_PER_MS;
+    settings.timeout_seed = plan->seed;
+    return settings;
 }
 
 const struct step *lesson_closing_step(const struct plan *plan)

@@ -22,6 +22,7 @@ struct lesson_part {
 struct lesson {
     const char *title, *summary; /* the title must fit next to the keys on a small screen */
     struct lesson_part parts[LESSON_PARTS];
+    bool needs_processes; /* simulated peers would contradict its text */
 };
 extern const struct lesson lessons[];
 extern const uint32_t lesson_count;
@@ -38,6 +39,13 @@ void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
                              const struct step *first);
 /* Store the text, the pane and the directions of `say`, which is a step of `plan`. */
 void lesson_set_page(struct lesson_page *page, const struct plan *plan, const struct step *say);
+/* Store the page that follows a user's plan. `failure` is NULL if the plan has passed. */
+void lesson_set_last_page(struct lesson_page *page, const char *failure);
+/* Move the answer to `electable`, which may be "", to the start of the page's text. */
+void lesson_take_prospects(struct lesson_page *page, char *prospects);
+/* Return the settings for a built-in lesson. Every replay elects the same peers, and all messages
+ * have about the same latency, so that a page shows either requests or replies, but not both. */
+struct settings lesson_settings(const struct plan *plan);
 /* Return the `say` with which a lesson's plan must end. */
 const struct step *lesson_closing_step(const struct plan *plan);
 

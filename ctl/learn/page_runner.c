@@ -66,26 +66,11 @@ static void speed_up(struct page_runner *runner)
     if (rate_ppm != wanted_ppm) cluster_set_clock_rate(cluster_of(runner), wanted_ppm);
 }
 
-/* Put the answer to `electable` before the page's text, whose question must stay at its end. */
-static void add_prospects(struct page_runner *runner)
-{
-    struct lesson_page *page = &runner->page;
-    char text[sizeof(page->text)];
-    struct out out = { text, sizeof(text), 0 };
-    if (runner->prospects[0] == '\0') return;
-
-    out_add(&out, "`electable`: %s. ", runner->prospects);
-    page->question_at += out.length;
-    out_add(&out, "%s", page->text);
-    snprintf(page->text, sizeof(page->text), "%s", text);
-    runner->prospects[0] = '\0';
-}
-
 void page_runner_show(struct page_runner *runner, enum lesson_state state, const char *enter)
 {
     struct lesson_page *page = &runner->page;
     runner->continued = runner->reader.continued;
-    add_prospects(runner);
+    lesson_take_prospects(page, runner->prospects);
     page->state = state;
     page->say_count++;
     page->page += !page->is_on_hold;
@@ -314,10 +299,7 @@ void page_runner_finish(struct page_runner *runner)
         return;
     }
 
-    char text[sizeof(page->text)] = "The plan has ended, and the cluster is yours.";
-    if (has_failed) snprintf(text, sizeof(text), "The plan has failed: %.900s", failure);
-    lesson_set_text(page, text);
-    page->pane = PANE_CLUSTER;
+    lesson_set_last_page(page, has_failed ? failure : NULL);
     page->rate_ppm = 0;
     page_runner_show(runner, LESSON_OVER, "closes");
 }

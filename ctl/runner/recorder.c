@@ -53,11 +53,14 @@ void recorder_open_in_memory(struct recorder *recorder, const struct recording_h
     *recorder = (struct recorder){ .recording = recording_new(header, 0, 0) };
 }
 
-static void flush_batch(struct recorder *recorder)
+/* Move the first `count` events of the batch to the recording. */
+static void flush_batch(struct recorder *recorder, size_t count)
 {
-    for (size_t i = 0; i < recorder->count; i++)
+    for (size_t i = 0; i < count; i++)
         recording_add(recorder->recording, &recorder->batch[i], recorder->batch[i].time_ns);
-    recorder->count = 0;
+
+    recorder->count -= count;
+    for (size_t i = 0; i < recorder->count; i++) recorder->batch[i] = recorder->batch[count + i];
 }
 
 void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
@@ -98,7 +101,7 @@ static bool arrives_at_once(const struct trace_event *event)
 void recorder_add_event(struct recorder *recorder, const struct trace_event *event)
 {
     bool is_later = recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns;
-    if (is_later || arrives_at_once(event)) flush_batch(recorder);
+    if (is_later || arrives_at_once(event)) flush_batch(recorder, recorder->count);
 
     if (recorder->count == recorder->capacity) {
         recorder->capacity = recorder->capacity == 0 ? 64 : 2 * recorder->capacity;
@@ -108,6 +111,16 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
     for (; at > 0 && stage_of(event) < stage_of(&recorder->batch[at - 1]); at--)
         recorder->batch[at] = recorder->batch[at - 1];
     recorder->batch[at] = *event;
+}
+
+void recorder_add_page(struct recorder *recorder, const struct lesson_page *page)
+{
+    /* The plan's next command will precede the messages of this moment, so they must wait. */
+    size_t count = 0;
+    while (count < recorder->count && stage_of(&recorder->batch[count]) <= TURN_DECISION) count++;
+
+    flush_batch(recorder, count);
+    recording_add_page(recorder->recording, page);
 }
 
 /* ---- live clusters ---- */
@@ -269,7 +282,7 @@ static void insert_operations(struct recorder *recorder)
 
 void recorder_end(struct recorder *recorder, const struct violation *violation)
 {
-    flush_batch(recorder);
+    flush_batch(recorder, recorder->count);
     if (violation != NULL) recording_set_violation(recorder->recording, violation);
     insert_operations(recorder);
 }
