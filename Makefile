@@ -8,7 +8,7 @@
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
 #   make explore  tries every order of events on the Raft core; ARGS="--peers 2" sets the bounds
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
-#   make playground  builds the simulator as one web page; needs Emscripten. `make site` adds the lessons
+#   make playground  builds the lessons and the simulator as one web page; needs Emscripten. See also `make site`
 #   make install, make deb  install Ringside under PREFIX, or build a Debian package
 #   make dist  builds an archive that needs only glibc, and runs from any folder
 # CC, CFLAGS, CPPFLAGS, LDFLAGS, LDLIBS, AR and PKG_CONFIG have their usual meanings (docs/install.md).
@@ -207,8 +207,8 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 	@$(COMPILE) -I$(OUT) -MMD -MP -c $< -o $@
 
 # The contents of these files are embedded in the program.
-$(OUT)/ctl/learn/lessons.o: $(wildcard plans/lessons/*.plan)
-$(OUT)/viz/export/web/web_page.o: $(wildcard viz/export/web/web_page.*) viz/export/web/web_picture.js
+$(OUT)/ctl/learn/lessons.o $(BUILD)/wasm/ctl/learn/lessons.o: $(wildcard plans/lessons/*.plan)
+$(OUT)/viz/export/web/web_page.o: $(wildcard $(addprefix viz/export/web/*.,html css js))
 $(OUT)/host/go_build.o $(FUZZ_OUT)/host/go_build.o: $(OUT)/go_sources.bin
 $(OUT)/host/server/server.o: host/server/ringside.py host/server/ringside_members.py
 $(OUT)/ctl/grade/grade_suite.o: $(wildcard plans/course/*.plan)
@@ -260,7 +260,7 @@ WASM_OUT   := $(BUILD)/wasm
 PLAYGROUND := $(BUILD)/playground.html
 WASM_PARTS := base/% node/% check/% fault/% cluster/sim/% replay/% viz/model/% viz/view/% ctl/playground/% \
               shm/clock.c viz/paint/diagram/message_position.c viz/export/selection.c viz/export/caption.c \
-              viz/export/web/web_state.c ctl/runner/recorder.c
+              viz/export/web/web_state.c ctl/runner/recorder.c ctl/learn/lessons.c
 WASM_UNUSED := base/process/% node/main_loop.c fault/random/random_% cluster/sim/investigate/% \
                $(shell grep -lE 'include <(curses|lmdb|zlib|linux/)' $(SOURCES) /dev/null)
 WASM_SOURCES := $(filter-out $(WASM_UNUSED),$(filter $(WASM_PARTS),$(SOURCES)))
@@ -271,8 +271,9 @@ EMCC = NODE_PATH=/usr/share/nodejs PATH="/usr/bin:$$PATH" emcc -O1 -I$(WASM_OUT)
 playground: $(PLAYGROUND)
 	@echo "open $(PLAYGROUND) in a browser"
 
-site: all $(PLAYGROUND)
-	@scripts/build_site.py $(PROGRAM) $(PLAYGROUND) $(BUILD)/site
+site: $(PLAYGROUND)
+	@rm -rf $(BUILD)/site && install -D -m 644 $< $(BUILD)/site/index.html
+	@echo "open $(BUILD)/site/index.html in a browser"
 
 bench-playground: $(BENCH)-playground $(PLAYGROUND)
 	@$< "$(abspath $(PLAYGROUND))"

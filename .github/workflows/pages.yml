@@ -1,4 +1,4 @@
-# Publishes the playground and the lessons. In the repository's settings, the source of Pages must be "GitHub Actions".
+# Publishes the playground, with its lessons. In the repository's settings, the source of Pages must be "GitHub Actions".
 name: Pages
 on:
   push:

@@ -69,7 +69,7 @@ static bool report_say(void *state, const struct step *step)
 static err_t execute_and_report(void *state, const struct command *command,
                                 struct command_effect *effect)
 {
-    /* as with real processes, a lesson's `step` to a message's arrival also lets its peer read it */
+    /* as in a live cluster, a lesson's `step` to an arrival also lets the peer read the message */
     if (run.config->is_staged && command->verb == VERB_STEP) run.world.lag_ns = 0;
     err_t err = run.plain.execute(state, command, effect);
     run.world.lag_ns = LAG_US * NS_PER_US;

@@ -14,21 +14,11 @@ bool branch_is_open_ended(const struct plan *plan)
     return plan->count > 0 && plan->steps[plan->count - 1].kind == STEP_AT;
 }
 
-bool branch_replaces_commands(const struct simulation *old, uint64_t time_ns)
+bool branch_replaces_commands(const struct simulation *old, struct plan_place place)
 {
-    for (size_t i = simulation_place(old, time_ns).step + 1; i < old->plan.count; i++)
+    for (size_t i = place.step + 1; i < old->plan.count; i++)
         if (old->plan.steps[i].command != NULL) return true;
     return false;
-}
-
-/* Copy the lines from `first` up to, but not including, `end`. */
-static void put_lines(FILE *file, const char *text, uint32_t first, uint32_t end)
-{
-    for (uint32_t line = 1; line < end && *text != '\0'; line++) {
-        int length = (int)strcspn(text, "\n");
-        if (line >= first) fprintf(file, "%.*s\n", length, text);
-        text += length + (text[length] == '\n');
-    }
 }
 
 static void put_step(FILE *file, const struct step *step, const char *end)
@@ -41,11 +31,33 @@ static void put_step(FILE *file, const struct step *step, const char *end)
     free(text);
 }
 
+static bool is_page_text(const struct step *step)
+{
+    return step->kind == STEP_SAY || step->kind == STEP_WITH;
+}
+
+/* Copy the lines from `first` up to, but not including, `end`. Leave out the pages. */
+static void put_lines(FILE *file, const struct simulation *old, uint32_t first, uint32_t end)
+{
+    const struct step *step = old->plan.steps, *last = step + old->plan.count;
+    const char *text = old->text;
+    for (uint32_t line = 1; line < end && *text != '\0'; line++) {
+        const struct step *at = step; /* the line has the steps from here up to `step` */
+        while (step < last && step->line == line) step++;
+
+        int length = (int)strcspn(text, "\n");
+        bool is_page = step > at && is_page_text(step - 1);
+        if (line >= first && !is_page) fprintf(file, "%.*s\n", length, text);
+        else if (line >= first && at->kind == STEP_AT) put_step(file, at, "\n");
+        text += length + (text[length] == '\n');
+    }
+}
+
 /* Copy the plan from line `first` up to a step. An `at` on the step's own line has already run. */
 static void put_up_to(FILE *file, const struct simulation *old, uint32_t first,
                       const struct step *step)
 {
-    put_lines(file, old->text, first, step->line);
+    put_lines(file, old, first, step->line);
     if (step > old->plan.steps && step[-1].line == step->line) put_step(file, step - 1, "\n");
 }
 
@@ -64,7 +76,7 @@ static void put_past(FILE *file, const struct simulation *old, const struct plan
         uint64_t complete = place->rounds[depth++] - 1;
         if (complete > 0) {
             fprintf(file, "repeat %llu\n", U(complete));
-            put_lines(file, old->text, line, steps[step->match].line + 1);
+            put_lines(file, old, line, steps[step->match].line + 1);
         }
         fputs("repeat 1\n", file);
     }
@@ -78,17 +90,28 @@ static void put_past(FILE *file, const struct simulation *old, const struct plan
     while (depth-- > 0) fputs("end\n", file);
 }
 
-static char *branch_text(const struct simulation *old, uint64_t time_ns, const char *command)
+/* A lesson may have stopped the clock, so that its page shows an exact moment. */
+static bool has_stopped_clock(const struct plan *plan, size_t step)
+{
+    while (step-- > 0) {
+        const struct command *command = plan->steps[step].command;
+        if (command != NULL && command->verb == VERB_RATE) return command->rate_ppm == 0;
+    }
+    return false;
+}
+
+static char *branch_text(const struct simulation *old, struct plan_place place, uint64_t time_ns,
+                         const char *command)
 {
     char *text = NULL;
     size_t size;
     FILE *file = open_memstream(&text, &size);
     CHECK_ALLOCATED(file);
 
-    struct plan_place place = simulation_place(old, time_ns);
     if (place.step == old->plan.count && branch_is_open_ended(&old->plan)) place.step--;
-    if (place.step == old->plan.count) put_lines(file, old->text, 1, UINT32_MAX);
+    if (place.step == old->plan.count) put_lines(file, old, 1, UINT32_MAX);
     else put_past(file, old, &place);
+    if (has_stopped_clock(&old->plan, place.step)) fputs("rate 1\n", file);
 
     if (command[0] != '\0') {
         put_step(file, &(struct step){ .kind = STEP_AT, .time_ns = time_ns }, " ");
@@ -130,7 +153,8 @@ static bool has_same_past(const struct recording *old, const struct recording *b
     return !next_event(branch, &branch_at, time_ns, &now);
 }
 
-struct simulation *branch_off(const struct simulation *old, uint64_t time_ns, const char *command)
+struct simulation *branch_off(const struct simulation *old, struct plan_place place,
+                              uint64_t time_ns, const char *command)
 {
     bool has_stopped = simulation_has_failed(old) || old->limit != NULL;
     if (time_ns >= (has_stopped ? old->end_ns : SIMULATION_MAX_NS)) {
@@ -138,10 +162,11 @@ struct simulation *branch_off(const struct simulation *old, uint64_t time_ns, co
         return NULL;
     }
 
-    char *text = branch_text(old, time_ns, command);
-    struct simulation *branch = simulation_new(text, old->bug);
+    char *text = branch_text(old, place, time_ns, command);
+    struct simulation *branch = simulation_new(text, old->bug, old->is_staged);
     free(text);
-    if (branch == NULL || has_same_past(old->recording, branch->recording, time_ns)) return branch;
+    if (branch == NULL || has_same_past(old->recording, branch->recording, place.time_ns))
+        return branch;
 
     simulation_free(branch); /* an action must not change what has already happened (BRA1) */
     err_set(ERR_INPUT, "an action now would change the past, which depends on later lines of this "

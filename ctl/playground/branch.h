@@ -13,12 +13,14 @@
 
 #include "ctl/playground/simulation.h"
 
-/* Return a new run that executes `command` at cluster time `time_ns`, and then goes on for a while.
- * With the command "", it only goes on. Return NULL if that is not possible; err_context() then has
- * a line for the user. */
-struct simulation *branch_off(const struct simulation *old, uint64_t time_ns, const char *command);
-/* Return true if a branch at this time deletes a command. */
-bool branch_replaces_commands(const struct simulation *old, uint64_t time_ns);
+/* Return a new run that equals the old one up to `place` and its time, executes `command` at
+ * cluster time `time_ns`, and then goes on for a while. With the command "", it only goes on. It
+ * has no pages, because their texts may no longer be true. Return NULL if that is not possible;
+ * err_context() then has a line for the user. */
+struct simulation *branch_off(const struct simulation *old, struct plan_place place,
+                              uint64_t time_ns, const char *command);
+/* Return true if a branch at this place deletes a command. */
+bool branch_replaces_commands(const struct simulation *old, struct plan_place place);
 /* Return true if the plan ends with a bare `at`, as each branch does. */
 bool branch_is_open_ended(const struct plan *plan);
 

@@ -43,6 +43,8 @@ static const char *event_kind(const struct chronicle *chronicle)
     const struct trace_event *event = &chronicle->event;
     switch (event->kind) {
     case TRACE_BECAME_LEADER: return "e";
+    case TRACE_UNSAFE:
+    case TRACE_PLAN_FAILED: return "x";
     case TRACE_TRUNCATED: return "l";
     case TRACE_PROPOSED:
     case TRACE_COMMITTED: return chronicle->has_load ? NULL : "w";
@@ -88,7 +90,8 @@ static void begin_write(struct chronicle *chronicle, const struct client_write *
 
     write->notes = json_array();
     json_array_append_new(chronicle->writes,
-                          json_pack("{s:o,s:o}", "name", web_text(name), "notes", write->notes));
+                          json_pack("{s:i,s:o,s:o}", "number", (int)called->number, "name",
+                                    web_text(name), "notes", write->notes));
 }
 
 static void end_write(const struct chronicle *chronicle, struct followed_write *write,

@@ -8,8 +8,9 @@
 #include <jansson.h>
 
 /* Return a new object with two arrays, in the order of time:
- *     events  notes whose kinds are the classes e, f, w and l of web_page.css, or ""
- *     writes  each has a `name`, and `notes` whose kinds are waiting, committed, lost and rejected
+ *     events  notes whose kinds are the classes e, f, w, l and x of web_page.css, or ""
+ *     writes  each has its operation's `number`, a `name`, and `notes` whose kinds are waiting,
+ *             committed, lost and rejected
  * A note has a `time` in nanoseconds, a `position` in the recording, a `kind` and a `text`. */
 json_t *chronicle_json(const struct simulation *simulation);
 

@@ -1,14 +1,18 @@
 /* ctl/playground/engine.c - answers the requests of the page. */
 #include "ctl/playground/engine.h"
 
+#include "base/raft/preset.h"
+#include "ctl/learn/lessons.h"
 #include "ctl/playground/branch.h"
 #include "ctl/playground/chronicle.h"
 #include "ctl/playground/flights.h"
+#include "ctl/playground/moment.h"
+#include "fault/settings_syntax.h"
 #include "node/bugs/bug_story.h"
 #include "replay/model/replay.h"
 #include "replay/plan/plan_writer.h"
-#include "viz/export/caption.h"
 #include "viz/export/web/web_state.h"
+#include "viz/view/lesson_strip.h"
 #include "viz/view/playback.h"
 
 #include <stdlib.h>
@@ -37,27 +41,167 @@ static uint64_t time_of(const json_t *request)
                             (double)current.simulation->end_ns);
 }
 
+static uint32_t page_of(const json_t *request)
+{
+    return (uint32_t)MIN_OF(MAX_OF(number_of(request, "page"), 0.0),
+                            (double)current.simulation->page_count);
+}
+
 static void set_number(json_t *object, const char *name, uint64_t number)
 {
     json_object_set_new(object, name, json_integer((json_int_t)number));
 }
 
-/* ---- runs ---- */
+/* ---- menus ---- */
 
-static json_t *call_bugs(const json_t *request)
+/* The bugs that teach the most: each breaks one rule of the paper. */
+static bool is_featured(const struct bug *bug)
+{
+    static const char *const names[] = { "vote-not-stored",     "stale-vote-reply",
+                                         "longer-log-wins",     "same-timeout",
+                                         "commit-by-counting",  "prev-by-index",
+                                         "read-without-quorum", "retry-executed-twice" };
+    for (size_t i = 0; i < COUNT(names); i++)
+        if (strcmp(names[i], bug->name) == 0) return true;
+    return false;
+}
+
+static json_t *bug_json(const struct bug *bug)
+{
+    struct excerpt plan = bug_plan(bug), story, source;
+    CHECK(bug_story(bug, &story, &source));
+
+    /* the settings without which the bug cannot act, as in a plan's first line */
+    char needs[128] = "";
+    struct settings settings = preset_settings("watch");
+    settings.features = bug->needs;
+    settings_print_overrides(&(struct out){ needs, sizeof(needs), 0 }, &settings);
+
+    return json_pack("{s:s,s:s,s:s,s:b,s:s%,s:s%,s:s}", "name", bug->name, "title", bug->title,
+                     "group", bug_group_name(bug->group), "isFeatured", is_featured(bug), "story",
+                     story.text, story.bytes, "plan", plan.text, plan.bytes, "needs", needs);
+}
+
+static json_t *lesson_json(const struct lesson *lesson)
+{
+    json_t *parts = json_array();
+    for (size_t i = 0; i < LESSON_PARTS && lesson->parts[i].plan != NULL; i++)
+        json_array_append_new(parts, json_pack("{s:s,s:s*,s:b}", "plan", lesson->parts[i].plan,
+                                               "bug", lesson->parts[i].bug, "isStaged", true));
+
+    return json_pack("{s:i,s:s,s:s,s:o,s:b}", "number", (int)(lesson - lessons) + 1, "name",
+                     lesson->title, "summary", lesson->summary, "parts", parts, "needsProcesses",
+                     lesson->needs_processes);
+}
+
+static json_t *call_menus(const json_t *request)
 {
     UNUSED(request);
-    json_t *list = json_array();
-    for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
-        struct excerpt plan = bug_plan(bug), story, source;
-        CHECK(bug_story(bug, &story, &source));
-        json_array_append_new(list,
-                              json_pack("{s:s,s:s,s:s,s:s%,s:s%}", "name", bug->name, "title",
-                                        bug->title, "group", bug_group_name(bug->group), "story",
-                                        story.text, story.bytes, "plan", plan.text, plan.bytes));
-    }
-    return list;
+    json_t *bug_list = json_array(), *lesson_list = json_array();
+    for (size_t i = 0; i < bug_count; i++) json_array_append_new(bug_list, bug_json(&bugs[i]));
+    for (size_t i = 0; i < lesson_count; i++)
+        json_array_append_new(lesson_list, lesson_json(&lessons[i]));
+    return json_pack("{s:o,s:o}", "bugs", bug_list, "lessons", lesson_list);
 }
+
+/* ---- moments ---- */
+
+/* Return the time of the next or previous event that has a caption. */
+static uint64_t step_from(uint64_t time_ns, bool is_back)
+{
+    const struct recording *recording = current.simulation->recording;
+    struct trace_event event;
+    for (uint64_t at = recording_find_time(recording, time_ns);
+         recording_event(recording, at, &event); at = is_back ? at - 1 : at + 1) {
+        bool is_further = is_back ? event.time_ns < time_ns : event.time_ns > time_ns;
+        if (is_further && space_time_has_row(event.kind)) return event.time_ns;
+    }
+    return is_back ? 0 : current.simulation->end_ns;
+}
+
+/* Describe the moment after the event at `position`. `page` counts from 1, and is 0 if no page has
+ * appeared. `rate_ppm` is for recording_advance(). */
+static json_t *frame_json(uint64_t position, uint64_t time_ns, uint32_t page, uint64_t rate_ppm)
+{
+    static struct view view; /* static, because it is too large for the stack */
+    struct model *model = current.model;
+    recording_show(model->recording, position, model);
+    recording_advance(model, time_ns, rate_ppm);
+
+    /* the picture also depends on the previous page, whose question this one may answer */
+    view.pane = PANE_CLUSTER;
+    view.strip.count = 0;
+    view.strip.lesson = (struct lesson_page){ 0 };
+    for (uint32_t i = page - MIN_OF(page, 2); i < page; i++) {
+        uint64_t unused;
+        model->lesson = *recording_page(model->recording, i, &unused);
+        strip_update(&view, model);
+    }
+
+    json_t *frame = moment_json(model, &view);
+    set_number(frame, "time", time_ns);
+    set_number(frame, "position", position);
+    return frame;
+}
+
+static json_t *call_frame(const json_t *request)
+{
+    double step = number_of(request, "step");
+    uint64_t time_ns = flights_advance(current.flights, time_of(request),
+                                       MAX_OF(number_of(request, "advance"), 0.0));
+    if (step != 0) time_ns = step_from(time_ns, step < 0);
+    time_ns = MIN_OF(time_ns, current.simulation->end_ns);
+
+    const json_t *chosen = json_object_get(request, "position");
+    uint64_t position = chosen != NULL ? (uint64_t)json_integer_value(chosen)
+                                       : recording_find_time(current.model->recording, time_ns);
+
+    /* where the run stands still, a client's answer must not be on its way forever */
+    bool is_still = chosen != NULL || time_ns == current.simulation->end_ns;
+    json_t *frame = frame_json(position, time_ns, page_of(request),
+                               is_still ? 0 : flights_client_rate_ppm(current.flights));
+
+    json_array_clear(json_object_get(json_object_get(frame, "state"), "messages"));
+    json_object_set_new(frame, "flights", flights_json(current.flights, time_ns));
+    return frame;
+}
+
+/* Return a frame for each page. As on a slide, its messages are arrows. */
+static json_t *pages_json(void)
+{
+    json_t *pages = json_array();
+    const struct lesson_page *page;
+    uint64_t position;
+    for (uint32_t i = 0; (page = recording_page(current.model->recording, i, &position)); i++) {
+        /* the messages of the page's own moment follow it; see recorder_add_page() */
+        struct trace_event next;
+        while (recording_event(current.model->recording, position + 1, &next) &&
+               trace_is_message(next.kind) && next.time_ns <= page->time_ns)
+            position++;
+
+        json_t *frame = frame_json(position, page->time_ns, i + 1, 1);
+        json_object_set_new(frame, "page", web_state_page(page));
+        json_array_append_new(pages, frame);
+    }
+    return pages;
+}
+
+static json_t *call_explain(const json_t *request)
+{
+    struct model *model = current.model;
+    struct view *view = xcalloc(1, sizeof(*view));
+    view->past = true;
+    view->at = MIN_OF((uint64_t)json_integer_value(json_object_get(request, "position")),
+                      recording_end(model->recording) - 1);
+    recording_show(model->recording, view->at, model);
+    playback_explain(view, model->recording, model);
+
+    json_t *reply = web_state_explanation(model->recording, &view->playback.explanation, 0);
+    free(view);
+    return reply;
+}
+
+/* ---- runs ---- */
 
 static json_t *failure_json(const struct violation *violation)
 {
@@ -87,11 +231,15 @@ static json_t *adopt(struct simulation *simulation)
     json_object_set_new(run, "bug",
                         json_string(simulation->bug != NULL ? simulation->bug->name : ""));
     json_object_set_new(run, "hasPreVote", json_boolean(plan->settings.features.pre_vote));
+    json_object_set_new(run, "hasNoop", json_boolean(plan->settings.noop_on_election));
+    json_object_set_new(run, "isStaged", json_boolean(simulation->is_staged));
+    json_object_set_new(run, "seed", json_sprintf("%llu", U(plan->seed)));
+    json_object_set_new(run, "pages", pages_json());
     json_object_set_new(run, "isOpenEnded", json_boolean(branch_is_open_ended(plan)));
     set_number(run, "peers", plan->peers);
     set_number(run, "end", simulation->end_ns);
 
-    if (simulation->limit == NULL)
+    if (simulation->limit == NULL && !simulation->is_staged)
         json_object_set_new(run, "hash", json_sprintf("%016llx", U(simulation->hash)));
     if (simulation_has_failed(simulation))
         json_object_set_new(run, "failure",
@@ -108,17 +256,27 @@ static json_t *call_run(const json_t *request)
     const char *name = text_of(request, "bug");
     const struct bug *bug = name[0] != '\0' ? bug_find(name) : NULL;
     if (name[0] != '\0' && bug == NULL) return NULL;
-    return adopt(simulation_new(text_of(request, "plan"), bug));
+
+    bool is_staged = json_is_true(json_object_get(request, "isStaged"));
+    return adopt(simulation_new(text_of(request, "plan"), bug, is_staged));
 }
 
 static json_t *call_act(const json_t *request)
 {
-    /* round up, so that the plan is easy to read, and all that the visitor has seen stays true */
-    uint64_t time_ns = (time_of(request) + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS;
-    time_ns = MIN_OF(time_ns, current.simulation->end_ns);
+    /* Round up, so that the plan is easy to read, and all that the visitor has seen stays true. But
+     * a message could arrive in the meantime, and then could not be dropped. */
+    const struct simulation *old = current.simulation;
+    const char *command = text_of(request, "command");
+    uint64_t unit_ns = json_is_true(json_object_get(request, "isExact")) ? 1 : NS_PER_MS;
+    uint64_t time_ns = MIN_OF((time_of(request) + unit_ns - 1) / unit_ns * unit_ns, old->end_ns);
 
-    bool has_future = branch_replaces_commands(current.simulation, time_ns);
-    json_t *run = adopt(branch_off(current.simulation, time_ns, text_of(request, "command")));
+    /* the lines after a page have not run yet, even if they have the same time */
+    struct plan_place place = simulation_place(old, time_ns);
+    place.time_ns = time_ns;
+    if (page_of(request) > 0) place = old->pages[page_of(request) - 1];
+
+    bool has_future = branch_replaces_commands(old, place);
+    json_t *run = adopt(branch_off(old, place, time_ns, command));
     if (run == NULL) return NULL;
 
     set_number(run, "time", time_ns);
@@ -131,7 +289,8 @@ static json_t *call_save(const json_t *request)
 {
     UNUSED(request);
     const struct simulation *run = current.simulation;
-    if (!branch_is_open_ended(&run->plan)) return json_pack("{s:o}", "plan", web_text(run->text));
+    if (!branch_is_open_ended(&run->plan) || run->is_staged)
+        return json_pack("{s:o}", "plan", web_text(run->text));
 
     char *text = NULL;
     size_t size;
@@ -142,121 +301,12 @@ static json_t *call_save(const json_t *request)
     plan_writer_expect_state(file, &current.model->cluster);
     fclose(file);
 
-    struct simulation *test = simulation_new(text, run->bug);
+    struct simulation *test = simulation_new(text, run->bug, false);
     bool has_passed = test != NULL && test->limit == NULL && !simulation_has_failed(test);
     json_t *plan = web_text(has_passed && test->hash == run->hash ? text : run->text);
     simulation_free(test);
     free(text);
     return json_pack("{s:o}", "plan", plan);
-}
-
-/* ---- moments ---- */
-
-/* Return the time of the next or previous event that has a caption. */
-static uint64_t step_from(uint64_t time_ns, bool is_back)
-{
-    const struct recording *recording = current.simulation->recording;
-    struct trace_event event;
-    for (uint64_t at = recording_find_time(recording, time_ns);
-         recording_event(recording, at, &event); at = is_back ? at - 1 : at + 1) {
-        bool is_further = is_back ? event.time_ns < time_ns : event.time_ns > time_ns;
-        if (is_further && space_time_has_row(event.kind)) return event.time_ns;
-    }
-    return is_back ? 0 : current.simulation->end_ns;
-}
-
-/* Add what the sliders show, and the election timers without the steps that exports have. */
-static void add_details(json_t *state, const struct cluster_state *cluster)
-{
-    uint64_t loss_ppm = 0, delay_ns = 0;
-    for (uint32_t id = 1; id <= cluster->slots; id++) {
-        json_t *peer = json_array_get(json_object_get(state, "peers"), id - 1);
-        uint32_t left_ppm;
-        if (json_object_get(peer, "timer") != NULL && state_timer_left_ppm(cluster, id, &left_ppm))
-            json_object_set_new(peer, "timer", json_real((double)left_ppm / PPM * WEB_TIMER_STEPS));
-
-        for (uint32_t to = 1; to <= cluster->slots; to++) {
-            loss_ppm = MAX_OF(loss_ppm, cluster->link[id][to].rule.loss_ppm);
-            delay_ns = MAX_OF(delay_ns, cluster->link[id][to].rule.delay_max_ns);
-        }
-    }
-
-    set_number(state, "lossPercent", loss_ppm / (PPM / 100));
-    set_number(state, "delayMs", delay_ns / NS_PER_MS);
-    set_number(state, "leader", cluster->leader);
-}
-
-/* Return the text of the last `say` that the plan has passed, or "". */
-static const char *said_by(uint64_t time_ns)
-{
-    const struct step *steps = current.simulation->plan.steps;
-    for (size_t i = simulation_place(current.simulation, time_ns).step; i-- > 0;)
-        if (steps[i].kind == STEP_SAY) return steps[i].value;
-    return "";
-}
-
-static json_t *call_frame(const json_t *request)
-{
-    static const struct view view = { .pane = PANE_CLUSTER };
-    struct model *model = current.model;
-
-    double step = number_of(request, "step");
-    uint64_t time_ns = flights_advance(current.flights, time_of(request),
-                                       MAX_OF(number_of(request, "advance"), 0.0));
-    if (step != 0) time_ns = step_from(time_ns, step < 0);
-    time_ns = MIN_OF(time_ns, current.simulation->end_ns);
-
-    const json_t *chosen = json_object_get(request, "position");
-    uint64_t position = chosen != NULL ? (uint64_t)json_integer_value(chosen)
-                                       : recording_find_time(model->recording, time_ns);
-    recording_show(model->recording, position, model);
-    recording_advance(model, time_ns, 1);
-
-    char caption[256] = "";
-    const struct space_time_row *row = space_time_row_at(&model->space_time, 0);
-    if (row != NULL) caption_of_row(row, caption, sizeof(caption));
-
-    json_t *state = web_state_json(model, &view);
-    json_array_clear(json_object_get(state, "messages")); /* the flights replace these arrows */
-    add_details(state, &model->cluster);
-    return json_pack("{s:I,s:I,s:o,s:o,s:o,s:o}", "time", (json_int_t)time_ns, "position",
-                     (json_int_t)position, "state", state, "flights",
-                     flights_json(current.flights, time_ns), "caption", web_text(caption), "said",
-                     web_text(said_by(time_ns)));
-}
-
-static json_t *step_json(const struct explanation_step *step)
-{
-    json_t *peers = json_array();
-    for (uint32_t id = 1; id <= PEER_MAX; id++)
-        if (peer_in(step->peers, id)) json_array_append_new(peers, json_integer(id));
-
-    json_t *named =
-        json_pack("{s:o,s:I,s:o*}", "peers", peers, "index", (json_int_t)step->index, "message",
-                  web_state_step_message(current.simulation->recording, step));
-    return json_pack("{s:I,s:I,s:o,s:b,s:o}", "time", (json_int_t)step->time_ns, "position",
-                     (json_int_t)step->position, "text", web_text(step->text), "isCause",
-                     step->is_cause, "named", named);
-}
-
-static json_t *call_explain(const json_t *request)
-{
-    struct model *model = current.model;
-    struct view *view = xcalloc(1, sizeof(*view));
-    view->past = true;
-    view->at = MIN_OF((uint64_t)json_integer_value(json_object_get(request, "position")),
-                      recording_end(model->recording) - 1);
-    recording_show(model->recording, view->at, model);
-    playback_explain(view, model->recording, model);
-
-    const struct explanation *explanation = &view->playback.explanation;
-    json_t *steps = json_array();
-    for (uint32_t i = 0; i < explanation->count; i++)
-        json_array_append_new(steps, step_json(&explanation->step[i]));
-
-    json_t *reply = json_pack("{s:o,s:o}", "title", web_text(explanation->title), "steps", steps);
-    free(view);
-    return reply;
 }
 
 /* ---- requests ---- */
@@ -269,7 +319,7 @@ static json_t *answer(const json_t *request)
         json_t *(*function)(const json_t *request);
         bool needs_run;
     } calls[] = {
-        { "bugs", call_bugs, false },      { "run", call_run, false },
+        { "menus", call_menus, false },    { "run", call_run, false },
         { "act", call_act, true },         { "frame", call_frame, true },
         { "explain", call_explain, true }, { "save", call_save, true },
     };

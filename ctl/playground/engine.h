@@ -1,14 +1,17 @@
 /* ctl/playground/engine.h - all that the playground's page can ask of Ringside. It is compiled to
  * WebAssembly, and runs in a thread of the browser.
  * Owns   the current run, and the JSON of requests and replies.
- * Leaves the current moment, undoing, and all drawing to page.js and scene.js.
+ * Leaves the current moment and undoing to page.js, and all drawing to viz/export/web/player.js.
  *
- * A request names its `call`. Times are in nanoseconds, and positions count a recording's events.
- *     bugs                 the museum, with stories and plans
- *     run {plan, bug}      simulate a plan, which becomes the current run
- *     act {time, command}  the same for a branch (branch.h); `time` comes back rounded
+ * A request names its `call`. Times are in nanoseconds, positions count a recording's events, and
+ * pages count from 1.
+ *     menus                the bugs and the lessons, with their plans
+ *     run {plan, bug}      simulate a plan, which becomes the current run; see `isStaged` in
+ *                          simulation.h. The reply has a frame for each of its `pages`
+ *     act {time, command}  the same for a branch (branch.h), which may begin at a `page`. `time`
+ *                          comes back rounded, unless the request `isExact`
  *     save                 the current plan, with expectations
- *     frame {time}         describe a moment. With `advance`, first play for that real time. With
+ *     frame {time, page}   describe a moment. With `advance`, first play for that real time. With
  *                          `step`, go 1 or -1 events further. With `position`, show that event
  *     explain {position}   the steps that explain what has happened there
  * A reply with an `error` has changed nothing. */

@@ -19,9 +19,11 @@ static const double MESSAGE_REAL_NS = 1.4e9, ROUTINE_REAL_NS = 0.55e9, TIMEOUT_R
 struct flight {
     struct message_event sent;
     uint64_t trip_ns;
-    bool is_lost;    /* its link has dropped it */
-    bool is_routine; /* it is a heartbeat, or the reply that accepts one */
-    bool is_load;    /* it replicates a load, which would keep the clock slow forever */
+    uint64_t lost_ns; /* when it turns into a cross, or TIME_NEVER */
+    bool is_held;     /* it waits in the network, so a plan can drop it */
+    bool is_client;   /* it only slows the clock for a trip of replay/model/client.h */
+    bool is_routine;  /* it is a heartbeat, or the reply that accepts one */
+    bool is_load;     /* it replicates a load, which would keep the clock slow forever */
 };
 struct flights {
     struct flight *flight; /* in the order of departure */
@@ -30,10 +32,10 @@ struct flights {
     double idle_rate;
 };
 
-/* A lost message is shown up to the middle of its link. */
 static uint64_t end_of(const struct flight *flight)
 {
-    return flight->sent.time_ns + (flight->is_lost ? flight->trip_ns / 2 : flight->trip_ns);
+    if (flight->lost_ns != TIME_NEVER) return flight->lost_ns + flight->trip_ns / 6;
+    return flight->sent.time_ns + flight->trip_ns;
 }
 
 static void update_flight(struct flights *flights, const struct message_event *news)
@@ -44,12 +46,25 @@ static void update_flight(struct flights *flights, const struct message_event *n
         if (sent->sequence != news->sequence || sent->from != news->from || sent->to != news->to)
             continue;
 
+        bool is_lost = news->event == TRACE_LOST_CUT || news->event == TRACE_LOST_LOSS;
+        flight->is_held |= news->event == TRACE_HELD;
         if (news->event == TRACE_HELD) flight->trip_ns = news->detail - sent->time_ns;
-        else if (news->event == TRACE_LOST_CUT || news->event == TRACE_LOST_LOSS)
-            flight->is_lost = true;
+        /* a link loses a message at once, but the visitor should first see it leave */
+        else if (is_lost && !flight->is_held) flight->lost_ns = sent->time_ns + flight->trip_ns / 3;
+        else if (is_lost) flight->lost_ns = news->time_ns;
         else flight->trip_ns = MIN_OF(flight->trip_ns, news->time_ns - sent->time_ns);
         return;
     }
+}
+
+static struct flight *add_flight(struct flights *flights, uint64_t time_ns)
+{
+    flights->flight =
+        array_reserve(flights->flight, &flights->capacity, flights->count, sizeof(struct flight));
+    flights->flight[flights->count] = (struct flight){ .sent.time_ns = time_ns,
+                                                       .trip_ns = flights->usual_trip_ns,
+                                                       .lost_ns = TIME_NEVER };
+    return &flights->flight[flights->count++];
 }
 
 struct flights *flights_new(const struct recording *recording)
@@ -64,6 +79,8 @@ struct flights *flights_new(const struct recording *recording)
     struct message_event message;
     for (uint64_t at = 0; recording_event(recording, at, &event); at++) {
         if (event.kind == TRACE_CALLED) has_load = operation_event_decode(&event).is_load;
+        if (trace_is_operation(event.kind) && !operation_event_decode(&event).is_load)
+            add_flight(flights, event.time_ns)->is_client = true;
         if (!message_event_decode(&event, &message) || message.is_copy) continue;
         if (event.kind != TRACE_SENT) {
             update_flight(flights, &message);
@@ -71,14 +88,10 @@ struct flights *flights_new(const struct recording *recording)
         }
 
         bool is_rejection = message.kind == MESSAGE_APPEND_REPLY && !message.granted;
-        flights->flight = array_reserve(flights->flight, &flights->capacity, flights->count,
-                                        sizeof(struct flight));
-        flights->flight[flights->count++] = (struct flight){
-            .sent = message,
-            .trip_ns = flights->usual_trip_ns,
-            .is_routine = selection_detail_of(&event) == DETAIL_ALL && !is_rejection,
-            .is_load = has_load && !message_words_of(&message)->is_ballot,
-        };
+        struct flight *flight = add_flight(flights, message.time_ns);
+        flight->sent = message;
+        flight->is_routine = selection_detail_of(&event) == DETAIL_ALL && !is_rejection;
+        flight->is_load = has_load && !message_words_of(&message)->is_ballot;
     }
     return flights;
 }
@@ -131,24 +144,39 @@ uint64_t flights_advance(const struct flights *flights, uint64_t time_ns, double
     }
 }
 
+uint64_t flights_client_rate_ppm(const struct flights *flights)
+{
+    return flights->usual_trip_ns / 2 * PPM / FLIGHT_NS;
+}
+
+static json_t *flight_json(const struct flight *flight, uint64_t time_ns)
+{
+    const struct message_event *sent = &flight->sent;
+    char fields[256];
+    message_event_full_text(sent, fields, sizeof(fields));
+    uint64_t flown_ns = MIN_OF(time_ns, flight->lost_ns) - sent->time_ns;
+    bool is_lost = time_ns >= flight->lost_ns;
+
+    json_t *json = web_state_message(sent);
+    json_object_update_new(json, json_pack("{s:s,s:f,s:b,s:b,s:b}", "fields", fields, "progress",
+                                           (double)flown_ns / (double)flight->trip_ns, "isReply",
+                                           message_words_of(sent)->is_reply, "isRoutine",
+                                           flight->is_routine, "isLost", is_lost));
+    if (flight->is_held && !is_lost)
+        json_object_set_new(
+            json, "drop",
+            json_sprintf("drop %u > %u message %llu", sent->from, sent->to, U(sent->sequence)));
+    return json;
+}
+
 json_t *flights_json(const struct flights *flights, uint64_t time_ns)
 {
     json_t *list = json_array();
     uint64_t departed = count_departed(flights, time_ns);
     for (uint64_t i = departed - MIN_OF(departed, RECENT); i < departed; i++) {
         const struct flight *flight = &flights->flight[i];
-        if (end_of(flight) <= time_ns || json_array_size(list) == SHOWN_MAX) continue;
-
-        char fields[256];
-        message_event_full_text(&flight->sent, fields, sizeof(fields));
-        double progress = (double)(time_ns - flight->sent.time_ns) / (double)flight->trip_ns;
-
-        json_t *json = web_state_message(&flight->sent);
-        json_object_update_new(
-            json, json_pack("{s:s,s:f,s:b,s:b,s:b}", "fields", fields, "progress", progress,
-                            "isReply", message_words_of(&flight->sent)->is_reply, "isRoutine",
-                            flight->is_routine, "isLost", flight->is_lost));
-        json_array_append_new(list, json);
+        if (end_of(flight) > time_ns && !flight->is_client && json_array_size(list) < SHOWN_MAX)
+            json_array_append_new(list, flight_json(flight, time_ns));
     }
     return list;
 }

@@ -18,8 +18,12 @@ struct flights *flights_new(const struct recording *recording);
 void flights_free(struct flights *flights);
 /* Return the cluster time after playing for `real_ns` from `time_ns`. */
 uint64_t flights_advance(const struct flights *flights, uint64_t time_ns, double real_ns);
+/* Return the rate for recording_advance() at which a client's request and its answer together take
+ * as long as one message. */
+uint64_t flights_client_rate_ppm(const struct flights *flights);
 /* Return a new array of the messages on their way. Each has the members of web_state_message, its
- * `fields`, its `progress` from 0 to 1, and the flags isReply, isRoutine and isLost. */
+ * `fields`, its `progress` from 0 to 1, the flags isReply, isRoutine and isLost, and perhaps the
+ * command that would `drop` it. */
 json_t *flights_json(const struct flights *flights, uint64_t time_ns);
 
 #endif

@@ -1,40 +1,5 @@
-/* Draws a frame of the playground: the picture of the exported pages (web_picture.js), with moving
- * messages and with targets for clicks. All text becomes text nodes, so none can inject HTML. */
-const byId = id => document.getElementById(id);
-const actionButton = (action, attributes, ...children) =>
-    make("button", {type: "button", "data-do": action, ...attributes}, ...children);
-
-/* Give `parent` these children, but keep the nodes that it already has. Replacing them in each
- * frame would lose the keyboard's focus, and any click that spans two frames. */
-function update(parent, ...children) {
-  children.forEach((child, i) => {
-    const old = parent.childNodes[i], node = child instanceof Node ? child : new Text(child);
-    if (!old) return parent.append(node);
-    if (old.nodeName !== node.nodeName || node instanceof Text) {
-      if (!old.isEqualNode(node)) old.replaceWith(node);
-    } else if (!old.isEqualNode(node)) {
-      copyAttributes(node, old);
-      update(old, ...node.childNodes);
-    }
-  });
-  while (parent.childNodes.length > children.length) parent.lastChild.remove();
-}
-
-function copyAttributes(from, to) {
-  for (const name of to.getAttributeNames())
-    if (!from.hasAttribute(name)) to.removeAttribute(name);
-  for (const name of from.getAttributeNames())
-    if (to.getAttribute(name) !== from.getAttribute(name))
-      to.setAttribute(name, from.getAttribute(name));
-}
-
-/* Compared with the exported pages, the cards are smaller, so that messages have room to move. */
-function ringFor(count, isNarrow) {
-  const card = count > 7 ? 0.72 : count > 5 ? 0.88 : 1.08;
-  if (isNarrow) return {width: 420, height: 340, x: 152, y: 142, power: 0.7, card: 0.85 * card};
-  return {width: 600, height: 440, x: 228, y: 186, power: 0.8, card};
-}
-
+/* Adds to the player's picture what only the playground has: moving messages, targets for clicks,
+ * and their popups. All text becomes text nodes, so none can inject HTML. */
 const target = (action, value, name, ...children) => make(
     "g", {
       class: "target",
@@ -46,14 +11,6 @@ const target = (action, value, name, ...children) => make(
     },
     ...children);
 const isLinkCut = ({peers}, a, b) => peers[a - 1].cut.includes(b) || peers[b - 1].cut.includes(a);
-
-function drawPeerTargets({peers}, ring, hinted) {
-  return peers.map(
-      (peer, i) => target(
-          "peer", i + 1, `Peer ${i + 1}, ${peer.title}`,
-          at(...placeOf(i + 1, peers.length, ring), i + 1 === hinted ? "hinted" : "",
-             box(ring.card * CARD.width + 8, ring.card * CARD.height + 8, 14))));
-}
 
 function drawLinkTargets(state, ring) {
   const targets = [], count = state.peers.length;
@@ -67,35 +24,46 @@ function drawLinkTargets(state, ring) {
   return targets;
 }
 
-/* A heartbeat is a dot, and any other message has its label. Requests are filled, and replies are
- * hollow. A lost message turns into a cross just before the middle of its link. */
-function drawFlight({from, to, text, kind, fields, progress, isReply, isRoutine, isLost}, ring) {
+/* A heartbeat is a dot, and any other message has its label. Requests are filled, replies are
+ * hollow, and a lost message is a cross. */
+function drawFlight(flight, ring) {
+  const {from, to, text, kind, fields, drop, progress, isReply, isRoutine, isLost} = flight;
   const link = linkOf(from, to, ring.seats.length, ring, 0), [x, y] = link.point(progress);
   const trail = make("path", {class: "trail", d: `M${link.point(0)}L${x} ${y}`});
-
-  let shape = isRoutine ? make("circle", {class: "dot", r: 6.5}) : pill(0, 0, "", text);
-  if (isLost && progress > 0.36)
-    shape = make("path", {class: "cross", d: "M-6-6l12 12m0-12l-12 12"});
+  const shape = isLost ? make("path", {class: "cross", d: "M-6-6l12 12m0-12l-12 12"})
+      : isRoutine      ? make("circle", {class: "dot", r: 7.5})
+                       : pill(0, 0, "", text);
 
   return make(
       "g", {class: `flight message ${kind} ${isReply ? "reply" : "request"}`}, trail,
       target(
-          "message", fields, `From peer ${from} to peer ${to}`,
+          "message", JSON.stringify({fields, drop}), `From peer ${from} to peer ${to}`,
           at(x, y, "", make("circle", {class: "reach", r: 15}), shape)));
 }
 
 /* `named` is from a step of an explanation, and `hinted` is the peer that the guide points at. */
-function drawScene({state, flights}, named, hinted) {
-  const count = state.peers.length, isNarrow = innerWidth < 600;
-  const isShown = ({from, to}) => !named && from !== to && Math.max(from, to) <= count;
-  const drawOverlay = ring =>
-      [...drawPeerTargets(state, ring, hinted), ...drawLinkTargets(state, ring),
-       ...flights.filter(isShown).map(flight => drawFlight(flight, ring))];
+function decorateScene({state, flights = []}, named, hinted) {
+  const isShown = ({from, to}) => !named && from !== to && Math.max(from, to) <= state.peers.length;
+  return {
+    isTall: true,
+    showsProgress: byId("progress").checked && !hasPages(),
+    asTarget: (id, shape) => target(
+        "peer", id, `Peer ${id}, ${state.peers[id - 1].title}`,
+        at(0, 0, id === hinted ? "hinted" : "", shape)),
+    drawOverlay: ring =>
+        [...drawLinkTargets(state, ring),
+         ...flights.filter(isShown).map(one => drawFlight(one, ring))]
+  };
+}
 
-  const [headline, figure, ...rest] = drawPicture(
-      {...state, named, drawOverlay, ring: ringFor(count, isNarrow)}, undefined, isNarrow);
-  figure.firstChild.setAttribute("role", "group"); /* an image could not contain buttons */
-  update(byId("picture"), headline, figure, ...rest);
+/* ---- popups ---- */
+
+let popupAnchor = null; /* the element whose popup is open */
+
+function closePopup() {
+  byId("popup").hidden = true;
+  popupAnchor?.focus({preventScroll: true});
+  popupAnchor = null;
 }
 
 /* Open the popup next to an element, and move the focus into it. */
@@ -105,15 +73,22 @@ function showPopup(anchor, title, ...children) {
       make("h2", {id: "popup-title"}, title), ...children,
       actionButton("dismiss", {"aria-label": "Close"}, "×"));
   popup.hidden = false;
+  popupAnchor = anchor;
 
   const {offsetWidth: width, offsetHeight: height} = popup;
   const left =
       Math.min(around.x + (around.width - width) / 2, document.body.clientWidth - width - GAP);
-  const top =
-      around.bottom + height + GAP < innerHeight ? around.bottom + GAP : around.top - height - GAP;
+  const isBelow = around.bottom + height + GAP < innerHeight;
+  const top = isBelow ? around.bottom + GAP : around.top - height - GAP;
   popup.style.left = `${Math.max(GAP, left)}px`;
   popup.style.top = `${Math.max(GAP, top) + scrollY}px`;
   popup.querySelector("button").focus({preventScroll: true});
+}
+
+function showMessagePopup(anchor, {fields, drop}) {
+  showPopup(
+      anchor, anchor.getAttribute("aria-label"), make("p", {}, fields),
+      drop ? actionButton("drop", {"data-value": drop}, "Drop it") : "");
 }
 
 function showPeerPopup(anchor, {peers}, id, value) {
@@ -124,7 +99,7 @@ function showPeerPopup(anchor, {peers}, id, value) {
   const isIsolated = peer.cut.length === peers.length - 1;
 
   showPopup(
-      anchor, `Peer ${id}: ${peer.title}`,
+      anchor, `Peer ${id}: ${peer.title}`, make("p", {}, peer.variables),
       isDead ? offer("restart", "Restart") : offer("kill", "Kill"),
       isPaused ? offer("resume", "Resume") : offer("pause", "Pause", !isDead),
       isIsolated ? offer("heal cuts", "Reconnect") : offer("isolate", "Isolate"),
@@ -135,6 +110,7 @@ function showPeerPopup(anchor, {peers}, id, value) {
             make(
                 "input",
                 {id: "value", value, maxlength: 12, autocomplete: "off", autocapitalize: "off"})),
-        actionButton("write-here", {type: "submit", "data-value": id}, "Write here")
+        actionButton("write-here", {type: "submit", "data-value": id}, "Write here"),
+        actionButton("read", {"data-value": id}, "Read x here")
       ]);
 }

@@ -1,14 +1,17 @@
-/* Draws what stands next to the playground's picture: the guide, the writes, the events and the
- * explanations. Their texts about Raft come from the engine. */
-const EVENTS_SHOWN = 60, MARKS_SHOWN = 300;
-const timeText = ns => clock(ns / 1e9);
+/* Draws what stands next to the playground's picture: the guide, what the client was told, and why
+ * a run ends. Their texts about Raft come from the engine. */
 /* A note can lie between two events. It then has the position of the first, and a later time. */
-const notesUntil = (notes, {position, time}) => notes.filter(
-    note => note.position < position || (note.position === position && note.time <= time));
+const notesUntil = (notes, {position, timeNs}) => notes.filter(
+    note => note.position < position || (note.position === position && note.time <= timeNs));
 
-/* Return the writes that have begun, each with its newest note. */
+/* Return the writes that have begun, each with its newest note, and its final `outcome`. */
 const writesAt = (run, frame) => run.writes.flatMap(
-    ({name, notes}) => notesUntil(notes, frame).slice(-1).map(note => ({name, ...note})));
+    ({notes, ...write}) =>
+        notesUntil(notes, frame)
+            .slice(-1)
+            .map(
+                note =>
+                    ({...write, ...note, calledAt: notes[0].time, outcome: notes.at(-1).kind})));
 
 const GUIDE = [
   "Watch the peers elect a leader.",
@@ -21,24 +24,24 @@ const GUIDE = [
 /* Return the step of the guide that fits the picture, and the `peer` or `action` to point at. It
  * has no memory, so it also follows a visitor who goes back in time. */
 function guideAt(run, frame) {
-  const {peers, groups} = frame.state,
-                has = kind => writesAt(run, frame).some(write => write.kind === kind);
+  const {peers, groups} = frame.state, writes = writesAt(run, frame);
+  const has = (member, kind) => writes.some(write => write[member] === kind);
   const leaders = peers.filter(peer => peer.role === "leader" && peer.condition !== "dead");
   const cutOff = leaders.find(peer => peer.inMinority);
 
-  if (run.bug || run.failure || !run.isOpenEnded) return {};
-  if (has("lost")) return {step: GUIDE.length};
-  if (cutOff && !has("waiting")) return {step: 2, peer: peers.indexOf(cutOff) + 1};
+  if (run.bug || run.failure || !run.isOpenEnded || frame.lesson) return {};
+  if (has("kind", "lost")) return {step: GUIDE.length};
+  if (peers.every(peer => peer.condition === "dead")) return {isIdle: true};
+  if (cutOff && !has("kind", "waiting")) return {step: 2, peer: peers.indexOf(cutOff) + 1};
   if (cutOff) return leaders.length > 1 ? {step: 4, action: "heal"} : {step: 3};
-
-  const logsDiffer = peers.some(
-      ({log}) => log.some((term, i) => term && peers.some(other => other.log[i] > term)));
-  if (has("waiting") && logsDiffer) return {step: 4};
+  if (has("outcome", "lost")) return {step: 4};
   if (leaders.length === 0) return {step: 0};
   return {step: 1, action: groups.length === 0 ? "partition" : "heal"};
 }
 
-function drawGuide({step}) {
+function drawGuide({step, isIdle}) {
+  if (isIdle)
+    return [make("h2", {}, "No peer is running"), make("p", {}, "Click one to restart it.")];
   if (step === undefined) return [];
   if (step === GUIDE.length)
     return [
@@ -56,31 +59,38 @@ function drawGuide({step}) {
   ];
 }
 
-function drawIntroduction(run, guide, bug) {
+function drawIntroduction({run, detour, bugs}, guide) {
+  if (detour)
+    return [
+      make("p", {}, `You have left ${detour.name} to try something else.`),
+      actionButton("return", {}, "Return to the lesson")
+    ];
+
+  const bug = bugs.find(bug => bug.name === run.bug);
   const skip = run.failure ? [actionButton("end", {}, "Skip to the failure")] : [];
   if (!bug) return [...drawGuide(guide), ...skip];
-  return [make("h2", {}, bug.title), make("p", {class: "tale", tabindex: 0}, bug.story), ...skip];
-}
-
-function drawWrites(writes) {
-  const drawWrite = ({name, kind, text, position}) => make(
-      "li", {class: `write-${kind}`}, make("b", {}, name), make("span", {}, text),
-      kind === "lost" ? actionButton("explain", {"data-value": position}, "Why?") : "");
-  return writes.length > 0
-      ? [make("h2", {}, "Writes"), make("ol", {}, ...writes.reverse().map(drawWrite))]
-      : [];
-}
-
-function drawExplanation({title, steps, chosen}) {
-  const drawStep = ({text, isCause}, i) => make(
-      "li", {},
-      actionButton(
-          "choose", {"data-value": i, class: isCause ? "cause" : "", "aria-current": i === chosen},
-          text));
   return [
-    make("h2", {}, title, actionButton("close", {"aria-label": "Close"}, "×")),
-    make("ol", {}, ...steps.map(drawStep))
+    make("h2", {}, bug.title), make("p", {class: "tale", tabindex: 0}, bug.story), ...skip,
+    make("p", {class: "quiet"}, "Start over keeps this bug, so you can provoke it yourself.")
   ];
+}
+
+/* Return the client's operations, newest first. A write also has the fate of its entry. */
+function operationsAt(run, frame) {
+  const rows = new Map();
+  for (const row of [...frame.operations, ...writesAt(run, frame)])
+    rows.set(row.number, {...rows.get(row.number), ...row});
+  return [...rows.values()].sort((a, b) => b.calledAt - a.calledAt);
+}
+
+function drawOperations(operations) {
+  const drawRow = ({name, answer, conflicts, kind = "read", text, position}) => make(
+      "li", {class: `write-${kind}${conflicts ? " conflict" : ""}`},
+      make("p", {}, make("b", {}, name), answer ? ` → ${answer}` : ""),
+      text ? make("span", {}, text) : "",
+      kind === "lost" ? actionButton("explain", {"data-value": position}, "Why?") : "");
+  if (operations.length === 0) return [];
+  return [make("h2", {}, "What the client was told"), make("ol", {}, ...operations.map(drawRow))];
 }
 
 /* Say why the run ends, if it cannot go on. */
@@ -93,33 +103,45 @@ function drawEnd({failure, limit}) {
   ];
 }
 
-function drawSidebar({run, frame, explanation}, guide, bug) {
-  const isAtEnd = frame.time >= run.end || Boolean(explanation && run.failure);
-  const drawEvent = ({time, kind, text}) => make(
-      "li", {},
-      actionButton(
-          "seek", {"data-value": time, class: kind}, make("time", {}, timeText(time)),
-          make("span", {}, text)));
-
-  document.body.classList.toggle("explaining", Boolean(explanation));
-  byId("explanation").hidden = !explanation;
-  update(byId("explanation"), ...explanation ? drawExplanation(explanation) : []);
-  update(byId("failure"), ...isAtEnd ? drawEnd(run) : []);
-  update(byId("guide"), ...explanation ? [] : drawIntroduction(run, guide, bug));
-  update(byId("writes"), ...drawWrites(writesAt(run, frame)));
-  update(
-      byId("chapters"),
-      ...notesUntil(run.events, frame).slice(-EVENTS_SHOWN).reverse().map(drawEvent));
-
-  for (const tool of byId("tools").querySelectorAll("button"))
-    tool.classList.toggle("hinted", tool.dataset.do === guide.action);
+function showSlider(slider, value) {
+  slider.value = value;
+  update(slider.nextSibling, value + slider.dataset.unit);
 }
 
-function drawTimeline({events, failure, end}) {
-  const marks = events.filter(event => event.kind).slice(-MARKS_SHOWN);
-  if (failure) marks.push({kind: "x", time: end});
+/* The sidebar is drawn again only if it has changed, or if `page.sidebarKey` was cleared. */
+function drawSidebar(page, frame) {
+  const {run} = page, guide = guideAt(run, frame), operations = operationsAt(run, frame);
+  const isAtEnd = frame.timeNs >= run.end || Boolean(player.explanation && run.failure);
+  const {lossPercent, delayMs} = frame.state;
+  const key = JSON.stringify([operations, guide, isAtEnd, lossPercent, delayMs]);
+  if (key === page.sidebarKey) return;
+
+  page.sidebarKey = key;
+  update(byId("failure"), ...isAtEnd ? drawEnd(run) : []);
   update(
-      byId("marks"),
-      ...marks.map(({kind, time}) => make("i", {class: kind, style: `left:${100 * time / end}%`})));
-  byId("slider").max = end;
+      byId("guide"),
+      ...isAtEnd && run.failure && !page.detour ? [] : drawIntroduction(page, guide));
+  update(byId("client"), ...drawOperations(operations));
+  showSlider(byId("loss"), lossPercent);
+  showSlider(byId("delay"), delayMs);
+  for (const tool of byId("tools").querySelectorAll("button"))
+    tool.classList.toggle("hinted", tool.dataset.do === guide.action && !page.detour);
+}
+
+function drawLessonRow({number, name, summary, needsProcesses}) {
+  const words = [make("b", {}, name), make("span", {}, summary)];
+  if (!needsProcesses) return make("li", {}, make("a", {href: `#lesson=${number}`}, ...words));
+  const note =
+      make("span", {}, "It needs real processes: ", make("kbd", {}, `ringside learn ${number}`));
+  return make("li", {}, make("p", {}, words[0], note));
+}
+
+function drawMenus({bugs, lessons}) {
+  const groupOf = bug => bug.isFeatured ? "start with these" : bug.group;
+  for (const label of new Set([...bugs.filter(bug => bug.isFeatured), ...bugs].map(groupOf))) {
+    const members = bugs.filter(bug => groupOf(bug) === label);
+    byId("bugs").append(
+        make("optgroup", {label}, ...members.map(bug => new Option(bug.title, bug.name))));
+  }
+  byId("lessons").append(...lessons.map(drawLessonRow));
 }

@@ -2,6 +2,7 @@
 #include "ctl/playground/simulation.h"
 
 #include "cluster/sim/runner.h"
+#include "ctl/learn/lessons.h"
 #include "ctl/runner/recorder.h"
 #include "fault/node_restrictions.h"
 #include "node/kv.h"
@@ -18,6 +19,8 @@ struct observer {
     struct simulation *simulation;
     struct recorder recorder;
     uint64_t events, waits;
+    struct lesson_page page; /* the newest one */
+    char prospects[400];     /* the answer to `electable` that the next page shows, or "" */
 };
 
 static void reach_limit(struct simulation *simulation, uint64_t now_ns, const char *limit)
@@ -30,6 +33,9 @@ static void reach_limit(struct simulation *simulation, uint64_t now_ns, const ch
 static void on_event(void *context, const struct trace_event *event)
 {
     struct observer *observer = context;
+    /* in a lesson about a bug, an expectation fails on purpose */
+    if (event->kind == TRACE_PLAN_FAILED && observer->simulation->is_staged) return;
+
     if (++observer->events <= EVENTS_MAX) recorder_add_event(&observer->recorder, event);
     else reach_limit(observer->simulation, event->time_ns, "The plan has too many events.");
 }
@@ -68,16 +74,23 @@ static void add_place(struct simulation *simulation, const struct plan_place *pl
     simulation->places[simulation->place_count++] = *place;
 }
 
+static struct plan_place place_of(const struct plan *plan, const struct interpreter *interpreter,
+                                  uint64_t now_ns)
+{
+    const struct step *step = interpreter_current_step(interpreter);
+    struct plan_place place = { .time_ns = now_ns, .step = plan->count };
+    if (step != NULL) place.step = (size_t)(step - plan->steps);
+    for (uint32_t i = 0; i < REPEAT_DEPTH_MAX; i++)
+        place.rounds[i] = interpreter_round(interpreter, i + 1);
+    return place;
+}
+
 static void on_wait(void *context, struct interpreter *interpreter, uint64_t now_ns)
 {
     struct observer *observer = context;
     struct simulation *simulation = observer->simulation;
     const struct step *step = interpreter_current_step(interpreter);
-
-    struct plan_place place = { .time_ns = now_ns, .step = simulation->plan.count };
-    if (step != NULL) place.step = (size_t)(step - simulation->plan.steps);
-    for (uint32_t i = 0; i < REPEAT_DEPTH_MAX; i++)
-        place.rounds[i] = interpreter_round(interpreter, i + 1);
+    struct plan_place place = place_of(&simulation->plan, interpreter, now_ns);
     add_place(simulation, &place);
 
     if (step == NULL) simulation->end_ns = MIN_OF(simulation->end_ns, now_ns);
@@ -88,6 +101,70 @@ static void on_wait(void *context, struct interpreter *interpreter, uint64_t now
 
     if (simulation->limit != NULL) interpreter_skip_steps(interpreter);
 }
+
+/* ---- pages ---- */
+
+static void add_page(struct observer *observer, struct plan_place place)
+{
+    struct simulation *simulation = observer->simulation;
+    struct lesson_page *page = &observer->page;
+    simulation->pages[simulation->page_count++] = place;
+
+    lesson_take_prospects(page, observer->prospects);
+    page->state = LESSON_WAITS;
+    page->page = page->say_count = simulation->page_count;
+    page->time_ns = place.time_ns;
+    recorder_add_page(&observer->recorder, page);
+}
+
+static void on_say(void *context, struct interpreter *interpreter, uint64_t now_ns)
+{
+    struct observer *observer = context;
+    struct simulation *simulation = observer->simulation;
+    if (simulation->page_count == SIMULATION_PAGES_MAX)
+        reach_limit(simulation, now_ns, "The plan has too many pages.");
+    if (simulation->limit != NULL) return;
+
+    lesson_set_page(&observer->page, &simulation->plan, interpreter_current_step(interpreter));
+    add_page(observer, place_of(&simulation->plan, interpreter, now_ns));
+}
+
+static void on_effect(void *context, const struct command *command,
+                      const struct command_effect *effect)
+{
+    struct observer *observer = context;
+    if (command->verb == VERB_ELECTABLE)
+        command_describe(command, effect, observer->prospects, sizeof(observer->prospects));
+}
+
+/* End with the page that `ringside learn` or `ringside up` shows after the plan, if any. */
+static void add_last_page(struct observer *observer, const struct run_result *result)
+{
+    struct simulation *simulation = observer->simulation;
+    const struct plan *plan = &simulation->plan;
+    bool has_failed = result->end != PLAN_DONE && simulation->page_count > 0;
+    bool owes_answer = observer->page.right_choice != 0 || observer->prospects[0] != '\0';
+    if (simulation->limit != NULL || (!has_failed && !owes_answer)) return;
+
+    struct plan_place place = simulation_place(simulation, TIME_NEVER);
+    place.time_ns = MIN_OF(simulation->end_ns, result->end_ns);
+    if (!simulation->is_staged || !has_failed) {
+        lesson_set_last_page(&observer->page, has_failed ? result->failure : NULL);
+        add_page(observer, place);
+        return;
+    }
+
+    /* A lesson's last expectation may fail before its closing page. An action on that page must
+     * replace the expectation. */
+    size_t closing = plan->count - 1;
+    while (closing > 0 && plan->steps[closing].kind != STEP_SAY) closing--;
+    if (closing == 0 || simulation->pages[simulation->page_count - 1].step == closing) return;
+
+    lesson_set_page(&observer->page, plan, &plan->steps[closing]);
+    add_page(observer, (struct plan_place){ .time_ns = place.time_ns, .step = closing - 1 });
+}
+
+/* ---- runs ---- */
 
 static void add_write(struct simulation *simulation, const struct operation *operation,
                       uint32_t number)
@@ -155,7 +232,7 @@ static uint64_t failure_ns(const struct recording *recording)
     return recording_event(recording, at, &event) ? event.time_ns : TIME_NEVER;
 }
 
-struct simulation *simulation_new(const char *text, const struct bug *bug)
+struct simulation *simulation_new(const char *text, const struct bug *bug, bool is_staged)
 {
     struct simulation *simulation = xcalloc(1, sizeof(*simulation));
     if (parse(text, &simulation->plan) != ERR_OK) {
@@ -164,10 +241,13 @@ struct simulation *simulation_new(const char *text, const struct bug *bug)
     }
     simulation->text = xstrdup(text);
     simulation->bug = bug;
+    simulation->is_staged = is_staged;
+    if (is_staged) simulation->plan.settings = lesson_settings(&simulation->plan);
     simulation->aliases = xcalloc(1, sizeof(*simulation->aliases));
     simulation->end_ns = TIME_NEVER;
 
     struct observer observer = { .simulation = simulation };
+    lesson_apply_directions(&observer.page, &simulation->plan, simulation->plan.steps);
     struct recording_header header = recorder_simulated_header(&simulation->plan, PROGRAM_OWN, bug);
     recorder_open_in_memory(&observer.recorder, &header);
 
@@ -178,24 +258,31 @@ struct simulation *simulation_new(const char *text, const struct bug *bug)
                       .each_entry = on_entry,
                       .context = &observer },
         .each_wait = on_wait,
+        .each_say = on_say,
+        .each_effect = on_effect,
         .each_history = on_history,
+        .is_staged = is_staged,
     };
     struct run_result result;
     runner_run_in_memory(&config, &simulation->plan, &result);
+    add_last_page(&observer, &result);
+    if (is_staged && result.end != PLAN_UNSAFE) result.violation = (struct violation){ 0 };
 
     /* A recording drops the calls after its last event, and dead peers have no events. So add one
      * after the end, where the page never shows it. */
     struct trace_event last = { .kind = TRACE_TIMER_RESET,
                                 .self = 1,
                                 .time_ns = result.end_ns + 1 };
-    if (violation_kind(&result.violation) == FAILURE_NONE && simulation->limit == NULL)
-        recorder_add_event(&observer.recorder, &last);
+    bool has_failed = !is_staged && violation_kind(&result.violation) != FAILURE_NONE;
+    if (!has_failed && simulation->limit == NULL) recorder_add_event(&observer.recorder, &last);
     /* a failure after the last recorded event could not be shown */
     recorder_end(&observer.recorder, observer.events <= EVENTS_MAX ? &result.violation : NULL);
 
     simulation->recording = recorder_take_recording(&observer.recorder);
     simulation->hash = result.hash;
-    if (simulation_has_failed(simulation)) simulation->end_ns = failure_ns(simulation->recording);
+    /* as under `ringside up`, pages go on until the failure is found */
+    if (simulation_has_failed(simulation) && simulation->page_count == 0)
+        simulation->end_ns = failure_ns(simulation->recording);
     simulation->end_ns = MIN_OF(simulation->end_ns, result.end_ns);
     return simulation;
 }
@@ -213,7 +300,7 @@ void simulation_free(struct simulation *simulation)
 
 bool simulation_has_failed(const struct simulation *simulation)
 {
-    return recording_failure(simulation->recording) != FAILURE_NONE;
+    return !simulation->is_staged && recording_failure(simulation->recording) != FAILURE_NONE;
 }
 
 struct plan_place simulation_place(const struct simulation *simulation, uint64_t time_ns)

@@ -1,7 +1,7 @@
 /* ctl/playground/simulation.h - one recorded run of a visitor's plan, which is untrusted.
- * Owns   the limits that keep a run small enough for a browser, and the record of where the plan
- *        was at each time.
- * Leaves a single step that never ends to page.js, which stops the engine's thread. */
+ * Owns   the limits that keep a run small enough for a browser, the record of where the plan was
+ *        at each time, and its pages.
+ * Leaves a single step that never ends to engine.js, which stops the engine's thread. */
 #ifndef CTL_PLAYGROUND_SIMULATION_H
 #define CTL_PLAYGROUND_SIMULATION_H
 
@@ -12,7 +12,7 @@
 
 #define SIMULATION_FILE "playground.plan" /* the name of the plan in messages and commands */
 #define SIMULATION_MAX_NS (600 * NS_PER_S)
-enum { SIMULATION_WRITES_MAX = 200 };
+enum { SIMULATION_WRITES_MAX = 200, SIMULATION_PAGES_MAX = 200 };
 
 /* From `time_ns` until the next place, the plan waits in a step. */
 struct plan_place {
@@ -32,12 +32,16 @@ struct simulation {
     char *text;
     struct plan plan;
     const struct bug *bug; /* or NULL */
-    struct recording *recording;
+    /* It runs like a built-in lesson: with lesson_settings(), and on after a failure. */
+    bool is_staged;
+    struct recording *recording; /* also has a page for each `say` */
     uint64_t end_ns;   /* the cluster time of the failure, or of the end of the last step */
     uint64_t hash;     /* as `ringside sim` prints it, unless the run is cut short */
     const char *limit; /* the limit that has cut the run short, as a sentence, or NULL */
     struct plan_place *places;
     uint64_t place_count, place_capacity;
+    struct plan_place pages[SIMULATION_PAGES_MAX + 1]; /* one more may follow the last step */
+    uint32_t page_count;
     struct client_write writes[SIMULATION_WRITES_MAX]; /* the first ones to end */
     size_t write_count;
     /* viz/model/writes.h finds an entry by its text, but two writes can have the same text. So here
@@ -47,9 +51,10 @@ struct simulation {
 
 /* Run a plan. `bug` may be NULL. Return NULL if the plan is invalid or too large; err_context()
  * then has a line for the user. */
-struct simulation *simulation_new(const char *text, const struct bug *bug);
+struct simulation *simulation_new(const char *text, const struct bug *bug, bool is_staged);
 /* `simulation` may be NULL. */
 void simulation_free(struct simulation *simulation);
+/* Return true if a failure has ended the run. */
 bool simulation_has_failed(const struct simulation *simulation);
 /* Return where the plan waits after all that it does at a cluster time. */
 struct plan_place simulation_place(const struct simulation *simulation, uint64_t time_ns);

@@ -23,7 +23,7 @@ static const char script[] =
     "    const rank = part => times.sort((a, b) => a - b)[part * count].toFixed(1);"
     "    return `${name} ${rank(0.5)} ms (90th percentile: ${rank(0.9)} ms)\\n`;"
     "  };"
-    "  await seek({time: 300e9});"
+    "  await go(300e9);"
     "  window.result = await measure('action', 20, i => act(`put x ${i} nowait`)) +"
     "                  await measure('frame ', 400, () => advance(16));"
     "})";

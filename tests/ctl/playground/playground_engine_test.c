@@ -1,5 +1,6 @@
 /* tests/ctl/playground/playground_engine_test.c - the playground's engine, compiled for this
  * machine, so that the sanitizers see it and no browser is needed. */
+#include "ctl/learn/lessons.h"
 #include "ctl/playground/engine.h"
 #include "node/bugs/bug_story.h"
 #include "tests/harness/group.h"
@@ -65,6 +66,8 @@ static const struct branch_row {
       WATCH "at 5.5s kill 1\n" },
     { "action_keeps_lines_without_a_time", LED_BY_1 "kill leader\nwait 9s\nheal\n",
       LED_BY_1 "kill leader\n" },
+    { "action_leaves_the_pages", WATCH "say a\n  with choice b\n# why\nat 1s say c\nat 9s\n",
+      WATCH "# why\nat 1s\n" },
     { "action_does_not_wait_for_a_write",
       LED_BY_1 "isolate 1\nat 4s put x 1 on 1 expect any result\n",
       LED_BY_1 "isolate 1\nat 4s\nput x 1 on 1 nowait\n" },
@@ -207,6 +210,67 @@ static void vote_request_moves_in_small_steps(void **state)
     assert_true(progress >= 0.95);
 }
 
+static void dropped_message_never_arrives(void **state)
+{
+    UNUSED(state);
+    run("cluster 2 preset hand\ntimeout 1\nat 1s\n");
+    json_decref(state_at(0.002));
+    act(0.002, text_of(json_array_get(json_object_get(reply, "flights"), 0), "drop"));
+    assert_contains(text_of(reply, "plan"), "at 2ms drop 1 > 2 message ");
+
+    json_decref(state_at(0.9));
+    const json_t *peers = json_object_get(json_object_get(reply, "state"), "peers");
+    assert_contains(text_of(json_array_get(peers, 1), "variables"), "currentTerm: 0");
+
+    run("cluster 2\ndrop 1 > 2 message 7\n");
+    assert_contains(text_of(json_object_get(reply, "failure"), "text"), "no message 7");
+}
+
+static void explanation_says_what_the_noop_commits(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "put x 1\nkill 1\nat 9s\n");
+    call(json_pack("{ss,si}", "call", "explain", "position", 99999));
+    char *text = json_dumps(reply, 0);
+    assert_contains(text, "also commits the older entries");
+    free(text);
+}
+
+/* ---- lessons ---- */
+
+static size_t run_lesson_part(const struct lesson_part *part)
+{
+    call(json_pack("{ss,ss,ss*,sb}", "call", "run", "plan", part->plan, "bug", part->bug,
+                   "isStaged", true));
+    return json_array_size(json_object_get(reply, "pages"));
+}
+
+/* The second action shows that the clock runs, even if the lesson had stopped it. */
+static void leave_page(size_t page)
+{
+    double time_ns = number_of(json_array_get(json_object_get(reply, "pages"), page - 1), "time");
+    call(json_pack("{ss,sf,si,ss}", "call", "act", "time", time_ns, "page", (int)page, "command",
+                   "isolate 1"));
+    assert_string_equal(text_of(reply, "error"), "");
+    assert_true(number_of(reply, "end") > time_ns + 1e9);
+
+    act(time_ns / 1e9 + 1, "heal");
+    assert_string_equal(text_of(reply, "error"), "");
+}
+
+static void every_page_of_a_lesson_can_be_left(void **state)
+{
+    UNUSED(state);
+    for (uint32_t number = 1; number <= lesson_count; number++) {
+        const struct lesson_part *parts = lessons[number - 1].parts;
+        size_t total = 0;
+        for (size_t i = 0; i < LESSON_PARTS && parts[i].plan != NULL; i++)
+            for (size_t page = 1; page <= run_lesson_part(&parts[i]); page++, total++)
+                leave_page(page);
+        assert_int_equal(total, lesson_count_pages(number));
+    }
+}
+
 /* ---- bad plans and bugs ---- */
 
 static const struct hostile_row {
@@ -216,7 +280,9 @@ static const struct hostile_row {
     { "verb_of_live_clusters_is_refused", WATCH "hold on\n", "error", "playground.plan:2: hold" },
     { "large_cluster_is_refused", "cluster 63\n", "error", "at most 9" },
     { "long_plan_is_stopped", "cluster 3 preset hand\nwait 999m\n", "limit", "ten minutes" },
-    { "endless_loop_is_stopped", "repeat 99999\nrepeat 99999\nsay a\nend\nend\n", "limit",
+    { "endless_questions_are_stopped", "repeat 99999\nsay a\nwith right-choice b\nend\n", "limit",
+      "too many pages" },
+    { "endless_loop_is_stopped", "repeat 99999\nrepeat 99999\nwith label a\nend\nend\n", "limit",
       "too many steps" },
     { "endless_pause_is_stopped", "rate 0\nrepeat 99999\nwait 99m\nend\n", "limit",
       "too many steps" },
@@ -261,10 +327,13 @@ int main(void)
     GROUP_TEST(equal_writes_have_their_own_outcomes);
     GROUP_TEST(write_is_not_confused_with_the_load);
     GROUP_TEST(vote_request_moves_in_small_steps);
+    GROUP_TEST(dropped_message_never_arrives);
+    GROUP_TEST(explanation_says_what_the_noop_commits);
+    GROUP_TEST(every_page_of_a_lesson_can_be_left);
     GROUP_ROWS(hostile_rows, name, hostile_row_holds);
     GROUP_TEST(every_bug_fails_with_an_explanation);
 
-    TESTS_IN(MEDIUM_RUN, "endless_*", "every_bug_*");
+    TESTS_IN(MEDIUM_RUN, "endless_*", "every_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("playground_engine");
 }

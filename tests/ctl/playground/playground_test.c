@@ -1,5 +1,6 @@
 /* tests/ctl/playground/playground_test.c - the playground in Chromium, with real clicks and keys.
  * The Makefile builds the page with this program if Emscripten is installed. */
+#include "ctl/learn/lessons.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -14,12 +15,14 @@
 #include <string.h>
 
 #define LED_BY_1 "cluster 5 preset watch\ntimeout 1\n"
-#define LEADER "page.frame.state.leader"
+#define LEADER "player.frame.state.leader"
 #define PEER(id) "[data-do=peer][data-value=\"" #id "\"]"
 #define OFFER(verb) "#popup [data-value^=" verb "]"
 
 static const struct browser_screen laptop = { 1366, 768, false, false },
-                                   phone = { 390, 760, true, true };
+                                   phone = { 390, 760, true, true },
+                                   projector = { 1366, 680, false, false },
+                                   turned_phone = { 844, 390, true, false };
 
 /* The result is valid until the next call. */
 static const char *value_of(const char *expression)
@@ -59,31 +62,40 @@ static void visit(const char *url)
     settle();
 }
 
-/* Open a link to a plan, or the bare page if `plan` is NULL. */
-static void open_plan(const struct browser_screen *screen, const char *plan)
+/* Open the page with this text after its name. */
+static void open_link(const struct browser_screen *screen, const char *link)
 {
     if (browser == NULL) skip_for_package("chromium");
     if (system("command -v emcc >/dev/null") != 0) skip_for_package("emscripten");
 
     char program[PATH_MAX], *url;
     assert_non_null(realpath(program_path(), program));
+    assert_true(asprintf(&url, "file://%s/../../playground.html%s", program, link) > 0);
+    browser_set_screen(browser, screen);
+    visit(url);
+    free(url);
+}
+
+/* Open a link to a plan, or free play if `plan` is NULL. */
+static void open_plan(const struct browser_screen *screen, const char *plan)
+{
+    char *link;
     size_t size;
-    FILE *file = open_memstream(&url, &size);
-    fprintf(file, "file://%s/../../playground.html%s", program, plan != NULL ? "#plan=" : "");
+    FILE *file = open_memstream(&link, &size);
+    fputs(plan != NULL ? "#plan=" : "#play", file);
     for (; plan != NULL && *plan != '\0'; plan++)
         fprintf(file, isalnum((unsigned char)*plan) ? "%c" : "%%%02x", (unsigned char)*plan);
     fclose(file);
 
-    browser_set_screen(browser, screen);
-    visit(url);
-    free(url);
+    open_link(screen, link);
+    free(link);
 }
 
 /* Stop at a fixed moment, so that the speed of this machine cannot change the story. */
 static void go_to(double seconds)
 {
     char script[64];
-    snprintf(script, sizeof(script), "perform('seek', %.0f)", seconds * 1e9);
+    snprintf(script, sizeof(script), "perform('go', %.0f)", seconds * 1e9);
     value_of(script);
     settle();
 }
@@ -118,7 +130,7 @@ static void killed_leader_is_replaced(void **state)
 {
     UNUSED(state);
     open_plan(&laptop, NULL);
-    choose("pace", "4");
+    choose("speed", "4");
     AWAIT(LEADER);
     go_to(4.1);
     value_of("window.first = " LEADER);
@@ -131,7 +143,7 @@ static void killed_leader_is_replaced(void **state)
 
     go_to(13.9);
     click("[data-do=play]");
-    AWAIT("page.frame.time > 14e9"); /* the plan has grown */
+    AWAIT("player.frame.timeNs > 14e9"); /* the plan has grown */
 }
 
 /* Only press what the guide points at. */
@@ -144,18 +156,18 @@ static void guide_leads_to_a_lost_write_on_a_phone(void **state)
     click(".hinted");
     click("[data-do=write-here]");
     go_to(9);
-    assert_contains(value_of("byId('writes').textContent"), "on 2 of 5 peers");
+    assert_contains(value_of("byId('client').textContent"), "on 2 of 5 peers");
 
     click(".hinted");
     go_to(11);
     click("[data-do=write]");
     go_to(12);
     assert_string_equal(
-        value_of("[...byId('writes').querySelectorAll('li')].map(item => item.className)"),
+        value_of("[...byId('client').querySelectorAll('li')].map(item => item.className)"),
         "write-committed,write-lost");
 
     click(".write-lost button");
-    assert_contains(value_of("byId('explanation').innerText"), "Why x=1 was lost");
+    assert_contains(value_of("byId('story').innerText"), "Why x=1 was lost");
     assert_string_equal(value_of("document.documentElement.scrollWidth"), "390");
 }
 
@@ -165,16 +177,16 @@ static void action_in_the_past_replaces_the_future_until_undone(void **state)
     static const char plan[] = LED_BY_1 "at 8s kill 1\nat 10s\n";
     open_plan(&laptop, plan);
     go_to(4);
-    value_of("window.before = JSON.stringify(page.frame)");
+    value_of("window.before = JSON.stringify(player.frame)");
 
     click("#slider");
     click(PEER(2));
     click(OFFER("pause"));
     go_to(9);
-    assert_string_equal(value_of("page.frame.state.peers.map(peer => peer.condition)"),
+    assert_string_equal(value_of("player.frame.state.peers.map(peer => peer.condition)"),
                         "up,paused,up,up,up");
     go_to(4);
-    assert_string_equal(value_of("before === JSON.stringify(page.frame)"), "true");
+    assert_string_equal(value_of("before === JSON.stringify(player.frame)"), "true");
 
     click("[data-do=undo]");
     assert_string_equal(value_of("byId('editor').value"), plan);
@@ -188,12 +200,19 @@ static void links_and_messages_can_be_clicked(void **state)
     go_to(0.004);
     click("[data-do=message]");
     assert_contains(value_of("byId('popup').innerText"), "RequestVote: term 1, candidateId 1");
+    click("[data-do=drop]");
+    assert_contains(value_of("page.run.plan"), "drop 1 > ");
+    assert_string_equal(value_of("player.frame.flights.filter(flight => flight.isLost).length"),
+                        "1");
+    go_to(0.1);
+    assert_string_equal(value_of("player.frame.state.peers[0].votes.replaceAll('y', '')"), "?");
+    assert_int_equal(assert_same_as_native(value_of("page.run.plan"), NULL), 0);
 
     go_to(1);
     click(link);
-    assert_string_equal(value_of("page.frame.state.peers.map(peer => peer.cut)"), ",3,2,,");
+    assert_string_equal(value_of("player.frame.state.peers.map(peer => peer.cut)"), ",3,2,,");
     click(link);
-    assert_string_equal(value_of("page.frame.state.peers.map(peer => peer.cut)"), ",,,,");
+    assert_string_equal(value_of("player.frame.state.peers.map(peer => peer.cut)"), ",,,,");
 }
 
 static void keyboard_is_enough(void **state)
@@ -209,9 +228,9 @@ static void keyboard_is_enough(void **state)
     assert_contains(value_of("page.run.plan"), "at 1s pause 3\nat 1s cut 1 2 > 1 2\n");
 
     press("ArrowRight");
-    assert_string_equal(value_of("page.frame.time > 1e9"), "true");
+    assert_string_equal(value_of("player.frame.timeNs > 1e9"), "true");
     press(" ");
-    assert_string_equal(value_of("page.isPlaying"), "true");
+    assert_string_equal(value_of("player.playing > 0"), "true");
 }
 
 static void bug_stops_the_run_and_is_explained(void **state)
@@ -219,12 +238,12 @@ static void bug_stops_the_run_and_is_explained(void **state)
     UNUSED(state);
     open_plan(&laptop, NULL);
     choose("bugs", "commit-by-counting");
-    choose("pace", "64");
-    AWAIT("page.explanation && !page.isPlaying");
+    choose("speed", "64");
+    AWAIT("player.explanation && !player.playing");
     assert_contains(value_of("byId('failure').innerText"), "UNSAFE");
 
-    click("#explanation li:nth-child(2) button");
-    assert_string_equal(value_of("page.frame.state.verdict"), "safe");
+    click("#numbers button:nth-of-type(2)");
+    assert_string_equal(value_of("player.frame.state.verdict"), "safe");
     assert_int_equal(assert_same_as_native(value_of("page.run.plan"), "commit-by-counting"), 3);
 }
 
@@ -247,13 +266,13 @@ static void link_and_download_repeat_the_story(void **state)
     go_to(0);
     assert_string_equal(value_of("byId('hash').textContent"), hash);
     assert_contains(value_of("page.run.plan"), "pre-vote on\nat 4s drop 45%\nat 4s delay 500ms\n");
-    assert_string_equal(value_of("page.frame.state.peers.length"), "7");
+    assert_string_equal(value_of("player.frame.state.peers.length"), "7");
     free(url);
     free(hash);
 
     value_of("HTMLAnchorElement.prototype.click = function() { window.saved = "
              "decodeURIComponent(this.href.split(',')[1]) }");
-    click("[data-do=show-plan]");
+    click("[data-do=edit]");
     click("[data-do=download]");
     assert_contains(value_of("saved"), "\nexpect leader ");
     assert_int_equal(assert_same_as_native(value_of("saved"), NULL), 0);
@@ -266,20 +285,248 @@ static void link_can_pause_at_the_start(void **state)
     char *url = browser_evaluate(browser, "location.href + '&at=0'");
     visit(url);
     free(url);
-    assert_string_equal(value_of("[page.isPlaying, page.frame.time]"), "false,0");
+    assert_string_equal(value_of("[player.playing > 0, player.frame.timeNs]"), "false,0");
 }
 
 static void edited_plan_has_no_hash_until_it_runs(void **state)
 {
     UNUSED(state);
     open_plan(&laptop, "cluster 3\nwait 1m");
-    click("[data-do=show-plan]");
+    click("[data-do=edit]");
     click("#editor");
     press("s");
     assert_string_equal(value_of("byId('hash').checkVisibility()"), "false");
 
     click("[data-do=apply]");
     assert_string_equal(value_of("byId('hash').checkVisibility()"), "true");
+}
+
+static void peer_shows_the_variables_of_figure_2(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 1s kill 5\nput x 1\nat 10s\n");
+    go_to(2);
+    click("#progress");
+    assert_string_equal(value_of("document.querySelectorAll('.logs .progress').length"), "8");
+
+    click(PEER(1));
+    assert_contains(value_of("byId('popup').innerText"),
+                    "currentTerm: 1\nvotedFor: 1\nlog[]: ends at index 2\ncommitIndex: 2\n"
+                    "lastApplied: 2\nnextIndex[2]: 3, matchIndex[2]: 2\n");
+    assert_contains(value_of("byId('popup').innerText"), "matchIndex[5]: 1");
+}
+
+static void start_over_keeps_the_settings_and_draws_a_seed(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, NULL);
+    choose("bugs", "lease-by-timer");
+    choose("peers", "3");
+    click("#noop");
+    value_of("Math.random = () => 0.5");
+    click("[data-do=reset]");
+    assert_string_equal(value_of("[page.run.bug, page.run.peers, page.run.hasNoop, page.run.seed]"),
+                        "lease-by-timer,3,false,500001");
+    assert_contains(value_of("page.run.plan"), "reads lease");
+
+    go_to(9);
+    assert_string_equal(value_of(LEADER " > 0 && player.frame.state.peers[0].log.length"), "0");
+}
+
+static void clicks_provoke_a_stale_read(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, NULL);
+    assert_string_equal(value_of("byId('bugs').querySelector('optgroup').children.length"), "8");
+    choose("bugs", "read-without-quorum");
+    assert_contains(value_of("byId('bugs').selectedOptions[0].text"), "a leader serves reads");
+    value_of("Math.random = () => 0");
+    click("[data-do=reset]");
+
+    go_to(4);
+    click("[data-do=write]");
+    go_to(5);
+    click("[data-do=partition]");
+    go_to(10);
+    click("[data-do=write]");
+    go_to(11);
+    click("[data-do=read]");
+    go_to(12);
+    assert_string_equal(value_of("player.frame.state.verdict"), "safe");
+
+    click(".ring .stale");
+    click("#popup [data-do=read]");
+    go_to(99);
+    assert_string_equal(value_of("document.querySelector('.trip').textContent"),
+                        "get x: 1 (wrong)");
+    assert_contains(value_of("byId('client').innerText"), "→ 1 (wrong)");
+    assert_contains(value_of("document.querySelector('.badges').innerText"), "UNSAFE");
+}
+
+static void dead_cluster_is_described_truthfully(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, "cluster 3 preset watch\nat 1s kill all\nat 9s\n");
+    go_to(2);
+    assert_string_equal(
+        value_of("/leader yet|Press Partition|signal/.test(document.body.innerText)"), "false");
+    assert_contains(value_of("byId('guide').innerText"), "restart");
+}
+
+/* ---- lessons ---- */
+
+static void visitor_leaves_a_lesson_loses_a_write_and_returns(void **state)
+{
+    UNUSED(state);
+    open_link(&laptop, "");
+    click("#home [href=\"#lesson=6\"]");
+    AWAIT("player.frame");
+    click("[data-do=page]");
+    click("[data-do=page]");
+    click("#choices button:last-child");
+
+    click(".ring .stale");
+    click("[data-do=write-here]");
+    go_to(3);
+    click("[data-do=heal]");
+    go_to(5);
+    assert_contains(value_of("document.querySelector('.write-lost').innerText"), "to peer 1");
+    char *url = browser_evaluate(browser, "location.href");
+
+    click("[data-do=return]");
+    assert_string_equal(value_of("location.hash"), "#lesson=6&page=3");
+    click("[data-do=page]");
+    assert_string_equal(value_of("byId('answer').textContent"), "Right! Answer: deleted.");
+
+    visit(url); /* a link to the detour also leads back */
+    free(url);
+    go_to(5);
+    assert_string_equal(value_of("document.querySelectorAll('.write-lost').length"), "1");
+    click("[data-do=return]");
+    assert_string_equal(value_of("byId('number').textContent"), "page 3 of 5");
+}
+
+static void lesson_works_with_the_keyboard(void **state)
+{
+    UNUSED(state);
+    open_link(&laptop, "");
+    for (int i = 0; i < 3; i++) press("Tab"); /* to lesson 2 */
+    press("Enter");
+    AWAIT("player.frame");
+    press("ArrowRight");
+    press("a");
+    press("Enter");
+    assert_contains(value_of("byId('answer').textContent"), "Not quite. Answer: none of them.");
+
+    press(" "); /* it plays up to the next page */
+    AWAIT("!player.playing");
+    assert_string_equal(value_of("location.hash + player.frame.mark"), "#lesson=2&page=4p");
+    press("1");
+    press(" ");
+    assert_contains(value_of("page.run.plan"), "kill 1");
+    press("u");
+    assert_string_equal(value_of("location.hash"), "#lesson=2&page=4");
+}
+
+/* For each page: its words, and the roles, terms, logs and verdict that they describe. */
+#define PAGES_OF(number)                                                                           \
+    "player.story.pages.filter(page => page.lesson.number === " number ").map("                    \
+    "({lesson: {asked, ...words}, state}) => JSON.stringify([words, state.verdict, "               \
+    "state.peers.map(peer => [peer.title, peer.term, peer.log, peer.commit])])).join('\\n')"
+
+static void lessons_match_those_of_real_processes(void **state)
+{
+    UNUSED(state);
+    open_link(&laptop, "");
+    for (uint32_t number = 1; number <= lesson_count; number++) {
+        char text[512], argument[16];
+        snprintf(text, sizeof(text), "#lesson=%u", number);
+        open_link(&laptop, text);
+        if (lessons[number - 1].needs_processes) {
+            snprintf(text, sizeof(text), "needs real processes: ringside learn %u", number);
+            assert_contains(value_of("document.body.innerText"), text);
+            continue;
+        }
+
+        snprintf(text, sizeof(text), PAGES_OF("%u"), number);
+        char *simulated = browser_evaluate(browser, text);
+        assert_int_equal(count_matches(simulated, "\n") + 1, lesson_count_pages(number));
+
+        snprintf(argument, sizeof(argument), "%u", number);
+        const char *path = sandbox_path("real.html");
+        assert_int_equal(RUN("learn", argument, "--headless", "--html", path).code, 0);
+        assert_page_has("real.html", text, simulated);
+        free(simulated);
+    }
+}
+
+static void teachers_plan_works_as_a_link(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, "cluster 3 preset hand\nlog 1 terms 1 1\nlog 2 terms 1\nlog 3 terms 1 1\n"
+                       "say \"Compare the logs.\"\nwith question \"Can peer 2 win?\"\n"
+                       "with choice yes\nwith right-choice no\nelectable\n");
+    assert_string_equal(value_of("byId('text').textContent"), "Compare the logs. Can peer 2 win?");
+    click("#choices button");
+    click("[data-do=page]");
+    assert_contains(value_of("byId('words').innerText"), "Not quite. Answer: no.");
+    assert_contains(value_of("byId('words').innerText"), "electable: peers 1 3 could win");
+
+    open_plan(&laptop, LED_BY_1 "at 1s say Look.\nat 9s\n");
+    go_to(2);
+    assert_string_equal(value_of("[player.playing, player.frame.mark, byId('text').innerText]"),
+                        "0,,Look.");
+}
+
+/* ---- screens ---- */
+
+/* The sizes in pixels of the visible texts that match a selector. */
+#define TEXT_SIZES(selector)                                                                       \
+    "[...document.querySelectorAll('" selector "')].filter(node => node.checkVisibility() && "     \
+    "[...node.childNodes].some(child => child.data?.trim())).map(node => "                         \
+    "parseFloat(getComputedStyle(node).fontSize) * (node.getScreenCTM?.().a ?? 1))"
+
+static void projector_shows_large_terms(void **state)
+{
+    UNUSED(state);
+    open_plan(&projector, NULL);
+    go_to(4);
+    assert_string_equal(value_of(TEXT_SIZES(".ring .term") ".filter(size => size >= 18).length"),
+                        "5");
+}
+
+static void assert_phone_shows_all(void)
+{
+    assert_string_equal(value_of(TEXT_SIZES("body *") ".filter(size => size < 12)"), "");
+    assert_string_equal(value_of("document.documentElement.scrollWidth <= innerWidth"), "true");
+
+    /* after scrolling, nothing covers the last cell of each log */
+    assert_string_equal(
+        value_of(
+            "[...document.querySelectorAll('.log')].map(log => [...log.querySelectorAll("
+            "'.entry, .slot')].at(-1)).filter(cell => {"
+            "cell.scrollIntoView({block: 'center', inline: 'center'});"
+            "const {x, y, width, height} = cell.getBoundingClientRect();"
+            "return !document.elementFromPoint(x + width / 2, y + height / 2)?.closest('.logs')"
+            "}).length"),
+        "0");
+}
+
+static void phone_has_readable_text_and_all_logs(void **state)
+{
+    UNUSED(state);
+    static const char *const links[] = { "", "#lesson=4&page=5", "#lesson=7&page=5",
+                                         "#lesson=8&page=8" };
+    const struct browser_screen *const screens[] = { &phone, &turned_phone };
+    for (size_t i = 0; i < COUNT(screens); i++) {
+        for (size_t k = 0; k < COUNT(links); k++) {
+            open_link(screens[i], links[k]);
+            assert_phone_shows_all();
+        }
+        open_plan(screens[i], "cluster 7 preset watch\nrepeat 12\nput x 1\nend\nat 9s\n");
+        go_to(8);
+        assert_phone_shows_all();
+    }
 }
 
 /* ---- hostile links ---- */
@@ -300,11 +547,19 @@ static void mistake_can_be_repaired_in_the_editor(void **state)
 static void texts_cannot_inject_html(void **state)
 {
     UNUSED(state);
-    open_plan(&laptop, "cluster 3 preset hand\nsay \"</script>" TAG
-                       "\"\ntimeout 1\nput \"<img>\" \"" TAG "\"\nwait 9m\n");
-    assert_contains(value_of("byId('narration').innerText"), TAG);
+    open_plan(&laptop,
+              "cluster 3 preset hand\nsay \"</script>" TAG "\"\nwith question \"1" TAG "\"\n"
+              "with right-choice \"2" TAG "\"\nwith headline \"3" TAG "\"\n");
+    assert_int_equal(count_matches(value_of("byId('words').innerText"), TAG), 3);
+    assert_contains(value_of("byId('picture').innerText"), "3" TAG);
+    click("[data-do=page]");
+    assert_contains(value_of("byId('answer').innerText"), "2" TAG);
+    assert_string_equal(
+        value_of("dispatchEvent(new Event('beforeprint')) && document.images.length"), "0");
+
+    open_plan(&laptop, "cluster 3 preset hand\ntimeout 1\nput \"<img>\" \"" TAG "\"\nwait 9m\n");
     go_to(1);
-    assert_contains(value_of("byId('writes').innerText"), TAG);
+    assert_contains(value_of("byId('client').innerText"), TAG);
     assert_string_equal(value_of("document.images.length"), "0");
 
     open_plan(&laptop, "kill \"<img>\"");
@@ -319,6 +574,7 @@ static void huge_and_endless_plans_are_stopped(void **state)
     memset(huge, 'a', sizeof(huge) - 1);
     open_plan(&laptop, huge);
     assert_contains(value_of("byId('error').innerText"), "too long");
+    assert_string_equal(value_of("byId('editor').value.length < editorText().length"), "true");
 
     open_plan(&laptop, "cluster 3 preset watch\nwait 99m\n");
     go_to(9999);
@@ -333,7 +589,7 @@ static void huge_and_endless_plans_are_stopped(void **state)
     AWAIT("byId('error').innerText.includes('computes for too long')");
     value_of("engine.PATIENCE_MS = 1e6");
     click("[data-do=reset]");
-    assert_string_equal(value_of("page.frame.state.verdict"), "safe");
+    assert_string_equal(value_of("player.frame.state.verdict"), "safe");
 }
 
 /* ---- the same simulator ---- */
@@ -390,6 +646,16 @@ int main(void)
     GROUP_TEST(link_and_download_repeat_the_story);
     GROUP_TEST(link_can_pause_at_the_start);
     GROUP_TEST(edited_plan_has_no_hash_until_it_runs);
+    GROUP_TEST(peer_shows_the_variables_of_figure_2);
+    GROUP_TEST(start_over_keeps_the_settings_and_draws_a_seed);
+    GROUP_TEST(clicks_provoke_a_stale_read);
+    GROUP_TEST(dead_cluster_is_described_truthfully);
+    GROUP_TEST(visitor_leaves_a_lesson_loses_a_write_and_returns);
+    GROUP_TEST(lesson_works_with_the_keyboard);
+    GROUP_TEST(lessons_match_those_of_real_processes);
+    GROUP_TEST(teachers_plan_works_as_a_link);
+    GROUP_TEST(projector_shows_large_terms);
+    GROUP_TEST(phone_has_readable_text_and_all_logs);
     GROUP_TEST(mistake_can_be_repaired_in_the_editor);
     GROUP_TEST(texts_cannot_inject_html);
     GROUP_TEST(huge_and_endless_plans_are_stopped);

@@ -164,17 +164,17 @@ static void page_plays_at_the_chosen_speed(void **state)
      * space key then starts it again. */
     for (int i = 0; i < 9; i++) browser_press(browser, "-");
     browser_press(browser, " ");
-    assert_value("playing !== 0", "true");
+    assert_value("player.playing !== 0", "true");
     browser_press(browser, " ");
-    assert_value("playing", "0");
+    assert_value("player.playing", "0");
     int64_t stopped = number("current");
     for (int i = 0; i < 18; i++) browser_press(browser, "+");
-    assert_value("speed.value", "8");
+    assert_value("speed.value", "64");
     assert_int_equal(number("current"), stopped);
     free(browser_evaluate(browser, "show(frames.length - 9)"));
     browser_press(browser, " ");
     WAIT_UNTIL(number("current") == number("frames.length - 1"));
-    assert_value("playing", "0"); /* playback stops at the end */
+    assert_value("player.playing", "0"); /* playback stops at the end */
 }
 
 /* Click the play button with no speed selected. Playback then stays at the current frame, however
@@ -183,7 +183,7 @@ static void play_without_advancing(void)
 {
     free(browser_evaluate(browser, "speed.selectedIndex = -1"));
     browser_click(browser, "[data-do=play]");
-    assert_value("playing > 0", "true");
+    assert_value("player.playing > 0", "true");
 }
 
 /* Each control of the web page works when it is clicked or touched. */
@@ -202,7 +202,7 @@ static void controls_work(const struct browser_screen *look)
     play_without_advancing();
     /* A click on the slider goes to the middle of the run's time, and stops playback. */
     browser_click(browser, "#slider");
-    assert_value("playing", "0");
+    assert_value("player.playing", "0");
     assert_value("Math.abs(timeShare(current) - 0.5) < 0.05", "true");
     browser_click(browser, "#chapters li:nth-child(2) button");
     assert_value(worded("frames[current].caption.includes('<<BECAME_LEADER>>')"), "true");
@@ -263,10 +263,10 @@ static void pressing_the_handle_of_the_slider_stops_playback(void **state)
     if (browser == NULL) skip_for_package("chromium");
     for (size_t i = 0; i < COUNT(looks); i++) {
         browser_set_screen(browser, &looks[i]);
-        free(browser_evaluate(browser, "(go(frameAt(0.5)), slider.value = 0.5)"));
+        free(browser_evaluate(browser, "(go(player.axis.placeAt(0.5)), slider.value = 0.5)"));
         play_without_advancing();
         browser_click(browser, "#slider");
-        assert_value("playing", "0");
+        assert_value("player.playing", "0");
     }
 }
 
@@ -393,11 +393,13 @@ static void violation_is_explained_once_and_has_a_chain(void **state)
     assert_value("operations.filter(row => row.matches('.conflict')).length >= 2", "true");
     browser_click(browser, "[data-do=picture]");
     browser_click(browser, "#numbers button:nth-of-type(2)");
-    assert_value("current === explainedFrames()[1] && current > explainedFrames()[0]", "true");
+    assert_value("current === player.explanation.steps[1].place && current > "
+                 "player.explanation.steps[0].place",
+                 "true");
     browser_press(browser, "v");
-    assert_value("current === explainedFrames()[0]", "true");
+    assert_value("current === player.explanation.steps[0].place", "true");
     assert_value("document.querySelectorAll('#picture .named').length > 0", "true");
-    assert_value("frames[explainedFrames().at(-1)].mark", "x");
+    assert_value("frames[player.explanation.steps.at(-1).place].mark", "x");
     browser_click(browser, "[data-do=terminal]");
     assert_page_fits_a_small_window();
     assert_value("byId('command').textContent",
@@ -475,7 +477,8 @@ static void assert_lesson_is_a_slide(void)
                  "#picture, #words')].some(box "
                  "=> box.scrollHeight > box.clientHeight + 1))).join()",
                  "");
-    assert_value("marks('p').every((i, n) => frameAt(n + 0.1) === i && positionOf(i) === n)",
+    assert_value("marks('p').every((i, n) => player.axis.placeAt(n + 0.1) === i && "
+                 "player.axis.positionOf(i) === n)",
                  "true");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
@@ -597,10 +600,6 @@ static void repair_shows_messages_and_marks_for_one_follower(void **state)
     assert_value("[...make('div', {}, ...drawPicture(sample, 3, true)).querySelectorAll('.marks, "
                  ".dialog')].map(part => part.textContent).join()",
                  "match^next,1 → 2 is entry 2 of term 2?");
-    assert_value("[1, 0].map(votedFor => drawBallot(0, { condition: 'up', role: 'follower', term: "
-                 "8, votedFor }, "
-                 "{ term: 8 }).textContent).join()",
-                 "yes,no");
 }
 
 static void key_and_button_toggle_full_screen(void **state)

@@ -28,7 +28,7 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "Bug stale-vote-reply: invalid leader · Ringside 0");
     assert_page_has("bug.html",
                     "document.querySelector('#numbers .cause').click() ?? "
-                    "Object.values(frames[current].named.message) + ' ' + "
+                    "Object.values(player.explanation.steps[currentStep()].named.message) + ' ' + "
                     "[...document.querySelectorAll('.ring .pill')].map(pill => pill.textContent)",
                     "2,1,yes,vote yes");
 }
@@ -56,7 +56,7 @@ static void peers_are_large_on_a_desktop(void **state)
     assert_page_has("large.html", "current", "0");
     browser_set_screen(browser, &(struct browser_screen){ 1440, 900, false, false });
     char *value = browser_evaluate(
-        browser, "drawScreen() ?? "
+        browser, "drawStage() ?? "
                  "document.querySelector('.ring .role').getBoundingClientRect().width > 160");
     assert_string_equal(value, "true");
     free(value);
@@ -94,10 +94,11 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
                "lost write: \"red\"\n"
                "split vote in term 3: peers 1, 2, 4, 5 are candidates (forced timeout)"));
     assert_page_has("story.html",
-                    "actions.explain() ?? explanationSteps()[0].innerText.includes('red') + "
+                    "actions.explain() ?? player.explanation.steps[0].text.includes('red') + "
                     "' ' + document.querySelector('.log').textContent",
                     "true 1t1noop[t1]red");
-    assert_page_has("story.html", "byId('numbers').firstChild.textContent", "Why \"red\" was lost");
+    assert_page_has("story.html", "actions.explain() ?? byId('numbers').firstChild.textContent",
+                    "Why \"red\" was lost");
 }
 
 static void page_explains_a_stall(void **state)
@@ -147,11 +148,13 @@ static void each_step_is_a_large_caption_that_does_not_scroll(void **state)
                     worded("Peers 1-5 <<STARTED many knows_term term=0>>"));
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *wrong = browser_evaluate(
-        browser, "explanationSteps().filter(step => (actions['explain-next'](), "
-                 "byId('sentences').innerText.trim() !== step.textContent || "
-                 "parseFloat(getComputedStyle(byId('story')).fontSize) < 20 || "
-                 "byId('stage').scrollHeight > byId('stage').clientHeight)).length + ' ' + "
-                 "(new Set(explainedFrames()).size < explanationSteps().length)");
+        browser,
+        "actions.explain() ?? player.explanation.steps.filter((step, n) => ("
+        "n > 0 && actions['explain-next'](), "
+        "byId('sentences').innerText.trim() !== step.text || "
+        "parseFloat(getComputedStyle(byId('story')).fontSize) < 20 || "
+        "byId('stage').scrollHeight > byId('stage').clientHeight)).length + ' ' + "
+        "player.explanation.steps.some((step, n, all) => step.place === all[n + 1]?.place)");
     assert_string_equal(wrong, "0 true");
     free(wrong);
 }
@@ -162,7 +165,7 @@ static void partition_has_regions_instead_of_cut_links(void **state)
     if (browser == NULL) skip_for_package("chromium");
     write_page(story, "sides.html");
     assert_page_has("sides.html",
-                    "go(chapters[3]) ?? [...document.querySelectorAll("
+                    "go(player.story.chapters[3].place) ?? [...document.querySelectorAll("
                     "'.side, .cut, .cross')].map(part => part.textContent).join()",
                     "majority,minority");
     assert_page_has("sides.html",
@@ -178,7 +181,7 @@ static void every_peer_starts_with_a_name_and_a_timer(void **state)
     assert_page_has("start.html",
                     "[...document.querySelectorAll('.ring .role:has(.timer) .name')]"
                     ".map(name => name.textContent).join()",
-                    "peer 1,peer 2,peer 3,peer 4,peer 5");
+                    "1,2,3,4,5");
 }
 
 static void leader_shows_its_votes_until_its_first_client_entry(void **state)
@@ -188,11 +191,12 @@ static void leader_shows_its_votes_until_its_first_client_entry(void **state)
     write_page("cluster 3 seed 7 preset watch\ntimeout 1\nwait 1s\nput x 1\nwait 1s\n",
                "votes.html");
     assert_page_has("votes.html",
-                    "frames.map((_, i) => show(i) ?? document.querySelector('.ring .leader'))"
+                    "frames.map((_, i) => show(i) ?? document.querySelector('.ring .leader')"
+                    "?.cloneNode(true))"
                     ".filter(Boolean).map(card => card.textContent + "
-                    "card.querySelectorAll('circle').length)"
+                    "card.querySelectorAll('.votes circle').length)"
                     ".filter((text, i, all) => text !== all[i - 1]).join()",
-                    "peer 1term 1leadervotes3,peer 1term 1leader0");
+                    "1leaderterm 1votes3,1leaderterm 10");
 }
 
 static void terminal_ends_with_its_borders_and_fills_its_blocks(void **state)
@@ -241,8 +245,8 @@ static void late_candidate_has_its_own_row(void **state)
     if (browser == NULL) skip_for_package("chromium");
     export_plan("cluster 3 preset hand\nisolate 1\ntimeout 1\nwait 5s\ntimeout 2\nwait leader\n");
     assert_page_has("run.html",
-                    "chapters.map(i => frames[i]).filter(at => /candidate/.test(at.chapter.text))"
-                    ".map(at => Math.round(at.time) + ' ' + at.chapter.text.slice(0, 9))",
+                    "player.story.chapters.filter(at => /candidate/.test(at.text))"
+                    ".map(at => Math.round(at.time) + ' ' + at.text.slice(0, 9))",
                     "0 peer 1 is,5 peer 2 is");
 }
 
@@ -282,7 +286,7 @@ static void graph_shows_what_a_fault_costs_under_load(void **state)
 static void page_lists_the_users_writes_but_not_those_of_the_load(void **state)
 {
     UNUSED(state);
-    static const char writes[] = "chapters.map(i => frames[i].chapter)"
+    static const char writes[] = "player.story.chapters"
                                  ".filter(row => 'wl'.includes(row.kind))"
                                  ".map(row => row.text).join('|')";
     if (browser == NULL) skip_for_package("chromium");

@@ -60,7 +60,7 @@ static void slides_have_large_terms_and_commands(void **state)
                     "1t1noopt1x=1[t1]x=2[t1]x=3");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *small = browser_evaluate(
-        browser, "drawScreen() ?? [...document.querySelectorAll('#stage :is(.term, .command)')]"
+        browser, "drawStage() ?? [...document.querySelectorAll('#stage :is(.term, .command)')]"
                  ".map(text => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a)"
                  ".filter(size => size < 18).join()");
     assert_string_equal(small, "");
@@ -107,7 +107,7 @@ static void labels_cover_no_card_and_the_stale_read_is_visible(void **state)
 {
     UNUSED(state);
     static const char count_covered[] =
-        "drawScreen() ?? ['.pill', '.role'].map(part => [...document.querySelectorAll("
+        "drawStage() ?? ['.pill', '.role'].map(part => [...document.querySelectorAll("
         "`.ring ${part} > rect`)].map(shape => shape.getBoundingClientRect()))"
         ".reduce((pills, cards) => (pills.length > 1) + ' ' + cards.filter(a => pills.some(b => "
         "a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).length)";
@@ -228,6 +228,9 @@ static void log_repair_compares_its_shortcut_with_figure_2(void **state)
     export_lesson("7");
     assert_page_has("7.html", "marks('p').slice(3, 6).map(i => frames[i].state.repair.next + 1)",
                     "11,7,4");
+    assert_page_has("7.html#page=3",
+                    "[...document.querySelectorAll('.log > .pill')].map(pill => pill.textContent)",
+                    "yes,yes,no,no,yes,yes");
     assert_page_has("7.html#page=9", "/two shortcuts.*Figure 2/.test(byId('text').textContent)",
                     "true");
 }

@@ -31,6 +31,9 @@
 EMBED(page_html, "viz/export/web/web_page.html")
 EMBED(page_css, "viz/export/web/web_page.css")
 EMBED(picture_js, "viz/export/web/web_picture.js")
+EMBED(player_html, "viz/export/web/player.html")
+EMBED(player_js, "viz/export/web/player.js")
+EMBED(lesson_js, "viz/export/web/lesson.js")
 EMBED(page_js, "viz/export/web/web_page.js")
 
 enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000, SECOND_HALF = FIRST_STYLE + STYLES_MAX };
@@ -149,30 +152,6 @@ static json_t *rows_json(struct page *page, WINDOW *window)
     return rows;
 }
 
-/* A page that needs a terminal has another text for the web, which may end with an exercise. */
-static json_t *lesson_json(const struct lesson_page *page)
-{
-    bool has_exercise = page->web_question[0] != '\0';
-    bool has_web_text = has_exercise || page->web_text[0] != '\0';
-    const char *question = page->text + strnlen(page->text, page->question_at);
-
-    json_t *json = json_object(), *choices = json_array();
-    set_number(json, "number", page->number);
-    set_text(json, "name", page->title);
-    set_text(json, "text", has_web_text ? page->web_text : page->text);
-    set_text(json, "question", has_exercise ? page->web_question : question);
-    if (has_exercise) {
-        set_text(json, "exercise", page->web_question);
-        set_text(json, "solution", page->web_answer);
-    }
-
-    for (size_t i = 0; i < LESSON_CHOICES && page->choices[i][0] != '\0'; i++)
-        json_array_append_new(choices, web_text(page->choices[i]));
-    json_object_set_new(json, "choices", choices);
-    if (page->right_choice != 0) set_number(json, "right", page->right_choice - 1);
-    return json;
-}
-
 /* Return the verdict on a failed run, or NULL. */
 static const char *failure_verdict(const struct recording *recording)
 {
@@ -225,10 +204,8 @@ static void add_frame(void *context, const struct export_frame *frame)
     json_object_set_new(json, "panesEnd", json_integer(frame->panes_end));
     set_text(json, "mark", mark_names[frame->mark]);
     set_text(json, "caption", caption);
-    if (frame->mark == FRAME_MARK_PAGE && frame->page != NULL) {
-        set_text(json, "headline", frame->page->headline);
-        json_object_set_new(json, "page", lesson_json(frame->page));
-    }
+    if (frame->mark == FRAME_MARK_PAGE && frame->page != NULL)
+        json_object_set_new(json, "page", web_state_page(frame->page));
 
     json_object_set_new(json, "state", web_state_json(frame->model, frame->view));
     json_object_set_new(json, "rows", rows_json(page, frame->window));
@@ -240,7 +217,7 @@ static json_t *chapters_json(const struct chapters *chapters)
     json_t *list = json_array();
     for (uint64_t i = 0; i < chapters->count; i++) {
         json_t *json = json_object();
-        set_number(json, "frame", chapters->chapter[i].frame);
+        set_number(json, "place", chapters->chapter[i].frame);
         set_text(json, "kind", mark_names[chapters->chapter[i].mark]);
         set_text(json, "text", chapters->chapter[i].text);
         json_array_append_new(list, json);
@@ -415,22 +392,16 @@ static void put_failure(FILE *file, const struct recording *recording)
     fputs("</p>", file);
 }
 
-/* Write a message as HTML attributes, and free it. It may be NULL. */
-static void put_message(FILE *file, json_t *message)
+/* Write text that the reader will run. Unlike put_escaped, keep tabs and other control codes. */
+static void put_verbatim(FILE *file, const char *text)
 {
-    int from, to;
-    const char *text, *kind;
-    if (json_unpack(message, "{s:i,s:i,s:s,s:s}", "from", &from, "to", &to, "text", &text, "kind",
-                    &kind) == 0) {
-        fprintf(file, " data-from=%d data-to=%d data-text=\"", from, to);
-        put_escaped(file, text);
-        fprintf(file, "\" data-kind=\"%s\"", kind);
-    }
-    json_decref(message);
+    for (; *text != '\0'; text++)
+        if (*text == '"' || *text == '<' || *text == '&') fprintf(file, "&#%d;", *text);
+        else fputc(*text, file);
 }
 
-/* Write the title and the steps that explain a failure, or else a stuck entry or the last lost
- * write at `to_ns`, with the event, peers, index and message of each step. */
+/* Write the JSON that explains a failure, or else a stuck entry or the last lost write at
+ * `to_ns`. */
 static void put_explanation(FILE *file, const struct recording *recording, uint64_t to_ns)
 {
     struct explanation steps = { 0 };
@@ -449,24 +420,13 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
         free(shown);
     }
 
-    fputs("<h2>", file);
-    put_escaped(file, steps.title);
-    fputs("</h2><ol>", file);
-
     /* the summary has its own place; see put_cause */
-    for (const struct explanation_step *step = steps.step + steps.has_summary;
-         step < steps.step + steps.count; step++) {
-        fprintf(file, "<li><button%s data-event=%llu data-index=%llu data-peers='",
-                step->is_cause ? " class=cause" : "", U(step->position), U(step->index));
-        for (uint32_t id = 1; id <= PEER_MAX; id++)
-            if (peer_in(step->peers, id)) fprintf(file, "%u ", id);
-        fputc('\'', file);
-        put_message(file, web_state_step_message(recording, step));
-        fputc('>', file);
-        put_escaped(file, step->text);
-        fputs("</button></li>", file);
-    }
-    fputs("</ol>", file);
+    json_t *json = web_state_explanation(recording, &steps, steps.has_summary);
+    char *text = json_dumps(json, JSON_COMPACT);
+    CHECK_ALLOCATED(text);
+    put_verbatim(file, text);
+    free(text);
+    json_decref(json);
 }
 
 /* If the run continued past a broken rule, say that the command stops there first. */
@@ -493,21 +453,15 @@ static void put_omitted(FILE *file, const struct selection *selection)
             selection_omitted(selection));
 }
 
-/* Write text that the reader will run. Unlike put_escaped, keep tabs and other control codes. */
-static void put_verbatim(FILE *file, const char *text)
-{
-    for (; *text != '\0'; text++)
-        if (*text == '"' || *text == '<' || *text == '&') fprintf(file, "&#%d;", *text);
-        else fputc(*text, file);
-}
-
 static void put_part(FILE *file, const char *name, const struct page *page, const char *frames,
                      size_t size)
 {
     if (strcmp(name, "style") == 0) fputs(embedded_page_css, file);
     else if (strcmp(name, "colors") == 0) put_colors(file, page);
     else if (strcmp(name, "script") == 0)
-        fprintf(file, "%s%s", embedded_picture_js, embedded_page_js);
+        fprintf(file, "%s%s%s%s", embedded_picture_js, embedded_player_js, embedded_lesson_js,
+                embedded_page_js);
+    else if (strcmp(name, "player") == 0) fputs(embedded_player_html, file);
     else if (strcmp(name, "frames") == 0) put_compressed(file, frames, size);
     else if (strcmp(name, "name") == 0) put_title(file, page);
     else if (strcmp(name, "about") == 0) put_summary(file, page->first);

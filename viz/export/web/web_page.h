@@ -2,7 +2,7 @@
  * dashboard, the space-time diagram and controls.
  * Owns   the encoding of the frames in the page.
  * Leaves the frames to viz/export/frames.h, the diagram to viz/export/chart.h, and all interaction
- *        with the reader to viz/export/web/web_page.js. */
+ *        with the reader to viz/export/web/player.js and web_page.js. */
 #ifndef VIZ_EXPORT_WEB_WEB_PAGE_H
 #define VIZ_EXPORT_WEB_WEB_PAGE_H
 

@@ -1,23 +1,17 @@
-"use strict";
-const byId = id => document.getElementById(id);
-const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"),
-      caption = byId("caption");
+/* The source of an exported page: recorded frames (web_page.c), whose numbers are their places in
+ * the player (player.js). It adds the views that only a recording has. */
+const screenBox = byId("screen");
 const COLUMNS = 120, ROWS = 36 /* visible rows */, FIRST_STYLE = 0xe000;
 const SECOND_HALF = "\ue100";               /* follows a wide character */
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram =
     byId("diagram").attachShadow({mode: "open"}); /* isolates the drawing's styles from the page */
-let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
+let frames = [], diagrams = [], drawn = [], current = -1;
+let playedMs;               /* the time of playback, in the unit of a frame's `at` */
 let chosenView = "picture"; /* or "clients", "terminal", "messages" or "phases" */
-const layouts = new Map();  /* by lesson title */
-let ownLink;                /* the newest address that go() has set */
-let chapters = [];          /* the frames in the table of contents */
-let chosenStep;             /* of the explanation */
+let ownLink;                /* the newest address that this page has set */
 let zoom = 1;               /* of the diagram */
-let stops = [];             /* the frames at the slider's whole numbers */
 let rates = [];             /* commits per second, by frame */
-const button = action => document.querySelector(`[data-do=${action}]`);
-const isPhone = () => innerWidth < 600;
 const rowHeight = () => isPhone() ? 3 * ROW_HEIGHT : ROW_HEIGHT;
 
 /* ---- frames ---- */
@@ -28,22 +22,16 @@ async function unpack(text) {
   return new Response(stream).json();
 }
 
-/* `asked` is the page whose question this page answers. */
-function readPage(page, previous) {
-  const title = `Raft lesson ${page.number}: ${page.name}`;
-  const isAnswer = previous?.title === title && previous.right !== undefined;
-  return {...page, title, asked: isAnswer ? previous : null};
-}
-
 /* Complete the frames from web_page.c. A row, a caption or a lesson's page stays until a later
  * frame replaces it. */
 function readFrames(written) {
   let rows = [], caption = "", lesson = null;
-  return written.map(({page, timeUs, ...frame}) => {
+  return written.map(({page, timeUs, ...frame}, place) => {
     rows = frame.rows.map((row, y) => row || rows[y]);
     caption = page ? "" : frame.caption || caption;
     if (page) lesson = readPage(page, lesson);
-    return {...frame, time: timeUs / 1e6, isEvent: frame.caption !== "", rows, caption, lesson};
+    const isEvent = frame.caption !== "";
+    return {...frame, place, time: timeUs / 1e6, isEvent, rows, caption, lesson};
   });
 }
 
@@ -81,38 +69,9 @@ function drawRow(row) {
   });
 }
 
-/* All pages of a lesson share one layout, so that the peers and the cells stay in place. The ring
- * is left out if most pages are about the logs. */
-function layoutOf(title) {
-  if (!layouts.has(title)) {
-    const states =
-        frames.filter(frame => frame.lesson?.title === title).map(({state,
-                                                                    mark}) => ({...state, mark}));
-    const pages = states.filter(state => state.mark === "p");
-    layouts.set(title, {
-      columns: Math.max(...states.map(state => state.peers[0].log.length)),
-      onlyLogs: 2 * pages.filter(state => state.onlyLogs).length > pages.length
-    });
-  }
-  return layouts.get(title);
-}
-
-function pictureOf({state, lesson, headline, mark, named}, isNarrow, isTall) {
-  const {columns, ...layout} = lesson ? layoutOf(lesson.title) : {};
-  return drawPicture(
-      {...state, ...layout, headline, isFailure: mark === "x", named, isTall, isLesson: !!lesson},
-      columns, isNarrow);
-}
-
-/* In a low window, the steps of a failure leave room only for a flat ring. */
-const hasTallStage = () => innerWidth >= 900 &&
-    (frames[current].lesson || innerHeight >= 860 || !document.body.matches(".explained"));
-
 function drawScreen() {
   const {rows, tabsRow, panesEnd} = frames[current];
-  if (screenBox.hidden)
-    return byId("picture").replaceChildren(
-        ...pictureOf(frames[current], isPhone(), hasTallStage()));
+  if (screenBox.hidden) return;
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     /* the timeline, the keys and the tabs of the terminal don't work here */
@@ -122,209 +81,6 @@ function drawScreen() {
     drawn[y] = row;
     line.replaceChildren(...drawRow(row));
   });
-}
-
-/* ---- the current frame ---- */
-
-function show(number) {
-  const next = Math.max(0, Math.min(number, frames.length - 1)), frame = frames[next],
-        before = frames[current];
-  if (next === current) return;
-  current = next;
-  drawScreen();
-  if (!before || before.lesson?.title !== frame.lesson?.title) spanSlider(frame.lesson?.title);
-  moveSlider();
-  slider.setAttribute("aria-valuetext", `${clock(frame.time)}, ${frame.caption}`);
-  caption.children[0].textContent = clock(frame.time);
-  caption.children[1].textContent = byId("event").textContent = frame.caption;
-  if (!before || before.part !== frame.part) drawDiagram(frame.part);
-  followDiagram(frame);
-  showLesson(frame.lesson);
-  followChapters();
-  followExplanation();
-  followOperations();
-  followPlan();
-  followPhases();
-  followGraph();
-}
-
-function followChapters() {
-  const chapter = chapters.findLast(i => i <= current), list = byId("chapters");
-  for (const item of list.querySelectorAll("button")) {
-    const isCurrent = +item.value === chapter;
-    if (isCurrent) list.scrollTop = item.offsetTop - list.clientHeight / 2;
-    item.setAttribute("aria-current", isCurrent);
-  }
-}
-
-/* Text in `backquotes` is a key or appears on the screen. A plural ending belongs to the marked
- * word. A citation stays on one line, and so does a name such as "term-4" or "peer 5". */
-const markUp = text =>
-    text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`")
-        .split("`")
-        .flatMap(
-            (part, i) => i % 2
-                ? make("kbd", {}, part)
-                : part.split(/(\[(?:Raft|Thesis) .*?\]|\b(?:[Tt]erm|[Pp]eer|[Ii]ndex)[- ]\d+)/)
-                      .map(
-                          (words, j) => make(
-                              j % 2 && words[0] === "[" ? "cite" : "span",
-                              j % 2 ? {class: "unbroken"} : {}, words)));
-
-function titleOf(lesson) {
-  const number = `Raft lesson ${lesson.number}`, first = lesson.name.slice(0, 1),
-        rest = lesson.name.slice(1);
-  return [make("small", {}, number), " ", first.toUpperCase() + rest];
-}
-
-/* Return the answer to a page's exercise or prediction, or undefined if the page has neither. */
-const answerOf = ({solution, choices, right}) => solution ?? choices[right];
-
-/* Mark up the text of a page, and emphasize the question of a prediction. */
-function textOf(lesson) {
-  if (lesson.choices.length === 0 || lesson.exercise) return markUp(lesson.text);
-  const question = lesson.question;
-  return [
-    ...markUp(lesson.text.slice(0, -question.length)), make("strong", {}, ...markUp(question))
-  ];
-}
-
-/* Show the choices of a prediction, or the answer to the previous page's question. */
-function showPrediction({choices, choice, asked}) {
-  byId("choices").hidden = choices.length === 0;
-  byId("choices").replaceChildren(
-      make("b", {}, "Your prediction"),
-      ...choices.map(
-          (text, i) =>
-              make("button", {"data-do": "choose", value: i, "aria-pressed": i === choice}, text)));
-  byId("answer").hidden = byId("question").hidden = !asked;
-  if (!asked) return;
-  byId("question").replaceChildren(...markUp(asked.question));
-  const [style, verdict] = asked.choice === undefined ? ["", ""]
-      : asked.choice === asked.right                  ? ["right", "Right! "]
-                                                      : ["wrong", "Not quite. "];
-  byId("answer").className = style;
-  byId("answer").replaceChildren(
-      make("b", {}, verdict), `Answer: ${answerOf(asked)}.`,
-      style === "wrong" ? ` You chose: ${asked.choices[asked.choice]}.` : "");
-}
-
-/* Store the reader's prediction. Without a button, move on to the next choice. */
-function choose(pressed) {
-  const {lesson} = frames[current], buttons = byId("choices").querySelectorAll("button");
-  if (!lesson?.choices.length) return;
-  lesson.choice = pressed ? +pressed.value : ((lesson.choice ?? -1) + 1) % buttons.length;
-  buttons.forEach((item, i) => item.setAttribute("aria-pressed", i === lesson.choice));
-  buttons[lesson.choice].scrollIntoView({block: "nearest"});
-}
-
-const isUnsolved = lesson => lesson?.exercise && !lesson.isSolved;
-
-/* Reveal the solution of this page's exercise, or else go to the next page. */
-function turnPage() {
-  const {lesson} = frames[current];
-  if (!isUnsolved(lesson)) return go(marks("p").find(i => i > current));
-  lesson.isSolved = true;
-  showLesson(lesson);
-  byId("solution").scrollIntoView({block: "nearest"});
-}
-
-function showLesson(lesson) {
-  byId("lesson").hidden = !lesson;
-  if (!lesson) return;
-  const all = marks("p"), pages = all.filter(i => frames[i].lesson.title === lesson.title);
-  button("page-back").setAttribute("aria-disabled", current <= all[0]);
-  button("page").setAttribute("aria-disabled", current >= all.at(-1) && !isUnsolved(lesson));
-  button("page").textContent = isUnsolved(lesson) ? "Answer" : "Next";
-  byId("solution").hidden = !lesson.isSolved;
-  if (lesson === shownLesson) return;
-  shownLesson = lesson;
-  byId("number").textContent = `page ${pages.filter(i => i <= current).length} of ${pages.length}`;
-  byId("pages").replaceChildren(
-      ...pages.map((i, n) => new Option(`${n + 1}. ${firstSentence(frames[i].lesson)}`, i)));
-  byId("pages").value = pages.findLast(i => i <= current);
-  byId("lessons").value = pages[0];
-  document.title = lesson.title;
-  document.querySelector("h1").replaceChildren(...titleOf(lesson));
-  byId("text").replaceChildren(...textOf(lesson));
-  showPrediction(lesson);
-  byId("exercise").hidden = !lesson.exercise;
-  byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
-  byId("solution").lastChild.replaceChildren(...markUp(lesson.solution ?? ""));
-}
-
-/* ---- explanation ---- */
-
-const explanationSteps = () => [...byId("explanation").querySelectorAll("button:enabled")];
-const explainedFrames = () => explanationSteps().map(step => +step.value);
-
-/* Link each step to the first frame that includes its event. --from and --to can leave a step
- * without one. */
-function addExplanation() {
-  if (marks("p").length > 0) return;
-  for (const step of explanationSteps()) {
-    const {event, peers, index, from, to, text, kind} = step.dataset;
-    step.value = +event < frames[0].event ? -1 : frames.findIndex(frame => frame.event >= +event);
-    step.disabled = step.value < 0;
-    if (!step.disabled)
-      frames[step.value].named = {
-        peers: peers.split(" ").map(Number),
-        index: +index,
-        message: from &&
-            {
-              from, to, text, kind
-            }
-      };
-  }
-  if (explanationSteps().length === 0) return;
-  const isLoss = !byId("verdict").matches("button");
-  document.body.classList.add(isLoss ? "loss" : "explained");
-  /* a run that did not fail only offers its explanation */
-  byId("explanation").hidden = byId("numbers").hidden = isLoss;
-  byId("offer").hidden = !isLoss;
-  byId("offer").textContent = `Explain: ${byId("explanation").firstElementChild.textContent}`;
-  byId("plan").open = false;
-  addCaptions();
-  byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
-}
-
-/* In the picture view, the current step is a large caption, and each step has a numbered button. */
-function addCaptions() {
-  byId("numbers").append(make("h2", {}, byId("explanation").firstElementChild.textContent));
-  explanationSteps().forEach((step, n) => {
-    Object.assign(step.dataset, {do: "explain", step: n});
-    byId("sentences").append(make("p", {class: step.className, "data-step": n}, step.textContent));
-    byId("numbers").append(
-        make("button", {class: step.className, "data-do": "explain", "data-step": n}, n + 1));
-  });
-}
-
-/* Return the number of the step that explains the current frame, or -1. Several steps can share a
- * frame. */
-const currentStep = () => byId("explanation").hidden ? -1
-    : explainedFrames()[chosenStep] === current      ? chosenStep
-                                                     : explainedFrames().indexOf(current);
-
-function explain(step) {
-  if (explainedFrames()[step] === undefined) return;
-  byId("explanation").hidden = byId("numbers").hidden = false;
-  byId("offer").hidden = true;
-  go(explainedFrames()[chosenStep = step]);
-  followExplanation();
-}
-
-function followExplanation() {
-  const list = byId("explanation").lastElementChild, number = currentStep();
-  for (const part of document.querySelectorAll("[data-step]"))
-    part.setAttribute("aria-current", +part.dataset.step === number);
-  const step = explanationSteps()[number];
-  if (!step) return;
-  /* scroll by whole steps, so that the first visible one is complete */
-  const top = Math.min(
-      step.offsetTop,
-      Math.max(list.scrollTop, step.offsetTop + step.offsetHeight - list.clientHeight));
-  list.scrollTop =
-      [...list.querySelectorAll("button")].find(other => other.offsetTop >= top - 1).offsetTop;
 }
 
 /* ---- client operations ---- */
@@ -338,11 +94,12 @@ const placeOnAxis = event =>
     moments.filter(moment => moment <= event).length / (moments.length + 1);
 
 function addOperations() {
-  button("clients").hidden = operations.length === 0 || marks("p").length > 0;
+  button("clients").hidden = operations.length === 0 || hasPages();
   for (const row of operations) {
     const {call, answer} = row.dataset, isOpen = row.matches(".open");
     row.style.cssText = `--call:${placeOnAxis(call)};--answer:${isOpen ? 1 : placeOnAxis(answer)}`;
-    row.value = frames.findIndex(frame => frame.event >= (isOpen ? call : answer));
+    row.dataset.do = "go";
+    row.dataset.value = frames.findIndex(frame => frame.event >= (isOpen ? call : answer));
   }
 }
 
@@ -384,20 +141,20 @@ function followPlan() {
 const phases = [...byId("phases").querySelectorAll("button")];
 
 function addPhases() {
-  button("phases").hidden = phases.length === 0 || marks("p").length > 0;
-  for (const phase of phases)
-    phase.value = frames.findIndex(frame => frame.time >= +phase.dataset.time);
+  button("phases").hidden = phases.length === 0 || hasPages();
+  for (const {dataset} of phases)
+    Object.assign(dataset, {do: "go", value: frames.findIndex(({time}) => time >= +dataset.time)});
 }
 
 function followPhases() {
-  const shown = phases.findLast(phase => +phase.value <= current);
+  const shown = phases.findLast(phase => +phase.dataset.value <= current);
   for (const phase of phases) phase.setAttribute("aria-current", phase === shown);
 }
 
 /* Return a label for the graph that spans each phase. */
 const phaseLabels = () => phases.map((phase, i) => {
-  const left = 100 * timeShare(phase.value),
-        right = i + 1 < phases.length ? 100 * timeShare(phases[i + 1].value) : 100;
+  const left = 100 * timeShare(phase.dataset.value),
+        right = i + 1 < phases.length ? 100 * timeShare(phases[i + 1].dataset.value) : 100;
   return make(
       "span", {title: phase.textContent, style: `left:${left}%;width:${right - left}%`},
       make("b", {}, phase.lastChild.textContent));
@@ -432,7 +189,7 @@ function commitRates() {
 
 /* The graph shares its time axis with the slider. A vertical line continues each fault's mark. */
 function addGraph() {
-  rates = marks("p").length > 0 ? [] : commitRates();
+  rates = hasPages() ? [] : commitRates();
   const first = rates.findIndex(rate => rate !== undefined);
   if (first < 0) return;
   const peak = Math.max(1, ...rates.slice(first)), unit = 10 ** Math.floor(Math.log10(peak)),
@@ -440,6 +197,8 @@ function addGraph() {
   const line =
       rates.slice(first).map((rate, i) => `${timeShare(first + i)} ${1 - rate / top}`).join("L");
   const title = `${frames.at(-1).state.answers === undefined ? "commits" : "answers"} per second`;
+  const placeAt = share => frames.findLastIndex((_, i) => timeShare(i) <= share);
+  player.story.axis = {max: 1, positionOf: timeShare, placeAt};
   byId("graph").hidden = false;
   byId("graph").setAttribute("aria-label", `Graph of ${title}`);
   byId("graph").append(
@@ -548,50 +307,51 @@ function followDiagram(frame) {
   box.scrollTop = y * zoom - box.clientHeight / 2;
 }
 
-const marks = kinds =>
-    frames.flatMap((frame, i) => frame.mark && kinds.includes(frame.mark) ? [i] : []);
+/* ---- the current frame ---- */
 
-/* ---- controls ---- */
+function show(number) {
+  const before = frames[current];
+  current = Math.max(0, Math.min(number, frames.length - 1));
+  const frame = frames[current];
+  present(frame);
 
-function play(on) {
-  cancelAnimationFrame(playing);
-  playing = 0;
-  document.body.classList.toggle("playing", on);
-  button("play").setAttribute("aria-label", on ? "Pause" : "Play");
-  caption.setAttribute("aria-live", on ? "off" : "polite");
-  if (!on) return;
-  if (current === frames.length - 1) show(0);
-  let at = frames[current].at, last = performance.now();
-  const advance = now => {
-    at += (now - last) * speed.value;
-    last = now;
-    let next = current;
-    while (next + 1 < frames.length && frames[next + 1].at <= at) next++;
-    show(next);
-    if (next + 1 < frames.length) playing = requestAnimationFrame(advance);
-    else play(false);
-  };
-  playing = requestAnimationFrame(advance);
+  drawScreen();
+  if (before?.part !== frame.part) drawDiagram(frame.part);
+  if (frame.lesson) byId("lessons").value = pagesOf(frame.lesson)[0].place;
+  followDiagram(frame);
+  followOperations();
+  followPlan();
+  followPhases();
+  followGraph();
 }
 
-/* Stop playing and show a frame. Update the page's address, so that it links to this frame. */
-function go(number) {
-  play(false);
-  if (number === undefined || number < 0) return;
+/* Show a frame, and let the page's address link to it. */
+function showAndLink(number) {
   show(number);
   location.replace(ownLink = linkTo(current));
 }
 
-const lessonNumber = frame => frames[frame].lesson.number;
-const pagesOf = number => marks("p").filter(i => lessonNumber(i) === number);
+function resume() {
+  if (current === frames.length - 1) show(0);
+  playedMs = frames[current].at;
+}
+
+function advance(ms) {
+  playedMs += ms;
+  let next = current;
+  while (frames[next + 1]?.at <= playedMs) next++;
+  if (next !== current) show(next);
+  if (next === frames.length - 1) play(false);
+}
 
 /* Return "#page=4" for a page of a lesson, "#lesson=7&page=4" if there are several lessons, or else
  * the frame's number. */
-function linkTo(frame) {
-  if (frames[frame].mark !== "p") return (marks("p").length > 0 ? "#frame=" : "#") + frame;
-  const number = lessonNumber(frame), pages = pagesOf(number);
-  return `#${pages.length < marks("p").length ? `lesson=${number}&` : ""}page=${
-      pages.indexOf(frame) + 1}`;
+function linkTo(place) {
+  const {mark, lesson} = frames[place];
+  if (mark !== "p") return (hasPages() ? "#frame=" : "#") + place;
+
+  const pages = pagesOf(lesson), page = `page=${pages.indexOf(frames[place]) + 1}`;
+  return pages.length < marks("p").length ? `#lesson=${lesson.number}&${page}` : `#${page}`;
 }
 
 /* Show the operations, the picture, the terminal, the space-time diagram or the phases. A phone is
@@ -610,124 +370,11 @@ function showView(view) {
     box.hidden = name !== view;
     button(name).setAttribute("aria-pressed", name === view);
   }
-  document.body.classList.toggle("slide", view === "picture" && marks("p").length > 0);
-  document.body.classList.toggle("captioned", view === "picture" && marks("p").length === 0);
+  setLayout(view === "picture");
   fit();
-  drawScreen();
+  show(current);
   byId("operations").scrollTop =
       byId("operations").scrollHeight; /* the wrong answer is near the end */
-  followDiagram(frames[current]);
-  followChapters();
-  followExplanation();
-  followPlan();
-}
-
-const actions = {
-  clients: () => showView("clients"),
-  picture: () => showView("picture"),
-  terminal: () => showView("terminal"),
-  messages: () => showView("messages"),
-  phases: () => showView("phases"),
-  "full-screen": () => document.fullscreenElement ? document.exitFullscreen()
-                                                  : document.documentElement.requestFullscreen?.(),
-  choose,
-  play: () => play(!playing),
-  back: () => go(current - 1),
-  step: () => go(current + 1),
-  election: () => go(marks("e").find(i => i > current)),
-  "election-back": () => go(marks("e").findLast(i => i < current)),
-  fault: () => go(marks("fx").find(i => i > current)),
-  "fault-back": () => go(marks("fx").findLast(i => i < current)),
-  failure: () => go(marks("x")[0]),
-  explain: pressed => explain(+(pressed?.dataset.step ?? 0)),
-  "explain-next": () => explain(
-      currentStep() < 0 ? explainedFrames().findIndex(i => i > current) : currentStep() + 1),
-  "explain-back": () => explain(
-      currentStep() < 0 ? explainedFrames().findLastIndex(i => i < current) : currentStep() - 1),
-  page: turnPage,
-  "page-back": () => go(marks("p").findLast(i => i < current)),
-  first: () => go(0),
-  last: () => go(frames.length - 1),
-  faster: () => {
-    speed.selectedIndex = Math.min(speed.selectedIndex + 1, speed.length - 1);
-  },
-  slower: () => {
-    speed.selectedIndex = Math.max(speed.selectedIndex - 1, 0);
-  },
-};
-const keys = {
-  " ": "play",
-  ArrowLeft: "back",
-  ArrowRight: "step",
-  "<": "election-back",
-  ">": "election",
-  "{": "fault-back",
-  "}": "fault",
-  "!": "failure",
-  Enter: "page",
-  Backspace: "page-back",
-  ",": "back",
-  ".": "step",
-  Home: "first",
-  End: "last",
-  PageDown: "page",
-  PageUp: "page-back",
-  "+": "faster",
-  "-": "slower",
-  f: "full-screen",
-  a: "choose",
-  v: "explain",
-  ArrowDown: "explain-next",
-  ArrowUp: "explain-back",
-};
-const lessonKeys = {
-  ArrowLeft: "page-back",
-  ArrowRight: "page"
-};
-
-function listen() {
-  slider.addEventListener(
-      "pointerdown", () => go(current)); /* pressing the handle causes no input event */
-  slider.addEventListener("input", () => go(frameAt(+slider.value)));
-  for (const menu of [byId("lessons"), byId("pages")])
-    menu.addEventListener("change", () => {
-      go(+menu.value);
-      menu.blur();
-    });
-  document.addEventListener("click", event => {
-    const target = event.target.closest("button");
-    if (!target) return;
-    target.dataset.do ? actions[target.dataset.do](target) : go(+target.value);
-    if (event.detail > 0)
-      target.blur(); /* after a click, space and Enter must not press this button again */
-  });
-  document.addEventListener("keydown", event => {
-    const inLesson = marks("p").length > 0 ? lessonKeys[event.key] : undefined;
-    const action = actions[inLesson ?? keys[event.key]], on = event.target;
-    if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT")
-      return;
-    if (event.key.startsWith("Page") && marks("p").length === 0) return;
-    if (keys[event.key].startsWith("explain") && !document.body.matches(".loss, .explained"))
-      return;
-    if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a") &&
-        !(event.key === "Enter" && on.matches("#choices [aria-pressed=true]")))
-      return;
-    event.preventDefault();
-    action();
-  });
-  diagram.addEventListener("click", clickDiagram);
-  addEventListener("hashchange", () => {
-    if (location.hash !== ownLink) go(firstFrame(location.hash));
-  });
-  addEventListener("beforeprint", drawHandout);
-  addEventListener("afterprint", () => {
-    if (shownLesson) document.title = shownLesson.title;
-  });
-  button("full-screen").hidden = !document.fullscreenEnabled;
-  addEventListener("resize", () => {
-    drawDiagram(frames[current].part);
-    showView(chosenView);
-  });
 }
 
 /* ---- page ---- */
@@ -747,146 +394,108 @@ function fit() {
       Math.floor(size * 1.25) / 1.25 + "px"; /* rows of whole pixels leave no gaps in lines */
 }
 
-const firstSentence = ({text}) =>
-    (text || "Exercise").replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
-
-/* Make the slider span the current lesson, with equal distances between its pages, or else the
- * whole recording. */
-function spanSlider(title) {
-  const shown = chapters.filter(i => frames[i].lesson?.title === title);
-  stops = title ? shown : [0, frames.length - 1];
-  slider.max = stops.length - 1;
-  byId("marks").replaceChildren(...shown.map(
-      (i, n) => make(
-          "i", {
-            class: frames[i].chapter.kind,
-            style: `left:${100 * positionOf(i) / (+slider.max || 1)}%`
-          },
-          title ? n + 1 : "")));
-}
-
 /* The position of a frame's time in the recording, from 0 to 1. Below a graph, the slider is a time
  * axis. */
 const timeShare = frame =>
     (frames[frame].time - frames[0].time) / (frames.at(-1).time - frames[0].time);
 
-function positionOf(frame) {
-  if (!byId("graph").hidden) return timeShare(frame);
-  const n = stops.findLastIndex(stop => stop <= frame);
-  return n < 0 ? 0 : n + 1 < stops.length ? n + (frame - stops[n]) / (stops[n + 1] - stops[n]) : n;
-}
-
-/* Return the frame at a position of the slider. Near the number of a page, return that page. */
-function frameAt(position) {
-  if (!byId("graph").hidden) return frames.findLastIndex((_, i) => timeShare(i) <= position);
-  const n = Math.floor(position), nearest = Math.round(position);
-  if (Math.abs(position - nearest) < (frames[current].lesson ? 0.2 : 1e-9)) return stops[nearest];
-  return Math.round(stops[n] + (position - n) * (stops[n + 1] - stops[n]));
-}
-
-function moveSlider() {
-  const position = slider.value = positionOf(current);
-  byId("track").style.setProperty("--done", position / (+slider.max || 1));
-  if (frames[current].lesson)
-    [...byId("marks").children].forEach((mark, n) => mark.classList.toggle("done", n <= position));
-}
-
-/* List the pages of the lessons, or else the chapters of the run. */
-function addChapters(ofRun) {
-  const rows = marks("p").length > 0
-      ? marks("p").map(frame => ({frame, kind: "p", text: firstSentence(frames[frame].lesson)}))
-      : ofRun;
-  chapters = rows.map(row => row.frame);
-  for (const {frame, kind, text} of rows) frames[frame].chapter = {kind, text};
-  if (marks("p").length > 0) {
-    document.body.classList.add("lesson");
+function addStory(chapters) {
+  const pages = frames.filter(frame => frame.mark === "p");
+  for (const {lesson, place} of pages)
+    if (pages.find(page => page.lesson.title === lesson.title).place === place)
+      byId("lessons").append(new Option(`${lesson.number}: ${lesson.name}`, place));
+  byId("lessons").hidden = byId("lessons").length < 2;
+  if (pages.length > 0)
     byId("keys").insertAdjacentHTML("afterbegin", "<kbd>Enter</kbd> next &ensp;");
-    byId("contents").textContent = "Pages";
-  }
-  let title = frames[chapters.at(-1)]?.lesson?.title; /* a single lesson needs no heading */
-  for (const {frame: i, kind, text} of rows) {
-    const item = document.createElement("li"), {time, lesson} = frames[i];
-    if (lesson?.title !== title) {
-      title = lesson.title;
-      byId("lessons").hidden = false;
-      byId("lessons").append(new Option(`${lesson.number}: ${lesson.name}`, i));
-      byId("chapters")
-          .append(Object.assign(
-              document.createElement("li"), {className: "title", textContent: title}));
-    }
-    item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
-    item.querySelector("time").textContent = clock(time);
-    item.querySelector("span").textContent = text;
-    byId("chapters").append(item);
-  }
+
+  setStory({
+    frames,
+    pages,
+    chapters: chapters.map(chapter => ({...chapter, time: frames[chapter.place].time})),
+    marks: frames.map(({place, mark}) => ({place, kind: mark})),
+    last: frames.length - 1
+  });
+}
+
+/* Link each step to the first frame that includes its event. --from and --to can leave a step
+ * without one. A run that did not fail only offers its explanation. */
+function addExplanation() {
+  const {title, steps: all} = JSON.parse(byId("frames").dataset.explanation);
+  const placeOfEvent = event =>
+      event < frames[0].event ? -1 : frames.findIndex(frame => frame.event >= event);
+  const steps = all.map(step => ({...step, place: placeOfEvent(step.position)}))
+                    .filter(step => step.place >= 0);
+  if (hasPages() || steps.length === 0) return;
+
+  const isLoss = !byId("verdict").matches("button");
+  document.body.classList.add(isLoss ? "loss" : "explained");
+  byId("offer").hidden = !isLoss;
+  byId("offer").textContent = `Explain: ${title}`;
+  byId("plan").open = false;
+  byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
+
+  if (!isLoss) setExplanation({title, steps});
+  actions.explain = () => {
+    byId("offer").hidden = true;
+    setExplanation({title, steps});
+    explainStep(0);
+  };
 }
 
 const runTitle = () => [...document.querySelectorAll("header h1, #verdict, #about")]
                            .map(part => part.textContent)
                            .join(" · ");
 
-function drawAnswerKey() {
-  const rows = marks("p").filter(i => answerOf(frames[i].lesson)).map(i => {
-    const {lesson} = frames[i], number = lessonNumber(i);
-    return make(
-        "div", {class: "answer"},
-        make("h2", {}, `Lesson ${number}, page ${pagesOf(number).indexOf(i) + 1}`),
-        make("b", {}, ...markUp(lesson.question)),
-        make("p", {}, "Answer: ", ...markUp(answerOf(lesson).replace(/\.?$/, "."))));
-  });
-  return rows.length > 0 ? [make("h1", {}, "Answer key"), ...rows] : [];
-}
-
-/* A printout has the picture and the text of each lesson page, or else of each row of the table of
- * contents. */
-function drawHandout() {
-  if (!byId("lessons").hidden)
-    document.title = "Raft lessons"; /* browsers print the title on every sheet */
-  const shown = chapters.length > 0 ? chapters.map(i => frames[i]) : [frames[current]];
-  byId("handout").replaceChildren(
-      ...shown.flatMap(frame => {
-        const {lesson} = frame,
-              pages = shown.filter(other => other.lesson?.title === lesson?.title),
-              n = pages.indexOf(frame);
-        return [
-          n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [runTitle()]) : "",
-          n === 0 && !lesson ? make(
-                                   "p", {},
-                                   [...byId("failure").querySelectorAll(":not(#cause)")]
-                                       .map(part => part.textContent)
-                                       .join(": "))
-                             : "",
-          make(
-              "section", {class: lesson && answerOf(lesson) ? "question" : ""},
-              make("div", {class: "picture"}, ...pictureOf(frame, false)),
-              make(
-                  "div", {},
-                  make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
-                  make(
-                      "p", {},
-                      ...lesson ? textOf(lesson) : markUp(frame.chapter?.text ?? frame.caption)),
-                  lesson?.choices.length
-                      ? make("ul", {}, ...lesson.choices.map(text => make("li", {}, text)))
-                      : "",
-                  lesson?.exercise ? make(
-                                         "p", {class: "exercise"}, make("b", {}, "Exercise"),
-                                         ...markUp(lesson.exercise))
-                                   : ""))
-        ];
-      }),
-      ...drawAnswerKey());
+/* A printout of a run has a picture for each row of the table of contents. */
+function drawChapterSheets() {
+  const {chapters} = player.story;
+  const rows = chapters.length > 0 ? chapters : [{place: current, text: frames[current].caption}];
+  const failure = [...byId("failure").querySelectorAll(":not(#cause)")];
+  return [
+    make("h1", {}, runTitle()), make("p", {}, failure.map(part => part.textContent).join(": ")),
+    ...rows.map(
+        ({place, text}) =>
+            drawSheet(frames[place], "", clock(frames[place].time), make("p", {}, ...markUp(text))))
+  ];
 }
 
 /* Return the frame that a link from linkTo() names. In a lesson, "#4" means page 4. If the link
  * names nothing, start at the lesson, the first step or the failure. */
 function firstFrame(hash) {
-  const link = new URLSearchParams(
-      hash.slice(1).replace(/^\d+$/, marks("p").length > 0 ? "page=$&" : "frame=$&"));
+  const link =
+      new URLSearchParams(hash.slice(1).replace(/^\d+$/, hasPages() ? "page=$&" : "frame=$&"));
   if (/^\d+$/.test(link.get("frame")) && frames[+link.get("frame")]) return +link.get("frame");
-  const pages = link.has("lesson") ? pagesOf(+link.get("lesson")) : marks("p");
-  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ??
-      (document.body.matches(".explained") ? explainedFrames()[0] : marks("x")[0] ?? 0);
+  const all = player.story.pages;
+  const pages =
+      all.filter(({lesson}) => !link.has("lesson") || lesson.number === +link.get("lesson"));
+  const start = pages[link.get("page") - 1] ?? pages[0] ?? all[0] ?? player.explanation?.steps[0];
+  return start?.place ?? marks("x")[0] ?? 0;
 }
+
+function listen() {
+  for (const view of ["clients", "picture", "terminal", "messages", "phases"])
+    actions[view] = () => showView(view);
+  byId("lessons").onchange = byId("pages").onchange;
+  diagram.addEventListener("click", clickDiagram);
+  addEventListener("hashchange", () => location.hash !== ownLink && go(firstFrame(location.hash)));
+  addEventListener("resize", () => {
+    drawDiagram(frames[current].part);
+    showView(chosenView);
+  });
+}
+
+player.source = {
+  show: showAndLink,
+  step: direction => showAndLink(current + direction),
+  resume,
+  advance,
+  drawHandout: drawChapterSheets,
+  /* in a low window, the steps of a failure leave room only for a flat ring */
+  decorate: ({lesson}) => ({
+    isTall:
+        innerWidth >= 900 && (lesson || innerHeight >= 860 || !document.body.matches(".explained"))
+  })
+};
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the
  * page is ready. */
@@ -897,7 +506,7 @@ unpack(byId("frames").textContent)
     .then(content => {
       frames = readFrames(content.frames);
       diagrams = content.diagrams;
-      addChapters(content.chapters);
+      addStory(content.chapters);
       addPlan();
       addExplanation();
       addOperations();

@@ -1,48 +1,27 @@
 "use strict";
 /* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their
  * logs. The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
-const RING = {
-  width: 480,
-  height: 380,
-  x: 180,
-  y: 156,
-  power: 1,
-  peers: 9
-};
 const CARD = {
   width: 124,
   height: 62
 };
-const PADDING = 9, TIMER_STEPS = 20;
-/* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can
- * grow. */
-const TALL_RING = {
-  width: 430,
-  height: 480,
-  x: 143,
-  y: 200,
-  power: 0.5,
-  card: 1.18
-};
-/* This ring is next to the logs of a run, on a desktop. */
-const RUN_RING = {
-  width: 570,
-  height: 430,
-  x: 204,
-  y: 175,
-  power: 0.75,
-  card: 1.28
-};
-/* This ring leaves room for the text below it. */
-const FLAT_RING = {
-  width: 480,
-  height: 286,
-  x: 180,
-  y: 111,
-  power: 0.7
+const PADDING = 9, TIMER_STEPS = 20, RING_PEERS_MAX = 9;
+/* The cards' centers are at most `x` and `y` from the middle. A smaller `power` widens the corners,
+ * and `card` scales the cards. `margin` is the room for the names of a partition's sides. */
+const shapeOf = (width, height, x, y, power, card = 1) =>
+    ({width, height, x, y, power, card, margin: 26});
+const RINGS = {
+  plain: shapeOf(480, 380, 180, 156, 1),
+  tall: shapeOf(430, 480, 143, 200, 0.5, 1.18),    /* next to the logs on a slide */
+  wide: shapeOf(570, 430, 204, 175, 0.75, 1.28),   /* next to the logs of a run */
+  flat: shapeOf(480, 286, 180, 111, 0.7),          /* leaves room for a text below it */
+  crowded: shapeOf(570, 430, 222, 183, 0.6, 0.95), /* for more than five peers */
+  /* A phone does not shrink these, so that their texts stay readable. */
+  narrow: shapeOf(420, 340, 140, 138, 0.7),
+  narrowFlat: {...shapeOf(420, 240, 140, 88, 0.7), margin: 14},
+  narrowCrowded: shapeOf(420, 440, 140, 188, 0.5)
 };
 const COLUMNS_MAX = 12;
-const SIDE_NAME = 26; /* the room above and below the ring for the names of a partition's sides */
 
 function make(tag, attributes, ...children) {
   const isShape = /^(svg|g|rect|circle|path|text|tspan)$/.test(tag);
@@ -58,11 +37,12 @@ const at = (x, y, style, ...children) =>
 const box = (width, height, rx) => make("rect", {x: -width / 2, y: -height / 2, width, height, rx});
 const label = (x, y, style, ...text) => make("text", {x, y, class: style}, ...text);
 const pill = (x, y, style, text) =>
-    at(x, y, `pill ${style}`, box(14 + 8 * text.length, 22, 11), label(0, 0, "", text));
+    at(x, y, `pill ${style}`, box(14 + 8.2 * text.length, 22, 11), label(0, 0, "", text));
+const asItIs = (id, shape) => shape;
 const drawing = (style, title, width, height, ...children) => make(
     "svg", {
       class: style,
-      role: "img",
+      role: "group",
       "aria-label": title,
       viewBox: `0 0 ${width} ${height}`,
       style: `--width:${width};--height:${height}`
@@ -71,7 +51,6 @@ const drawing = (style, title, width, height, ...children) => make(
 /* `role` and `condition` are enums (web_state.c). `title` is the text that describes both. */
 const roleClass = ({role, condition}) =>
     "role " + ({up: role, unknown: "follower"}[condition] ?? condition);
-const actsAs = (peer, role) => peer.condition === "up" && peer.role === role;
 
 /* Format a time as the dashboard does, which omits microseconds without rounding. */
 function clock(time) {
@@ -108,23 +87,17 @@ function drawTimer(steps, y) {
 
 /* A leader shows its votes only until its first client entry. After that, they would look like
  * acknowledgments. */
-function drawPeer(peer, id, [x, y], scale, isLesson) {
+function drawPeer(peer, id, [x, y], scale) {
   const hasVotes = peer.votes && !peer.hasClientEntry && !peer.authority && peer.condition === "up",
         left = PADDING - CARD.width / 2;
   const hasCommit = peer.commitIndex !== undefined;
-  /* on a slide, the term has its own row, so that the back row can read it */
-  const slideWords = [
+  /* the term has its own row, so that the back row of a class can read it */
+  const words = [
     at(left + 7, -18, "number", make("circle", {r: 9}), label(0, 0, "name", id)),
     label(left + 21, -18, peer.title.length > 10 ? "start long" : "start", peer.title),
     label(left, 2, hasCommit ? "term start" : "term large start", `term ${peer.term}`),
     hasCommit ? label(-left, 2, "commit end", `commit ${peer.commitIndex}`) : ""
   ];
-  const runWords = [
-    label(left, -17, "name start", `peer ${id}`),
-    label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`),
-    label(left, 2, peer.title.length > 13 ? "start long" : "start", peer.title)
-  ];
-  const words = isLesson ? slideWords : runWords;
 
   return make(
       "g", {class: roleClass(peer), transform: `translate(${x} ${y}) scale(${scale})`},
@@ -180,7 +153,7 @@ function drawSide(group, peers, ring) {
   const d = `M${hullOf(corners).join("L")}z`;
   return make(
       "g", {class: `side ${name}`}, make("path", {class: "gap", d}), make("path", {d}),
-      label(x, y + (isAbove ? -1 : 1) * (dy + 28), "", name));
+      label(x, y + (isAbove ? -1 : 1) * (dy + 2 + ring.margin), "", name));
 }
 
 /* Return the two ends of the visible part of a link. `shift` moves it sideways, away from the
@@ -204,14 +177,14 @@ function linkOf(from, to, count, ring, shift) {
 
 /* Return the labels of the arrows. A label is on its arrow or next to it, and covers no card, no
  * arrowhead and no other arrow. If it has no such place, it is left out if it only repeats a label
- * of the same sender. Labels never overlap. */
-function drawLabels(arrows, cards) {
+ * of the same sender. Labels never overlap each other or a `reserved` area. */
+function drawLabels(arrows, cards, reserved) {
   const labels = [], PARTS = [0.45, 0.55, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
   const overlap = (a, b) => Math.abs(a.x - b.x) < a.dx + b.dx && Math.abs(a.y - b.y) < a.dy + b.dy;
   const around = ([x, y], dx, dy, shift = 0) => ({x: x + shift, y, dx, dy});
   const dotsOf = ({link}) => [...Array(21).keys()].map(i => around(link.point(i / 20), 2, 2));
   const place = (arrow, obstacles) => {
-    const half = 8 + 4 * arrow.text.length, taken = [...labels, ...obstacles];
+    const half = 8 + 4.1 * arrow.text.length, taken = [...labels, ...reserved, ...obstacles];
     const spot =
         [0, half - 8, 8 - half]
             .flatMap(shift => PARTS.map(part => around(arrow.link.point(part), half, 12, shift)))
@@ -230,14 +203,31 @@ function drawLabels(arrows, cards) {
   return labels.map(({x, y, style, text}) => pill(x, y, style, text));
 }
 
+/* Draw the client in the middle of the ring, with a wire to each peer that it has asked. An answer
+ * that has arrived stands below the client. */
+function drawClient(trips, ring) {
+  const x = ring.width / 2, y = ring.height / 2 + (ring.seats.length > 1 ? 36 : 90);
+  const wires = [], labels = [], areas = [];
+  for (const {peer, progress, isAnswer, isWrong, text} of trips) {
+    const [toX, toY] = peer ? placeOf(peer, ring.seats.length, ring) : [x, y];
+    const part = 0.2 + 0.4 * (isAnswer ? 1 - progress : progress);
+    const isAtClient = !peer || (isAnswer && progress >= 1);
+    const place = isAtClient ? [x, y + 28] : [x + part * (toX - x), y + part * (toY - y)];
+    wires.push(make("path", {class: "wire", d: `M${x} ${y}L${toX} ${toY}`}));
+    labels.push(pill(...place, isWrong ? "trip rejection" : "trip", text));
+    areas.push(
+        {x, y, dx: 35, dy: 14}, {x: place[0], y: place[1], dx: 8 + 4.1 * text.length, dy: 12});
+  }
+  const client = at(x, y, "client", box(70, 28, 7), label(0, 0, "name", "client"));
+  return {wires, areas, labels: trips.length > 0 ? [client, ...labels] : []};
+}
+
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its
  * newest message. If a step of an explanation is about a message, only that message is shown. A
  * partition has regions instead of cut links. */
-function drawRing({peers, messages, named, groups, isLesson, drawOverlay}, shape, isNarrow) {
+function drawRing({peers, messages, named, groups, client, asTarget, drawOverlay}, shape) {
   const count = peers.length, lines = [], marks = [], arrows = [],
-        ring = {card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count)};
-  const margin =
-      shape === FLAT_RING && groups.length === 0 && isNarrow && !isLesson ? 0 : SIDE_NAME;
+        ring = {...shape, seats: seatsOf(groups, count)};
   const newest = new Map((named?.message ? [named.message] : messages)
                              .map(({from, to, text, kind}) => [`${from} ${to}`, {text, kind}]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to),
@@ -273,23 +263,33 @@ function drawRing({peers, messages, named, groups, isLesson, drawOverlay}, shape
       peers.map((_, i) => placeOf(i + 1, count, ring))
           .map(([x,
                  y]) => ({x, y, dx: ring.card * CARD.width / 2, dy: ring.card * CARD.height / 2}));
+  const drawCard = (peer, i) =>
+      asTarget(i + 1, drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card));
+  const {wires, areas, labels} = drawClient(client ?? [], ring);
+
+  /* each layer is a group, so that a card keeps its node, and the focus, if the others change */
+  const layers = [
+    [...sides, ...lines, ...wires], peers.map(drawCard),
+    [...outlines, ...marks, ...drawLabels(arrows, cards, areas), ...labels],
+    drawOverlay?.(ring) ?? []
+  ];
   return drawing(
-      "ring", "Peers and messages", ring.width, ring.height + 2 * margin,
-      at(0, margin, "", ...sides, ...lines,
-         ...peers.map(
-             (peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card, isLesson)),
-         ...outlines, ...marks, ...drawLabels(arrows, cards)),
-      ...drawOverlay ? [at(0, margin, "overlay", ...drawOverlay(ring))] : []);
+      "ring", "Peers and messages", ring.width, ring.height + 2 * ring.margin,
+      ...layers.map(shapes => at(0, ring.margin, "", ...shapes)));
 }
 
 /* ---- logs ---- */
 
 /* Return the width of a peer's name, and the distances between columns and rows. */
 function logSizes({peers, repair, onlyLogs, isTall, isLesson}, count, isNarrow) {
-  if (peers.length > RING.peers && !isNarrow) return {name: 250, column: 660 / count, row: 31};
+  if (peers.length > RING_PEERS_MAX && !isNarrow) return {name: 250, column: 660 / count, row: 31};
   if (repair) return isNarrow ? {name: 46, column: 30, row: 38} : {name: 78, column: 52, row: 42};
   if (onlyLogs)
     return isNarrow ? {name: 236, column: 62, row: 62} : {name: 250, column: 104, row: 62};
+  if (isNarrow) {
+    const row = !peers[0].commands ? 31 : isLesson ? 36 : 42;
+    return {name: 46, column: Math.max(46, 370 / count), row};
+  }
   if (isTall && count <= 6)
     return {
       name: 46,
@@ -297,20 +297,14 @@ function logSizes({peers, repair, onlyLogs, isTall, isLesson}, count, isNarrow) 
       row: 60,
       isLarge: isLesson
     };
-  if (peers[0].commands && !isNarrow) return {name: 46, column: count > 6 ? 44 : 56, row: 54};
-  return isNarrow
-      ? {name: 46,
-         column: 380 / count,
-         row: !peers[0].commands ? 31
-             : isLesson          ? 34
-                                 : 42}
-      : {name: 46, column: count > 6 ? 34 : 48, row: 46};
+  if (peers[0].commands) return {name: 46, column: count > 6 ? 44 : 56, row: 54};
+  return {name: 46, column: count > 6 ? 34 : 48, row: 46};
 }
 
 /* Name the command that an entry has overwritten, in a label on the lower edge of its cell. */
 function drawOverwritten(size, {term, command, wasCommitted}) {
   const text = `was ${command?.long ?? "term " + term}${wasCommitted ? "!" : ""}`,
-        scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
+        scale = size.isNarrow ? 1 : Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
   return make(
       "g", {transform: `translate(0 ${Math.max(17, size.row / 2 - 7)}) scale(${scale})`},
       pill(0, 0, wasCommitted ? "was harmful" : "was", text));
@@ -336,7 +330,8 @@ function drawEntry(x, size, term, isCommitted, was, command) {
         x, 0, term === 0 ? "entry snapshot" : "slot", shape,
         term === 0 ? label(0, 0, "", "≡") : "");
   const name = termName(size, term), text = isCommitted ? name : `[${name}]`;
-  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
+  const room = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
+  const font = Math.max(room, size.isNarrow ? 14 : 0);
   const isSmall = size.column < 60 || size.row < 50,
         top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? 7 : 0);
   const color = colorOf(size.colors, term);
@@ -379,26 +374,11 @@ const wallsOf = peers => [...peers.keys()].filter(
             ({cut}, from) =>
                 peers.every((_, to) => from < id === to < id || cut.includes(to + 1))));
 
-/* Describe the replies that a candidate or leader has received, or a follower's own vote. */
-function voteText({role, condition, term, votes, votedFor, cutOff, hasClientEntry}, id, peers) {
-  if (condition === "dead") return "";
-  const list = (word, mark) => votes.includes(mark)
-      ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ")
-      : "";
-  const rejected =
-      1 + peers.findIndex(other => other.term === term && other.votes?.[id - 1] === "n");
-  const parts = (condition === "paused" && role !== "leader") || hasClientEntry ? []
-      : votes ? [list(role === "pre-candidate" ? "yes:" : "votes:", "y"), list("no:", "n")]
-              : [votedFor ? `voted for ${votedFor}`
-                     : rejected ? `rejected ${rejected}`
-                                : ""];
-  return [...parts, wallsOf(peers).length > 0 ? "" : cutOff].filter(Boolean).join(" · ");
-}
-
 /* Without a ring, the names of the peers also show their roles, terms and votes. */
 function drawName(peer, id, size, peers) {
-  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9),
-        vote = peer.was && size.row > 50 && voteText(peer, id, peers);
+  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9);
+  const namesCut = peer.condition !== "dead" && wallsOf(peers).length === 0;
+  const vote = size.row > 50 && [peer.vote, namesCut && peer.cutOff].filter(Boolean).join(" · ");
   if (size.name < 100)
     return at(
         width / 2, 0, roleClass(peer), shape,
@@ -422,28 +402,39 @@ function drawMarks({match, next}, xOf, size) {
 }
 
 /* Label every column if there is room, or else only every second or fifth index. */
-function drawIndexes(first, columns, xOf, size) {
+function drawIndexes(first, columns, xOf, size, y) {
   const DIGIT_WIDTH = 8.5, width = DIGIT_WIDTH * (String(first + columns.at(-1)).length + 1);
   const step = [1, 2].find(step => step * size.column >= width) ?? 5;
   return columns.filter(x => (first + x) % step === 0)
-      .map(x => label(xOf(x), 29, "note index", first + x));
+      .map(x => label(xOf(x), y, "note index", first + x));
 }
 
-/* During an election, show the vote of each follower that knows the candidate's term. */
-const drawBallot = (x, {role, condition, term, votedFor}, candidate) =>
-    condition === "up" && role === "follower" && term === candidate?.term
-    ? pill(x, 0, votedFor ? "vote" : "rejection", votedFor ? "yes" : "no")
-    : "";
+/* Mark the leader's matchIndex and nextIndex for a follower, on the lower edge of its log. */
+function drawProgress({matchIndex, nextIndex}, first, xOf, size) {
+  const mark = (index, shape) =>
+      index >= first ? at(xOf(index - first) - 1, size.row / 2 - 2, "progress", shape) : "";
+  return at(
+      0, 0, "", mark(matchIndex, make("circle", {r: 6})),
+      mark(nextIndex, make("path", {d: "M0-9l9 15h-18z"})));
+}
 
-const countColumns = ({peers}, minimum) => Math.max(
-    peers[0].log.length, minimum, 3,
+const drawBallot = (x, {ballot}) =>
+    ballot ? pill(x, 0, ballot === "yes" ? "vote" : "rejection", ballot) : "";
+
+const countColumns = ({peers, showsProgress}, minimum) => Math.max(
+    peers[0].log.length + (showsProgress ? 1 : 0), minimum, 3,
     ...peers.flatMap(peer => peer.deleted ?? []).map(entry => entry.column + 1));
 
-function drawLogs(state, minimum, isNarrow) {
+function drawLogs(state, minimum, isNarrow, asTarget = asItIs) {
   const {peers, first, repair, named} = state, count = countColumns(state, minimum),
                                columns = [...Array(count).keys()];
-  const size = {...logSizes(state, count, isNarrow), colors: state.colors, isBare: Boolean(repair)},
-        xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
+  const size = {
+    ...logSizes(state, count, isNarrow),
+    isNarrow,
+    colors: state.colors,
+    isBare: Boolean(repair)
+  },
+        xOf = x => size.name + (x + 0.5) * size.column, HEAD = isNarrow ? 24 : 44, MARKS = 42;
   const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24,
         isSafe = state.verdict !== "UNSAFE";
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) +
@@ -457,19 +448,19 @@ function drawLogs(state, minimum, isNarrow) {
       (peer, i) => named?.peers.includes(i + 1) && peer.log[named.index - first]
           ? at(xOf(named.index - first), yOf(i + 1), "named", box(size.column, size.row - 1, 8))
           : []);
-  const candidate =
-            repair && state.onlyLogs ? peers.find(peer => actsAs(peer, "candidate")) : undefined,
-        right = xOf(count - 0.5) + 2;
+  const hasBallots = repair && peers.some(peer => peer.ballot), right = xOf(count - 0.5) + 2;
   return drawing(
-      "logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
+      "logs", "Logs", right + (hasBallots ? 44 : 0),
+      yOf(peers.length + 0.5) + (state.showsProgress ? 5 : 0),
       label(
-          size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start",
-          "peer"),
-      label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
+          size.name < 100 ? size.name / 2 - 4 : 13, HEAD - 15,
+          size.name < 100 ? "note" : "note start", "peer"),
+      isNarrow ? "" : label(xOf(-0.5) + 3, 10, "note start", "index"),
+      ...drawIndexes(first, columns, xOf, size, HEAD - 15),
       ...peers.map(
           (peer, i) => at(
               1, yOf(i + 1), peer.condition === "dead" ? "log down" : "log",
-              drawName(peer, i + 1, size, peers),
+              asTarget(i + 1, drawName(peer, i + 1, size, peers)),
               ...columns.map(
                   x => peer.endsAt >= 0
                       ? ""
@@ -477,7 +468,7 @@ function drawLogs(state, minimum, isNarrow) {
                             xOf(x) - 1, size, peer.log[x], x <= peer.commit,
                             !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x],
                             peer.commands?.[x])),
-              drawBallot(right + 22, peer, candidate),
+              hasBallots ? drawBallot(right + 22, peer) : "",
               peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
               peer.endsAt >= 0
                   ? label(
@@ -494,6 +485,9 @@ function drawLogs(state, minimum, isNarrow) {
                            (size.name + right) / 2, 0, "",
                            `↑ ${sideName(peers.slice(0, id))} ↓ ${sideName(peers.slice(id))}`))),
       ...probed, ...outlines,
+      ...state.showsProgress
+          ? peers.map((peer, i) => at(1, yOf(i + 1), "", drawProgress(peer, first, xOf, size)))
+          : [],
       repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
 
@@ -518,20 +512,24 @@ const drawLegend = ({commands}, name, hasFaultyLink) => make(
         ? [" ", make("span", {}, make("b", {class: "dashes"}, "– – –"), " link with faults")]
         : []);
 
+function ringOf({peers, isTall, isLesson, hidesLogs}, isNarrow) {
+  if (peers.length > 5) return isNarrow ? RINGS.narrowCrowded : RINGS.crowded;
+  if (isNarrow)
+    return (isLesson && !hidesLogs) || innerHeight <= 500 ? RINGS.narrowFlat : RINGS.narrow;
+  if (!isTall) return isLesson ? RINGS.plain : RINGS.flat;
+  return isLesson && !hidesLogs ? RINGS.tall : RINGS.wide;
+}
+
 /* `state.named` has the peers, the index and the message that a step of an explanation names.
  * A lesson page has its own `state.headline`. All other frames have a summary of the cluster
  * instead. In a lesson, `columns` is the same on all pages, so that the cells stay in place.
- * The playground brings its own `state.ring`, and `state.drawOverlay` returns shapes to put on it.
- */
+ * In the playground, `state.asTarget` makes a peer's shape clickable, and `state.drawOverlay`
+ * returns shapes to put on the ring. */
 function drawPicture(state, columns, isNarrow) {
-  const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
+  const hasRing = !state.onlyLogs && state.peers.length <= RING_PEERS_MAX;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
-  const ring = state.peers.length > 5 ? RING
-      : isNarrow                      ? FLAT_RING
-      : columns === undefined         ? (state.isTall ? RUN_RING : FLAT_RING)
-      : !state.isTall                 ? RING
-      : state.hidesLogs               ? RUN_RING
-                                      : TALL_RING;
+  const {asTarget = asItIs} = state, ring = ringOf(state, isNarrow);
+  const logs = () => drawLogs(state, minimum, isNarrow, hasRing ? asItIs : asTarget);
   const badges = make(
       "span", {class: "badges"}, state.bug ? make("b", {class: "bug"}, `bug ${state.bug}`) : "",
       state.label ? make("b", {class: "safe"}, state.label) : "",
@@ -551,9 +549,9 @@ function drawPicture(state, columns, isNarrow) {
         "div", {class: state.headline ? "headline" : "headline summary"},
         make("p", {}, ...sentences), badges),
     make(
-        "div", {class: state.peers.length > RING.peers ? "figure tall" : "figure"},
-        hasRing ? drawRing(state, state.ring ?? ring, isNarrow) : "",
-        state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
+        "div", {class: state.peers.length > RING_PEERS_MAX ? "figure tall" : "figure"},
+        hasRing ? drawRing({...state, asTarget}, ring) : "",
+        state.hidesLogs ? "" : make("div", {class: "rows"}, logs())),
     state.repair ? drawDialog(state.repair.lines) : "",
     state.hidesLogs
         ? ""

@@ -1,6 +1,7 @@
 /* viz/export/web/web_state.c - writes the peers, their logs and their messages as JSON. */
 #include "viz/export/web/web_state.h"
 
+#include "replay/model/client.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
@@ -28,6 +29,14 @@ json_t *web_text(const char *text)
     json = json_string(printable);
     free(printable);
     return json;
+}
+
+static json_t *peers_json(peer_set peers)
+{
+    json_t *list = json_array();
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (peer_in(peers, id)) json_array_append_new(list, json_integer(id));
+    return list;
 }
 
 /* Return the terms of a peer's entries from index `first`. 0 stands for an entry in a snapshot, and
@@ -86,6 +95,44 @@ static json_t *removed_json(const struct model *model, uint32_t id, uint64_t ind
                      entries_was_committed(model, index, term));
 }
 
+/* Describe the replies that a candidate or leader has received, or a follower's own vote. */
+static void describe_votes(struct out *out, const struct model *model, uint32_t id)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    const struct model_peer *peer = &cluster->peer[id];
+    const struct status_page *page = &peer->page;
+    bool is_past_election =
+        page->role == LEADER ? entries_has_client_entry(model, id) : peer->process.paused;
+    if (!peer->process.alive || is_past_election) return;
+
+    if (page->role != FOLLOWER && page->votes != 0) {
+        out_add(out, page->role == PRE_CANDIDATE ? "yes: " : "votes: ");
+        out_peers(out, state_votes(peer));
+        if (state_rejections(peer) != 0) out_add(out, " · no: ");
+        out_peers(out, state_rejections(peer));
+    } else if (page->voted_for != 0) out_add(out, "voted for %llu", U(page->voted_for));
+
+    for (uint32_t other = 1; other <= cluster->slots && out->length == 0; other++) {
+        const struct model_peer *rival = &cluster->peer[other];
+        bool is_rival = rival->page.role != FOLLOWER && rival->page.term == page->term;
+        if (is_rival && peer_in(state_rejections(rival), id)) out_add(out, "rejected %u", other);
+    }
+}
+
+/* Return the answer of a follower to a candidate of its term, or NULL if there is no election. */
+static json_t *ballot_json(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *voter = &cluster->peer[id];
+    if (!voter->process.alive || voter->process.paused || voter->page.role != FOLLOWER) return NULL;
+
+    for (const struct model_peer *peer = &cluster->peer[1]; peer <= &cluster->peer[cluster->slots];
+         peer++)
+        if (peer->process.alive && peer->page.role == CANDIDATE &&
+            peer->page.term == voter->page.term)
+            return json_string(voter->page.voted_for != 0 ? "yes" : "no");
+    return NULL;
+}
+
 /* Add the details of a figure about logs: the peer's vote, whether it is cut off, and the entries
  * that it has overwritten. */
 static void add_details(json_t *json, const struct model *model, uint32_t id, uint64_t first)
@@ -96,9 +143,12 @@ static void add_details(json_t *json, const struct model *model, uint32_t id, ui
         json_array_append_new(was, term != 0 ? removed_json(model, id, index, term) : json_null());
     }
 
-    json_object_update_new(json, json_pack("{s:o,s:I,s:s*}", "was", was, "votedFor",
-                                           (json_int_t)model->cluster.peer[id].page.voted_for,
-                                           "cutOff", summary_cut_off(&model->cluster, id)));
+    char vote[128] = "";
+    describe_votes(&(struct out){ vote, sizeof(vote), 0 }, model, id);
+    json_object_update_new(json,
+                           json_pack("{s:o,s:o,s:o*,s:s*}", "was", was, "vote", web_text(vote),
+                                     "ballot", ballot_json(&model->cluster, id), "cutOff",
+                                     summary_cut_off(&model->cluster, id)));
 }
 
 /* Return true if the logs fill the picture. They then show a deleted entry inside the cell that has
@@ -289,13 +339,41 @@ static json_t *groups_json(const struct cluster_state *cluster)
     peer_set groups[PEER_MAX];
     uint32_t count = summary_partition(cluster, groups);
     json_t *json = json_array();
-    for (uint32_t i = 0; count > 1 && i < count; i++) {
-        json_t *group = json_array();
-        for (uint32_t id = 1; id <= cluster->slots; id++)
-            if (peer_in(groups[i], id)) json_array_append_new(group, json_integer(id));
-        json_array_append_new(json, group);
-    }
+    for (uint32_t i = 0; count > 1 && i < count; i++)
+        json_array_append_new(json, peers_json(groups[i]));
     return json;
+}
+
+/* Return the newest request or answer between the client and each peer. */
+static json_t *client_json(const struct model *model)
+{
+    const struct client_operation *wrong = client_model_wrong_answer(model);
+    json_t *trips = json_array();
+    peer_set used = 0;
+
+    for (uint32_t i = model->client.count; i-- > 0;) {
+        const struct client_operation *operation = &model->client.operation[i];
+        struct client_trip trip;
+        if (!client_model_trip(model, operation, &trip) || peer_in(used, trip.peer)) continue;
+
+        /* an answer that has arrived stays at the client, where there is room for only one */
+        bool is_over = trip.is_answer && trip.progress >= 1;
+        if (wrong != NULL ? operation != wrong : is_over && used != 0) continue;
+        used |= peer_bit(trip.peer);
+
+        char text[128];
+        struct out out = { text, sizeof(text), 0 };
+        operation_event_describe(&out, &operation->bar.call);
+        if (trip.is_answer || trip.is_given_up) {
+            out_add(&out, ": ");
+            client_model_add_answer(&out, model, operation);
+        }
+        json_array_append_new(trips,
+                              json_pack("{s:i,s:f,s:b,s:b,s:o}", "peer", (int)trip.peer, "progress",
+                                        trip.progress, "isAnswer", trip.is_answer, "isWrong",
+                                        operation == wrong, "text", web_text(text)));
+    }
+    return trips;
 }
 
 /* Return a string with a digit for each term: the number of its class in web_page.css. */
@@ -343,6 +421,8 @@ json_t *web_state_json(const struct model *model, const struct view *view)
 
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
+    /* as in the dashboard, the client would distract from the text of a lesson */
+    if (!strip_is_active(view)) json_object_set_new(state, "client", client_json(model));
     if (strip_label(view)[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_label(view)));
     if (strip_is_active(view) && view->strip.lesson.hides_logs)
@@ -375,9 +455,47 @@ static bool find_message(const struct recording *recording, const struct explana
     return false;
 }
 
-json_t *web_state_step_message(const struct recording *recording,
-                               const struct explanation_step *step)
+json_t *web_state_explanation(const struct recording *recording,
+                              const struct explanation *explanation, uint32_t first)
 {
-    struct message_event message;
-    return find_message(recording, step, &message) ? web_state_message(&message) : NULL;
+    json_t *steps = json_array();
+    for (uint32_t i = first; i < explanation->count; i++) {
+        const struct explanation_step *step = &explanation->step[i];
+        struct message_event message;
+        bool has_message = find_message(recording, step, &message);
+
+        json_t *named = json_pack("{s:o,s:I,s:o*}", "peers", peers_json(step->peers), "index",
+                                  (json_int_t)step->index, "message",
+                                  has_message ? web_state_message(&message) : NULL);
+        json_array_append_new(
+            steps, json_pack("{s:I,s:I,s:o,s:b,s:o}", "time", (json_int_t)step->time_ns, "position",
+                             (json_int_t)step->position, "text", web_text(step->text), "isCause",
+                             step->is_cause, "named", named));
+    }
+    return json_pack("{s:o,s:o}", "title", web_text(explanation->title), "steps", steps);
+}
+
+json_t *web_state_page(const struct lesson_page *page)
+{
+    /* a page that needs a terminal has another text for the web, which may end with an exercise */
+    bool has_exercise = page->web_question[0] != '\0';
+    bool has_web_text = has_exercise || page->web_text[0] != '\0';
+    const char *question = page->text + strnlen(page->text, page->question_at);
+
+    json_t *choices = json_array();
+    for (size_t i = 0; i < LESSON_CHOICES && page->choices[i][0] != '\0'; i++)
+        json_array_append_new(choices, web_text(page->choices[i]));
+
+    json_t *json =
+        json_pack("{s:I,s:o,s:o,s:o,s:o,s:o}", "number", (json_int_t)page->number, "name",
+                  web_text(page->title), "headline", web_text(page->headline), "text",
+                  web_text(has_web_text ? page->web_text : page->text), "question",
+                  web_text(has_exercise ? page->web_question : question), "choices", choices);
+    if (has_exercise) {
+        json_object_set_new(json, "exercise", web_text(page->web_question));
+        json_object_set_new(json, "solution", web_text(page->web_answer));
+    }
+    if (page->right_choice != 0)
+        json_object_set_new(json, "right", json_integer((json_int_t)page->right_choice - 1));
+    return json;
 }

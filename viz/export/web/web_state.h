@@ -13,9 +13,11 @@ enum { WEB_TIMER_STEPS = 20 }; /* of a full election timer; coarse timers compre
 json_t *web_state_json(const struct model *model, const struct view *view);
 /* Return a message as a new object, with the members from, to, text and kind. */
 json_t *web_state_message(const struct message_event *message);
-/* Return the same for the message that a step of an explanation is about, or NULL. */
-json_t *web_state_step_message(const struct recording *recording,
-                               const struct explanation_step *step);
+/* Return the `title`, and the `steps` from number `first` on, as a new object. */
+json_t *web_state_explanation(const struct recording *recording,
+                              const struct explanation *explanation, uint32_t first);
+/* Return the texts and the choices of a lesson's page as a new object. */
+json_t *web_state_page(const struct lesson_page *page);
 /* Return a string, even if a damaged or shortened text is not valid UTF-8. */
 json_t *web_text(const char *text);
 
