@@ -34,7 +34,7 @@ struct link_faults {
 struct plan_generator {
     struct rng rng;
     enum program_kind kind;
-    bool is_graded, lacks_cas; /* see struct node_traits */
+    bool is_graded, lacks_cas, has_own_files; /* see struct node_traits */
     FILE *file;
 
     /* drawn once */

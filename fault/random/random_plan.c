@@ -20,8 +20,13 @@ struct plan_kind {
     uint32_t needs;                             /* without these traits, the plan has mixed moves */
     enum prelude prelude;
     bool chooses_leaders;
-    bool needs_all_voters;
+    enum { NO_CRASHES, CRASH_POINTS, CRASH_TOUR } crashes; /* only if the program has files */
 };
+
+static unsigned crashes_of(const struct plan_generator *plan, const struct plan_kind *kind)
+{
+    return plan->has_own_files && has(plan, RESTARTS) ? kind->crashes : NO_CRASHES;
+}
 
 /* ---- settings ---- */
 
@@ -70,8 +75,8 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed, const stru
             program_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
     if (program_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
-    bool needs_all_voters =
-        kind->prelude != NO_PRELUDE || kind->chooses_leaders || kind->needs_all_voters;
+    bool needs_all_voters = kind->prelude != NO_PRELUDE || kind->chooses_leaders ||
+                            crashes_of(plan, kind) == CRASH_TOUR;
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
@@ -306,18 +311,14 @@ static const struct plan_kind plan_kinds[] = {
     { 5, 13, print_depositions, .needs = THREE_VOTERS | CLIENTS },
     { 3, 4, print_late_snapshots, .needs = THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER },
     { 10, 11, print_idle_moves, .needs = THREE_VOTERS | LOGS },
-    { 38, 45, print_mixed_moves, .needs = 0 },
+    { 14, 45, print_mixed_moves, .needs = 0 },
+    /* each crash costs a new process, so most plans have no crash points */
+    { 10, 0, print_mixed_moves, .crashes = CRASH_POINTS },
+    { 14, 0, print_mixed_moves, .crashes = CRASH_TOUR },
     { 17, 0, generator_print_swarm, .needs = SWARM_NEEDS },
     { 15, 0, generator_print_rounds, .needs = ROUNDS_NEED, .chooses_leaders = true },
     { 0, 15, print_outages, .needs = CLIENTS | RESTARTS },
 };
-
-/* A program with its own files has this kind in one of CRASH_PERIOD seeds, and crash points during
- * the usual faults in another. Each crash costs a new process, so the other seeds have none. */
-enum { CRASH_PERIOD = 7, CRASH_TOUR_SEED = 3, CRASH_MIX_SEED = 6 };
-static const struct plan_kind crash_tour = { .print = generator_print_crash_tour,
-                                             .needs = THREE_VOTERS,
-                                             .needs_all_voters = true };
 
 /* Many users run only twenty seeds, and a random draw would often leave out a kind. The multiples
  * of an irrational number, modulo 1, spread evenly over any range of seeds (Weyl 1916). */
@@ -336,7 +337,7 @@ static const struct plan_kind *choose_kind(const struct plan_generator *plan, ui
 }
 
 static void print_safety_phase(struct plan_generator *plan, const struct plan_kind *kind,
-                               const struct node_traits *node, bool has_crash_points)
+                               const struct node_traits *node)
 {
     /* the phase is then a round of its own, so that its times count from the end of the prelude */
     if (kind->prelude != NO_PRELUDE) {
@@ -345,10 +346,16 @@ static void print_safety_phase(struct plan_generator *plan, const struct plan_ki
         emit(plan, "repeat 1");
     }
 
-    if (has_crash_points) emit(plan, "crash-points on");
+    unsigned crashes = crashes_of(plan, kind);
+    if (crashes == CRASH_TOUR && has(plan, THREE_VOTERS)) {
+        generator_print_crash_tour(plan);
+        return;
+    }
+
+    if (crashes != NO_CRASHES) emit(plan, "crash-points on");
     if (has(plan, kind->needs)) kind->print(plan);
     else print_mixed_moves(plan);
-    if (has_crash_points) emit(plan, "crash-points off");
+    if (crashes != NO_CRASHES) emit(plan, "crash-points off");
     if (kind->prelude != NO_PRELUDE) emit(plan, "end");
 }
 
@@ -365,9 +372,7 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
 
     if (has(&plan, REAL_TIME)) set_traits(&plan, OLD_MESSAGES, false); /* only `sim` keeps them */
 
-    bool can_crash = node->has_own_files && has(&plan, RESTARTS) && !has(&plan, REAL_TIME);
     const struct plan_kind *kind = choose_kind(&plan, seed);
-    if (can_crash && seed % CRASH_PERIOD == CRASH_TOUR_SEED) kind = &crash_tour;
     plan.load_keys = 4;
     plan.peers = choose_size(&plan, seed, kind);
     plan.peers = peers != 0 ? peers : MAX_OF(plan.peers, node->peers_min);
@@ -376,6 +381,7 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
     plan.peers = peers != 0 ? peers : phase.peers;
     plan.is_graded = node->is_graded;
     plan.lacks_cas = node->lacks_cas;
+    plan.has_own_files = node->has_own_files;
     if (plan.is_graded && plan.peers % 2 == 0 && plan.peers < PEER_MAX) plan.peers++;
     generator_count_voters(&plan, plan.peers);
     plan.removable = choose_removable(&plan);
@@ -385,7 +391,7 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
 
     print_cluster(&plan, seed, kind, node);
     if (phase.print != NULL) phase.print(&plan, node);
-    else print_safety_phase(&plan, kind, node, can_crash && seed % CRASH_PERIOD == CRASH_MIX_SEED);
+    else print_safety_phase(&plan, kind, node);
 
     if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);
     generator_print_agreement(&plan);

@@ -77,6 +77,24 @@ static const struct good_row {
       { .verb = VERB_CORRUPT_DISK, .groups = 1, .group = { LEADER }, .in_snapshot = true } },
     { "wipe-disk 2", NULL, { .verb = VERB_WIPE_DISK, .groups = 1, .group = { IDS(1 << 2) } } },
     { "power-cut 2", NULL, { .verb = VERB_POWER_CUT, .groups = 1, .group = { IDS(1 << 2) } } },
+    { "power-cut 2 zeros",
+      NULL,
+      { .verb = VERB_POWER_CUT, .groups = 1, .group = { IDS(1 << 2) }, .leaves_zeros = true } },
+    { "crash-points on 2",
+      NULL,
+      { .verb = VERB_CRASH_POINTS, .groups = 1, .group = { IDS(1 << 2) }, .is_on = true } },
+    { "crash-points off on 2",
+      NULL,
+      { .verb = VERB_CRASH_POINTS, .groups = 1, .group = { IDS(1 << 2) } } },
+    { "crash-points after \"rename(a, b)\" before \"link(b, c)\" skip 3 on 2",
+      NULL,
+      { .verb = VERB_CRASH_POINTS,
+        .groups = 1,
+        .group = { IDS(1 << 2) },
+        .is_on = true,
+        .skips = 3,
+        .key = "rename(a, b)",
+        .value = "link(b, c)" } },
     { "pause follower",
       NULL,
       { .verb = VERB_PAUSE, .groups = 1, .group = { { .words = SELECT_BIT(FOLLOWER) } } } },
@@ -435,7 +453,7 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
     "corrupt-disk, wipe-disk, "                                                                    \
     "skew, "                                                                                       \
     "rate, step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, " \
-    "propose, put, get, del, append, cas, load, electable)"
+    "propose, put, get, del, append, cas, load, electable, crash-points)"
 
 static const struct bad_row {
     const char *line;

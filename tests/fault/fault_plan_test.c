@@ -216,7 +216,7 @@ static void each_step_can_be_printed(void **unused)
     "unreliable, slow-disk, fail-disk, corrupt-disk, "                                             \
     "wipe-disk, skew, rate, "                                                                      \
     "step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, "       \
-    "propose, put, get, del, append, cas, load, electable"
+    "propose, put, get, del, append, cas, load, electable, crash-points"
 #define VERB_EXPECTED "expected a verb (" VERB_WORDS ")"
 #define STATEMENT_EXPECTED                                                                         \
     "expected a verb or statement (at, every, wait, await, expect, say, with, repeat, "            \
