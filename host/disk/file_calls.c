@@ -380,6 +380,7 @@ static bool is_private_mapping(const struct seccomp_notif *request)
 static enum file_call_kind decode_mapping(const struct seccomp_notif *request, int mode,
                                           struct file_watch *watch)
 {
+    watch->has_mapping = true;
     if ((mode & OPEN_FLAGS) == 0 || is_private_mapping(request)) return FILE_CALL_UNRELATED;
     if (request->data.args[2] != PROT_READ) return FILE_CALL_BYPASS;
 

@@ -51,6 +51,7 @@ struct file_watch {
     int info, fd;          /* `info` is the fdinfo of `fd` in /proc, and initially -1 */
     uint64_t thread, file_id, inode;
     char path[PATH_MAX];
+    bool has_mapping;           /* of a file in `directory` */
     bool has_read_only_mapping; /* mprotect could make a file in `directory` writable */
 };
 

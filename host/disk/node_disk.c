@@ -337,6 +337,11 @@ bool node_disk_is_writing(const struct node_disk *disk)
     return disk->is_writing;
 }
 
+bool node_disk_is_mapped(const struct node_disk *disk)
+{
+    return disk->watch.has_mapping;
+}
+
 uint64_t node_disk_failures(const struct node_disk *disk)
 {
     return disk->failures;

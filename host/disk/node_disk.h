@@ -68,6 +68,8 @@ void node_disk_note_delay(struct node_disk *disk);
 bool node_disk_serve(struct node_disk *disk, int listener);
 /* Emit an event if the node's operations have begun or ceased to fail since the last call. */
 void node_disk_trace(struct node_disk *disk, const struct reporter *reporter);
+/* Return true if this incarnation has mapped one of its files. */
+bool node_disk_is_mapped(const struct node_disk *disk);
 /* Return the number of injected errors. */
 uint64_t node_disk_failures(const struct node_disk *disk);
 /* Return true after such an error, until the node has long been using its disk again. */

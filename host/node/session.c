@@ -68,6 +68,9 @@ bool session_is_reusable(const struct session *session)
     /* a race detector may report each race only once */
     if (session->failure.reason == VIOLATION_DATA_RACE) return false;
 
+    /* a power cut can shorten a mapped file, and the process would then get SIGBUS */
+    if (node_disk_is_mapped(session->disk)) return false;
+
     /* a failed write may still be in a buffer of the process */
     return node_disk_failures(session->disk) == 0 && child_stderr(session->child)->panic[0] == '\0';
 }

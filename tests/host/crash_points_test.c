@@ -190,6 +190,16 @@ static void template_survives_zeros(void **state)
     free(log);
 }
 
+static void process_with_a_mapping_is_not_reused(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *plan = "cluster 1\nput x 1\npower-cut 1\nrestart 1\nexpect value x 1 within 10s\n";
+
+    struct output output = RUN("sim", "--node", FILES "mapping", sandbox_file("plan", plan));
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -202,6 +212,7 @@ int main(void)
         IN_SANDBOX_FAILED(other_faults_also_name_their_point),
         IN_SANDBOX_FAILED(line_without_a_crash_gets_a_warning),
         IN_SANDBOX_FAILED(refusals_say_why),
+        IN_SANDBOX_FAILED(process_with_a_mapping_is_not_reused),
         IN_SANDBOX_FAILED(torn_line_stops_only_a_strict_reader),
         IN_SANDBOX_FAILED(template_survives_zeros),
     };

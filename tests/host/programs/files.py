@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -BS
 """examples/raft.py with other ways to store its state. The argument names one."""
 import json
+import mmap
 import os
 import sys
 
@@ -74,6 +75,20 @@ class WholeLines(raft.Journal):
         super().__init__(path)
 
 
-raft.Journal = {"vote-first": TwoFiles, "random-names": TwoFiles,
+class Mapping(raft.Journal):
+    """Maps a scratch file, and touches it once more when it starts over, as SQLite does with its WAL index."""
+
+    memory = None
+
+    def __init__(self, path):
+        if Mapping.memory is not None:
+            Mapping.memory[-1] = 0
+        with open(path + ".index", "w+b") as file:
+            super().__init__(path)
+            file.truncate(8192)
+            Mapping.memory = mmap.mmap(file.fileno(), 8192)
+
+
+raft.Journal = {"mapping": Mapping, "vote-first": TwoFiles, "random-names": TwoFiles,
                 "rewrite-at-start": Rewriting, "rewrite-at-conflict": Rewriting, "whole-lines": WholeLines}[WAY]
 raft.main()
