@@ -370,8 +370,15 @@ static void emit_roles(struct reporter *reporter, const struct state_report *rep
 
 /* ---- log ---- */
 
-static void emit_log(struct reporter *reporter, const struct node_log_change *change)
+static void emit_log(struct reporter *reporter, const struct node_log_change *change,
+                     uint32_t cause)
 {
+    /* A node that accepts a stale request gets its entries from another peer than its leader. But a
+     * node that writes in the background may also report them after any message. */
+    bool is_doubtful =
+        cause != PEER_NONE && cause != reporter->now.leader && reporter->now.role != LEADER;
+    uint8_t source = (uint8_t)(is_doubtful ? PEER_NONE : reporter->now.leader);
+
     const struct node_log *log = &reporter->log;
     if (change->snapshot.index != 0)
         emit(reporter, (struct trace_event){ .kind = TRACE_SNAPSHOT_INSTALLED,
@@ -379,7 +386,7 @@ static void emit_log(struct reporter *reporter, const struct node_log_change *ch
                                              .snapshot_term = change->snapshot.term });
     if (change->deleted_from != 0)
         emit(reporter, (struct trace_event){ .kind = TRACE_TRUNCATED,
-                                             .other = (uint8_t)reporter->now.leader,
+                                             .other = source,
                                              .extra = change->added_from == 0,
                                              .first_index = change->deleted_from,
                                              .last_index = change->deleted_to });
@@ -389,13 +396,12 @@ static void emit_log(struct reporter *reporter, const struct node_log_change *ch
         uint64_t last = i + 1 < log->run_count ? run[1].first_index - 1 : log->last;
         bool is_own = reporter->now.role == LEADER && run->term == reporter->now.term;
         if (last < first) continue;
-        emit(reporter,
-             (struct trace_event){ .kind = is_own ? TRACE_PROPOSED : TRACE_APPENDED,
-                                   .other = (uint8_t)(is_own ? PEER_NONE : reporter->now.leader),
-                                   .extra = is_own ? PROPOSAL_UNKNOWN : 0,
-                                   .first_index = first,
-                                   .last_index = last,
-                                   .entry_term = run->term });
+        emit(reporter, (struct trace_event){ .kind = is_own ? TRACE_PROPOSED : TRACE_APPENDED,
+                                             .other = is_own ? PEER_NONE : source,
+                                             .extra = is_own ? PROPOSAL_UNKNOWN : 0,
+                                             .first_index = first,
+                                             .last_index = last,
+                                             .entry_term = run->term });
     }
 }
 
@@ -732,7 +738,7 @@ static void emit_later_report(struct reporter *reporter, const struct state_repo
     if (switches) emit_configuration(reporter, (struct trace_event){ .kind = TRACE_CONFIGURING });
 
     emit_roles(reporter, report, before, cause);
-    emit_log(reporter, change);
+    emit_log(reporter, change, cause);
     if (switches && has_deleted) emit_configured(reporter, before);
 
     emit_stored(reporter, before, change);
