@@ -113,13 +113,15 @@ static void reset_gauge(struct gauge *gauge, uint64_t index, uint64_t time_ns)
 
 /* A candidate may ask for votes, and any peer may refuse, before it has stored its term. An unknown
  * message counts only if it answers one of that term, whose sender is really in it. Otherwise, it
- * may belong to a pre-vote. */
+ * may belong to a pre-vote. So may any unknown message of nodes that are known to use pre-votes,
+ * because the answer to one can come after the next election has begun. */
 static bool relies_on_its_term(const struct evidence *evidence, const struct message_event *message)
 {
     const struct message_event *received =
         &exchanges_latest(evidence->exchanges, message->to, message->from)->requests.last;
     if (message->kind == MESSAGE_NODE)
-        return received->term == message->term && evidence->peer[message->to].term >= message->term;
+        return !evidence->has_pre_votes && received->term == message->term &&
+               evidence->peer[message->to].term >= message->term;
     return message->kind == MESSAGE_APPEND_REQUEST || message->granted;
 }
 
@@ -393,7 +395,10 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
         end_reign(evidence, event->other, FINDING(HANDED_OVER, event->other, .other = event->self),
                   event->time_ns);
         break;
-    case TRACE_BECAME_PRE_CANDIDATE: peer->campaign_ns = event->time_ns; break;
+    case TRACE_BECAME_PRE_CANDIDATE:
+        peer->campaign_ns = event->time_ns;
+        evidence->has_pre_votes = true;
+        break;
     case TRACE_TERM_SEEN:
     case TRACE_BECAME_CANDIDATE: add_term(evidence, event); break;
     case TRACE_BECAME_LEADER: add_victory(evidence, event); break;

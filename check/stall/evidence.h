@@ -72,6 +72,7 @@ struct evidence {
     uint64_t proposal_ns;               /* when one first appended an entry after that */
     uint64_t configured_ns;             /* when a peer last changed its configuration */
     struct configuration configuration; /* the newest one; empty if there was no change */
+    bool has_pre_votes;                 /* some peer has been a pre-candidate */
     /* The first message with a term that its sender had not reported; `from` is 0 if none. */
     struct message_event unreported;
     uint64_t reign_count;
