@@ -50,6 +50,7 @@ static const char *event_kind(const struct chronicle *chronicle)
     case TRACE_COMMITTED: return chronicle->has_load ? NULL : "w";
     case TRACE_STARTED:
     case TRACE_PLAN_STEP:
+    case TRACE_CLOCK_RATE: /* lessons use it to reach a moment; the page has its own speed */
     case TRACE_VOTE_LATE: return NULL;
     default: break;
     }

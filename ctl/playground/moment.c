@@ -61,8 +61,8 @@ static json_t *operations_json(const struct model *model)
         client_model_add_answer(&(struct out){ answer, sizeof(answer), 0 }, model, latest[i]);
         json_array_append_new(list, json_pack("{s:i,s:I,s:o,s:o,s:b}", "number", (int)call->extra,
                                               "calledAt", (json_int_t)call->time_ns, "name",
-                                              web_text(name), "answer", web_text(answer),
-                                              "conflicts", conflicts));
+                                              web_text(name), "answer", web_text(answer), "isWrong",
+                                              latest[i] == client_model_wrong_answer(model)));
     }
     return list;
 }

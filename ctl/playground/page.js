@@ -69,6 +69,7 @@ function adopt(run) {
   byId("pre-vote").checked = run.hasPreVote;
   byId("noop").checked = run.hasNoop;
   byId("bugs").value = bug;
+  byId("without-pages").hidden = !page.detour || Boolean(page.course);
   button("undo").setAttribute("aria-disabled", page.earlier.length === 0);
 
   const command = make("code", {}, `ringside sim ${bug && `--bug ${bug} `}${PLAN_FILE}`);
@@ -134,6 +135,7 @@ async function load(part, detour = null) {
   if (run.limit) toast(`${run.limit} The run stops at ${clock(run.end / 1e9)}.`);
   const course =
       run.pages.length > 0 ? courseOf([run], {number: 0, name: "a plan with pages"}) : null;
+  if (course) showEditor(false); /* it would cover the page's text */
   play(!course);
   await begin(run, {course, detour}, 0);
 }
@@ -168,8 +170,11 @@ async function act(command, isExact = false) {
 
   let {detour} = page;
   if (course) {
-    const link = linkToPage();
-    detour = {name: `page ${link.page}`, link, back: bookmark(pageAt(place).place)};
+    detour = {
+      name: `page ${pageNumber()}`,
+      link: linkToPage(),
+      back: bookmark(pageAt(place).place)
+    };
     play(true);
   }
 
@@ -264,11 +269,12 @@ async function download() {
 }
 
 async function share() {
+  const effect = page.course?.number ? "opens this page of the lesson" : "replays your whole story";
   try {
     await navigator.clipboard.writeText(location.href);
-    toast("Copied. The link replays your whole story.");
+    toast(`Copied. The link ${effect}.`);
   } catch (error) {
-    toast("Copy the address of this page. It replays your whole story.");
+    toast(`Copy the address of this page. It ${effect}.`);
   }
 }
 
@@ -313,6 +319,8 @@ function onOwnKey(event) {
   const isTyped = target.matches("input, textarea, select") || ctrlKey || altKey || metaKey;
   if (key === "Escape") return popupAnchor ? closePopup() : perform("close");
   if (isTyped || !player.frame) return;
+  /* these keys move on, but an open popup holds the run */
+  if (target.id === "popup" && [" ", "Enter"].includes(key) && !player.playing) closePopup();
 
   const peer = /^\d$/.test(key) && document.querySelector(`[data-do=peer][data-value="${key}"]`);
   if (peer) press(peer);

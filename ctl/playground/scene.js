@@ -66,7 +66,8 @@ function closePopup() {
   popupAnchor = null;
 }
 
-/* Open the popup next to an element, and move the focus into it. */
+/* Open the popup next to an element. The popup itself gets the focus, because Space would press a
+ * button such as Kill. Tab leads to the buttons. */
 function showPopup(anchor, title, ...children) {
   const popup = byId("popup"), around = anchor.getBoundingClientRect(), GAP = 8;
   popup.replaceChildren(
@@ -82,7 +83,7 @@ function showPopup(anchor, title, ...children) {
   const top = isBelow ? around.bottom + GAP : around.top - height - GAP;
   popup.style.left = `${Math.max(GAP, left)}px`;
   popup.style.top = `${Math.max(GAP, top) + scrollY}px`;
-  popup.querySelector("button").focus({preventScroll: true});
+  popup.focus({preventScroll: true});
 }
 
 function showMessagePopup(anchor, {fields, drop}) {

@@ -84,8 +84,8 @@ function operationsAt(run, frame) {
 }
 
 function drawOperations(operations) {
-  const drawRow = ({name, answer, conflicts, kind = "read", text, position}) => make(
-      "li", {class: `write-${kind}${conflicts ? " conflict" : ""}`},
+  const drawRow = ({name, answer, isWrong, kind = "read", text, position}) => make(
+      "li", {class: `write-${kind}${isWrong ? " wrong" : ""}`},
       make("p", {}, make("b", {}, name), answer ? ` → ${answer}` : ""),
       text ? make("span", {}, text) : "",
       kind === "lost" ? actionButton("explain", {"data-value": position}, "Why?") : "");
@@ -118,6 +118,7 @@ function drawSidebar(page, frame) {
 
   page.sidebarKey = key;
   update(byId("failure"), ...isAtEnd ? drawEnd(run) : []);
+  document.body.classList.toggle("has-failed", isAtEnd && Boolean(run.failure));
   update(
       byId("guide"),
       ...isAtEnd && run.failure && !page.detour ? [] : drawIntroduction(page, guide));

@@ -31,10 +31,10 @@ function placeOfTime(timeNs) {
   return start ? Math.max(0, start.place + timeNs - start.timeNs) : timeNs;
 }
 
-function linkToPage() {
-  const {number, pages} = page.course;
-  return {...number && {lesson: number}, page: pages.indexOf(pageAt(player.frame.place)) + 1};
-}
+const pageNumber = () => page.course.pages.indexOf(pageAt(player.frame.place)) + 1;
+
+/* A link to a visitor's own plan names no page, because a later one may give an answer away. */
+const linkToPage = () => page.course.number ? {lesson: page.course.number, page: pageNumber()} : {};
 
 function storyOfCourse({pages}) {
   const {place, timeNs, part} = pages.at(-1), last = place + Math.max(0, part.end - timeNs);

@@ -396,7 +396,7 @@ const struct bug bugs[] = {
       68,
       0,
       "read-without-quorum",
-      "a leader serves reads without checking that it still leads",
+      "stale read: a leader does not check that it still leads",
       { FAILURE_LINEARIZABILITY },
       "read-without-quorum.plan",
       WITH_RULE(may_read_without_log, caught_up_leader_may_read) },

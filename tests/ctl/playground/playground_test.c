@@ -222,6 +222,7 @@ static void keyboard_is_enough(void **state)
     go_to(1);
     press("3");
     press("Tab");
+    press("Tab");
     press(" ");
     for (int i = 0; i < 3; i++) press("Tab"); /* from peer 3 to the first link */
     press("Enter");
@@ -231,6 +232,17 @@ static void keyboard_is_enough(void **state)
     assert_string_equal(value_of("player.frame.timeNs > 1e9"), "true");
     press(" ");
     assert_string_equal(value_of("player.playing > 0"), "true");
+}
+
+static void space_plays_instead_of_killing_the_chosen_peer(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 10s\n");
+    go_to(1);
+    click(PEER(1));
+    press(" ");
+    assert_string_equal(value_of("page.run.plan.includes('kill')"), "false");
+    AWAIT("player.frame.timeNs > 1e9");
 }
 
 static void bug_stops_the_run_and_is_explained(void **state)
@@ -339,7 +351,7 @@ static void clicks_provoke_a_stale_read(void **state)
     open_plan(&laptop, NULL);
     assert_string_equal(value_of("byId('bugs').querySelector('optgroup').children.length"), "8");
     choose("bugs", "read-without-quorum");
-    assert_contains(value_of("byId('bugs').selectedOptions[0].text"), "a leader serves reads");
+    assert_contains(value_of("byId('bugs').selectedOptions[0].text"), "stale read");
     value_of("Math.random = () => 0");
     click("[data-do=reset]");
 
@@ -361,6 +373,12 @@ static void clicks_provoke_a_stale_read(void **state)
                         "get x: 1 (wrong)");
     assert_contains(value_of("byId('client').innerText"), "→ 1 (wrong)");
     assert_contains(value_of("document.querySelector('.badges').innerText"), "UNSAFE");
+    assert_string_equal(value_of("document.querySelectorAll('#client .wrong').length"), "1");
+
+    press("v"); /* its first step is just before the violation */
+    assert_contains(value_of("byId('story').innerText"), "Harm: a client gets a wrong answer");
+    assert_contains(value_of("byId('failure').innerText"), "UNSAFE");
+    assert_string_equal(value_of("document.querySelector('.badges').innerText"), "");
 }
 
 static void dead_cluster_is_described_truthfully(void **state)
@@ -422,8 +440,10 @@ static void lesson_works_with_the_keyboard(void **state)
     AWAIT("!player.playing");
     assert_string_equal(value_of("location.hash + player.frame.mark"), "#lesson=2&page=4p");
     press("1");
+    press("Tab");
     press(" ");
     assert_contains(value_of("page.run.plan"), "kill 1");
+    assert_string_equal(value_of("page.run.events.some(({text}) => /clock/.test(text))"), "false");
     press("u");
     assert_string_equal(value_of("location.hash"), "#lesson=2&page=4");
 }
@@ -476,6 +496,37 @@ static void teachers_plan_works_as_a_link(void **state)
     go_to(2);
     assert_string_equal(value_of("[player.playing, player.frame.mark, byId('text').innerText]"),
                         "0,,Look.");
+}
+
+/* The plan is the example in docs/playground.md. */
+static void teacher_runs_a_lesson_and_shares_its_start(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, "cluster 5 seed 1 preset watch\nat 1s timeout 1\n"
+                       "at 2s partition 1 2 | 3 4 5\nat 2.5s put x 1 on 1 nowait\nwait 100ms\n"
+                       "say Look.\nwith question \"Will it survive?\"\nwith choice yes\n"
+                       "with right-choice no\nat 7s heal\nat 9s say Overwritten.\n");
+    click("[data-do=edit]");
+    click("[data-do=apply]");
+    assert_string_equal(value_of("byId('text').checkVisibility()"), "true");
+    assert_int_equal(count_matches(value_of("document.querySelector('.logs').textContent"), "x=1"),
+                     2);
+
+    click("#choices button:last-child");
+    click("[data-do=page]");
+    assert_string_equal(value_of("byId('answer').textContent"), "Right! Answer: no.");
+    assert_int_equal(
+        count_matches(value_of("document.querySelector('.logs').textContent"), "deleted"), 2);
+
+    char *url = browser_evaluate(browser, "location.href");
+    visit(url);
+    free(url);
+    assert_string_equal(value_of("byId('number').textContent"), "page 1 of 2");
+
+    click(PEER(1));
+    click(OFFER("kill"));
+    click("[data-do=edit]");
+    assert_contains(value_of("byId('plan-pane').innerText"), "lacks its say lines");
 }
 
 /* ---- screens ---- */
@@ -642,6 +693,7 @@ int main(void)
     GROUP_TEST(action_in_the_past_replaces_the_future_until_undone);
     GROUP_TEST(links_and_messages_can_be_clicked);
     GROUP_TEST(keyboard_is_enough);
+    GROUP_TEST(space_plays_instead_of_killing_the_chosen_peer);
     GROUP_TEST(bug_stops_the_run_and_is_explained);
     GROUP_TEST(link_and_download_repeat_the_story);
     GROUP_TEST(link_can_pause_at_the_start);
@@ -654,6 +706,7 @@ int main(void)
     GROUP_TEST(lesson_works_with_the_keyboard);
     GROUP_TEST(lessons_match_those_of_real_processes);
     GROUP_TEST(teachers_plan_works_as_a_link);
+    GROUP_TEST(teacher_runs_a_lesson_and_shares_its_start);
     GROUP_TEST(projector_shows_large_terms);
     GROUP_TEST(phone_has_readable_text_and_all_logs);
     GROUP_TEST(mistake_can_be_repaired_in_the_editor);
