@@ -368,8 +368,22 @@ static void add_fault(struct evidence *evidence, const struct trace_event *event
     }
 }
 
+/* A report is not late if it follows in the same turn, before any peer can get the message. Nor is
+ * it if the sender dies in that turn: it has then really sent what it had not stored. */
+static void forgive_same_turn(struct evidence *evidence, const struct trace_event *event)
+{
+    struct message_event *early = &evidence->unreported;
+    if (early->from == PEER_NONE || early->time_ns != event->time_ns) return;
+
+    bool has_died = event->kind == TRACE_DIED && event->other == early->from;
+    bool has_reported =
+        event->kind == TRACE_STORED && event->self == early->from && event->term >= early->term;
+    if (has_died || has_reported) early->from = PEER_NONE;
+}
+
 void evidence_add(struct evidence *evidence, const struct trace_event *event)
 {
+    forgive_same_turn(evidence, event);
     if (event->self > evidence->slots || event->other > evidence->slots) return;
 
     struct peer_evidence *peer = &evidence->peer[event->self];

@@ -59,7 +59,7 @@ static void smallest_plan_has_one_crash(void **state)
     struct output output = RUN("sim", "--node", bug_rows[0].node, sandbox_file("plan", plan));
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out,
-                    "crash-points after \"rename(vote.new, vote)\" before \"open(term.new)\"");
+                    "crash-points after \"rename(vote.new, vote)\" before open(term.new)");
     assert_null(strstr(output.out, "# crash-points on"));
 }
 
