@@ -311,9 +311,9 @@ static const struct plan_kind plan_kinds[] = {
     { 5, 13, print_depositions, .needs = THREE_VOTERS | CLIENTS },
     { 3, 4, print_late_snapshots, .needs = THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER },
     { 10, 11, print_idle_moves, .needs = THREE_VOTERS | LOGS },
-    { 14, 45, print_mixed_moves, .needs = 0 },
+    { 19, 45, print_mixed_moves, .needs = 0 },
     /* each crash costs a new process, so most plans have no crash points */
-    { 10, 0, print_mixed_moves, .crashes = CRASH_POINTS },
+    { 5, 0, print_mixed_moves, .crashes = CRASH_POINTS },
     { 14, 0, print_mixed_moves, .crashes = CRASH_TOUR },
     { 17, 0, generator_print_swarm, .needs = SWARM_NEEDS },
     { 15, 0, generator_print_rounds, .needs = ROUNDS_NEED, .chooses_leaders = true },
