@@ -10,8 +10,9 @@
 #include "node/storage/disk.h"
 
 struct log_cache {
-    /* The entry at `index` is slots[index & (capacity - 1)]; each entry owns its data. */
+    /* The entry at `index` is slots[index & (capacity - 1)]. */
     struct entry *slots;
+    struct log_block *blocks; /* the entries' data, oldest first, in a list of utlist.h */
     uint64_t capacity;
     uint64_t first_index, last_index; /* if the cache is empty, last_index is first_index - 1 */
     uint64_t bytes;
