@@ -297,21 +297,26 @@ static bool bytes_equal(struct bytes a, struct bytes b)
     return a.length == b.length && (a.length == 0 || memcmp(a.data, b.data, a.length) == 0);
 }
 
+static enum outcome execute_put(struct kv *kv, struct bytes key, struct bytes value)
+{
+    if (value.length > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
+    kv->state->keys += !kv_table_replace(kv->table, RECORD_KEY, key, value);
+    return OUTCOME_FOUND;
+}
+
 /* Execute a command that changes the store. */
 static enum outcome execute_write(struct kv *kv, const struct kv_command *command)
 {
     struct bytes key = { command->key, command->key_bytes };
     struct bytes value = { command->value, command->value_bytes }, old = { NULL, 0 };
-    bool exists = kv_table_find(kv->table, RECORD_KEY, key, &old);
-    uint64_t new_bytes = value.length; /* size of the key's value after the command */
-    if (command->op == OPERATION_APPEND && exists) new_bytes += old.length;
+    if (command->op == OPERATION_PUT) return execute_put(kv, key, value);
 
+    bool exists = kv_table_find(kv->table, RECORD_KEY, key, &old);
     switch (command->op) {
-    case OPERATION_PUT:
     case OPERATION_APPEND:
-        if (new_bytes > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
-        if (command->op == OPERATION_PUT) kv_table_put(kv->table, RECORD_KEY, key, value);
-        else kv_table_append(kv->table, RECORD_KEY, key, value);
+        if ((uint64_t)value.length + (exists ? old.length : 0) > KV_VALUE_MAX)
+            return OUTCOME_TOO_LARGE;
+        kv_table_append(kv->table, RECORD_KEY, key, value);
         kv->state->keys += !exists;
         return OUTCOME_FOUND;
     case OPERATION_DEL:
@@ -323,9 +328,7 @@ static enum outcome execute_write(struct kv *kv, const struct kv_command *comman
         if (!exists) return OUTCOME_NOT_FOUND;
         if (!bytes_equal(old, (struct bytes){ command->expected, command->expected_bytes }))
             return OUTCOME_NOT_FOUND;
-        if (new_bytes > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
-        kv_table_put(kv->table, RECORD_KEY, key, value);
-        return OUTCOME_FOUND;
+        return execute_put(kv, key, value);
     }
     check_failed(__FILE__, __LINE__, "kv_decode() accepts no other operation");
 }

@@ -27,7 +27,7 @@ struct kv_table {
     struct generation active, frozen;
     bool is_frozen;
     /* discarded items, linked by hh.next, which are freed gradually */
-    struct item *discarded[RECORD_KINDS];
+    struct item *discarded;
     /* iterator over the frozen items; only the background thread uses these members */
     struct item *next;
     uint32_t next_kind;
@@ -62,20 +62,28 @@ static void item_free(struct item *item)
 /* Free some of the discarded items (KT3). Each change frees more items than it creates. */
 static void free_discarded(struct kv_table *table, uint32_t limit)
 {
-    for (uint32_t kind = 0; kind < RECORD_KINDS; kind++) {
-        for (; table->discarded[kind] != NULL && limit > 0; limit--) {
-            struct item *next = table->discarded[kind]->hh.next;
-            item_free(table->discarded[kind]);
-            table->discarded[kind] = next;
-        }
+    for (; table->discarded != NULL && limit > 0; limit--) {
+        struct item *next = table->discarded->hh.next;
+        item_free(table->discarded);
+        table->discarded = next;
     }
+}
+
+static struct item *newest_item(const struct item *first)
+{
+    const UT_hash_table *hash_table = first->hh.tbl;
+    return ELMT_FROM_HH(hash_table, hash_table->tail);
 }
 
 static void discard(struct kv_table *table, struct generation *generation)
 {
     free_discarded(table, UINT32_MAX);
     for (uint32_t kind = 0; kind < RECORD_KINDS; kind++) {
-        table->discarded[kind] = generation->items[kind];
+        struct item *first = generation->items[kind];
+        if (first == NULL) continue;
+
+        newest_item(first)->hh.next = table->discarded;
+        table->discarded = first;
         /* HASH_CLEAR frees the hash table, but not its items */
         HASH_CLEAR(hh, generation->items[kind]);
     }
@@ -108,13 +116,28 @@ void kv_table_free(struct kv_table *table)
 
 /* ---- records ---- */
 
-static struct item *item_find(const struct generation *generation, uint32_t number,
-                              struct bytes key, unsigned hash)
+/* What identifies a record, with the results that all lookups of that record share. */
+struct record_name {
+    enum record_kind kind;
+    struct bytes key;
+    uint32_t kind_index;
+    unsigned hash;
+};
+
+static struct record_name name_record(enum record_kind kind, struct bytes key)
+{
+    struct record_name name = { .kind = kind, .key = key, .kind_index = kind_index(kind) };
+    HASH_VALUE(key.data, key.length, name.hash);
+    return name;
+}
+
+static struct item *item_find(const struct generation *generation, const struct record_name *name)
 {
     struct item *item;
     /* memcmp() must not be called with NULL */
-    const void *data = key.length > 0 ? (const void *)key.data : "";
-    HASH_FIND_BYHASHVALUE(hh, generation->items[number], data, key.length, hash, item);
+    const void *data = name->key.length > 0 ? (const void *)name->key.data : "";
+    HASH_FIND_BYHASHVALUE(hh, generation->items[name->kind_index], data, name->key.length,
+                          name->hash, item);
     return item;
 }
 
@@ -135,13 +158,12 @@ static bool find_in_snapshot(const struct kv_table *table, enum record_kind kind
     return found;
 }
 
-static bool find_record(const struct kv_table *table, enum record_kind kind, struct bytes key,
-                        unsigned hash, struct bytes *value)
+/* Look up a record. `active` is its item in the active generation, or NULL if it has none. */
+static bool find_record(const struct kv_table *table, const struct record_name *name,
+                        const struct item *active, struct bytes *value)
 {
-    uint32_t number = kind_index(kind);
-    const struct item *item = item_find(&table->active, number, key, hash);
-    if (item == NULL) item = item_find(&table->frozen, number, key, hash);
-    if (item == NULL) return find_in_snapshot(table, kind, key, value);
+    const struct item *item = active != NULL ? active : item_find(&table->frozen, name);
+    if (item == NULL) return find_in_snapshot(table, name->kind, name->key, value);
     *value = (struct bytes){ item->value, item->value_bytes };
     return !item->deleted;
 }
@@ -149,9 +171,8 @@ static bool find_record(const struct kv_table *table, enum record_kind kind, str
 bool kv_table_find(const struct kv_table *table, enum record_kind kind, struct bytes key,
                    struct bytes *value)
 {
-    unsigned hash;
-    HASH_VALUE(key.data, key.length, hash);
-    return find_record(table, kind, key, hash, value);
+    struct record_name name = name_record(kind, key);
+    return find_record(table, &name, item_find(&table->active, &name), value);
 }
 
 static void item_reserve(struct item *item, uint32_t capacity_bytes)
@@ -170,41 +191,53 @@ static void item_set(struct item *item, struct bytes value)
     item->value_bytes = value.length;
 }
 
-/* Return the record's item in the active generation. A new item has no value yet. */
-static struct item *get_active_item(struct kv_table *table, enum record_kind kind, struct bytes key,
-                                    unsigned hash)
+/* Return an item in the active generation that the caller can change. `item` is the record's item
+ * there, or NULL if it has none. A new item has no value yet. */
+static struct item *make_active(struct kv_table *table, const struct record_name *name,
+                                struct item *item)
 {
-    uint32_t number = kind_index(kind);
-    struct item *item = item_find(&table->active, number, key, hash);
+    struct item **items = &table->active.items[name->kind_index];
+    struct bytes key = name->key;
     free_discarded(table, 2);
     if (item != NULL && !item->deleted) return item;
     if (item != NULL) { /* a deleted record that is recreated becomes the newest */
-        HASH_DELETE(hh, table->active.items[number], item);
+        HASH_DELETE(hh, *items, item);
         item_free(item);
     }
+
     item = xcalloc(1, sizeof(*item) + key.length);
     if (key.length > 0) memcpy(item->key, key.data, key.length);
     item_reserve(item, VALUE_BYTES_MIN);
-    HASH_ADD_KEYPTR_BYHASHVALUE(hh, table->active.items[number], item->key, key.length, hash, item);
+    HASH_ADD_KEYPTR_BYHASHVALUE(hh, *items, item->key, key.length, name->hash, item);
     return item;
 }
 
 void kv_table_put(struct kv_table *table, enum record_kind kind, struct bytes key,
                   struct bytes value)
 {
-    unsigned hash;
-    HASH_VALUE(key.data, key.length, hash);
-    item_set(get_active_item(table, kind, key, hash), value);
+    struct record_name name = name_record(kind, key);
+    item_set(make_active(table, &name, item_find(&table->active, &name)), value);
+}
+
+bool kv_table_replace(struct kv_table *table, enum record_kind kind, struct bytes key,
+                      struct bytes value)
+{
+    struct record_name name = name_record(kind, key);
+    struct item *item = item_find(&table->active, &name);
+    struct bytes old;
+    bool found = find_record(table, &name, item, &old);
+    item_set(make_active(table, &name, item), value);
+    return found;
 }
 
 /* Return the record's item in the active generation, with its current value. */
 static struct item *copy_on_write(struct kv_table *table, enum record_kind kind, struct bytes key)
 {
-    unsigned hash;
+    struct record_name name = name_record(kind, key);
+    struct item *item = item_find(&table->active, &name);
     struct bytes value;
-    HASH_VALUE(key.data, key.length, hash);
-    bool found = find_record(table, kind, key, hash, &value);
-    struct item *item = get_active_item(table, kind, key, hash);
+    bool found = find_record(table, &name, item, &value);
+    item = make_active(table, &name, item);
     /* copy the old value into a newly created item */
     if (found && item->value != value.data) item_set(item, value);
     return item;
@@ -233,9 +266,8 @@ void *kv_table_edit(struct kv_table *table, enum record_kind kind, struct bytes 
 
 void kv_table_delete(struct kv_table *table, enum record_kind kind, struct bytes key)
 {
-    unsigned hash;
-    HASH_VALUE(key.data, key.length, hash);
-    struct item *item = get_active_item(table, kind, key, hash);
+    struct record_name name = name_record(kind, key);
+    struct item *item = make_active(table, &name, item_find(&table->active, &name));
     item->value_bytes = 0;
     item->deleted = true;
 }
@@ -256,13 +288,13 @@ static void visit_items(struct visit *visit, const struct generation *generation
     uint32_t number = kind_index(visit->kind);
     const struct item *first = generation->items[number];
     if (first == NULL) return;
-    const UT_hash_table *table = first->hh.tbl;
-    for (const struct item *item = ELMT_FROM_HH(table, table->tail); item != NULL && visit->more;
+    for (const struct item *item = newest_item(first); item != NULL && visit->more;
          item = item->hh.prev) {
         struct bytes key = { item->key, item->hh.keylen };
         struct bytes value = { item->value, item->value_bytes };
-        bool replaced = generation != &visit->table->active &&
-                        item_find(&visit->table->active, number, key, item->hh.hashv) != NULL;
+        struct record_name name = { visit->kind, key, number, item->hh.hashv };
+        bool replaced =
+            generation != &visit->table->active && item_find(&visit->table->active, &name) != NULL;
         if (!item->deleted && !replaced) visit->more = visit->each(visit->context, key, value);
     }
 }
@@ -272,11 +304,9 @@ static bool visit_stored_record(void *context, const struct snapshot_record *rec
     struct visit *visit = context;
     struct bytes key = { record->key + 1, record->key_bytes - 1 };
     struct bytes value = { record->value, record->value_bytes };
-    uint32_t number = kind_index(visit->kind);
-    unsigned hash;
-    HASH_VALUE(key.data, key.length, hash);
-    if (item_find(&visit->table->active, number, key, hash) != NULL) return true;
-    if (item_find(&visit->table->frozen, number, key, hash) != NULL) return true;
+    struct record_name name = name_record(visit->kind, key);
+    if (item_find(&visit->table->active, &name) != NULL) return true;
+    if (item_find(&visit->table->frozen, &name) != NULL) return true;
     return visit->each(visit->context, key, value);
 }
 

@@ -43,6 +43,9 @@ bool kv_table_find(const struct kv_table *table, enum record_kind kind, struct b
                    struct bytes *value);
 void kv_table_put(struct kv_table *table, enum record_kind kind, struct bytes key,
                   struct bytes value);
+/* Like kv_table_put, but return whether the record existed. This saves the caller a lookup. */
+bool kv_table_replace(struct kv_table *table, enum record_kind kind, struct bytes key,
+                      struct bytes value);
 /* Append to a record, which is created if it is missing. */
 void kv_table_append(struct kv_table *table, enum record_kind kind, struct bytes key,
                      struct bytes value);
