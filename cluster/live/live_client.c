@@ -23,6 +23,8 @@ struct live_client {
     uint64_t read_ns;        /* real time at which the cluster's clock was last read */
     uint64_t slowed_ns;      /* the real time that automatic slow motion has cost so far */
     uint64_t next_check_ns;  /* real time of the next check for lost messages */
+    uint64_t now_ns;         /* the client's time when it last polled or caught up */
+    bool is_in_turn;         /* true if the last poll had a result, and more may follow */
     uint64_t loss_counts[PEER_MAX + 1]; /* each peer's loss count at the last check */
 };
 
@@ -200,18 +202,21 @@ void live_client_sleep(struct live_client *live, uint64_t until_ns)
 
 /* ---- operations ---- */
 
-/* Prepare to send a request, and return the time on the client's clock. Losses are polled only
- * while requests are pending, so an idle client catches up here. Otherwise, earlier losses would be
- * attributed to the new request. The supervisor may just have killed a peer. */
+/* Prepare to send a request, and return the time on the client's clock. While requests are pending,
+ * the caller polls often, so all requests between two polls can share one reading of the clock. An
+ * idle client catches up here. Otherwise, earlier losses would be attributed to the new request.
+ * The supervisor may just have killed a peer. */
 static uint64_t prepare_request(struct live_client *live)
 {
+    live->is_in_turn = false;
+    if (client_outstanding(live->client) > 0 && live->self != SUPERVISOR) return live->now_ns;
+
     uint64_t real_ns = real_now_ns();
-    if (client_outstanding(live->client) == 0 || live->self == SUPERVISOR) {
-        report_peers(live);
-        check_declarations(live);
-        live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
-    }
-    return client_now(live, real_ns);
+    report_peers(live);
+    check_declarations(live);
+    live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
+    live->now_ns = client_now(live, real_ns);
+    return live->now_ns;
 }
 
 bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
@@ -246,16 +251,31 @@ bool live_client_send_query(struct live_client *live, const struct client_query 
     return client_send_query(live->client, &timed);
 }
 
-bool live_client_poll(struct live_client *live, struct client_result *result)
+/* Read the clock and the links' rules, and look for lost messages if that is due. */
+static void begin_turn(struct live_client *live)
 {
     ring_net_listen(live->net);
-    uint64_t real_ns = real_now_ns(), now_ns = client_now(live, real_ns);
+    uint64_t real_ns = real_now_ns();
+    live->now_ns = client_now(live, real_ns);
     ring_net_begin_turn(live->net, live->clock.now_ns);
     if (real_ns >= live->next_check_ns) {
         if (client_outstanding(live->client) > 0) report_peers(live);
         live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
     }
-    return client_poll(live->client, now_ns, result);
+}
+
+/* A leader answers many requests at once, so their replies share a turn. Only a new turn can say
+ * that there is no result, because a deadline may have passed in the meantime. */
+bool live_client_poll(struct live_client *live, struct client_result *result)
+{
+    bool has_result = live->is_in_turn && client_poll(live->client, live->now_ns, result);
+    if (!has_result) {
+        begin_turn(live);
+        has_result = client_poll(live->client, live->now_ns, result);
+    }
+
+    live->is_in_turn = has_result && client_outstanding(live->client) > 0;
+    return has_result;
 }
 
 uint32_t live_client_outstanding(const struct live_client *live)
