@@ -96,6 +96,11 @@ wrong_list_fails() {
     says 'no reason for'
 }
 
+mutant_that_cannot_start_is_found() {
+    passes 'random.Random(seed) => deleted'
+    says 'seed 1 finds does-not-start'
+}
+
 error_of_ringside_finds_nothing() {
     fails --ringside /bin/false "$harmful"
     says '^no verdict: '
@@ -105,5 +110,5 @@ error_of_ringside_finds_nothing() {
 [ $# != 0 ] || set -- hardest_are_found stalls_name_the_broken_step \
     read_that_needs_a_write_is_found repeated_cas_is_found_despite_sessions old_reply_is_found_despite_a_clamp \
     vote_that_is_saved_only_with_a_term_is_found cas_that_creates_its_key_is_found snapshots_are_read_or_named \
-    found_and_listed_mutants_pass wrong_list_fails error_of_ringside_finds_nothing
+    found_and_listed_mutants_pass wrong_list_fails mutant_that_cannot_start_is_found error_of_ringside_finds_nothing
 run_tests needs_go "$@"

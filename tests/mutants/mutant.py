@@ -73,6 +73,11 @@ class Mutant:
             return None
         if result.get("verdict") == "failed" and result["failures"]:
             return result["failures"][0]
+
+        # Ringside refuses a program that fails at its first start as bad input. If the machine is to blame instead,
+        # the run notices, because the unchanged program then fails this seed too.
+        if first == 1 and result.get("stopped_by") == "error" and result["runs"] == 0:
+            return {"seed": first, "id": "does-not-start", "failure": done.stderr.strip()}
         raise NoVerdict(result.get("verdict") or done.stderr.strip())
 
 
