@@ -66,9 +66,27 @@ static void example_shows_its_rpcs_and_commands(void **state)
     assert_contains(RUN("play", path, "--dump", "cluster", "--size", "120x40").out, " x=1 ");
 }
 
+/* The follower gets entry 2 from the deposed leader 3, while its current leader is paused. */
+static void stale_append_is_not_credited_to_the_leader(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nput x 1\nwait leader 3\nwait 1s\n"
+                                              "isolate 3\nwait 2s\nwait leader\npause leader\n"
+                                              "heal 3 > all\nput y 2 on 3\n");
+    const char *node = "--node=tests/host/programs/variant.py flawed accepts-old-terms";
+    const char *lanes = RUN("sim", node, "--no-shrink", "--lanes", "-", plan).out;
+    assert_contains(lanes, "2 appends entry 1 from leader 3");
+    assert_contains(lanes, "2 appends entry 2");
+    assert_null(strstr(lanes, "appends entry 2 from leader"));
+}
+
 int main(void)
 {
-    static const struct CMUnitTest tests[] = { IN_SANDBOX(example_shows_its_rpcs_and_commands) };
+    static const struct CMUnitTest tests[] = {
+        IN_SANDBOX(example_shows_its_rpcs_and_commands),
+        cmocka_unit_test_setup_teardown(stale_append_is_not_credited_to_the_leader, sandbox_setup,
+                                        sandbox_teardown_failed),
+    };
     GROUP_TESTS(tests);
     GROUP_ROWS(rpc_rows, name, rpc_is_recognized);
     return group_run("node_explain");

@@ -56,7 +56,10 @@ class Raft(raft.Raft):
                 os.fsync(file)
 
     def start_election(self):
-        self.restart_timer() if "never-elects" in sys.argv else super().start_election()
+        if "never-elects" in sys.argv or "keeps-first-leader" in sys.argv and self.leader is not None:
+            self.restart_timer()
+        else:
+            super().start_election()
 
     def commit_majority(self):
         before = self.commit_index
@@ -107,11 +110,13 @@ class Raft(raft.Raft):
             more["last_log_term"] = float("inf")
         super().on_request_vote(*arguments, **more)
 
-    def on_append_entries(self, *arguments, **more):
+    def on_append_entries(self, src, term, **more):
         if "commits-with-entries" in sys.argv and not more["entries"]:
             more["leader_commit"] = 0
+        if "accepts-old-terms" in sys.argv and term < self.current_term and self.leader is not None:
+            src, term = self.leader, self.current_term
         timeout = self.timeout
-        super().on_append_entries(*arguments, **more)
+        super().on_append_entries(src, term, **more)
         if "ignores-heartbeats" in sys.argv:
             self.timeout = timeout
 
