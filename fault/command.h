@@ -255,7 +255,7 @@ struct command_effect {
 void command_describe(const struct command *command, const struct command_effect *effect,
                       char *text, size_t size);
 
-/* Return true if the command kills peers when they reach a kill point, not immediately. */
+/* Return true if the command kills peers when they reach a crash point, not immediately. */
 bool command_kills_later(const struct command *command);
 /* Return false if nothing changed, for example because no peer matched. */
 bool command_had_effect(const struct command *command, const struct command_effect *effect);

@@ -10,7 +10,7 @@
 #include <errno.h>
 #include <string.h>
 
-/* the names of the kill points from KILL_NOWHERE + 1 to KILL_OFF */
+/* the names of the crash points from KILL_NOWHERE + 1 to KILL_OFF */
 static const char *const kill_points[] = {
 #define KILL_POINT_WORD(name, word) word,
     KILL_POINT_LIST(KILL_POINT_WORD) "off"

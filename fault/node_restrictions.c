@@ -55,7 +55,7 @@ static const char *lasting_reason(const struct command *command, enum program_ki
     bool changes_clock = command->verb == VERB_SKEW || command->verb == VERB_STEP || sets_speed;
 
     if (command->verb == VERB_KILL && !is_visible && is_polled)
-        return "the only kill point that Ringside sees in a server is `before-write`";
+        return "the only crash point that Ringside sees in a server is `before-write`";
     if (changes_clock && program_has(program, NEEDS_REAL_TIME))
         return "servers use the machine's clock, which only `rate 0` and `rate 1` affect";
     if (command->verb == VERB_ELECTABLE && is_polled)
@@ -139,7 +139,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         return err_set(ERR_INPUT, "only `ringside sim` can stop a node at each of its file "
                                   "operations; in real time, use `kill PEERS before-write`");
     if (crashes && program_has(coverage.program, USES_STORE))
-        return err_set(ERR_INPUT, "crash points need a program whose files Ringside intercepts, "
+        return err_set(ERR_INPUT, "this verb needs a program whose files Ringside intercepts, "
                                   "such as a --node; use `kill PEERS before-write`");
 
     if (!is_virtual && command->spared_writes > 0)

@@ -434,7 +434,7 @@ static void begin_update(struct peer *peer)
     peer->update.save_log_from = from;
 }
 
-/* Trigger the kill point AFTER_RAFT_COMMIT if the commit index has moved past *known. At this
+/* Trigger the crash point AFTER_RAFT_COMMIT if the commit index has moved past *known. At this
  * point, the new index has not been announced to any peer. */
 static void reach_commit_kill_point(struct peer *peer, uint64_t *known)
 {

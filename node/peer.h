@@ -110,7 +110,7 @@ struct peer {
     struct peer_config config;
     struct disk disk;
     struct net net;
-    /* Called at each kill point. Can be NULL. If a live peer is killed, the function does not
+    /* Called at each crash point. Can be NULL. If a live peer is killed, the function does not
      * return. In the simulator, it returns true if the peer was killed, and the rest of the turn
      * then has no effect. */
     bool (*on_kill_point)(void *context, enum kill_point point);

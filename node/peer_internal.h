@@ -6,7 +6,7 @@
 #include "node/peer.h"
 
 /* ---- defined in node/peer.c ---- */
-/* Report that the peer has reached a kill point. */
+/* Report that the peer has reached a crash point. */
 void peer_reach_kill_point(struct peer *peer, enum kill_point point);
 /* Stop because of the storage error in err_context() (U5). This returns only in the simulator. */
 void peer_stop(struct peer *peer);

@@ -1,5 +1,5 @@
 /* shm/control_page.h - how the supervisor controls one peer: slow and failing disk, clock skew,
- * kill points, and manual delivery of messages. The peer reads the page in each turn. */
+ * crash points, and manual delivery of messages. The peer reads the page in each turn. */
 #ifndef SHM_CONTROL_PAGE_H
 #define SHM_CONTROL_PAGE_H
 

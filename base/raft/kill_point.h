@@ -1,4 +1,4 @@
-/* base/raft/kill_point.h - the points in a turn at which a peer can be killed. */
+/* base/raft/kill_point.h - the crash points that `kill` accepts by name, such as after-write. */
 #ifndef BASE_RAFT_KILL_POINT_H
 #define BASE_RAFT_KILL_POINT_H
 

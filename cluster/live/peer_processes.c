@@ -207,7 +207,7 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
     child->pid = 0;
     child->paused = child->killed = false;
     child->is_damaged = !by_signal && info->si_status == PEER_EXIT_DAMAGED;
-    /* clear the kill point, so that it does not apply to the peer's next incarnation */
+    /* clear the crash point, so that it does not apply to the peer's next incarnation */
     if (cluster->control_page[peer].kill_point != KILL_NOWHERE) {
         cluster->control_page[peer].kill_point = KILL_NOWHERE;
         cluster_publish_control_page(cluster, peer);

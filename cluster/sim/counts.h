@@ -25,7 +25,7 @@
 #define KILLED_ENUM(point, word) COUNT_KILLED_##point,
 enum rare_count {
     RARE_COUNT_FIRST = COUNT_PRINTED - 1,
-    KILL_POINT_LIST(KILLED_ENUM) /* one counter for each kill point */
+    KILL_POINT_LIST(KILLED_ENUM) /* one counter for each crash point */
     RARE_COUNT_LIST(COUNT_ENUM) COUNT_ALL
 };
 #undef KILLED_ENUM

@@ -74,7 +74,7 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
                                                     : support_can_serve(&diagnosis);
     bool is_harsh = conditions->has_slow_clock || !can_serve;
 
-    /* A kill point or a failed disk takes effect at some time between two observations. */
+    /* A crash point or a failed disk takes effect at some time between two observations. */
     if (is_harsh != conditions->is_harsh) {
         conditions_end_stall(conditions, conditions->observed_ns);
         conditions->since_ns = conditions->observed_ns;

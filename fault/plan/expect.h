@@ -40,7 +40,7 @@ struct expect_view {
     peer_set live; /* peers that are alive and not paused; `peer` contains their state */
     /* peers that are alive and not paused, but have not published their state yet */
     peer_set starting;
-    peer_set kill_pending;    /* peers that are alive, and will kill themselves at a kill point */
+    peer_set kill_pending;    /* peers that are alive, and will kill themselves at a crash point */
     peer_set failed_disks;    /* live peers that wait because they cannot write to their disks */
     struct coverage coverage; /* what a user's nodes have reported so far */
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach

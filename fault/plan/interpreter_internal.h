@@ -33,7 +33,7 @@ struct step_effect { /* summary of all executions of a command */
     bool has_found_leader; /* a `timeout` was needless, because its peer had already won */
     /* result of the first execution that had no effect, or NULL if there is none */
     char *no_effect_text;
-    peer_set kill_pending; /* peers that will kill themselves at a kill point */
+    peer_set kill_pending; /* peers that will kill themselves at a crash point */
 };
 enum phase { PHASE_STEPS, PHASE_HISTORY, PHASE_LAST_EVENTS, PHASE_HALTED, PHASE_END };
 

@@ -449,7 +449,7 @@ static enum node_problem process_message(struct session *session,
 
     bool has_effect = kind != PROTOCOL_IDLE && kind != PROTOCOL_NOTE && kind != PROTOCOL_RACE &&
                       kind != PROTOCOL_BUGGIFY;
-    /* the node counts as dead from its kill point on (NS3) */
+    /* the node counts as dead from its crash point on (NS3) */
     if (session->is_past_kill_point && has_effect) return PROBLEM_NONE;
 
     /* in real time, nothing else marks the end of the first reports */

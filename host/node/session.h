@@ -6,7 +6,7 @@
  * Always (NS1) each line either takes effect, or is passed to on_problem
  *        (NS2) if Ringside has just failed or damaged its disk on purpose, a node may exit or crash
  *              without failing the run
- *        (NS3) after a kill point, no further line or file operation takes effect. */
+ *        (NS3) after a crash point, no further line or file operation takes effect. */
 #ifndef HOST_NODE_SESSION_H
 #define HOST_NODE_SESSION_H
 

@@ -399,7 +399,7 @@ static const struct refusal {
     { "absent key gives KeyError", SLOPPY " absent-raises", "cluster 1\nget k\n" },
     { "absent key gives ''", SLOPPY " absent-is-empty", "cluster 1\nget k\n" },
     { "the status is polled", SERVER, "cluster 1\nexpect one leader\n" },
-    { "the only kill point", SERVER, "cluster 1\nkill 1 after-send\n" },
+    { "the only crash point", SERVER, "cluster 1\nkill 1 after-send\n" },
     { "in a server is `before-write`", SERVER, "cluster 1\nkill 1 during-snapshot\n" },
     { "only `rate 0` and `rate 1` affect", SERVER, "cluster 1\nrate 2\n" },
     { "would execute a repeated write twice", SERVER, "cluster 1\ndup 10% on clients\n" },

@@ -78,7 +78,7 @@ static err_t execute(void *state, const struct command *command, struct command_
     if (command->verb == VERB_STEP) live_backend_await_peers(live);
     err_t err = live_execute(live->supervisor, command, effect);
 
-    /* a peer can still reach its kill point in the current turn, and `restart` would miss it */
+    /* a peer can still reach its crash point in the current turn, and `restart` would miss it */
     bool cancels_kill = command->verb == VERB_KILL && command->kill_point == KILL_OFF;
     if (err == ERR_OK && cancels_kill && command_had_effect(command, effect))
         live_backend_await_peers(live);

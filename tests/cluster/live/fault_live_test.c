@@ -23,7 +23,7 @@ struct row {
     const char *name;
     uint32_t peers;
     void (*run)(struct scene *scene);
-    const char *peer, *point; /* NULL if the test does not use a kill point */
+    const char *peer, *point; /* NULL if the test does not use a crash point */
 };
 
 /* ---- writes, and checks that they are not lost ---- */

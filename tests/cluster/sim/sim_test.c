@@ -101,8 +101,8 @@ static void load_starts_the_requested_number_of_clients(void **state)
     }
 }
 
-/* A plan in which peer 1 becomes leader and appends an entry. Its last line fails if the kill point
- * has already killed peer 1. */
+/* A plan in which peer 1 becomes leader and appends an entry. Its last line fails if the crash
+ * point has already killed peer 1. */
 #define KILL_AT(point, before)                                                                     \
     "cluster 3 preset lab\ntimeout 1\nwait leader 1\n" before "kill 1 " point                      \
     "\npropose x on 1\nwait 1s\nkill 1\n"

@@ -130,7 +130,7 @@ static const struct plan_row {
         "    - \"line 4: every 20ms until 1s resume follower: no peer matches\"\n"
         "    - \"line 5: heal: no link healed\"\n  events_missed: ",
         "\n# warning: no effect: line 2: kill leader: no peer matches\n" } },
-    { "the summary lists kill points that no peer has reached",
+    { "the summary lists crash points that no peer has reached",
       "cluster 3 preset hand\ntimeout 1\nwait leader\nkill 1 2 after-raft-commit\n"
       "kill 3 after-write\ntimeout 3\nwait leader 3 within 300ms\n",
       2,

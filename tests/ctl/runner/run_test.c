@@ -287,7 +287,7 @@ static void worst_plan_determines_the_exit_code(void **state)
 }
 
 /* A peer with a full disk cannot finish its snapshot. Once the disk recovers, the peer finishes the
- * snapshot and dies at its kill point. */
+ * snapshot and dies at its crash point. */
 static void snapshots_wait_for_the_disk(void **state)
 {
     UNUSED(state);

@@ -189,7 +189,7 @@ static void fake_flush(void *state)
 static bool fake_kill_point(void *context, enum kill_point point)
 {
     UNUSED(point);
-    record(context, "kill point;");
+    record(context, "crash point;");
     return false;
 }
 
@@ -300,7 +300,8 @@ static const struct disk_row {
     { "vote-then-term",
       FOLLOWER,
       { VOTE | ENTRY, VOTE },
-      "write term 3 vote 3;kill point;kill point;write term 4 vote 3 entry;write term 4 vote 3;" },
+      "write term 3 vote 3;crash point;crash point;"
+      "write term 4 vote 3 entry;write term 4 vote 3;" },
     { "vote-then-term", FOLLOWER, { VOTE | FAIL }, "error;" },
     { "ack-before-sync", FOLLOWER, { VOTE }, "write term 4 vote 3 unsynced;" },
     { "truncation-not-synced",
