@@ -60,6 +60,14 @@ server_guide() {
 
 reference() { for page in plans simulation verdicts; do is_current docs/$page.md --only-console; done; }
 
+disk_reference() {
+    printf '%s\n' 'cluster 1' 'put x 1' 'power-cut 1' 'restart 1' 'get x' >"$work/cut.plan"
+    "$bin/ringside" sim --node examples/raft.py "$work/cut.plan" >"$work/out"
+    if grep -q 'no seccomp listener' "$work/out"; then skip_for feature 'seccomp user notification'; fi
+
+    is_current docs/node-disks.md --only-console
+}
+
 stale_output_is_noticed() {
     sample() { printf '%s\n' '```console' "\$ $1" "$2" '```' >"$work/a.md"; }
     is_refused() { ! is_current "$work/a.md" >"$work/out" 2>&1 && says "$1" || fail 'the sample is accepted'; }
@@ -77,5 +85,5 @@ stale_output_is_noticed() {
 }
 
 [ $# -gt 0 ] || set -- go_layout course_layout server_layout readme course_guide node_guide library_guide \
-    server_guide reference stale_output_is_noticed
+    server_guide reference disk_reference stale_output_is_noticed
 run_tests true "$@"
