@@ -101,7 +101,7 @@ func number(member any, otherwise int) int {
 	return otherwise
 }
 
-// ---- Trials (docs/node-protocol.md) ----
+// ---- Trials (host/node/node_trial.h) ----
 
 type trial struct {
 	Preemptions int

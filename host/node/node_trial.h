@@ -1,7 +1,22 @@
 /* host/node/node_trial.h - one repetition of a failed run, which helps to find the lines of a Go
  * node that lead to the failure. The nodes send notes, such as the line that last changed the term.
- * Ringside can also forbid preemptions of goroutines, to see whether the failure needs them
- * (docs/node-protocol.md).
+ * Ringside can also forbid preemptions of goroutines, to see whether the failure needs them.
+ *
+ * A node that declares `trials` gets the first of these in `init.ringside`, and sends the second:
+ *     "trial":{"preemptions":7,"order":0,"order_ms":0}
+ *     {"type":"note","of":"entry","index":5,"hash":81,"at":"raft.go:101"}
+ * In this trial, the node makes only its first 7 preemptions; -1 allows all. An `order` other than
+ * 0 selects another order of threads at `order_ms`.
+ *
+ * The node writes a note of each `preemption`, `term`, `vote`, `role`, `commit`, `entry`,
+ * `deletion` and `failure`. It may also note an `erasure`, if it forgets its vote before its term
+ * changes, and the first `save` after each change of its term or vote. Before a step's reports, it
+ * notes the `step`, with the messages that it has handled in `at`.
+ *
+ * Near the end of a stall, `ringside` in each message also has "stall":{"patience_ms":0}. The node
+ * then notes each `wait` for a reply that holds up other work, with its `ms` so far and the number
+ * of the silent `peer`. If `patience_ms` is not 0, it lets such calls fail after that time instead.
+ *
  * Owns   the nodes' notes, and the number of preemptions that each node is allowed.
  * Leaves the choice of trials, and conclusions, to cluster/sim/investigate/blame.h. */
 #ifndef HOST_NODE_NODE_TRIAL_H
