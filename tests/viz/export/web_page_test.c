@@ -353,8 +353,8 @@ static void unmet_expectation_can_be_repeated_from_the_page(void **state)
     browser_click(browser, "#verdict");
     assert_value("byId('failure').firstChild.textContent", "line 6: expect value a c");
     assert_value("document.querySelector('#steps .failed[aria-current=true]').value", "6");
-    assert_value("showView('picture') ?? document.querySelector('.badges').textContent",
-                 "safeFAILED");
+    assert_value("showView('picture') ?? document.querySelector('.badges').innerText",
+                 "PLAN FAILED");
     assert_value("byId('command').textContent", "ringside sim --seed 1 unmet.plan");
     assert_value("byId('download').download", "unmet.plan");
     char *text =
@@ -633,6 +633,10 @@ static void graph_of_a_server_shows_its_answers_and_an_outage(void **state)
     assert_value("byId('graph').getAttribute('aria-label')", "Graph of answers per second");
     assert_value("rates.some(rate => rate > 0)", "true");
     assert_value("rates.at(-1)", "0");
+
+    /* a server reports no logs, so empty ones would be wrong */
+    assert_value("show(frames.length - 1) ?? document.querySelector('.logs, .legend')", "null");
+    assert_value("document.body.innerText.match(/partly checked/gi).length", "1");
 }
 
 static void page_causes_no_errors(void **state)

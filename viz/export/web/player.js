@@ -90,8 +90,8 @@ function layoutOf(lesson) {
 
 function pictureOf({state, lesson, mark}, isNarrow, decoration) {
   const {columns, ...layout} = lesson ? layoutOf(lesson) : {};
-  const headline = mark === "p" && lesson.headline, isFailure = mark === "x";
-  return drawPicture({...state, ...layout, headline, isFailure, ...decoration}, columns, isNarrow);
+  const headline = mark === "p" && lesson.headline;
+  return drawPicture({...state, ...layout, headline, ...decoration}, columns, isNarrow);
 }
 
 function drawStage() {

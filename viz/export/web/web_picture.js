@@ -533,12 +533,10 @@ function drawPicture(state, columns, isNarrow) {
   const badges = make(
       "span", {class: "badges"}, state.bug ? make("b", {class: "bug"}, `bug ${state.bug}`) : "",
       state.label ? make("b", {class: "safe"}, state.label) : "",
-      make(
-          "b", {class: state.verdict},
-          state.verdict + (state.violation ? `: ${state.violation}` : "")),
-      state.isFailure && !/UNSAFE|CRASHED/.test(state.verdict)
-          ? make("b", {class: "failed"}, "FAILED")
-          : "");
+      state.banner ? make("b", {class: "failed"}, state.banner)
+                   : make(
+                         "b", {class: state.verdict},
+                         [state.verdict, state.violation].filter(Boolean).join(": ")));
   const sentences =
       (state.headline ? [state.headline] : state.summary.slice(0, 2))
           .flatMap(
@@ -551,7 +549,7 @@ function drawPicture(state, columns, isNarrow) {
     make(
         "div", {class: state.peers.length > RING_PEERS_MAX ? "figure tall" : "figure"},
         hasRing ? drawRing({...state, asTarget}, ring) : "",
-        state.hidesLogs ? "" : make("div", {class: "rows"}, logs())),
+        state.hidesLogs && hasRing ? "" : make("div", {class: "rows"}, logs())),
     state.repair ? drawDialog(state.repair.lines) : "",
     state.hidesLogs
         ? ""

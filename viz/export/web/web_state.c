@@ -394,6 +394,30 @@ static json_t *colors_json(const struct model *model, bool is_figure)
     return json_stringn(digits, last + 1);
 }
 
+/* Return false if the peers never report their logs, as servers do. Empty logs would be wrong. */
+static bool has_logs(const struct model *model)
+{
+    return state_knows(recording_end_state(model->recording), STATE_LOG);
+}
+
+/* Add the verdict so far. A plan or a test can fail although the run is safe. As in the dashboard,
+ * that has its own `banner`, except in a lesson, which explains its failures itself. */
+static void add_verdict(json_t *state, const struct model *model, const struct view *view)
+{
+    enum running_verdict verdict = model_verdict(model);
+    enum failure_kind broken = model_shown_rule(model);
+    json_object_set_new(state, "verdict", json_string(running_verdict_words(verdict)));
+    if (broken != FAILURE_NONE)
+        json_object_set_new(state, "violation",
+                            json_string(strip_violation_title(view, model, failure_title(broken))));
+
+    const struct violation *violation = recording_violation(model->recording);
+    bool has_plan_failed =
+        model->behavior.failed_ns != TIME_NEVER && failure_is_unmet(violation_kind(violation));
+    if (has_plan_failed && !running_verdict_is_failure(verdict) && !strip_is_active(view))
+        json_object_set_new(state, "banner", json_string(violation_banner(violation)));
+}
+
 json_t *web_state_json(const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
@@ -413,19 +437,18 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     for (uint32_t id = 1; id <= cluster->slots; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
 
-    enum failure_kind broken = model_shown_rule(model);
-    const char *verdict = running_verdict_words(model_verdict(model));
-    json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
-                              "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
-                              "peers", peers, "messages", messages_json(model));
+    json_t *state = json_pack("{s:o,s:b,s:I,s:o,s:o}", "summary", sentences, "onlyLogs",
+                              shows_only_logs(model, view), "first", (json_int_t)first, "peers",
+                              peers, "messages", messages_json(model));
 
+    add_verdict(state, model, view);
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
     /* as in the dashboard, the client would distract from the text of a lesson */
     if (!strip_is_active(view)) json_object_set_new(state, "client", client_json(model));
     if (strip_label(view)[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_label(view)));
-    if (strip_is_active(view) && view->strip.lesson.hides_logs)
+    if ((strip_is_active(view) && view->strip.lesson.hides_logs) || !has_logs(model))
         json_object_set_new(state, "hidesLogs", json_true());
     if (model->numbers.phases.counts_answers && model->numbers.has_load_calls)
         json_object_set_new(state, "answers", json_integer((json_int_t)model->numbers.successes));
@@ -434,9 +457,6 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
-    if (broken != FAILURE_NONE)
-        json_object_set_new(state, "violation",
-                            json_string(strip_violation_title(view, model, failure_title(broken))));
     return state;
 }
 
