@@ -580,6 +580,32 @@ static void phone_has_readable_text_and_all_logs(void **state)
     }
 }
 
+static int64_t count_logs_above_the_bar(void)
+{
+    return strtoll(value_of("[...document.querySelectorAll('.log')].filter(log => "
+                            "log.getBoundingClientRect().bottom + scrollY <= "
+                            "byId('tools').firstElementChild.getBoundingClientRect().top).length"),
+                   NULL, 10);
+}
+
+static void logs_begin_above_the_bar_of_a_phone(void **state)
+{
+    UNUSED(state);
+    open_plan(&(struct browser_screen){ 390, 844, true, false }, NULL);
+    go_to(4);
+    assert_int_equal(count_logs_above_the_bar(), 5);
+
+    choose("peers", "7");
+    go_to(4);
+    assert_in_range(count_logs_above_the_bar(), 1, 7);
+
+    choose("bugs", "commit-by-counting"); /* its story is above the picture, and then its failure */
+    go_to(0);
+    assert_in_range(count_logs_above_the_bar(), 1, 3);
+    go_to(999);
+    assert_in_range(count_logs_above_the_bar(), 1, 3);
+}
+
 /* ---- hostile links ---- */
 
 static void mistake_can_be_repaired_in_the_editor(void **state)
@@ -709,6 +735,7 @@ int main(void)
     GROUP_TEST(teacher_runs_a_lesson_and_shares_its_start);
     GROUP_TEST(projector_shows_large_terms);
     GROUP_TEST(phone_has_readable_text_and_all_logs);
+    GROUP_TEST(logs_begin_above_the_bar_of_a_phone);
     GROUP_TEST(mistake_can_be_repaired_in_the_editor);
     GROUP_TEST(texts_cannot_inject_html);
     GROUP_TEST(huge_and_endless_plans_are_stopped);

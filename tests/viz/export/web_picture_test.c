@@ -31,6 +31,12 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "Object.values(player.explanation.steps[currentStep()].named.message) + ' ' + "
                     "[...document.querySelectorAll('.ring .pill')].map(pill => pill.textContent)",
                     "2,1,yes,vote yes");
+
+    /* on a phone, the long reason leaves room for the logs */
+    assert_page_has("bug.html",
+                    "document.querySelector('.log').getBoundingClientRect().bottom < "
+                    "byId('controls').getBoundingClientRect().top",
+                    "true");
 }
 
 static const char story[] = "cluster 5 seed 7 preset watch\ntimeout 1\nwait 1s\n"
