@@ -48,8 +48,7 @@ function fillBlock(box, block) {
 }
 
 function cell(character) {
-  const box = document.createElement("i");
-  box.textContent = character.replace(SECOND_HALF, "");
+  const box = make("i", {}, character.replace(SECOND_HALF, ""));
   if (character.endsWith(SECOND_HALF)) box.style.width = "2ch";
   if ("│┃├┤┬┴┼╭╮╰╯║╔╗╚╝╠╣╦╩╬".includes(character)) box.className = "line";
   if (character >= "▀" && character <= "▐")
@@ -59,13 +58,10 @@ function cell(character) {
 
 function drawRow(row) {
   return row.split(/(?=[\ue000-\ue0ff])/).map(part => {
-    const span = document.createElement("span");
-    span.className = "s" + (part.charCodeAt(0) - FIRST_STYLE);
-    span.append(...part.slice(1)
-                    .split(/([^ -~]\p{Mn}*\ue100?|.\p{Mn}+)/u)
-                    .filter(Boolean)
-                    .map(text => /[^ -~]/.test(text) ? cell(text) : text));
-    return span;
+    const texts = part.slice(1).split(/([^ -~]\p{Mn}*\ue100?|.\p{Mn}+)/u).filter(Boolean);
+    return make(
+        "span", {class: `s${part.charCodeAt(0) - FIRST_STYLE}`},
+        ...texts.map(text => /[^ -~]/.test(text) ? cell(text) : text));
   });
 }
 
@@ -73,7 +69,7 @@ function drawScreen() {
   const {rows, tabsRow, panesEnd} = frames[current];
   if (screenBox.hidden) return;
   rows.forEach((row, y) => {
-    const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
+    const line = screenBox.children[y] ?? screenBox.appendChild(make("div", {}));
     /* the timeline, the keys and the tabs of the terminal don't work here */
     line.hidden = y >= Math.max(panesEnd, ROWS - 1);
     line.className = y === tabsRow ? "tabs" : "";
@@ -256,13 +252,9 @@ function narrowDiagram(drawing) {
     const room = Math.floor((width - lanesWidth) / 7.8), y = newY(node.getAttribute("y") - 4) + 4;
     const lines =
         node.textContent.trim().match(new RegExp(`\\S.{0,${room - 1}}(?= |$)|\\S+`, "g")) ?? [];
-    node.replaceChildren(...lines.map((line, i) => {
-      const span = document.createElementNS(drawing.namespaceURI, "tspan");
-      span.setAttribute("x", lanesWidth);
-      span.setAttribute("y", y + 16 * i - 8 * (lines.length - 1));
-      span.textContent = line;
-      return span;
-    }));
+    const top = y - 8 * (lines.length - 1);
+    node.replaceChildren(
+        ...lines.map((line, i) => make("tspan", {x: lanesWidth, y: top + 16 * i}, line)));
   }
 }
 
@@ -279,11 +271,7 @@ function drawDiagram(part) {
   peers.id = "peers";
   peers.append(...drawing.querySelectorAll(".h"));
   diagram.prepend(peers);
-  const marker = document.createElementNS("http://www.w3.org/2000/svg", "rect");
-  marker.id = "now";
-  marker.setAttribute("width", "100%");
-  marker.setAttribute("height", rowHeight());
-  drawing.prepend(marker);
+  drawing.prepend(make("rect", {id: "now", width: "100%", height: rowHeight()}));
   byId("causal-chain").hidden = !drawing.querySelector("g > rect");
   /* in a large window, enlarge the diagram */
   zoom = Math.max(
@@ -381,9 +369,8 @@ function showView(view) {
 
 /* Choose the font size at which the dashboard fits into the window. */
 function fit() {
-  const probe = document.createElement("span"), stage = byId("stage"), PADDING = 16;
-  probe.textContent = "0".repeat(100);
-  probe.style.cssText = "position:fixed;font:100px var(--mono)";
+  const stage = byId("stage"), PADDING = 16;
+  const probe = make("span", {style: "position:fixed;font:100px var(--mono)"}, "0".repeat(100));
   stage.append(probe);
   const ratio = probe.getBoundingClientRect().width / 10000;
   probe.remove();
