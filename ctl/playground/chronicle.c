@@ -187,3 +187,31 @@ json_t *chronicle_json(const struct simulation *simulation)
     model_free(chronicle.model);
     return json_pack("{s:o,s:o}", "events", chronicle.events, "writes", chronicle.writes);
 }
+
+/* A note can lie between two events. It then has the position of the first, and a later time. */
+static bool is_until(const json_t *note, uint64_t position, uint64_t time_ns)
+{
+    uint64_t own = (uint64_t)json_integer_value(json_object_get(note, "position"));
+    if (own != position) return own < position;
+    return (uint64_t)json_integer_value(json_object_get(note, "time")) <= time_ns;
+}
+
+json_t *chronicle_writes_at(const json_t *writes, uint64_t position, uint64_t time_ns)
+{
+    json_t *rows = json_array(), *write;
+    size_t i;
+    json_array_foreach (writes, i, write) {
+        const json_t *notes = json_object_get(write, "notes");
+        size_t count = 0, total = json_array_size(notes);
+        while (count < total && is_until(json_array_get(notes, count), position, time_ns)) count++;
+        if (count == 0) continue;
+
+        json_t *row = json_copy(write);
+        json_object_del(row, "notes");
+        json_object_update(row, json_array_get(notes, count - 1));
+        json_object_set(row, "calledAt", json_object_get(json_array_get(notes, 0), "time"));
+        json_object_set(row, "outcome", json_object_get(json_array_get(notes, total - 1), "kind"));
+        json_array_append_new(rows, row);
+    }
+    return rows;
+}

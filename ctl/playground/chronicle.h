@@ -13,5 +13,8 @@
  *             committed, lost and rejected
  * A note has a `time` in nanoseconds, a `position` in the recording, a `kind` and a `text`. */
 json_t *chronicle_json(const struct simulation *simulation);
+/* Return a new array of the `writes` that have begun at a moment. Each has its `number` and `name`,
+ * the time it was `calledAt`, the members of its newest note, and its final kind as `outcome`. */
+json_t *chronicle_writes_at(const json_t *writes, uint64_t position, uint64_t time_ns);
 
 #endif

@@ -6,6 +6,7 @@
 #include "ctl/playground/branch.h"
 #include "ctl/playground/chronicle.h"
 #include "ctl/playground/flights.h"
+#include "ctl/playground/guide.h"
 #include "ctl/playground/moment.h"
 #include "fault/settings_syntax.h"
 #include "node/bugs/bug_story.h"
@@ -22,6 +23,7 @@ static struct {
     struct simulation *simulation; /* NULL before the first run */
     struct flights *flights;
     struct model *model;
+    json_t *writes; /* see chronicle_json() */
 } current;
 
 static const char *text_of(const json_t *request, const char *name)
@@ -71,15 +73,9 @@ static json_t *bug_json(const struct bug *bug)
     struct excerpt plan = bug_plan(bug), story, source;
     CHECK(bug_story(bug, &story, &source));
 
-    /* the settings without which the bug cannot act, as in a plan's first line */
-    char needs[128] = "";
-    struct settings settings = preset_settings("watch");
-    settings.features = bug->needs;
-    settings_print_overrides(&(struct out){ needs, sizeof(needs), 0 }, &settings);
-
-    return json_pack("{s:s,s:s,s:s,s:b,s:s%,s:s%,s:s}", "name", bug->name, "title", bug->title,
-                     "group", bug_group_name(bug->group), "isFeatured", is_featured(bug), "story",
-                     story.text, story.bytes, "plan", plan.text, plan.bytes, "needs", needs);
+    return json_pack("{s:s,s:s,s:s,s:b,s:s%,s:s%}", "name", bug->name, "title", bug->title, "group",
+                     bug_group_name(bug->group), "isFeatured", is_featured(bug), "story",
+                     story.text, story.bytes, "plan", plan.text, plan.bytes);
 }
 
 static json_t *lesson_json(const struct lesson *lesson)
@@ -102,6 +98,28 @@ static json_t *call_menus(const json_t *request)
     for (size_t i = 0; i < lesson_count; i++)
         json_array_append_new(lesson_list, lesson_json(&lessons[i]));
     return json_pack("{s:o,s:o}", "bugs", bug_list, "lessons", lesson_list);
+}
+
+/* The preset `hand` has no noop. With the timers of `watch`, it is otherwise the same. */
+static json_t *call_begin(const json_t *request)
+{
+    bool has_noop = json_is_true(json_object_get(request, "hasNoop"));
+    struct settings settings = preset_settings("watch");
+    if (!has_noop) snprintf(settings.preset, sizeof(settings.preset), "hand");
+
+    const char *name = text_of(request, "bug");
+    const struct bug *bug = name[0] != '\0' ? bug_find(name) : NULL;
+    if (bug != NULL) settings.features = bug->needs;
+    settings.features.pre_vote |= json_is_true(json_object_get(request, "hasPreVote"));
+
+    char overrides[256] = "";
+    settings_print_overrides(&(struct out){ overrides, sizeof(overrides), 0 }, &settings);
+    return json_pack(
+        "{s:o,s:s}", "plan",
+        json_sprintf("# From the playground.\ncluster %s seed %s preset %s%s\nat 10s\n",
+                     text_of(request, "peers"), text_of(request, "seed"), settings.preset,
+                     overrides),
+        "bug", name);
 }
 
 /* ---- moments ---- */
@@ -141,6 +159,13 @@ static json_t *frame_json(uint64_t position, uint64_t time_ns, uint32_t page, ui
     json_t *frame = moment_json(model, &view);
     set_number(frame, "time", time_ns);
     set_number(frame, "position", position);
+
+    const struct simulation *run = current.simulation;
+    json_t *writes = chronicle_writes_at(current.writes, position, time_ns);
+    bool is_free_play = run->bug == NULL && run->page_count == 0 && !simulation_has_failed(run) &&
+                        branch_is_open_ended(&run->plan);
+    if (is_free_play) json_object_set_new(frame, "guide", guide_json(&model->cluster, writes));
+    json_object_set_new(frame, "writes", writes);
     return frame;
 }
 
@@ -218,6 +243,7 @@ static json_t *adopt(struct simulation *simulation)
     if (current.model != NULL) model_free(current.model);
     flights_free(current.flights);
     simulation_free(current.simulation);
+    json_decref(current.writes);
 
     current.simulation = simulation;
     current.flights = flights_new(simulation->recording);
@@ -227,6 +253,8 @@ static json_t *adopt(struct simulation *simulation)
 
     const struct plan *plan = &simulation->plan;
     json_t *run = chronicle_json(simulation);
+    current.writes = json_incref(json_object_get(run, "writes"));
+    json_object_del(run, "writes"); /* each frame has its own part of them */
     json_object_set_new(run, "plan", web_text(simulation->text));
     json_object_set_new(run, "bug",
                         json_string(simulation->bug != NULL ? simulation->bug->name : ""));
@@ -322,6 +350,7 @@ static json_t *answer(const json_t *request)
         { "menus", call_menus, false },    { "run", call_run, false },
         { "act", call_act, true },         { "frame", call_frame, true },
         { "explain", call_explain, true }, { "save", call_save, true },
+        { "begin", call_begin, false },
     };
 
     for (size_t i = 0; i < COUNT(calls); i++) {

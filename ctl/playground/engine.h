@@ -6,6 +6,7 @@
  * A request names its `call`. Times are in nanoseconds, positions count a recording's events, and
  * pages count from 1.
  *     menus                the bugs and the lessons, with their plans
+ *     begin {peers, seed}  a `plan` for free play; it also reads `bug`, `hasPreVote` and `hasNoop`
  *     run {plan, bug}      simulate a plan, which becomes the current run; see `isStaged` in
  *                          simulation.h. The reply has a frame for each of its `pages`
  *     act {time, command}  the same for a branch (branch.h), which may begin at a `page`. `time`

@@ -4,6 +4,7 @@
 #include "replay/model/client.h"
 #include "viz/export/caption.h"
 #include "viz/export/web/web_state.h"
+#include "viz/view/sides.h"
 
 enum { OPERATIONS_SHOWN = 8, TEXT_BYTES = 512 };
 
@@ -31,6 +32,10 @@ static void add_to_peer(json_t *peer, const struct cluster_state *cluster, uint3
     char text[TEXT_BYTES];
     describe_variables(&(struct out){ text, sizeof(text), 0 }, cluster, id);
     json_object_set_new(peer, "variables", json_string(text));
+    const struct model_peer *own = &cluster->peer[id];
+    json_object_set_new(
+        peer, "canTimeOut",
+        json_boolean(own->process.alive && !own->process.paused && own->page.role != LEADER));
 
     uint32_t left_ppm; /* an export has a timer in coarse steps */
     if (json_object_get(peer, "timer") != NULL && state_timer_left_ppm(cluster, id, &left_ppm))
@@ -83,6 +88,11 @@ json_t *moment_json(const struct model *model, const struct view *view)
     json_object_update_new(
         state, json_pack("{s:i,s:I,s:i}", "lossPercent", (int)(loss_ppm / (PPM / 100)), "delayMs",
                          (json_int_t)(delay_ns / NS_PER_MS), "leader", (int)cluster->leader));
+
+    char partition[TEXT_BYTES];
+    side_choose_minority(&(struct out){ partition, sizeof(partition), 0 }, cluster,
+                         MAX_OF(cluster->leader, 1));
+    json_object_set_new(state, "partition", json_string(partition));
 
     char caption[TEXT_BYTES] = "";
     const struct space_time_row *row = space_time_row_at(&model->space_time, 0);

@@ -7,7 +7,8 @@
 #include <jansson.h>
 
 /* Return a new object with the `caption` of the newest event, the client's latest `operations`, and
- * the `state`. Its peers also have `variables`, and the leader's `nextIndex` and `matchIndex`. */
+ * the `state`, which suggests the sides of a `partition`. Its peers also have `variables`,
+ * `canTimeOut`, and the leader's `nextIndex` and `matchIndex`. */
 json_t *moment_json(const struct model *model, const struct view *view);
 
 #endif

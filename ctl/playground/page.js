@@ -184,15 +184,16 @@ async function act(command, isExact = false) {
 }
 
 /* Start free play with the chosen settings and bug. */
-function startOver(seed) {
-  const bug = page.bugs.find(bug => bug.name === byId("bugs").value), needs = bug?.needs ?? "";
-  const preVote = byId("pre-vote").checked && !needs.includes("pre-vote") ? " pre-vote on" : "";
-  /* `hand` has no noop. With these timers, it is otherwise like `watch`. */
-  const preset = byId("noop").checked ? "watch" : "hand election 1.5s..3s heartbeat 300ms";
-  const header = `cluster ${byId("peers").value} seed ${seed} preset ${preset}${preVote}${needs}`;
-
+async function startOver(seed) {
+  const part = await engine.call("begin", {
+    peers: byId("peers").value,
+    seed: String(seed),
+    bug: byId("bugs").value,
+    hasPreVote: byId("pre-vote").checked,
+    hasNoop: byId("noop").checked
+  });
   showEditor(false);
-  return load({plan: `# From the playground.\n${header}\nat 10s\n`, bug: bug?.name});
+  return part.error ? refusePlan(part) : load(part);
 }
 
 function chooseBug(name) {
@@ -239,20 +240,16 @@ async function openAddress() {
 
 /* ---- actions ---- */
 
-const nextValue = () => writesAt(page.run, player.frame).length + 1;
+const nextValue = () => player.frame.writes.length + 1;
 const quoted = value => /^\w+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`;
 /* Without a leader, the client looks for one. */
 const send = (operation, peer = player.frame.state.leader) =>
     act(`${operation}${peer ? ` on ${peer}` : ""} nowait`);
 
-/* Separate the leader and its next neighbors from the others, so that no card has to move. */
 function partition() {
-  const {peers, leader, groups} = player.frame.state, count = peers.length;
+  const {groups, partition} = player.frame.state;
   if (groups.length > 0) return toast("There is already a partition. Heal it first.");
-
-  const ids = peers.map((_, i) => (Math.max(leader, 1) - 1 + i) % count + 1);
-  const few = ids.splice(0, Math.max(1, Math.ceil(count / 2) - 1));
-  return act(`partition ${few.sort().join(" ")} | ${ids.sort().join(" ")}`);
+  return act(`partition ${partition}`);
 }
 
 function toggleLink(ends) {

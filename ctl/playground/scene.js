@@ -104,8 +104,7 @@ function showPeerPopup(anchor, {peers}, id, value) {
       isDead ? offer("restart", "Restart") : offer("kill", "Kill"),
       isPaused ? offer("resume", "Resume") : offer("pause", "Pause", !isDead),
       isIsolated ? offer("heal cuts", "Reconnect") : offer("isolate", "Isolate"),
-      offer("timeout", "Time out", !isDead && !isPaused && peer.role !== "leader"),
-      ...isDead ? [] : [
+      offer("timeout", "Time out", peer.canTimeOut), ...isDead ? [] : [
         make(
             "label", {}, "x =",
             make(

@@ -1,62 +1,13 @@
 /* Draws what stands next to the playground's picture: the guide, what the client was told, and why
  * a run ends. Their texts about Raft come from the engine. */
-/* A note can lie between two events. It then has the position of the first, and a later time. */
-const notesUntil = (notes, {position, timeNs}) => notes.filter(
-    note => note.position < position || (note.position === position && note.time <= timeNs));
 
-/* Return the writes that have begun, each with its newest note, and its final `outcome`. */
-const writesAt = (run, frame) => run.writes.flatMap(
-    ({notes, ...write}) =>
-        notesUntil(notes, frame)
-            .slice(-1)
-            .map(
-                note =>
-                    ({...write, ...note, calledAt: notes[0].time, outcome: notes.at(-1).kind})));
+function drawGuide({title, text, steps, step}) {
+  if (!title) return [];
+  if (!steps) return [make("h2", {}, title), make("p", {}, text)];
 
-const GUIDE = [
-  "Watch the peers elect a leader.",
-  "Press Partition to cut the leader off.",
-  "Click the cut-off leader, and write there.",
-  "Wait until the majority has a leader.",
-  "Press Heal, and watch the logs.",
-];
-
-/* Return the step of the guide that fits the picture, and the `peer` or `action` to point at. It
- * has no memory, so it also follows a visitor who goes back in time. */
-function guideAt(run, frame) {
-  const {peers, groups} = frame.state, writes = writesAt(run, frame);
-  const has = (member, kind) => writes.some(write => write[member] === kind);
-  const leaders = peers.filter(peer => peer.role === "leader" && peer.condition !== "dead");
-  const cutOff = leaders.find(peer => peer.inMinority);
-
-  if (run.bug || run.failure || !run.isOpenEnded || frame.lesson) return {};
-  if (has("kind", "lost")) return {step: GUIDE.length};
-  if (peers.every(peer => peer.condition === "dead")) return {isIdle: true};
-  if (cutOff && !has("kind", "waiting")) return {step: 2, peer: peers.indexOf(cutOff) + 1};
-  if (cutOff) return leaders.length > 1 ? {step: 4, action: "heal"} : {step: 3};
-  if (has("outcome", "lost")) return {step: 4};
-  if (leaders.length === 0) return {step: 0};
-  return {step: 1, action: groups.length === 0 ? "partition" : "heal"};
-}
-
-function drawGuide({step, isIdle}) {
-  if (isIdle)
-    return [make("h2", {}, "No peer is running"), make("p", {}, "Click one to restart it.")];
-  if (step === undefined) return [];
-  if (step === GUIDE.length)
-    return [
-      make("h2", {}, "You have lost a write"),
-      make(
-          "p", {},
-          "Ask why, below. Then go back on the timeline and do something else, click a link or a message, or choose a bug.")
-    ];
-
-  const items = GUIDE.map(
+  const items = steps.map(
       (text, i) => make("li", {class: i < step ? "done" : "", "aria-current": i === step}, text));
-  return [
-    make("h2", {}, "Can you lose a write?"), make("ol", {}, ...items),
-    make("p", {class: "quiet"}, "Or click any peer, link or message.")
-  ];
+  return [make("h2", {}, title), make("ol", {}, ...items), make("p", {class: "quiet"}, text)];
 }
 
 function drawIntroduction({run, detour, bugs}, guide) {
@@ -76,9 +27,9 @@ function drawIntroduction({run, detour, bugs}, guide) {
 }
 
 /* Return the client's operations, newest first. A write also has the fate of its entry. */
-function operationsAt(run, frame) {
+function operationsAt(frame) {
   const rows = new Map();
-  for (const row of [...frame.operations, ...writesAt(run, frame)])
+  for (const row of [...frame.operations, ...frame.writes])
     rows.set(row.number, {...rows.get(row.number), ...row});
   return [...rows.values()].sort((a, b) => b.calledAt - a.calledAt);
 }
@@ -110,7 +61,7 @@ function showSlider(slider, value) {
 
 /* The sidebar is drawn again only if it has changed, or if `page.sidebarKey` was cleared. */
 function drawSidebar(page, frame) {
-  const {run} = page, guide = guideAt(run, frame), operations = operationsAt(run, frame);
+  const {run} = page, {guide = {}} = frame, operations = operationsAt(frame);
   const isAtEnd = frame.timeNs >= run.end || Boolean(player.explanation && run.failure);
   const {lossPercent, delayMs} = frame.state;
   const key = JSON.stringify([operations, guide, isAtEnd, lossPercent, delayMs]);

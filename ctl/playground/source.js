@@ -69,7 +69,8 @@ function showFrame(frame) {
   const isNewPage = frame.lesson !== player.frame?.lesson;
   /* in motion, the captions of single messages would change too fast to be read */
   if (player.playing && !frame.lesson)
-    frame.caption = notesUntil(page.run.events, frame).at(-1)?.text ?? "";
+    frame.caption =
+        page.run.events.findLast(({position}) => position <= frame.position)?.text ?? "";
 
   drawSidebar(page, frame);
   present(frame);
@@ -165,6 +166,6 @@ player.source = {
   resume,
   advance,
   decorate: (frame, named) =>
-      decorateScene(frame, named, named || page.detour ? 0 : guideAt(page.run, frame).peer),
+      decorateScene(frame, named, named || page.detour ? 0 : frame.guide?.peer),
   isHeld: () => page.isPressed || popupAnchor
 };

@@ -75,6 +75,36 @@ bool side_switches_next(const struct view *view, const struct cluster_state *clu
            (has_leader(cluster, other) || side_is_electing(cluster, other));
 }
 
+/* Add a voter to `minority` if the other peers remain a quorum. */
+static void grow_minority(const struct cluster_state *cluster, peer_set *minority, uint32_t id)
+{
+    peer_set larger = *minority | (peer_bit(id) & state_voters(cluster, PEER_NONE));
+    if (state_has_quorum(cluster, PEER_NONE, ~larger)) *minority = larger;
+}
+
+void side_choose_minority(struct out *out, const struct cluster_state *cluster, uint32_t first)
+{
+    uint32_t peers = cluster->slots;
+    peer_set minority = peer_bit(first);
+    /* dead peers come first, so that the other side keeps a running majority */
+    for (uint32_t id = 1; id <= peers; id++)
+        if (!cluster->peer[id].process.alive) grow_minority(cluster, &minority, id);
+    for (uint32_t i = 1; i < peers; i++)
+        grow_minority(cluster, &minority, (first - 1 + i) % peers + 1);
+
+    out_peers(out, minority);
+    out_add(out, peers < 10 ? " | " : " | rest");
+    if (peers < 10) out_peers(out, peers_up_to(peers) & ~minority);
+}
+
+const char *side_name(const struct cluster_state *cluster, uint32_t peer)
+{
+    if (!quorum_is_known(cluster)) return "side";
+    return state_has_quorum(cluster, side_receiver(cluster, peer), side_of(cluster, peer))
+               ? "majority"
+               : "minority";
+}
+
 void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer)
 {
     peer_set side = side_of(cluster, peer);
@@ -83,8 +113,7 @@ void side_describe(struct out *out, const struct cluster_state *cluster, uint32_
         out_add(out, "goes to %sleader %u in the ",
                 summary_is_stale_leader(cluster, receiver) ? "stale " : "", receiver);
     else out_add(out, "goes to the ");
-    const char *name = state_has_quorum(cluster, receiver, side) ? "majority" : "minority";
-    out_add(out, "%s (", quorum_is_known(cluster) ? name : "side");
+    out_add(out, "%s (", side_name(cluster, peer));
     out_peers(out, side);
     out_add(out, ")");
     if (has_leader(cluster, peer) || !quorum_is_known(cluster)) return;

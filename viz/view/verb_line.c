@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/view/pending_selection.h"
+#include "viz/view/sides.h"
 
 static uint32_t newcomer(const struct view *view, const struct cluster_state *cluster)
 {
@@ -63,13 +64,6 @@ const char *verb_line_example(enum verb verb)
     return verb == VERB_DROP || verb == VERB_DUP || verb == VERB_CORRUPT ? "30%" : NULL;
 }
 
-/* Add a voter to `minority` if the other peers remain a quorum. */
-static void grow_minority(const struct cluster_state *state, peer_set *minority, uint32_t id)
-{
-    peer_set larger = *minority | (peer_bit(id) & state_voters(state, PEER_NONE));
-    if (state_has_quorum(state, PEER_NONE, ~larger)) *minority = larger;
-}
-
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size)
 {
     uint32_t peers = model->cluster.slots;
@@ -85,17 +79,7 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
      * that no peer moves in the diagram. */
     bool is_selected_first =
         leader == 0 || (view->has_selected && (peers < 5 || view->selected % peers + 1 == leader));
-    uint32_t first = is_selected_first ? view->selected : leader;
-    peer_set minority = peer_bit(first);
-    /* dead peers come first, so that the other side keeps a running majority */
-    for (uint32_t id = 1; id <= peers; id++)
-        if (!model->cluster.peer[id].process.alive) grow_minority(&model->cluster, &minority, id);
-    for (uint32_t i = 1; i < peers; i++)
-        grow_minority(&model->cluster, &minority, (first - 1 + i) % peers + 1);
-
-    struct out out = { text, size, 0 };
-    out_peers(&out, minority);
-    out_add(&out, peers < 10 ? " | " : " | rest");
-    if (peers < 10) out_peers(&out, peers_up_to(peers) & ~minority);
+    side_choose_minority(&(struct out){ text, size, 0 }, &model->cluster,
+                         is_selected_first ? view->selected : leader);
     return true;
 }

@@ -150,23 +150,27 @@ static const struct write_row {
       "committed" },
 };
 
+/* Return the writes at the end of the current run. */
+static json_t *final_writes(void)
+{
+    json_decref(state_at(600));
+    return json_object_get(reply, "writes");
+}
+
 static void write_row_holds(void **state)
 {
     const struct write_row *row = *state;
-    json_t *notes;
+    json_t *write;
     run(row->plan);
-    assert_int_equal(json_unpack(reply, "{s[{so}!]}", "writes", "notes", &notes), 0);
-
-    const json_t *last = json_array_get(notes, json_array_size(notes) - 1);
-    assert_contains(text_of(last, "text"), row->text);
-    assert_string_equal(text_of(last, "kind"), row->kind);
+    assert_int_equal(json_unpack(final_writes(), "[o!]", &write), 0);
+    assert_contains(text_of(write, "text"), row->text);
+    assert_string_equal(text_of(write, "kind"), row->kind);
 }
 
 static void assert_write(size_t number, const char *name, const char *outcome)
 {
-    const json_t *write = json_array_get(json_object_get(reply, "writes"), number);
-    const json_t *notes = json_object_get(write, "notes");
-    assert_contains(text_of(json_array_get(notes, json_array_size(notes) - 1), "text"), outcome);
+    const json_t *write = json_array_get(final_writes(), number);
+    assert_contains(text_of(write, "text"), outcome);
     assert_string_equal(text_of(write, "name"), name);
 }
 
@@ -186,6 +190,54 @@ static void write_is_not_confused_with_the_load(void **state)
     UNUSED(state);
     run(LED_BY_1 "at 1s isolate 1\ndel k0 on 1 nowait\nat 6s load 5/s\nat 15s heal\nat 20s");
     assert_write(0, "del k0 on 1", "lost");
+}
+
+/* ---- advice ---- */
+
+/* Each row is about the moment at 9 s. */
+static const struct guide_row {
+    const char *name, *plan, *text, *action;
+} guide_rows[] = {
+    { "guide_waits_for_a_leader", WATCH "kill 3 4 5\n", "elect a leader", "" },
+    { "guide_asks_for_a_partition", LED_BY_1, "Press Partition", "partition" },
+    { "guide_heals_a_useless_partition", LED_BY_1 "isolate 2\n", "Press Partition", "heal" },
+    { "guide_asks_for_a_write", LED_BY_1 "isolate 1\n", "write there", "" },
+    { "guide_waits_for_a_second_leader", LED_BY_1 "at 8.9s isolate 1\nput x 1 on 1 nowait\n",
+      "Wait until", "" },
+    { "guide_asks_to_heal", LED_BY_1 "isolate 1\nput x 1 on 1 nowait\n", "Press Heal", "heal" },
+};
+
+static void guide_row_holds(void **state)
+{
+    const struct guide_row *row = *state;
+    char plan[256];
+    snprintf(plan, sizeof(plan), "%sat 10s\n", row->plan);
+    run(plan);
+    json_decref(state_at(9));
+
+    const json_t *guide = json_object_get(reply, "guide"), *steps = json_object_get(guide, "steps");
+    assert_contains(json_string_value(json_array_get(steps, (size_t)number_of(guide, "step"))),
+                    row->text);
+    assert_string_equal(text_of(guide, "action"), row->action);
+}
+
+static void suggested_partition_leaves_a_running_majority(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "at 2s kill 4\nat 9s\n");
+    json_decref(state_at(1));
+    assert_string_equal(text_of(json_object_get(reply, "state"), "partition"), "1 2 | 3 4 5");
+    json_decref(state_at(3));
+    assert_string_equal(text_of(json_object_get(reply, "state"), "partition"), "1 4 | 2 3 5");
+}
+
+static void free_play_without_the_noop_keeps_its_timers(void **state)
+{
+    UNUSED(state);
+    call(
+        json_pack("{ss,ss,ss,sb}", "call", "begin", "peers", "3", "seed", "7", "hasPreVote", true));
+    assert_contains(text_of(reply, "plan"),
+                    "cluster 3 seed 7 preset hand pre-vote on election 1.5s..3s heartbeat 300ms\n");
 }
 
 /* ---- messages ---- */
@@ -326,6 +378,9 @@ int main(void)
     GROUP_ROWS(write_rows, name, write_row_holds);
     GROUP_TEST(equal_writes_have_their_own_outcomes);
     GROUP_TEST(write_is_not_confused_with_the_load);
+    GROUP_ROWS(guide_rows, name, guide_row_holds);
+    GROUP_TEST(suggested_partition_leaves_a_running_majority);
+    GROUP_TEST(free_play_without_the_noop_keeps_its_timers);
     GROUP_TEST(vote_request_moves_in_small_steps);
     GROUP_TEST(dropped_message_never_arrives);
     GROUP_TEST(explanation_says_what_the_noop_commits);

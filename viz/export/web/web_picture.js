@@ -85,11 +85,8 @@ function drawTimer(steps, y) {
   return at(-width / 2, y, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
 }
 
-/* A leader shows its votes only until its first client entry. After that, they would look like
- * acknowledgments. */
 function drawPeer(peer, id, [x, y], scale) {
-  const hasVotes = peer.votes && !peer.hasClientEntry && !peer.authority && peer.condition === "up",
-        left = PADDING - CARD.width / 2;
+  const left = PADDING - CARD.width / 2, hasTimer = peer.timer !== undefined;
   const hasCommit = peer.commitIndex !== undefined;
   /* the term has its own row, so that the back row of a class can read it */
   const words = [
@@ -102,20 +99,14 @@ function drawPeer(peer, id, [x, y], scale) {
   return make(
       "g", {class: roleClass(peer), transform: `translate(${x} ${y}) scale(${scale})`},
       box(CARD.width, CARD.height, 10), ...words,
-      hasVotes ? label(left, 19, "start long", peer.role === "pre-candidate" ? "yes" : "votes")
-          : peer.authority ? label(left, 20, "start long", peer.authority)
-          : peer.ok        ? label(left, 20, "start", peer.ok)
-                           : "",
-      hasVotes                       ? drawVotes(peer.votes)
-          : peer.timer === undefined ? ""
-                                     : drawTimer(peer.timer, peer.chosen ? 24.5 : 18),
-      peer.chosen ? label(left, 16, "ballot start", `voted for ${peer.chosen}`) : "",
+      peer.note
+          ? label(left, 20, peer.votes || peer.note.length > 12 ? "start long" : "start", peer.note)
+          : "",
+      peer.votes     ? drawVotes(peer.votes)
+          : hasTimer ? drawTimer(peer.timer, peer.chosen ? 24.5 : 18)
+                     : "",
+      peer.chosen ? label(left, hasTimer ? 16 : 20, "ballot start", peer.chosen) : "",
       peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
-}
-
-function sideName(side) {
-  if (side.some(peer => peer.hasUnknownVoters)) return "side";
-  return side.every(peer => peer.inMinority) ? "minority" : "majority";
 }
 
 /* Return the peers in clockwise order. They keep their places unless the sides of a partition would
@@ -143,7 +134,7 @@ function hullOf(points) {
 
 /* Draw a tinted region around one side of a partition. Its name is on the outside of the ring. */
 function drawSide(group, peers, ring) {
-  const count = peers.length, name = sideName(group.map(id => peers[id - 1]));
+  const count = peers.length, name = peers[group[0] - 1].side;
   const places = group.map(id => placeOf(id, count, ring)).sort((a, b) => a[1] - b[1]);
   const dx = ring.card * CARD.width / 2 - 8, dy = ring.card * CARD.height / 2 - 8;
   const corners = places.flatMap(
@@ -435,8 +426,7 @@ function drawLogs(state, minimum, isNarrow, asTarget = asItIs) {
     isBare: Boolean(repair)
   },
         xOf = x => size.name + (x + 0.5) * size.column, HEAD = isNarrow ? 24 : 44, MARKS = 42;
-  const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24,
-        isSafe = state.verdict !== "UNSAFE";
+  const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24;
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) +
       WALL * walls.filter(wall => wall < id).length +
       size.row * peers.filter((peer, i) => peer.deleted && i + 1 < id).length;
@@ -458,32 +448,28 @@ function drawLogs(state, minimum, isNarrow, asTarget = asItIs) {
       isNarrow ? "" : label(xOf(-0.5) + 3, 10, "note start", "index"),
       ...drawIndexes(first, columns, xOf, size, HEAD - 15),
       ...peers.map(
-          (peer, i) => at(
-              1, yOf(i + 1), peer.condition === "dead" ? "log down" : "log",
-              asTarget(i + 1, drawName(peer, i + 1, size, peers)),
-              ...columns.map(
-                  x => peer.endsAt >= 0
-                      ? ""
-                      : drawEntry(
-                            xOf(x) - 1, size, peer.log[x], x <= peer.commit,
-                            !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x],
-                            peer.commands?.[x])),
-              hasBallots ? drawBallot(right + 22, peer) : "",
-              peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
-              peer.endsAt >= 0
-                  ? label(
-                        size.name + 10, 0, "note start",
-                        peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty")
-                                    : "")),
+          (peer, i) =>
+              at(1, yOf(i + 1), peer.condition === "dead" ? "log down" : "log",
+                 asTarget(i + 1, drawName(peer, i + 1, size, peers)),
+                 ...columns.map(
+                     x => peer.endsAt >= 0 ? ""
+                                           : drawEntry(
+                                                 xOf(x) - 1, size, peer.log[x], x <= peer.commit,
+                                                 !repair && peer.was?.[x], peer.commands?.[x])),
+                 hasBallots ? drawBallot(right + 22, peer) : "",
+                 peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
+                 peer.endsAt >= 0
+                     ? label(
+                           size.name + 10, 0, "note start",
+                           peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty")
+                                       : "")),
       ...walls.map(
-          id =>
-              at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", {d: `M0 0H${right}`}),
-                 pill(size.name / 2, 0, "", "partition"),
-                 walls.length > 1
-                     ? ""
-                     : pill(
-                           (size.name + right) / 2, 0, "",
-                           `↑ ${sideName(peers.slice(0, id))} ↓ ${sideName(peers.slice(id))}`))),
+          id => at(
+              0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", {d: `M0 0H${right}`}),
+              pill(size.name / 2, 0, "", "partition"),
+              state.groups.length === 2 && walls.length === 1
+                  ? pill((size.name + right) / 2, 0, "", `↑ ${peers[0].side} ↓ ${peers[id].side}`)
+                  : "")),
       ...probed, ...outlines,
       ...state.showsProgress
           ? peers.map((peer, i) => at(1, yOf(i + 1), "", drawProgress(peer, first, xOf, size)))

@@ -138,8 +138,11 @@ static json_t *ballot_json(const struct cluster_state *cluster, uint32_t id)
 static void add_details(json_t *json, const struct model *model, uint32_t id, uint64_t first)
 {
     json_t *was = json_array();
+    bool is_unsafe = model_verdict(model) == RUNNING_UNSAFE;
     for (uint64_t index = first; index <= model->cluster.log_end; index++) {
-        uint64_t term = entries_overwritten_term(model, id, index);
+        /* a harmless overwrite is news only until there is a later entry */
+        bool is_shown = is_unsafe || index == model->cluster.log_end;
+        uint64_t term = is_shown ? entries_overwritten_term(model, id, index) : 0;
         json_array_append_new(was, term != 0 ? removed_json(model, id, index, term) : json_null());
     }
 
@@ -220,6 +223,29 @@ static const char *message_class(const struct message_event *message)
     return is_rejection ? "rejection" : words->is_ballot ? "vote" : "";
 }
 
+/* Add the `note` in the last row of a card, and the `votes` if it is about them. A leader shows its
+ * votes only until its first client entry. After that, they would look like acknowledgments. */
+static void add_note(json_t *json, const struct model *model, const struct view *view, uint32_t id)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    const struct status_page *page = &cluster->peer[id].page;
+    struct quorum_text authority = quorum_authority(cluster, id, false);
+    peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
+    bool has_votes = page->role != FOLLOWER && page->votes != 0 &&
+                     strcmp(condition_name(cluster, id), "up") == 0;
+    bool is_past_election = state_has_reconfigured(cluster, id) ||
+                            (page->role == LEADER && entries_has_client_entry(model, id));
+
+    json_t *note = NULL;
+    if (authority.text[0] != '\0') note = json_string(authority.text);
+    else if (has_votes && !is_past_election) {
+        note = json_string(page->role == PRE_CANDIDATE ? "yes" : "votes");
+        json_object_set_new(json, "votes", votes_json(cluster, id));
+    } else if (peer_count(known) == 1) note = json_string("no ok yet");
+    else if (known != 0) note = json_sprintf("%s ok", quorum_short_share(cluster, id, known).text);
+    if (note != NULL) json_object_set_new(json, "note", note);
+}
+
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -253,32 +279,16 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "fault", json_string(state_peer_fault(peer)));
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / WEB_TIMER_STEPS)));
-    if (peer->page.role != FOLLOWER && peer->page.votes != 0 &&
-        !state_has_reconfigured(cluster, id))
-        json_object_set_new(json, "votes", votes_json(cluster, id));
+    add_note(json, model, view, id);
 
-    if (!quorum_is_known(cluster)) json_object_set_new(json, "hasUnknownVoters", json_true());
-    else if (!state_has_quorum(cluster, id, side_of(cluster, id)))
-        json_object_set_new(json, "inMinority", json_true());
+    json_object_set_new(json, "side", json_string(side_name(cluster, id)));
     if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
-        json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
-    if (peer->page.role == LEADER && entries_has_client_entry(model, id))
-        json_object_set_new(json, "hasClientEntry", json_true());
+        json_object_set_new(json, "chosen",
+                            json_sprintf("voted for %u", state_chosen_candidate(cluster, id)));
     /* a card has little room, so it shows the commit index only if the plan asks for it */
     if (strip_is_active(view) && view->strip.lesson.shows_commit)
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
 
-    peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
-    if (known > 0)
-        json_object_set_new(
-            json, "ok",
-            peer_count(known) == 1
-                ? json_string("no ok yet")
-                : json_sprintf("%s ok", quorum_short_share(cluster, id, known).text));
-
-    struct quorum_text authority = quorum_authority(cluster, id, false);
-    if (authority.text[0] != '\0')
-        json_object_set_new(json, "authority", json_string(authority.text));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);
