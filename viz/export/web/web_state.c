@@ -138,8 +138,11 @@ static json_t *ballot_json(const struct cluster_state *cluster, uint32_t id)
 static void add_details(json_t *json, const struct model *model, uint32_t id, uint64_t first)
 {
     json_t *was = json_array();
+    bool is_unsafe = model_verdict(model) == RUNNING_UNSAFE;
     for (uint64_t index = first; index <= model->cluster.log_end; index++) {
-        uint64_t term = entries_overwritten_term(model, id, index);
+        /* a harmless overwrite is news only until there is a later entry */
+        bool is_shown = is_unsafe || index == model->cluster.log_end;
+        uint64_t term = is_shown ? entries_overwritten_term(model, id, index) : 0;
         json_array_append_new(was, term != 0 ? removed_json(model, id, index, term) : json_null());
     }
 
@@ -220,6 +223,29 @@ static const char *message_class(const struct message_event *message)
     return is_rejection ? "rejection" : words->is_ballot ? "vote" : "";
 }
 
+/* Add the `note` in the last row of a card, and the `votes` if it is about them. A leader shows its
+ * votes only until its first client entry. After that, they would look like acknowledgments. */
+static void add_note(json_t *json, const struct model *model, const struct view *view, uint32_t id)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    const struct status_page *page = &cluster->peer[id].page;
+    struct quorum_text authority = quorum_authority(cluster, id, false);
+    peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
+    bool has_votes = page->role != FOLLOWER && page->votes != 0 &&
+                     strcmp(condition_name(cluster, id), "up") == 0;
+    bool is_past_election = state_has_reconfigured(cluster, id) ||
+                            (page->role == LEADER && entries_has_client_entry(model, id));
+
+    json_t *note = NULL;
+    if (authority.text[0] != '\0') note = json_string(authority.text);
+    else if (has_votes && !is_past_election) {
+        note = json_string(page->role == PRE_CANDIDATE ? "yes" : "votes");
+        json_object_set_new(json, "votes", votes_json(cluster, id));
+    } else if (peer_count(known) == 1) note = json_string("no ok yet");
+    else if (known != 0) note = json_sprintf("%s ok", quorum_short_share(cluster, id, known).text);
+    if (note != NULL) json_object_set_new(json, "note", note);
+}
+
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -253,32 +279,16 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "fault", json_string(state_peer_fault(peer)));
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / WEB_TIMER_STEPS)));
-    if (peer->page.role != FOLLOWER && peer->page.votes != 0 &&
-        !state_has_reconfigured(cluster, id))
-        json_object_set_new(json, "votes", votes_json(cluster, id));
+    add_note(json, model, view, id);
 
-    if (!quorum_is_known(cluster)) json_object_set_new(json, "hasUnknownVoters", json_true());
-    else if (!state_has_quorum(cluster, id, side_of(cluster, id)))
-        json_object_set_new(json, "inMinority", json_true());
+    json_object_set_new(json, "side", json_string(side_name(cluster, id)));
     if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
-        json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
-    if (peer->page.role == LEADER && entries_has_client_entry(model, id))
-        json_object_set_new(json, "hasClientEntry", json_true());
+        json_object_set_new(json, "chosen",
+                            json_sprintf("voted for %u", state_chosen_candidate(cluster, id)));
     /* a card has little room, so it shows the commit index only if the plan asks for it */
     if (strip_is_active(view) && view->strip.lesson.shows_commit)
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
 
-    peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
-    if (known > 0)
-        json_object_set_new(
-            json, "ok",
-            peer_count(known) == 1
-                ? json_string("no ok yet")
-                : json_sprintf("%s ok", quorum_short_share(cluster, id, known).text));
-
-    struct quorum_text authority = quorum_authority(cluster, id, false);
-    if (authority.text[0] != '\0')
-        json_object_set_new(json, "authority", json_string(authority.text));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);
@@ -394,6 +404,30 @@ static json_t *colors_json(const struct model *model, bool is_figure)
     return json_stringn(digits, last + 1);
 }
 
+/* Return false if the peers never report their logs, as servers do. Empty logs would be wrong. */
+static bool has_logs(const struct model *model)
+{
+    return state_knows(recording_end_state(model->recording), STATE_LOG);
+}
+
+/* Add the verdict so far. A plan or a test can fail although the run is safe. As in the dashboard,
+ * that has its own `banner`, except in a lesson, which explains its failures itself. */
+static void add_verdict(json_t *state, const struct model *model, const struct view *view)
+{
+    enum running_verdict verdict = model_verdict(model);
+    enum failure_kind broken = model_shown_rule(model);
+    json_object_set_new(state, "verdict", json_string(running_verdict_words(verdict)));
+    if (broken != FAILURE_NONE)
+        json_object_set_new(state, "violation",
+                            json_string(strip_violation_title(view, model, failure_title(broken))));
+
+    const struct violation *violation = recording_violation(model->recording);
+    bool has_plan_failed =
+        model->behavior.failed_ns != TIME_NEVER && failure_is_unmet(violation_kind(violation));
+    if (has_plan_failed && !running_verdict_is_failure(verdict) && !strip_is_active(view))
+        json_object_set_new(state, "banner", json_string(violation_banner(violation)));
+}
+
 json_t *web_state_json(const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
@@ -413,19 +447,18 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     for (uint32_t id = 1; id <= cluster->slots; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
 
-    enum failure_kind broken = model_shown_rule(model);
-    const char *verdict = running_verdict_words(model_verdict(model));
-    json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
-                              "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
-                              "peers", peers, "messages", messages_json(model));
+    json_t *state = json_pack("{s:o,s:b,s:I,s:o,s:o}", "summary", sentences, "onlyLogs",
+                              shows_only_logs(model, view), "first", (json_int_t)first, "peers",
+                              peers, "messages", messages_json(model));
 
+    add_verdict(state, model, view);
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
     /* as in the dashboard, the client would distract from the text of a lesson */
     if (!strip_is_active(view)) json_object_set_new(state, "client", client_json(model));
     if (strip_label(view)[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_label(view)));
-    if (strip_is_active(view) && view->strip.lesson.hides_logs)
+    if ((strip_is_active(view) && view->strip.lesson.hides_logs) || !has_logs(model))
         json_object_set_new(state, "hidesLogs", json_true());
     if (model->numbers.phases.counts_answers && model->numbers.has_load_calls)
         json_object_set_new(state, "answers", json_integer((json_int_t)model->numbers.successes));
@@ -434,9 +467,6 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
-    if (broken != FAILURE_NONE)
-        json_object_set_new(state, "violation",
-                            json_string(strip_violation_title(view, model, failure_title(broken))));
     return state;
 }
 
