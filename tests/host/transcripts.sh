@@ -36,7 +36,10 @@ readme() {
     needs_go
     needs_namespaces
     needs_package etcd-server
+    needs_version libraft-dev 0.15
     is_current README.md
+    cp README.md "$work/out"
+    says '^FAIL .*both became leader'
 }
 
 course_guide() {

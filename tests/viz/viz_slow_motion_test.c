@@ -243,7 +243,7 @@ static void votes_get_as_much_time_as_the_empty_entry(void **state)
     down();
 }
 
-/* Step 2 of the README's tour: the leader steps down, another is elected, and repairs the log. */
+/* Step 4 of the README's tour: the leader steps down, another is elected, and repairs the log. */
 static void healing_is_shown_until_the_log_is_repaired(void **state)
 {
     UNUSED(state);
