@@ -31,17 +31,31 @@ void log_cache_init(struct log_cache *cache, uint64_t last_index)
     cache->slots = xcalloc(cache->capacity, sizeof(*cache->slots));
 }
 
+static struct log_block *newest_block(const struct log_cache *cache)
+{
+    CHECK(cache->blocks != NULL);
+    return cache->blocks->prev;
+}
+
+static void add_block(struct log_cache *cache, uint32_t capacity_bytes)
+{
+    struct log_block *block = xmalloc(sizeof(*block) + capacity_bytes);
+    *block = (struct log_block){ .capacity_bytes = capacity_bytes };
+    DL_APPEND(cache->blocks, block);
+}
+
+static bool has_room(const struct log_block *block, uint32_t bytes)
+{
+    return block->capacity_bytes - block->used_bytes >= bytes;
+}
+
 /* Return room for the data of a new entry, behind that of the newest one. */
 static uint8_t *allocate_data(struct log_cache *cache, uint32_t bytes)
 {
-    struct log_block *block = cache->blocks != NULL ? cache->blocks->prev : NULL;
-    if (block == NULL || block->capacity_bytes - block->used_bytes < bytes) {
-        uint32_t capacity_bytes = MAX_OF(bytes, BLOCK_BYTES);
-        block = xmalloc(sizeof(*block) + capacity_bytes);
-        *block = (struct log_block){ .capacity_bytes = capacity_bytes };
-        DL_APPEND(cache->blocks, block);
-    }
+    if (cache->blocks == NULL || !has_room(newest_block(cache), bytes))
+        add_block(cache, MAX_OF(bytes, BLOCK_BYTES));
 
+    struct log_block *block = newest_block(cache);
     uint8_t *data = block->data + block->used_bytes;
     block->used_bytes += bytes;
     block->entry_count++;
@@ -68,8 +82,7 @@ static void remove_oldest(struct log_cache *cache)
 
 static void remove_newest(struct log_cache *cache)
 {
-    CHECK(cache->blocks != NULL);
-    struct log_block *block = cache->blocks->prev;
+    struct log_block *block = newest_block(cache);
     const struct entry *entry = entry_slot(cache, cache->last_index--);
     block->used_bytes -= entry->bytes;
     CHECK(entry->data == block->data + block->used_bytes);
