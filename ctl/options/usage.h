@@ -5,7 +5,7 @@
 
 #include "base/exit_code.h"
 
-#define RINGSIDE_VERSION "1.5" /* the newest version in CHANGELOG.md */
+#define RINGSIDE_VERSION "1.6" /* the newest version in CHANGELOG.md */
 
 /* Return "ringside NAME", until the next call. A program without subcommands passes NULL for
  * `name`, here and below, and gets its own name. */
