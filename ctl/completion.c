@@ -4,7 +4,6 @@
 #include "ctl/subcommands.h"
 
 #include "base/embed.h"
-#include "base/events/trace_line.h"
 #include "base/raft/preset.h"
 #include "base/suggestion.h"
 #include "cluster/live/control/control_request.h"

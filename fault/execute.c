@@ -3,7 +3,6 @@
  * cluster/live/control/live_execute.c or cluster/sim/sim_backend.c. */
 #include "fault/execute.h"
 
-#include "base/events/trace_text.h"
 #include "fault/command_event.h"
 
 #include <stdio.h>

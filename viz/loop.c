@@ -2,7 +2,6 @@
  * regular intervals and after each key, and sleeps in poll in between. */
 #include "replay/explain/causal_chain/chain_search.h"
 #include "replay/model/client.h"
-#include "replay/model/entries.h"
 #include "replay/model/replay.h"
 #include "replay/record/wrong_answer.h"
 #include "viz/input/commands.h"

@@ -1,8 +1,6 @@
 /* base/events/operation_bar.c - places each call and answer by its rank among all of them. */
 #include "base/events/operation_bar.h"
 
-#include "base/raft/raft_types.h"
-
 static bool precedes(struct bar_end a, struct bar_end b)
 {
     return a.time_ns != b.time_ns ? a.time_ns < b.time_ns : !a.is_answer && b.is_answer;

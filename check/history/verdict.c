@@ -4,7 +4,6 @@
 
 #include "base/character.h"
 #include "base/events/operation_bar.h"
-#include "base/raft/raft_types.h"
 #include "base/text.h"
 #include "check/history/history_attempts.h"
 #include "check/history/history_event.h"

@@ -2,7 +2,6 @@
  * copy of its disk. Reports are input: they may be incomplete, or contradict each other. */
 #include "cluster/sim/machine_internal.h"
 
-#include "base/text.h"
 #include "check/coverage.h"
 #include "cluster/sim/checks/knowledge.h"
 

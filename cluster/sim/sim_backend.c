@@ -2,7 +2,6 @@
  * peers. */
 #include "cluster/sim/sim_backend.h"
 
-#include "base/events/trace_text.h"
 #include "check/history/verdict.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"

@@ -1,7 +1,6 @@
 /* ctl/modes/run_plan.c - runs one plan on a new cluster, and collects its result and its files. */
 #include "ctl/modes/run_plan.h"
 
-#include "base/events/node_problem.h"
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
@@ -9,7 +8,6 @@
 #include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/starvation.h"
 #include "cluster/live/control/status_json.h"
-#include "cluster/live/load/load_generator.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/progress.h"
 #include "ctl/runner/recorder.h"

@@ -5,7 +5,6 @@
 #include "replay/model/replay.h"
 #include "replay/record/apply_event.h"
 #include "viz/export/caption.h"
-#include "viz/export/selection.h"
 #include "viz/export/web/web_state.h"
 #include "viz/model/writes.h"
 

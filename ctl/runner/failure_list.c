@@ -1,7 +1,6 @@
 /* ctl/runner/failure_list.c - groups failed seeds, and converts them to YAML and JSON. */
 #include "ctl/runner/failure_list.h"
 
-#include "base/control_character.h"
 #include "ctl/runner/races.h"
 
 #include <limits.h>

@@ -439,8 +439,3 @@ char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
 {
     return random_plan_of_size(seed, traits, false, 0);
 }
-
-char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits)
-{
-    return random_plan_of_size(seed, traits, true, 0);
-}

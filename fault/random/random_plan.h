@@ -30,13 +30,11 @@ char *random_plan(uint64_t seed);
 /* Return a plan for users' nodes (`--node`). It takes about eight seconds to run, and contains only
  * faults and operations that these nodes support. */
 char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits);
-/* Return a plan for real processes, which ends by reading all keys. `traits` is NULL for Ringside's
- * Raft. */
-char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits);
 
 enum { RANDOM_PEERS_MAX = 9 };
 /* Return one of the plans above for so many peers: from traits->peers_min to RANDOM_PEERS_MAX, or 0
- * to let the seed choose. `traits` is NULL for Ringside's Raft. */
+ * to let the seed choose. `traits` is NULL for Ringside's Raft. A plan for real time ends by
+ * reading all keys. */
 char *random_plan_of_size(uint64_t seed, const struct node_traits *traits, bool is_real_time,
                           uint32_t peers);
 

@@ -3,7 +3,6 @@
 
 #include "base/events/state_member.h"
 #include "base/tap_output.h"
-#include "base/text.h"
 #include "fault/random/plan_traits.h"
 
 #include <jansson.h>

@@ -4,7 +4,6 @@
 
 #include "base/control_character.h"
 #include "base/events/node_problem.h"
-#include "base/events/trace_text.h"
 #include "base/exit_code.h"
 #include "base/last_error.h"
 #include "host/disk/file_calls.h"

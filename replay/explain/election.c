@@ -2,7 +2,6 @@
  * [R §5.2]. */
 #include "replay/explain/election.h"
 
-#include "base/events/trace_text.h"
 #include "fault/command_event.h"
 #include "replay/explain/election_internal.h"
 #include "replay/model/replay.h"

@@ -1,7 +1,6 @@
 /* replay/model/client_operations.c - finds the call of each answer by the operation's number. */
 #include "replay/model/client_operations.h"
 
-#include "base/raft/raft_types.h"
 #include "check/history/history.h"
 
 #include <string.h>

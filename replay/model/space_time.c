@@ -9,7 +9,6 @@
 #include "replay/record/entry_texts.h"
 
 #include "base/events/message_text.h"
-#include "base/events/message_words.h"
 #include <stdio.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 #include "replay/record/numbers.h"
 
 #include "base/events/operation_event.h"
-#include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command_event.h"
 #include "fault/plan/expect.h"

@@ -3,8 +3,6 @@
 
 #include <stdio.h>
 
-#include "base/raft/preset.h"
-
 #include <string.h>
 
 /* Upper bound on indexes from untrusted pages, so that arithmetic on them cannot overflow. */

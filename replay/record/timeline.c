@@ -1,7 +1,6 @@
 /* replay/record/timeline.c - extends the timeline as time passes and marks events on it. */
 #include "replay/record/timeline.h"
 
-#include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command_event.h"
 

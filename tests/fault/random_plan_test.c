@@ -86,7 +86,7 @@ static void real_plans_suit_nodes_and_servers(void **state)
 
         struct plan plan;
         struct parse_error error;
-        char *text = random_plan_in_real_time(seed, &traits);
+        char *text = random_plan_of_size(seed, &traits, true, 0);
         assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
         if (plan_check_support("plan", &plan, coverage, false) != ERR_OK)
             fail_msg("%s", err_context());

@@ -2,7 +2,6 @@
 #include "viz/export/caption.h"
 
 #include "base/events/message_text.h"
-#include "base/events/message_words.h"
 #include "replay/model/summary/summary.h"
 
 #include <stdio.h>

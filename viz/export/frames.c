@@ -5,7 +5,6 @@
 #include "base/events/operation_event.h"
 #include "base/events/trace_text.h"
 #include "replay/explain/causal_chain/chain_search.h"
-#include "replay/model/entries.h"
 #include "replay/model/replay.h"
 #include "replay/record/entry_texts.h"
 #include "viz/export/caption.h"

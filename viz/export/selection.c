@@ -2,8 +2,6 @@
 #include "viz/export/selection.h"
 
 #include "base/events/operation_event.h"
-#include "base/events/trace_text.h"
-#include "base/text.h"
 #include "replay/model/feed.h"
 #include "replay/record/entry_texts.h"
 

@@ -6,7 +6,6 @@
 #include "replay/explain/election.h"
 #include "replay/model/client.h"
 #include "replay/model/summary/summary.h"
-#include "replay/record/recording.h"
 #include "viz/input/prompt_keys.h"
 #include "viz/input/save.h"
 #include "viz/view/lesson_strip.h"

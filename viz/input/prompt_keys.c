@@ -1,7 +1,6 @@
 /* viz/input/prompt_keys.c - prepares the command that the user types. */
 #include "viz/input/prompt_keys.h"
 
-#include "base/character.h"
 #include "base/text.h"
 #include "replay/model/summary/summary.h"
 #include "viz/input/split_vote.h"

@@ -1,7 +1,6 @@
 /* viz/model/writes.c - finds an operation's log entry by comparing commands. */
 #include "viz/model/writes.h"
 
-#include "base/events/trace_text.h"
 #include "base/raft/preview_text.h"
 #include "base/text.h"
 #include "replay/model/client.h"

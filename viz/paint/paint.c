@@ -2,7 +2,6 @@
  * text. */
 #include "viz/paint/paint.h"
 
-#include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command.h"
 

@@ -2,8 +2,6 @@
  * terminal. */
 #include "viz/paint/palette.h"
 
-#include "replay/model/feed.h"
-
 #include <langinfo.h>
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,6 @@
  * the faults below it. A single row marks only failures. */
 #include "viz/paint/paint.h"
 
-#include "base/events/trace_text.h"
 #include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>

@@ -2,7 +2,6 @@
  * cluster/live/peer_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live/control/live_execute.h"
 
-#include "base/events/trace_text.h"
 #include "check/history/history_event.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/status_json.h"

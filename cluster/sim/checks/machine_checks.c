@@ -2,7 +2,6 @@
  * to the oracle. */
 #include "cluster/sim/checks/machine_checks.h"
 
-#include "base/text.h"
 #include "cluster/sim/checks/leader_checks.h"
 
 #include <string.h>

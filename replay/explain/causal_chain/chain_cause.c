@@ -4,7 +4,6 @@
 
 #include "base/events/operation_event.h"
 #include "base/events/state_member.h"
-#include "base/events/trace_text.h"
 #include "base/text.h"
 #include "replay/explain/causal_chain/chain_cause_internal.h"
 #include "replay/explain/causal_chain/chain_reasons.h"

@@ -2,7 +2,6 @@
  * its link. */
 #include "replay/explain/causal_chain/chain_fault.h"
 
-#include "base/events/trace_text.h"
 #include "fault/command_event.h"
 #include "replay/model/feed.h"
 #include "replay/model/replay.h"

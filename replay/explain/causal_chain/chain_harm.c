@@ -4,7 +4,6 @@
 
 #include "base/events/operation_event.h"
 #include "replay/explain/causal_chain/chain_cause.h"
-#include "replay/explain/causal_chain/chain_search.h"
 #include "replay/model/summary/summary.h"
 
 #include <string.h>

@@ -3,7 +3,6 @@
 #include "replay/explain/causal_chain/chain_reasons.h"
 
 #include "base/events/operation_event.h"
-#include "base/events/trace_text.h"
 #include "fault/command_event.h"
 #include "replay/explain/explanation.h"
 #include "replay/model/entries.h"

@@ -4,7 +4,6 @@
 #include "viz/paint/diagram/message_position.h"
 
 #include "base/events/message_text.h"
-#include "base/events/message_words.h"
 #include <string.h>
 
 /* While a message moves, its label stays at this fraction of the wire. The label is closer to the

@@ -2,7 +2,6 @@
  * recorded event, or during playback. */
 #include "viz/paint/diagram/message_position.h"
 #include "base/events/message_text.h"
-#include "base/events/message_words.h"
 
 /* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;

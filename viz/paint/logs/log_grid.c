@@ -3,7 +3,6 @@
 #include "viz/paint/logs/log_grid.h"
 
 #include "replay/model/entries.h"
-#include "replay/model/summary/summary.h"
 #include "replay/record/recording.h"
 #include "viz/view/log_selection.h"
 

@@ -1,8 +1,5 @@
 /* viz/paint/panes/events_pane.c - the events pane: the time, peers and description of each event,
  * newest last. */
-#include "base/events/trace_text.h"
-#include "replay/model/entries.h"
-#include "viz/paint/frame/panes.h"
 #include "viz/paint/sentence.h"
 #include "viz/view/filter.h"
 

@@ -2,8 +2,6 @@
  * names the phases of the run. */
 #include "viz/paint/paint.h"
 
-#include "base/text.h"
-
 #include <math.h>
 #include <string.h>
 
