@@ -307,17 +307,19 @@ static void add_resumption(struct evidence *evidence, const struct trace_event *
 
 static void add_step_down(struct evidence *evidence, const struct trace_event *event)
 {
+    const struct reign *reign = &evidence->reigns[newest_reign(evidence)];
     uint32_t challenger = event->other;
     evidence->leadership_ns = event->time_ns;
     for (uint32_t id = 1; id <= evidence->slots; id++) {
         struct repetition *depositions = &evidence->peer[id].depositions;
         if (id == event->self || evidence->peer[id].candidate_term != event->term) continue;
 
-        repeat(evidence, depositions, event->time_ns);
+        /* a peer that was in a higher term before this leader won has not timed out under it */
+        if (!peer_in(reign->above, id)) repeat(evidence, depositions, event->time_ns);
         challenger = id;
     }
 
-    bool is_newest = evidence->reigns[newest_reign(evidence)].leader == event->self;
+    bool is_newest = reign->leader == event->self;
     if (is_newest && evidence->term == event->term && event->term == event->old_term)
         add_rival(evidence, event->self, event->time_ns);
     if (is_newest) challenge(evidence, challenger, event->time_ns);

@@ -772,7 +772,10 @@ static const struct reign *needless_end(const struct diagnosis *diagnosis)
     }
     bool had_contact =
         peer_in(close, reign->rival) && support_suffices(diagnosis, reign->leader, close);
-    return had_contact ? reign : NULL;
+
+    /* a peer that was already in a higher term, as after a partition, rightly deposes the leader */
+    bool had_old_term = (reign->above & close) != 0;
+    return had_contact && !had_old_term ? reign : NULL;
 }
 
 /* Try three kinds of actors: a leader that was deposed for no reason, the current leader, and,

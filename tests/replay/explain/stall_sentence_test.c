@@ -149,6 +149,30 @@ static void progress_is_not_called_a_stall(void **state)
     }
 }
 
+/* In the README's tour, a peer returns with a high term. It deposes the leader, and with these
+ * seeds also the next one, which is elected before the others have learned that term. */
+static void returning_peer_is_no_stall(void **state)
+{
+    static const struct {
+        int seed, isolated_s, healed_s;
+    } tours[] = { { 9, 9, 7 }, { 20, 13, 8 }, { 200, 2, 4 }, { 269, 2, 3 } };
+    UNUSED(state);
+
+    for (size_t i = 0; i < COUNT(tours); i++) {
+        char plan[256];
+        snprintf(plan, sizeof(plan),
+                 "cluster 5 seed %d preset watch\ntimeout 4\nwait 3s\nkill 4\nwait 4s\n"
+                 "restart 4\nwait 1s\nisolate 4\nput x 1\nwait %ds\nheal\nwait %ds\n"
+                 "wait leader\nwait 500ms\n",
+                 tours[i].seed, tours[i].isolated_s, tours[i].healed_s);
+        RUN("sim", "--record", sandbox_path("a.rec"), sandbox_file("a.plan", plan));
+
+        char *frame = RUN("play", sandbox_path("a.rec"), "--dump", "--size", WIDE).out;
+        frame[strcspn(frame, ".")] = '\0';
+        assert_contains(frame, " leads term ");
+    }
+}
+
 /* ---- live clusters ---- */
 
 static const struct live_row {
@@ -233,6 +257,7 @@ int main(void)
     for (size_t i = 0; i < COUNT(recorded_rows); i++)
         add_test(recorded_rows[i].name, recording_quotes_the_verdict, &recorded_rows[i]);
     add_test("progress is not called a stall", progress_is_not_called_a_stall, NULL);
+    add_test("a returning peer is no stall", returning_peer_is_no_stall, NULL);
 
     for (size_t i = 0; i < COUNT(live_rows); i++)
         add_test(live_rows[i].name, live_places_agree_with_the_client, &live_rows[i]);
