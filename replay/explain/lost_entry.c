@@ -466,6 +466,17 @@ static void find_deletions(struct loss *loss)
     }
 }
 
+static bool deletes_only_noop(const struct loss *loss)
+{
+    const struct trace_event *deletion = &loss->deletion;
+    if (deletion->last_index > deletion->first_index) return false;
+
+    recording_show(loss->recording, loss->last - 1, loss->model);
+    uint64_t term = state_term_at(&loss->model->cluster, deletion->self, loss->index);
+    return preview_is_noop(
+        entries_find(recording_texts(loss->recording), deletion->self, loss->index, term));
+}
+
 bool lost_entry_explain(const struct recording *recording, struct explanation *steps)
 {
     uint64_t end = recording_end(recording);
@@ -483,6 +494,11 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
 
     loss.model = recording_model(recording);
     loss.index = loss.deletion.first_index;
+    if (steps->count > 0 && deletes_only_noop(&loss)) {
+        model_free(loss.model);
+        return false;
+    }
+
     steps->count = 0;
     find_deletions(&loss);
     explain_causes(&loss);

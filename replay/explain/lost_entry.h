@@ -7,7 +7,8 @@
 #include "replay/explain/explanation.h"
 
 /* If a peer has deleted conflicting entries after the last of `steps`, replace the steps with those
- * of the last deletion, from the write to its replacement. Otherwise, return false. */
+ * of the last deletion, from the write to its replacement. Otherwise, return false. A lost noop
+ * replaces no steps, because no user has written it. */
 bool lost_entry_explain(const struct recording *recording, struct explanation *steps);
 
 #endif

@@ -422,14 +422,30 @@ bool chain_add_lost_write(struct out *out, const struct chain_walk *walk, const 
 
 static void explain_operation(const struct moment *now)
 {
-    bool is_read = operation_event_decode(now->event).op == OPERATION_GET;
+    struct operation_event operation = operation_event_decode(now->event);
+    bool is_read = operation.op == OPERATION_GET;
+    bool has_failed = operation.answer == ANSWER_ERROR || operation.answer == ANSWER_FALSE;
+
     if (now->event->kind == TRACE_CALLED)
         out_add(now->out, is_read ? " It must see every write that was answered before now."
                                   : " It must take effect at most once, before its answer.");
     else if (now->walk->chain->by_stale_leader[now->row])
         out_add(now->out, " It cannot know what a newer leader has written.");
     else if (is_read) out_add(now->out, " Compare this value with the earlier writes.");
+    else if (has_failed) out_add(now->out, " This write has failed, so no read may see it.");
     else out_add(now->out, " Every later read must reflect this operation.");
+}
+
+/* A command such as `kill 1 2` has one event for each peer. Return true if another one follows. */
+static bool stops_more_peers(const struct moment *now)
+{
+    uint64_t at = now->walk->chain->row[now->row].position;
+    uint64_t end_ns = now->event->time_ns + NS_PER_MS;
+    struct trace_event next;
+
+    while (recording_event(now->walk->recording, ++at, &next) && next.time_ns < end_ns)
+        if (next.kind == now->event->kind && next.other != now->event->other) return true;
+    return false;
 }
 
 static void explain_stop(const struct moment *now)
@@ -439,6 +455,11 @@ static void explain_stop(const struct moment *now)
     if (now->event->kind == TRACE_KILLED && now->event->is_power_cut &&
         now->walk->chain->ignored == FAILURE_STORE_FIRST)
         out_add(now->out, " Peer %u loses the writes that it has not synced.", now->event->other);
+    if (stops_more_peers(now)) {
+        out_add(now->out, " Other peers stop at the same time.");
+        return;
+    }
+
     if (peer_count(stopped) > 1) {
         out_add(now->out, " ");
         summary_name_peers(now->out, stopped);
@@ -478,7 +499,7 @@ static const char *const fixed_reasons[TRACE_KIND_COUNT] = {
     [TRACE_APPEND_REJECTED_TERM] = "Such a request must have no effect, not even on the timer.",
     [TRACE_APPEND_REJECTED_SHORT] = "The leader must retry with earlier entries.",
     [TRACE_APPEND_REJECTED_PREV] = "The leader must retry with earlier entries.",
-    [TRACE_DISK_FAILED] = "Until then, it can neither vote nor count itself for an entry.",
+    [TRACE_DISK_FAILED] = "Until a write works, it can neither vote nor count itself for an entry.",
     [TRACE_SKEWED] = "This changes how fast that peer's timers run.",
 };
 

@@ -103,9 +103,9 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
     },
     [MUST_KEEP_COMMITS] = {
         "a peer never lowers its commit index or deletes a committed entry (Figure 2).",
-        "a follower takes the leader's commit index only if it is higher than its own, and "
-        "deletes only entries that conflict with the leader's. A committed entry never conflicts "
-        "(section 5.4, Figure 2).",
+        "a follower takes a commit index from an append or a snapshot only if it is higher than "
+        "its own. It deletes only entries that conflict with the leader's, and a committed entry "
+        "never does (section 5.4, Figure 2).",
     },
     [MUST_REPORT_UNKNOWN] = {
         "a deposed leader reports no failure, because the entry may still commit (section 8).",

@@ -232,9 +232,13 @@ static void search_recording(struct search *search)
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
         add_restart(search, search->found[0], search->end, search->peer[i]);
 
-    /* for these rules, the follower's last append request is usually the cause */
-    if (is_rule(search, FAILURE_LEADER_STABILITY) || is_rule(search, FAILURE_COMMIT_DURABILITY) ||
-        is_rule(search, FAILURE_STATE_MACHINE_SAFETY))
+    /* For these rules, the follower's last append request is usually the cause. But a snapshot can
+     * also set the commit index, so take the last message of any kind if that index has fallen. */
+    if (search->violation->reason == VIOLATION_COMMIT_DECREASED)
+        search_add_last(search, 0, search->end, TRACE_RECEIVED, search->peer[0], 0);
+    else if (is_rule(search, FAILURE_LEADER_STABILITY) ||
+             is_rule(search, FAILURE_COMMIT_DURABILITY) ||
+             is_rule(search, FAILURE_STATE_MACHINE_SAFETY))
         search_add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);
 
     /* the request has carried the entry that the violation names, or has directly followed it */

@@ -113,6 +113,35 @@ static void assert_steps(const char *path, const char *const *phrases)
     assert_phrases(text, phrases);
 }
 
+#define MISLEADING "tests/host/programs/misleading.py "
+
+static const struct node_row {
+    const char *name, *node, *plan, *phrases[3];
+} node_rows[] = {
+    { "a refused write must not be seen",
+      MISLEADING "refuses",
+      "cluster 3\nput 1 1\nput 1 2 expect any result\nget 1\n",
+      { "with an error", "no read may see it" } },
+    { "a snapshot can lower the commit index",
+      MISLEADING "old-snapshot",
+      "cluster 3\nput x 1\nput x 2\nwait 1s\n",
+      { "install_snapshot", "snapshot" } },
+    { "no majority is left in the middle of a kill",
+      "examples/raft.py",
+      "cluster 3\nput x 1\nkill 1 2\nput x 2\n",
+      { "Other peers stop at the same time.", "not a majority" } },
+};
+
+static void steps_of_a_node_are_true(void **state)
+{
+    const struct node_row *row = *state;
+    const char *path = sandbox_path("a.rec");
+
+    RUN("sim", "--no-shrink", "--node", row->node, "--record", path,
+        sandbox_file("a.plan", row->plan));
+    assert_steps(path, row->phrases);
+}
+
 /* These plans are the smallest ones of failing seeds. */
 static const struct seed_row {
     const char *name, *bug, *plan, *rows[3], *cause;
@@ -633,6 +662,8 @@ int main(void)
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(chain_rows, name, lanes_keep_the_chain, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(seed_rows, name, chain_of_a_seed_is_marked, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_ROWS_WITH(node_rows, name, steps_of_a_node_are_true, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(mistake_rows, name, seed_has_a_cause, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(cause_rows, name, failed_write_states_its_cause, sandbox_setup,

@@ -267,6 +267,20 @@ static void long_headline_keeps_the_label_and_the_time(void **state)
     replay_close(&replay);
 }
 
+/* Peer 2 is cut off as soon as it has won, so its noop is its only entry. */
+static void lost_noop_does_not_hide_the_election(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_faults(
+        "at 1s timeout 2\nawait election within 1s\nisolate 2\nwait 1s\nheal\nwait 1s\n");
+    struct explanation steps = { 0 };
+    assert_true(lost_entry_explain(recording, &steps));
+
+    assert_true(election_explain(recording, &steps));
+    assert_false(lost_entry_explain(recording, &steps));
+    recording_free(recording);
+}
+
 static void lost_write_is_explained(void **state)
 {
     UNUSED(state);
@@ -482,6 +496,7 @@ int main(void)
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_named_and_starts_at_the_kill),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
+        cmocka_unit_test(lost_noop_does_not_hide_the_election),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(all_lost_writes_are_named),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),

@@ -1,0 +1,34 @@
+#!/usr/bin/python3 -BS
+"""examples/raft.py with bugs whose explanations once were false. The argument names one."""
+import os
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../../../examples")
+import raft
+
+
+class RefusesExecutedWrite(raft.Raft):
+    """Tells the client that the write of 2 has failed, although it has taken effect."""
+
+    def on_request(self, client, operation, msg_id, **arguments):
+        if self.role == raft.LEADER and arguments.get("value") == 2:
+            self.send(client, "error", in_reply_to=msg_id, code=14, text="aborted")
+            self.store[arguments["key"]] = 2
+        else:
+            super().on_request(client, operation, msg_id, **arguments)
+
+
+class InstallsOldSnapshot(raft.Raft):
+    """Takes its commit index from a snapshot that is older than its state."""
+
+    def send_batch(self, node):
+        super().send_batch(node)
+        if self.commit_index > 1:
+            self.send(node, "install_snapshot", term=self.current_term, last_included_index=1)
+
+    def on_install_snapshot(self, src, term, last_included_index):
+        self.commit_index = self.last_applied = last_included_index
+
+
+raft.Raft = {"refuses": RefusesExecutedWrite, "old-snapshot": InstallsOldSnapshot}[sys.argv[1]]
+raft.main()
