@@ -121,7 +121,8 @@ void safety_events_missed(struct safety *safety, uint32_t self);
  * bound at any time. */
 void safety_blame_clock(const struct safety *safety, struct violation *violation);
 /* If a declaration or a further report of a user's node can make the behavior legal, say so in the
- * violation's detail. safety_check_event() does this for its own violations. */
+ * violation's detail. Also name a power cut that may have caused it. safety_check_event() does this
+ * for its own violations. */
 void safety_name_declaration(const struct safety *safety, struct violation *violation);
 /* Return true if peer `id` (1..PEER_MAX) has led since its start and no longer does, or if it may
  * have stepped down in a missed event (Y11). */

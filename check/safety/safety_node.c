@@ -118,6 +118,7 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
         if (safety_has_stepped_down(safety, violation->peer))
             explain_shorter_log(safety, violation);
         break;
+    case VIOLATION_NODE_CRASHED:
     case VIOLATION_TERM_FORGOTTEN:
     case VIOLATION_VOTE_FORGOTTEN:
     case VIOLATION_VOTE_NOT_RESTORED:

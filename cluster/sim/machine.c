@@ -475,7 +475,11 @@ static err_t start_node(struct machine *machine, struct boot *boot)
 
     /* the node may be killed before it has another turn */
     const struct violation *problem = virtual_nodes_problem(world->nodes);
-    if (problem != NULL) oracle_report(&world->oracle, problem);
+    if (problem != NULL) {
+        struct violation violation = *problem;
+        safety_name_declaration(world->oracle.safety, &violation);
+        oracle_report(&world->oracle, &violation);
+    }
     world->oracle.recent_crashes = NULL;
 
     for (uint32_t to = 1; to <= world->slots; to++)

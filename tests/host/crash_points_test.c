@@ -166,6 +166,7 @@ static void torn_line_stops_only_a_strict_reader(void **state)
                                "--record", sandbox_path("run.rec"));
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out, "JSONDecodeError");
+    assert_contains(output.out, "it had a power cut");
 
     char *log = file_read_text(sandbox_path("run-messages.log"));
     assert_contains(log, "has lost power, and DIR/journal keeps the first ");
