@@ -213,6 +213,21 @@ static void print_idle_moves(struct plan_generator *plan)
     print_mixed_moves(plan);
 }
 
+/* Replace the leader while the clients only read. Many programs queue their reads behind a pending
+ * write, so a single write to the old leader would hide its stale reads. If possible, that leader
+ * keeps a follower, whose replies must not be enough to confirm a read [T §6.4]. */
+static void print_deposition_under_reads(struct plan_generator *plan)
+{
+    emit(plan, "wait 1s\nload get 40/s keys 1 clients 24\nwait 200ms");
+    if (has(plan, ANY_TIMING))
+        emit(plan, "skew +0%%\nskew -40%% on leader"); /* it steps down late */
+    emit(plan, plan->peers >= 5 ? "partition leader follower | rest" : "isolate leader");
+
+    emit(plan, "await election within 2s");
+    emit(plan, "repeat 1\nevery 100ms put 1 1 on actor\nwait 300ms\nend");
+    emit(plan, "heal\nload off");
+}
+
 /* Replace the leader a few times while many clients use one key. This exposes stale reads. */
 static void print_depositions(struct plan_generator *plan)
 {
@@ -234,6 +249,10 @@ static void print_depositions(struct plan_generator *plan)
     emit_wait(plan, 1, 100);
     emit(plan, "load off");
     plan->is_timed = false;
+
+    /* the checkers see how our Raft confirms a read, and a lab's reads go through its log */
+    bool has_own_reads = program_has(plan->kind, DECLARES_TRAITS);
+    if (has_own_reads && has(plan, ROLES | VIRTUAL_CLOCK)) print_deposition_under_reads(plan);
 }
 
 /* Late copies of old messages keep reaching a leader after it has been replaced. They must not

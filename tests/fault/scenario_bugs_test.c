@@ -206,6 +206,31 @@ static void scenario_finds_its_bug(void **state)
     assert_true(is_found);
 }
 
+#define STALE_READS "/usr/bin/python3 -BS tests/host/programs/stale_reads.py"
+
+static const struct row read_rows[] = {
+    { "an idle leader reads alone", "idle", STALE_READS },
+    { "one follower confirms a read", "one-follower", STALE_READS },
+};
+
+static void load_of_reads_finds_the_bug(void **state)
+{
+    const struct row template = { .node = "/usr/bin/python3 -BS examples/raft.py" };
+    struct program buggy = open_program(*state, true), correct = open_program(&template, false);
+
+    bool is_found = false;
+    for (uint64_t seed = 1; seed <= 200 && !is_found; seed++) {
+        char *text = plan_for(&correct, seed);
+        is_found = strstr(text, "load get ") != NULL && !passes(&buggy, text);
+        if (is_found) assert_true(passes(&correct, text));
+        free(text);
+    }
+
+    close_program(&buggy);
+    close_program(&correct);
+    assert_true(is_found);
+}
+
 static bool has_row(const char *aim)
 {
     for (const struct row *row = rows; row < rows + COUNT(rows); row++)
@@ -230,6 +255,7 @@ int main(void)
 {
     GROUP_TEST(each_scenario_has_a_bug);
     GROUP_ROWS(rows, aim, scenario_finds_its_bug);
+    GROUP_ROWS(read_rows, aim, load_of_reads_finds_the_bug);
 
     TESTS_IN(SHORT_RUN, "each_scenario_has_a_bug", "figure-8");
     TESTS_IN(LONG_RUN, "*");
