@@ -60,7 +60,7 @@ enum caveat_trait {
     X(DROPPED_LINE, "dropped-line", FAILURE, WARNING, WARNING, NEEDS_LOGS,                         \
       "a node wrote an invalid line, which only a run in real time drops")                         \
     X(UNCHECKED_HISTORY, "unchecked-history", WARNING, WARNING, WARNING, 0,                        \
-      "no read or no write succeeded, or the history was too large")                               \
+      "the history lacks a successful read or write, or was too large")                            \
     /* what a plan asks for, but does not get */                                                   \
     X(HOST_LIMIT, "host-limit", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,                       \
       "the host prevents something, such as disk faults")                                          \

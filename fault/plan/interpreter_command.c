@@ -56,6 +56,11 @@ static void follow_command(struct interpreter *run, const struct step *step,
     uint64_t whole_ns = conditions_healthy_since_ns(conditions, HEALTH_WHOLE);
     if (!was_whole && whole_ns != TIME_NEVER)
         run->result.comeback = (struct comeback){ .line = step->line, .time_ns = whole_ns };
+
+    if (step->command->verb == VERB_POWER_CUT) {
+        run->result.power_cut_line = step->line;
+        run->result.power_cut_ns = interpreter_history_now(run);
+    }
 }
 
 /* Count a command that has been executed. */

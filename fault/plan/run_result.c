@@ -108,6 +108,25 @@ void run_result_count_operations(struct run_result *result, const struct history
     }
 }
 
+/* A server reports no log, so only a read can show that a power cut has lost a write. */
+static void check_read_after_power_cut(struct run_result *result, const struct history *history)
+{
+    if (result->power_cut_line == 0 || program_has(result->coverage.program, REPORTS_EACH_CHANGE))
+        return;
+
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        bool sees_value = operation->op == OPERATION_GET || operation->op == OPERATION_CAS;
+        bool is_later = operation->call_ns >= result->power_cut_ns;
+        if (sees_value && is_later && operation->status == HISTORY_OK) return;
+    }
+
+    caveat_add_formatted(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL,
+                         "nothing was read after the power cut in line %u, so a lost write would "
+                         "not show",
+                         result->power_cut_line);
+}
+
 void run_result_check_comeback(struct run_result *result, const struct history *history,
                                const struct conditions *conditions)
 {
@@ -141,6 +160,7 @@ void run_result_check_comeback(struct run_result *result, const struct history *
             &result->caveats, CAVEAT_UNRECOVERED, NULL,
             "no operation has succeeded in the load's last %llu s, although a majority could work",
             U(outage_ns / NS_PER_S));
+    else check_read_after_power_cut(result, history);
 }
 
 bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,

@@ -57,6 +57,8 @@ struct run_result {
     struct coverage coverage;
     struct ignore_list ignored;
     struct comeback comeback;
+    uint32_t power_cut_line; /* of the last `power-cut`, or 0 */
+    uint64_t power_cut_ns;   /* its time on the history's clock */
     struct caveat_list caveats;
     struct reach reach;
     struct buggify_points fired;
@@ -126,7 +128,8 @@ void run_result_latency(struct run_result *result, const struct history *history
  * once, after all other attempts have been added. */
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions);
-/* Record a caveat if the history of a run that has passed ends with an outage. */
+/* Record a caveat if the history of a run that has passed ends with an outage, or cannot show
+ * what a power cut has done to a server. */
 void run_result_check_comeback(struct run_result *result, const struct history *history,
                                const struct conditions *conditions);
 /* Excuse a failed step of `plan` that relies on a disk fault, if `disk_gaps`, which has a bit for

@@ -10,7 +10,7 @@ static const uint64_t SURVIVED_NS = 2 * NS_PER_S, FORGOTTEN_NS = 15 * NS_PER_S;
 /* After a restart, the script does not say when the server is ready. */
 static const uint64_t STARTED_NS = 60 * NS_PER_S;
 
-#define BUG_WORD "assert(ion)?(error)?|panic(ked)?|check failed|guru meditation"
+#define BUG_WORD "assert(ion)?(error)?|panic(ked)?|check failed|guru meditation|segv_(map|acc)err"
 #define ALARM_WORD "(fatal|" BUG_WORD ")"
 #define SOURCE_SUFFIX "(c|cc|cpp|cxx|h|hh|hpp|go|rs|py|java|kt|scala|js|ts|zig|erl|ex|rb|cs)"
 enum pattern { ALARM, BUG, ASSERTION, HEADING, SOURCE_LINE, LETTER, PATTERN_COUNT };

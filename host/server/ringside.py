@@ -55,7 +55,7 @@ def serve(start, read, write, cas=None, status=None, setup=None,
 
     node = _Node(read, write, cas)
     init = json.loads(node.input.readline())["body"]
-    node.name = init["node_id"]
+    node.name, node.is_alone = init["node_id"], len(init["node_ids"]) == 1
 
     peers = {name: Peer(int(name[1:]), name, "10.0.0." + name[1:]) for name in init["node_ids"]}
     os.chdir(init["ringside"]["dir"])
@@ -247,6 +247,7 @@ class _Node:
         self.read, self.write, self.cas = read, write, cas
         self.name = self.obstacle = None
         self.members = None
+        self.is_alone = False  # random plans also try clusters of one
         self.timeout_mark = None  # a file that tells the next start that the server never listened
         self.warnings, self.working = set(), set()
         self.lock, self.slots = threading.Lock(), threading.Semaphore(_REQUESTS_MAX)
@@ -296,7 +297,9 @@ class _Node:
             if not any(is_done.wait(timeout_s / 100) for _ in range(100)):
                 text = f"the server is not ready after {timeout_s} s (start_timeout_s)"
                 load, cpus = os.getloadavg()[0], os.cpu_count()
-                if load > 2 * cpus:
+                if self.is_alone:
+                    text += " in a cluster of one (if it cannot run alone, set min_nodes)"
+                elif load > 2 * cpus:
                     text += f", maybe because the machine is busy (load {load:.0f} on {cpus} CPUs)"
                 text += f": {self.obstacle}"
                 self.send("c0", "error", in_reply_to=1, code=_UNKNOWN, text=text)

@@ -265,6 +265,16 @@ static void crash_at_the_last_request_fails_the_run(void **state)
     sandbox_delete_node_logs();
 }
 
+static void power_cut_needs_a_read(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+#define POWER_CUT "cluster 1\nput a 1\nget a\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\n"
+
+    assert_contains(run(SLOPPY " none", POWER_CUT, EXIT_OK).out, "the power cut in line 4");
+    assert_null(strstr(run(SLOPPY " none", POWER_CUT "get a\n", EXIT_OK).out, "the power cut in"));
+}
+
 /* Otherwise, the power cut would undo the installation. */
 static void start_waits_until_a_request_is_served(void **state)
 {
@@ -394,6 +404,7 @@ static const struct refusal {
     { "peer 2: the node exited with code 7: bad option", SERVER " exits", "cluster 2\nget k\n" },
     { "its output: bad option | Usage: | ... | 29 | 30", SERVER " exits", "cluster 2\nget k\n" },
     { "cannot run no-such-server", SERVER " missing", "cluster 1\nget k\n" },
+    { "if it cannot run alone, set min_nodes", SERVER " deaf", "cluster 1\nget k\n" },
     { "is not ready after 0.3 s", SERVER " deaf", "cluster 1\nget k\n" },
     { "start must return", SLOPPY " no-command", "cluster 1\nget k\n" },
     { "absent key gives KeyError", SLOPPY " absent-raises", "cluster 1\nget k\n" },
@@ -484,6 +495,7 @@ int main(void)
         IN_SANDBOX(exceptions_are_counted_and_quoted),
         IN_SANDBOX(function_that_never_works_is_a_warning),
         IN_SANDBOX(refusals_and_empty_answers_do_not_count_as_work),
+        IN_SANDBOX(power_cut_needs_a_read),
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
         IN_SANDBOX(shared_secret_outlives_a_power_cut),
