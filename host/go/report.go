@@ -61,6 +61,12 @@ func (n *Node) readState() (state Body, isCurrent bool) {
 }
 
 func (n *Node) report(state Body) {
+	// State also runs while the library waits for its disk. A leader that is stepping down may then have changed
+	// its role, but not yet forgotten that it was the leader.
+	if state["role"] == "follower" && state["leader"] == n.Name {
+		state = state.with(Body{"leader": ""})
+	}
+
 	hash := stateHash.takeChange()
 	if state != nil && (hash != nil || n.Log.isChanged || !state.equals(n.reported)) {
 		n.reported = state

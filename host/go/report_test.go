@@ -20,6 +20,20 @@ func TestLateSnapshotDeletesNoEntry(t *testing.T) {
 	}
 }
 
+func TestLeaderThatStepsDownNamesNoLeader(t *testing.T) {
+	for _, row := range []struct{ role, leader, reported string }{
+		{"follower", "n1", ""}, {"follower", "n2", "n2"}, {"leader", "n1", "n1"},
+	} {
+		var output strings.Builder
+		n := Node{Config: Config{Name: "n1"}, conn: &Conn{output: &output}}
+		n.report(Body{"role": row.role, "leader": row.leader})
+
+		if !strings.Contains(output.String(), fmt.Sprintf(`"leader":%q`, row.reported)) {
+			t.Errorf("%v: the report is %s", row, output.String())
+		}
+	}
+}
+
 func TestGapIsNotCalledTheEnd(t *testing.T) {
 	for _, row := range []struct {
 		name    string
