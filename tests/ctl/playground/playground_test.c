@@ -448,6 +448,14 @@ static void lesson_works_with_the_keyboard(void **state)
     assert_string_equal(value_of("location.hash"), "#lesson=2&page=4");
 }
 
+static void lesson_shows_the_stale_read(void **state)
+{
+    UNUSED(state);
+    open_link(&laptop, "#lesson=14&page=3");
+    assert_string_equal(value_of("document.querySelector('.trip').textContent"),
+                        "get x: 1 (wrong)");
+}
+
 /* For each page: its words, and the roles, terms, logs and verdict that they describe. */
 #define PAGES_OF(number)                                                                           \
     "player.story.pages.filter(page => page.lesson.number === " number ").map("                    \
@@ -730,6 +738,7 @@ int main(void)
     GROUP_TEST(dead_cluster_is_described_truthfully);
     GROUP_TEST(visitor_leaves_a_lesson_loses_a_write_and_returns);
     GROUP_TEST(lesson_works_with_the_keyboard);
+    GROUP_TEST(lesson_shows_the_stale_read);
     GROUP_TEST(lessons_match_those_of_real_processes);
     GROUP_TEST(teachers_plan_works_as_a_link);
     GROUP_TEST(teacher_runs_a_lesson_and_shares_its_start);

@@ -454,8 +454,9 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     add_verdict(state, model, view);
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
-    /* as in the dashboard, the client would distract from the text of a lesson */
-    if (!strip_is_active(view)) json_object_set_new(state, "client", client_json(model));
+    /* the client would distract from the text of a lesson, unless it has got a wrong answer */
+    if (!strip_is_active(view) || client_model_wrong_answer(model) != NULL)
+        json_object_set_new(state, "client", client_json(model));
     if (strip_label(view)[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_label(view)));
     if ((strip_is_active(view) && view->strip.lesson.hides_logs) || !has_logs(model))
