@@ -454,7 +454,7 @@ static void array_job_finds_its_shard(void **state)
     unsetenv("JOB_COMPLETION_INDEX");
 }
 
-/* Run the GNU parallel command from docs/simulation.md, but with fewer seeds. */
+/* A user may run the shards with GNU parallel directly, without a campaign. */
 static void gnu_parallel_runs_shards(void **state)
 {
     UNUSED(state);
