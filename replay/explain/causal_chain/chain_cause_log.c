@@ -138,13 +138,15 @@ static const struct raft_rule *check_append(const struct suspect *now)
 
 /* If peer `id` lacks the committed entry although it has acknowledged it, return when the entry
  * arrived; otherwise 0. A node that appends and deletes it between two reports shows only this. Its
- * replies have no indexes, so it must have accepted all appends since then. */
+ * replies have no indexes, so it must have accepted all appends since then, and answered the
+ * earlier ones. Otherwise, its reply may belong to an earlier request. */
 static uint64_t find_broken_promise(const struct suspect *now, uint32_t id)
 {
     const struct model_peer *peer = &now->state->peer[id];
     struct trace_event event;
     struct message_event message;
-    int spare_acks = 0;
+    int spare_replies = 0;
+    uint64_t arrived_ns = 0;
     if (!state_peer_knows(peer, STATE_LOG) || peer->page.last_index >= now->event->index) return 0;
 
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
@@ -153,16 +155,17 @@ static uint64_t find_broken_promise(const struct suspect *now, uint32_t id)
         if (!message_event_decode(&event, &message)) continue;
 
         bool is_reply = event.kind == TRACE_SENT && message.kind == MESSAGE_APPEND_REPLY;
-        if (message.term != now->event->term || (is_reply && !message.granted)) break;
-        spare_acks += is_reply;
+        if (message.term != now->event->term) break;
+        if (is_reply && !message.granted && arrived_ns == 0) return 0;
+        spare_replies += is_reply;
         if (event.kind != TRACE_RECEIVED || message.kind != MESSAGE_APPEND_REQUEST) continue;
 
-        if (--spare_acks < 0) break;
+        if (--spare_replies < 0) return 0;
         uint64_t index = now->event->index;
-        if (message.prev_index < index && index <= message_event_last_index(&message))
-            return event.time_ns;
+        bool has_entry = message.prev_index < index && index <= message_event_last_index(&message);
+        if (has_entry && arrived_ns == 0) arrived_ns = event.time_ns;
     }
-    return 0;
+    return arrived_ns;
 }
 
 static const struct raft_rule *check_followers(const struct suspect *now)

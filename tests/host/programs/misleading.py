@@ -30,5 +30,28 @@ class InstallsOldSnapshot(raft.Raft):
         self.commit_index = self.last_applied = last_included_index
 
 
-raft.Raft = {"refuses": RefusesExecutedWrite, "old-snapshot": InstallsOldSnapshot}[sys.argv[1]]
+class MatchesWholeLog(raft.Raft):
+    """Takes any success for an acknowledgment of its whole log. The followers are correct, but one request behind."""
+
+    queued = None
+
+    def on_append_entries(self, src, term, **request):
+        if self.queued:
+            super().on_append_entries(**self.queued)
+        self.queued = dict(request, src=src, term=term)
+
+    def on_appended(self, src, term, success, index):
+        super().on_appended(src, term, success, len(self.log) - 1 if success else index)
+
+
+class AcknowledgesWithoutStoring(raft.Raft):
+    """Acknowledges entries, but does not keep them."""
+
+    def on_append_entries(self, src, term, **request):
+        super().on_append_entries(src, term, **request)
+        del self.log[self.commit_index + 1:]
+
+
+raft.Raft = {"refuses": RefusesExecutedWrite, "old-snapshot": InstallsOldSnapshot, "whole-log": MatchesWholeLog,
+             "forgets": AcknowledgesWithoutStoring}[sys.argv[1]]
 raft.main()

@@ -142,6 +142,20 @@ static void steps_of_a_node_are_true(void **state)
     assert_steps(path, row->phrases);
 }
 
+/* Both nodes commit an entry that only the leader has. */
+static void follower_is_blamed_only_for_its_own_acknowledgment(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3\nput x 1\nput x 2\n");
+
+    const char *text = RUN("sim", "--no-shrink", "--node", MISLEADING "forgets", plan).out;
+    assert_contains(text, "acknowledges entry 1");
+
+    text = RUN("sim", "--no-shrink", "--node", MISLEADING "whole-log", plan).out;
+    assert_contains(text, "commit-quorum");
+    assert_null(strstr(text, "acknowledges entry"));
+}
+
 /* These plans are the smallest ones of failing seeds. */
 static const struct seed_row {
     const char *name, *bug, *plan, *rows[3], *cause;
@@ -641,6 +655,7 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_explains_logs_that_differ),
         IN_SANDBOX_FAILED(chain_marks_the_ack_that_was_counted),
         IN_SANDBOX_FAILED(chain_blames_no_request_for_a_rollback),
+        IN_SANDBOX_FAILED(follower_is_blamed_only_for_its_own_acknowledgment),
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
         IN_SANDBOX_FAILED(harm_shows_the_restart_that_loses_a_vote),
