@@ -23,6 +23,9 @@ bool check_restored_state(struct safety *safety, const struct trace_event *event
     if (before.other != PEER_NONE && event->other != before.other)
         return REPORT(safety, &before, VOTE_NOT_RESTORED, .peer = event->self, .term = event->term,
                       .vote = before.other, .other_vote = event->other);
+
+    /* a later leader may have shortened the log; the mistake is then that the term is too low */
+    if (event->last_term > event->term) return false;
     if (before.last_term == before.term && event->last_index < before.last_index)
         return REPORT(safety, &before, LOG_NOT_RESTORED, .peer = event->self,
                       .index = before.last_index, .last_index = event->last_index);

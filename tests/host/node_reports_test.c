@@ -119,6 +119,7 @@ static const struct script {
     { SCRIPTED "omits-restored-log", "<<ENTRIES_UNREPORTED index=1 other_index=0>>" },
     { SCRIPTED "keeps-durable", "<<DURABLE_PAST_END index=2>>" },
     { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG term=1 other_term=2>>" },
+    { SCRIPTED "restarts-in-old-term", "<<TERM_BEHIND_LOG term=1 other_term=2>>" },
     { SCRIPTED "leads-and-follows", "<<LEADER_FOLLOWS other=2>>" },
     { SCRIPTED "only-learners", "<<VOTERS_UNREPORTED>>" },
     { SCRIPTED "half-has-entry", "<<TOO_FEW_HOLDERS>>" },

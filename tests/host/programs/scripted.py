@@ -127,6 +127,7 @@ SCRIPTS |= {
     "omits-restored-log": COMMITTED + [(9, 1, VOTE | dict(last=1, entries=[]))],
     "keeps-durable": DIVERGED + [(5, 1, log(Z) | dict(durable=2))],
     "keeps-old-term": ELECTED + [(3, 2, log(Z))],
+    "restarts-in-old-term": ELECTED + [(3, 1, log(X, Y)), (9, 1, VOTE | log(Z))],
     "leads-and-follows": ELECTED + [(3, 1, dict(leader="n2"))],
     "only-learners": ELECTED + [(3, 1, dict(learners=["n3"]))],
     "leads-term-0": [(0, 1, EMPTY), (1, 1, dict(role="leader"))],
