@@ -180,7 +180,7 @@ static const struct raft_rule *check_followers(const struct suspect *now)
         *now->culprit =
             (struct trace_event){ arrived_ns, TRACE_TRUNCATED, (uint8_t)id,
                                   .first_index = now->state->peer[id].page.last_index + 1 };
-        return &raft_rules[MUST_DELETE_CONFLICTS];
+        return &raft_rules[MUST_HOLD_ACKNOWLEDGED];
     }
     return NULL;
 }
