@@ -468,7 +468,7 @@ static void add_race(struct explanation *steps, const struct recording *recordin
             out_add(&out, "Peer %u was cut off when it asked for votes in term %llu.", first.self,
                     U(term));
         else out_add(&out, "Peer %u has not won term %llu.", first.self, U(term));
-        out_add(&out, " It tries again when its timer runs out.");
+        out_add(&out, " Each timeout raises its term; these steps show its last attempts.");
         if (newest > term)
             out_add(&out, " It has not learned that term %llu has already begun.", U(newest));
         return;

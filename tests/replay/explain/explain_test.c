@@ -118,7 +118,7 @@ static void election_steps_give_reasons(void **state)
                        (const char *[]){ "Why no other candidate can win term 2\n", NULL });
     assert_explanation(
         "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
-        (const char *[]){ "Peer 5 was cut off when it asked",
+        (const char *[]){ "Peer 5 was cut off when it asked", "its last attempts",
                           "All links work now. Peer 5's failed elections have raised its term",
                           "reaches leader 1. Peer 1 <<STEPPED_DOWN>>",
                           "peer 5's higher term made leader 1 step down (no pre-vote).", NULL });
