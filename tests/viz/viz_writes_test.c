@@ -309,6 +309,24 @@ static void writes_that_changed_last_are_shown(void **state)
     free(model);
 }
 
+static void status_that_does_not_fit_ends_with_an_ellipsis(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    const char *status = "waiting: peer 4 is not the leader";
+    for (int i = 0; i < 2; i++) {
+        view->writes.write[i] = (struct tracked_write){ .line = "get x on 4", .visible = true };
+        spans_either(&view->writes.write[i].status, SPAN_WHY, status, status);
+    }
+
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "peer 4 is not t> | "));
+    free(text);
+    free(view);
+    free(model);
+}
+
 static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
 {
     UNUSED(state);
@@ -500,6 +518,7 @@ int main(void)
         cmocka_unit_test(write_can_be_committed_after_its_client_gives_up),
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
+        cmocka_unit_test(status_that_does_not_fit_ends_with_an_ellipsis),
         cmocka_unit_test(two_writes_are_shortened_and_a_loss_offers_v),
         cmocka_unit_test(outcome_of_a_write_replaces_the_message),
         cmocka_unit_test(paused_leader_is_named),

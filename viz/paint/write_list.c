@@ -86,7 +86,8 @@ static void paint_write(const struct area *area, const struct shown_write *shown
 
     if (is_cut) x = put_glyph(area, 0, x, INK_QUIET, GLYPH_MORE_RIGHT);
     x = put_text(area, 0, x, INK_PLAIN, ": ");
-    put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
+    x = put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
+    if (x > area->columns) put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
 /* Draw the key `v` at the end of the row. Return the columns that it needs. */
