@@ -137,6 +137,9 @@ static void update_term(struct model_peer *peer, const struct trace_event *event
     peer->page.voted_for = 0;
     peer->page.leader = 0;
     apply_become_follower(peer);
+
+    bool is_candidate_without_vote = event->extra != 0;
+    if (is_candidate_without_vote) peer->page.role = CANDIDATE;
 }
 
 /* A leader stays in its term if it has lost its quorum, or has removed itself. */

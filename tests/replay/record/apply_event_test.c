@@ -337,11 +337,27 @@ static void random_events_cause_no_crash(void **state)
     free(cluster);
 }
 
+/* A server's status has a role and a term, but no vote. */
+static void candidate_without_a_reported_vote_is_no_follower(void **state)
+{
+    UNUSED(state);
+    struct cluster_state *cluster = new_cluster(3);
+    struct trace_event event = { .kind = TRACE_TERM_SEEN, .self = 2, .term = 3, .extra = 1 };
+    apply_event(cluster, &event, 0);
+    assert_int_equal(cluster->peer[2].page.role, CANDIDATE);
+
+    event = (struct trace_event){ .kind = TRACE_TERM_SEEN, .self = 2, .term = 4 };
+    apply_event(cluster, &event, 0);
+    assert_int_equal(cluster->peer[2].page.role, FOLLOWER);
+    free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(applied_events_match_simulated_peers),
         cmocka_unit_test(applied_events_match_live_status_pages),
+        cmocka_unit_test(candidate_without_a_reported_vote_is_no_follower),
         cmocka_unit_test(random_events_cause_no_crash),
     };
     GROUP_TESTS(tests);
