@@ -37,9 +37,10 @@ struct clock_finding {
  * the history's clock. */
 struct missing_write {
     uint64_t call_ns;
-    uint64_t missed_ns;     /* when that answer arrived, or 0 if there is no such write */
-    uint64_t last_read_ns;  /* the call of the key's last operation if it says the same, or 0 */
-    uint16_t is_built_over; /* 1 if the answer is that of a write, which has replaced older data */
+    uint64_t missed_ns;    /* when that answer arrived, or 0 if there is no such write */
+    uint64_t last_read_ns; /* the call of the key's last operation if it says the same, or 0 */
+    uint8_t is_built_over; /* 1 if the answer is that of a write, which has replaced older data */
+    uint8_t last_reader;   /* the peer that has answered that last operation, or 0 if unknown */
     /* The peer that has acknowledged the write, or 0 if it is unknown, and how long that took.
      * These two and `call_ns` are set even if a later answer shows the write. */
     uint16_t peer;

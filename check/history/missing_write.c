@@ -78,6 +78,7 @@ const struct operation *missing_write_find(const struct history *history,
     bool is_repeated = last == wrong || saw_same(last, wrong);
     missing->missed_ns = wrong->return_ns;
     missing->last_read_ns = is_repeated ? last->call_ns : 0;
+    missing->last_reader = last->peer;
     missing->is_built_over = operation_may_write(wrong);
     return write;
 }

@@ -63,20 +63,27 @@ void fault_log_add_minority(struct fault_log *log, const struct command *command
     log->minorities[log->minority_count++] = (struct minority_change){ before_ns, after_ns, peers };
 }
 
-bool fault_log_shows_minority(const struct fault_log *log, const struct missing_write *write)
+/* Return true if peer `id` could not reach a majority at any time during the write. */
+static bool was_in_minority(const struct fault_log *log, const struct missing_write *write,
+                            uint32_t id)
 {
-    if (write->peer == PEER_NONE || write->peer > PEER_MAX) return false;
+    if (id == PEER_NONE || id > PEER_MAX) return false;
 
     uint64_t return_ns = write->call_ns + write->wait_us * NS_PER_US;
     bool is_in_minority = false;
     for (size_t i = 0; i < log->minority_count; i++) {
         const struct minority_change *change = &log->minorities[i];
-        bool is_named = peer_in(change->peers, write->peer);
+        bool is_named = peer_in(change->peers, id);
 
         if (change->after_ns <= write->call_ns) is_in_minority = is_named;
         else if (change->before_ns < return_ns) is_in_minority &= is_named;
     }
     return is_in_minority;
+}
+
+bool fault_log_shows_minority(const struct fault_log *log, const struct missing_write *write)
+{
+    return was_in_minority(log, write, write->peer);
 }
 
 void fault_log_free(struct fault_log *log)
@@ -120,10 +127,15 @@ bool fault_log_shows_loss(const struct fault_log *log, const struct missing_writ
         program_has(coverage.program, REPORTS_EACH_CHANGE) &&
         coverage_has(coverage, STATE_BIT(TERM) | STATE_BIT(LOG) | STATE_BIT(COMMIT));
     if (has_checked_logs) return false;
+    if (write->is_built_over) return true;
+
+    /* a peer that was cut off never had the write, and may still be outside the cluster */
+    if (was_in_minority(log, write, write->last_reader) && !fault_log_shows_minority(log, write))
+        return false;
 
     /* a restarted peer may apply its log only after an election */
     uint64_t lag_ns = MAX_OF(USUAL_LAG_NS, 2 * NS_PER_MS * coverage.election_ms);
-    return write->is_built_over || outlasts_lag(log, write, whole_ns, lag_ns);
+    return outlasts_lag(log, write, whole_ns, lag_ns);
 }
 
 static void describe_fault(struct out *out, const struct logged_fault *fault)
