@@ -83,6 +83,10 @@ static const char *write_node(const char *statement)
 
 static void depose_leader_and_write(const char *key)
 {
+    /* a write can commit without peer 2, and peer 3 would then refuse to vote for it */
+    long long last_index = ringside_peer_number(&cluster, 1, "last_index");
+    WAIT_UNTIL(ringside_peer_number(&cluster, 2, "last_index") >= last_index);
+
     DO("isolate 1");
     elect(2);
     DO("put %s new on 2", key);
