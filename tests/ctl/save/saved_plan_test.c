@@ -137,6 +137,7 @@ static void stale_read_fails_the_plan_only_with_the_bug(void **state)
     act("timeout 1");
     WAIT_UNTIL(has_flag("state 1", "isLeader"));
     act("put x old on 1");
+    WAIT_UNTIL(has_number(2, "last_index", 1)); /* without the write, it cannot win */
     act("isolate 1");
     act("timeout 2");
     WAIT_UNTIL(has_flag("state 2", "isLeader"));
