@@ -213,6 +213,13 @@ static void print_idle_moves(struct plan_generator *plan)
     print_mixed_moves(plan);
 }
 
+/* Return true if only a stale answer can show that the program confirms its reads wrongly. The
+ * checkers see how our Raft does it, and a lab's reads go through its log. */
+static bool has_own_reads(const struct plan_generator *plan)
+{
+    return program_has(plan->kind, DECLARES_TRAITS) && has(plan, ROLES | VIRTUAL_CLOCK);
+}
+
 /* Replace the leader while the clients only read. Many programs queue their reads behind a pending
  * write, so a single write to the old leader would hide its stale reads. If possible, that leader
  * keeps a follower, whose replies must not be enough to confirm a read [T §6.4]. */
@@ -250,9 +257,26 @@ static void print_depositions(struct plan_generator *plan)
     emit(plan, "load off");
     plan->is_timed = false;
 
-    /* the checkers see how our Raft confirms a read, and a lab's reads go through its log */
-    bool has_own_reads = program_has(plan->kind, DECLARES_TRAITS);
-    if (has_own_reads && has(plan, ROLES | VIRTUAL_CLOCK)) print_deposition_under_reads(plan);
+    if (has_own_reads(plan)) print_deposition_under_reads(plan);
+}
+
+/* The replies to a leader's last heartbeats arrive only after its successor has committed a write.
+ * They must not confirm a read that has arrived since [T §6.4]. The old leader gets no write,
+ * because many programs queue their reads behind it. It gets one early read, whose round of
+ * heartbeats is then still open, and its clock is so slow that it starts no other round. */
+static void print_late_replies_under_reads(struct plan_generator *plan)
+{
+    emit(plan, "heal\nwait %ums", plan->longest_delay_ms); /* the late messages have arrived */
+    emit_await_writing(plan, "commit");
+    emit(plan, "wait 200ms\nname leader as old");
+
+    emit(plan, "delay %ums on followers > old", plan->longest_delay_ms);
+    emit(plan, "repeat 1\nevery 1s get 1 on old\nwait 150ms\nend");
+    if (has(plan, ANY_TIMING)) emit(plan, "skew -99%% on old");
+    emit(plan, "isolate old\nawait election within 2s");
+
+    emit(plan, "repeat 1\nevery 100ms put 1 1 on actor\nwait 150ms\nend");
+    emit(plan, "repeat 1\nevery 200ms get 1 on old\nwait %ums\nend", plan->longest_delay_ms);
 }
 
 /* Late copies of old messages keep reaching a leader after it has been replaced. They must not
@@ -266,6 +290,7 @@ static void print_late_confirmations(struct plan_generator *plan)
     emit_wait(plan, 400, 1000);
 
     emit(plan, "isolate leader\nwait %ums\nload off", plan->longest_delay_ms);
+    if (has_own_reads(plan)) print_late_replies_under_reads(plan);
 }
 
 /* Send one write to the leader, and run these lines without waiting for its answer. */

@@ -212,6 +212,10 @@ static const struct row read_rows[] = {
     { "an idle leader reads alone", "idle", STALE_READS },
     { "one follower confirms a read", "one-follower", STALE_READS },
 };
+static const struct row read_index_rows[] = {
+    { "replies to earlier heartbeats confirm a read", "any-reply", STALE_READS },
+    { "a read joins a round that has begun", "shared-round", STALE_READS },
+};
 
 static void load_of_reads_finds_the_bug(void **state)
 {
@@ -229,6 +233,27 @@ static void load_of_reads_finds_the_bug(void **state)
     close_program(&buggy);
     close_program(&correct);
     assert_true(is_found);
+}
+
+static void late_replies_find_the_bug(void **state)
+{
+    const struct row read_index = { .bug = "read-index", .node = STALE_READS };
+    struct program buggy = open_program(*state, true), correct = open_program(&read_index, true);
+
+    uint32_t tries = 0;
+    for (uint64_t seed = 1; seed <= 100; seed++) {
+        char *text = plan_for(&correct, seed);
+        if (strstr(text, "get 1 on old") != NULL) {
+            assert_false(passes(&buggy, text));
+            assert_true(passes(&correct, text));
+            tries++;
+        }
+        free(text);
+    }
+
+    close_program(&buggy);
+    close_program(&correct);
+    assert_true(tries > 0);
 }
 
 static bool has_row(const char *aim)
@@ -256,6 +281,7 @@ int main(void)
     GROUP_TEST(each_scenario_has_a_bug);
     GROUP_ROWS(rows, aim, scenario_finds_its_bug);
     GROUP_ROWS(read_rows, aim, load_of_reads_finds_the_bug);
+    GROUP_ROWS(read_index_rows, aim, late_replies_find_the_bug);
 
     TESTS_IN(SHORT_RUN, "each_scenario_has_a_bug", "figure-8");
     TESTS_IN(LONG_RUN, "*");
