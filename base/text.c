@@ -248,6 +248,13 @@ bool text_begins_with_word(const char *line, const char *word)
     return strncmp(line, word, length) == 0 && (line[length] == ' ' || line[length] == '\0');
 }
 
+size_t text_count_lines(const char *text)
+{
+    size_t lines = 0;
+    for (; *text != '\0'; text++) lines += *text == '\n';
+    return lines;
+}
+
 void text_make_printable(char *text)
 {
     for (; *text != '\0'; text++)

@@ -51,6 +51,8 @@ size_t time_print(uint64_t ns, char *text, size_t size);
 size_t word_print(const char *word, char *text, size_t size);
 /* Return true if `line` is `word`, or starts with `word` followed by a space. */
 bool text_begins_with_word(const char *line, const char *word);
+/* Return the number of newlines in `text`. */
+size_t text_count_lines(const char *text);
 /* Replace every byte that is not printable ASCII with '?', so that a terminal cannot interpret
  * it. */
 void text_make_printable(char *text);

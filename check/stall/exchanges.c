@@ -172,6 +172,21 @@ uint64_t exchanges_silence_ns(const struct exchanges *exchanges, uint32_t leader
     return MAX_OF(to_ns - last_ns, last_ns - earlier_ns);
 }
 
+struct peer_pair exchanges_busiest_pair(const struct exchanges *exchanges, uint64_t since_ns)
+{
+    struct peer_pair busiest = { PEER_NONE, PEER_NONE };
+    for (uint32_t asker = 1; asker <= exchanges->slots; asker++)
+        for (uint32_t id = 1; id <= exchanges->slots; id++) {
+            const struct rpc_exchange *exchange = exchanges_latest(exchanges, asker, id);
+            uint64_t oldest_ns = exchange->sent_ns[REPETITIONS_MIN - 1];
+            if (oldest_ns <= since_ns) continue;
+
+            busiest = (struct peer_pair){ asker, id };
+            since_ns = oldest_ns;
+        }
+    return busiest;
+}
+
 static void add_message(struct out *out, const char *separator, const struct message_event *message)
 {
     char text[96];

@@ -55,6 +55,12 @@ const struct broadcast *exchanges_rounds(const struct exchanges *exchanges, uint
  * Return TIME_NEVER if they are no longer known. */
 uint64_t exchanges_silence_ns(const struct exchanges *exchanges, uint32_t leader, uint32_t id,
                               uint64_t from_ns, uint64_t to_ns);
+struct peer_pair {
+    uint32_t a, b;
+};
+/* Return the asker and the receiver whose last REPETITIONS_MIN requests are the most recent, or
+ * { PEER_NONE } if no peer has sent so many to another since `since_ns`. */
+struct peer_pair exchanges_busiest_pair(const struct exchanges *exchanges, uint64_t since_ns);
 /* Append the latest request between two peers, and the message that answers it. */
 void exchanges_describe(const struct exchanges *exchanges, uint32_t a, uint32_t b, struct out *out);
 

@@ -219,6 +219,8 @@ static void start_run(const struct runner_config *config, const struct plan *pla
     sim_backend_open(&run.backend, &run.world, plan->seed);
     wrap_backend(config, &run.backend.backend);
     run.backend.backend.ignored = &run.ignored;
+    run.backend.backend.ends_livelocks = config->nodes != NULL;
+    run.backend.backend.is_hasty = config->is_hasty;
     run.backend.settings = plan->settings;
     preset_apply_seed(&run.backend.settings, plan->seed);
     run.backend.workload.whole_values = config->whole_values;

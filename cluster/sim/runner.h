@@ -21,6 +21,9 @@ struct runner_config {
     bool is_fresh;               /* start new processes for the user's nodes */
     bool reports_only_harm;      /* see struct oracle */
     bool is_probe;               /* disable buggify, so that the nodes show their usual traits */
+    /* Give a step that waits for progress only a few election timeouts. A stall then shows much
+     * sooner, but a slow and correct program also fails, so such a run is never a verdict. */
+    bool is_hasty;
     const struct ignore_list *ignored; /* may be NULL */
     struct world_observer observer;
     /* Polled during the run. If it returns true, the run stops and its outcome remains

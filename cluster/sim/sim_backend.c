@@ -462,6 +462,7 @@ static void observe(void *state, struct expect_view *view)
     view->coverage = sim_backend_coverage(world);
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
                                            .elections = world->counts[COUNT_ELECTIONS],
+                                           .turns = world->counts[COUNT_TURNS],
                                            .term = world->oracle.newest_term,
                                            .commits = world->oracle.committed.count,
                                            .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +

@@ -1,45 +1,63 @@
-/* ctl/modes/failure_search.c - runs the search for a smaller plan and stops it at a time limit or
- * a signal. */
+/* ctl/modes/failure_search.c - runs the search for a smaller plan and stops it at a limit or a
+ * signal. */
 #include "ctl/modes/failure_search.h"
 
 #include "base/process/interrupt.h"
+#include "base/progress_line.h"
+
+#include <stdio.h>
 
 enum { BLAME_SECONDS_MAX = 120 };
-/* Shrinking can take long under a heavy load. This counts CPU time, so that a busy machine gets
- * the same plan. */
-enum { SHRINK_SECONDS_MAX = 30 };
+/* Shrinking is limited by work and not by time, so that every machine gets the same plan. Either
+ * number of turns takes about a minute: the first with a node in Python, and the second with
+ * Ringside's own Raft. */
+enum { NODE_TURNS_MAX = 500000, OWN_TURNS_MAX = 30000000, RUNS_MAX = 10000 };
 
-static uint64_t limit_ns;     /* real time before which the search does not stop */
-static uint64_t limit_cpu_ns; /* the same for the CPU time of this process */
+static uint64_t limit_ns; /* the real time at which the search stops */
 
 static bool should_stop(void)
 {
-    return interrupt_has_arrived() || (real_now_ns() >= limit_ns && cpu_now_ns() >= limit_cpu_ns);
+    return interrupt_has_arrived() || real_now_ns() >= limit_ns;
 }
 
 static search_stopped_fn *begin_search(uint64_t until_ns, const char *progress, struct tap *tap)
 {
     limit_ns = until_ns;
-    limit_cpu_ns = 0;
     tap_progress(tap, progress);
     return should_stop;
 }
 
-const char *search_smallest(struct runner_config config, const struct plan_run *failed,
-                            uint64_t until_ns, struct plan_run *smallest, struct tap *tap)
+static void show_lines(size_t lines)
 {
+    char text[80];
+    snprintf(text, sizeof(text), "shrinking the plan: %zu lines left; Ctrl-C prints it as it is",
+             lines);
+    progress_line_show(text);
+}
+
+static const char *explain_stop(const struct shrink_budget *budget)
+{
+    if (interrupt_has_arrived()) return "by a signal";
+    if (should_stop()) return "at its time limit";
+
+    bool lacks_turns = budget->turns_max != 0 && budget->turns >= budget->turns_max;
+    return lacks_turns ? "at its limit" : NULL;
+}
+
+struct shrinking search_smallest(struct runner_config config, const struct plan_run *failed,
+                                 uint64_t until_ns, struct plan_run *smallest, struct tap *tap)
+{
+    struct shrink_budget budget = { .runs_max = RUNS_MAX };
+    if (until_ns == TIME_NEVER)
+        budget.turns_max = config.nodes != NULL ? NODE_TURNS_MAX : OWN_TURNS_MAX;
+
     config.stopped = begin_search(
         until_ns, "shrinking the plan that has failed; Ctrl-C prints the smallest so far", tap);
-    if (until_ns == TIME_NEVER) {
-        limit_ns = real_now_ns() + SHRINK_SECONDS_MAX * NS_PER_S;
-        limit_cpu_ns = cpu_now_ns() + SHRINK_SECONDS_MAX * NS_PER_S;
-    }
+    if (tap->style != TAP_PIPE) budget.show_lines = show_lines;
 
-    investigate_smallest(&config, failed, smallest);
+    investigate_smallest(&config, failed, &budget, smallest);
     tap_progress(tap, NULL);
-
-    if (!should_stop()) return NULL;
-    return interrupt_has_arrived() ? "by a signal" : "at its time limit";
+    return (struct shrinking){ budget.turns, explain_stop(&budget) };
 }
 
 search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap)

@@ -23,8 +23,9 @@ struct printed_run {
     struct plan_run plan_run;
     const struct plan *shrunk_from; /* the original plan, or NULL if the run has that one */
     char command[6 * PATH_MAX];     /* runs it again */
-    const char *early_stop;         /* see search_smallest() */
-    bool is_announced;              /* the original's failure was printed before shrinking */
+    struct shrinking shrinking;
+    bool is_other_failure; /* the original has stalled, but this plan breaks a safety rule */
+    bool is_announced;     /* the original's failure was printed before shrinking */
     struct artifacts files;
     struct recorded_harm harm;
     const struct run_result *recorded; /* the run that the files show */
@@ -179,11 +180,19 @@ static void save_smallest(const struct shared_options *options, const char *befo
     out_shell_word(&out, path);
 }
 
+/* Describe the plan for the JSON results. */
+static void list_smallest(const struct failure_case *failure, const struct printed_run *run)
+{
+    struct smallest_plan smallest = { run->command, &run->plan_run.result,
+                                      text_count_lines(run->plan_run.text), run->shrinking.turns };
+    failure_list_set_smallest(failure->distinct, smallest);
+}
+
 /* Return false if the user's own plan is already the smallest. Otherwise, fill run->plan_run. */
 static bool shrink(const struct suite *suite, const struct failure_case *failure,
                    const struct plan_run *original, struct printed_run *run, struct tap *tap)
 {
-    run->early_stop =
+    run->shrinking =
         search_smallest(config_of(suite), original, suite->until_ns, &run->plan_run, tap);
 
     bool is_unchanged = strcmp(run->plan_run.text, original->text) == 0;
@@ -193,6 +202,7 @@ static bool shrink(const struct suite *suite, const struct failure_case *failure
     }
 
     run->shrunk_from = &original->plan;
+    run->is_other_failure = shrink_prefers(&run->plan_run.result, &original->result);
     return true;
 }
 
@@ -280,11 +290,11 @@ static bool announce(const struct suite *suite, const struct failure_case *failu
 static void print_smallest(const struct printed_run *run, struct tap *tap)
 {
     enum { PRINTED_LINES_MAX = 40 };
+    const char *how = run->is_other_failure ? "breaks a safety rule" : "fails in the same way";
     if (!printer_of(tap)->heads_plan_with_command) tap_comment(tap, "the smallest plan:");
-    else tap_comment(tap, "the smallest plan that fails in the same way, for `%s`:", run->command);
+    else tap_comment(tap, "the smallest plan that %s, for `%s`:", how, run->command);
 
-    size_t lines = 0;
-    for (const char *c = run->plan_run.text; *c != '\0'; c++) lines += *c == '\n';
+    size_t lines = text_count_lines(run->plan_run.text);
     if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
     else tap_listing(tap, run->plan_run.text);
 }
@@ -293,16 +303,16 @@ static void print_plan(const struct failure_case *failure, const struct printed_
                        struct tap *tap)
 {
     const struct plan_run *plan_run = &run->plan_run;
-    if (run->early_stop != NULL)
+    if (run->shrinking.early_stop != NULL)
         tap_comment(tap, "shrinking stopped %s; to go on, run the plan again with --for 10m",
-                    run->early_stop);
+                    run->shrinking.early_stop);
     if (run->shrunk_from == NULL) {
         if (failure->test->plan == NULL) tap_listing(tap_detail(tap), plan_run->text);
         return;
     }
 
     const char *before = failure->failed->failure;
-    if (differs_from_written(failure, run))
+    if (differs_from_written(failure, run) && !run->is_other_failure)
         tap_comment(tap_detail(tap), "before shrinking: %.*s", (int)strcspn(before, "\n"), before);
 
     print_smallest(run, tap);
@@ -346,6 +356,11 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
                         const struct printed_run *run, struct tap *tap)
 {
     const struct plan_run *plan_run = &run->plan_run;
+    if (run->is_other_failure && plan_run->result.end == PLAN_UNSAFE) {
+        result_print_failure("a smaller plan is unsafe", &plan_run->result, tap);
+        print_blame(suite, &plan_run->plan, &plan_run->result, tap);
+        return;
+    }
     if (failure_id_equals(plan_run->result.id, failure->failed->id.text)) {
         bool records_smallest = run->recorded == &plan_run->result;
         if (run->is_announced && !records_smallest) steps_print(&run->recorded->steps, tap);
@@ -398,6 +413,19 @@ static void print_debug_command(const struct suite *suite, const struct printed_
     else debug_print_command(run->command, 1, 0, tap);
 }
 
+/* Print the stall that shrinking has left behind, with the commands that show this stall. */
+static void print_original_stall(const struct failure_case *failure,
+                                 const struct shared_options *files, const struct printed_run *run,
+                                 struct tap *tap)
+{
+    if (!run->is_announced) printer_of(tap)->failed_seed(failure->failed, tap);
+    tap_command(tap, "to run it again", "%s --no-shrink", failure->command);
+    if (run->recorded == &run->plan_run.result) return;
+
+    print_files(files, &run->files, tap);
+    result_print_recording(&run->files, tap);
+}
+
 static void print_run(const struct suite *suite, const struct failure_case *failure,
                       const struct shared_options *files, const struct printed_run *run,
                       struct tap *tap)
@@ -405,12 +433,18 @@ static void print_run(const struct suite *suite, const struct failure_case *fail
     const struct recorded_harm *harm = &run->harm;
     bool is_as_typed = run->shrunk_from == NULL && !suite->options->has_seeds;
 
+    /* each file and command stands beside the failure that it shows */
+    bool files_show_run = !run->is_other_failure || run->recorded == &run->plan_run.result;
+    if (run->is_other_failure) print_original_stall(failure, files, run, tap);
+
     for (const enum failure_section *section = printer_of(tap)->sections;; section++) {
         switch (*section) {
         case SECTION_CAUSE: print_cause(suite, failure, run, tap); break;
         case SECTION_REMARKS: report_failure_remarks(failure->point, tap); break;
         case SECTION_PLAN: print_plan(failure, run, tap); break;
-        case SECTION_FILES: print_files(files, &run->files, tap); break;
+        case SECTION_FILES:
+            if (files_show_run) print_files(files, &run->files, tap);
+            break;
         case SECTION_HARM: print_harm(files->bug, harm, tap); break;
         case SECTION_RERUN_COMMAND:
             if (!is_as_typed) tap_command(tap, "to run it again", "%s", run->command);
@@ -420,7 +454,9 @@ static void print_run(const struct suite *suite, const struct failure_case *fail
             if (harm->state == HARM_FOUND)
                 tap_command(tap, "to see the harm", "ringside play %s", harm->files.recording);
             break;
-        case SECTION_PLAY_COMMAND: result_print_recording(&run->files, tap); break;
+        case SECTION_PLAY_COMMAND:
+            if (files_show_run) result_print_recording(&run->files, tap);
+            break;
         case SECTION_END: return;
         }
     }
@@ -483,6 +519,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     struct plan_run written = as_written(&original, failure->test->plan);
     if (is_shrunk) save_smallest(&files, failed->failure, &run);
     else run.plan_run = written;
+    if (is_shrunk) list_smallest(failure, &run);
 
     /* if a single run cannot be repeated, its own files are the only evidence */
     recording.writes_named_files = repeats || options->has_seeds;

@@ -75,6 +75,15 @@ void failure_list_set_steps(struct distinct_failure *failure, const struct last_
     failure->steps = steps_to_json(steps);
 }
 
+void failure_list_set_smallest(struct distinct_failure *failure, struct smallest_plan smallest)
+{
+    json_decref(failure->smallest);
+    failure->smallest = json_pack("{ss,so,so,sI,sI}", "id", smallest.result->id.text, "text",
+                                  json_any_text(smallest.result->failure), "command",
+                                  json_any_text(smallest.command), "lines",
+                                  (json_int_t)smallest.lines, "turns", (json_int_t)smallest.turns);
+}
+
 void failure_list_set_explained(struct failure_list *list, const struct distinct_failure *explained)
 {
     const struct failed_seed *failed = &explained->first;
@@ -88,6 +97,8 @@ void failure_list_set_explained(struct failure_list *list, const struct distinct
         group->first = *failed;
         json_decref(group->steps);
         group->steps = json_incref(explained->steps);
+        json_decref(group->smallest);
+        group->smallest = json_incref(explained->smallest);
     }
 }
 
@@ -142,6 +153,7 @@ static void join_groups(struct failure_list *list)
             groups[last].count += groups[i].count;
             free(groups[i].command);
             json_decref(groups[i].steps);
+            json_decref(groups[i].smallest);
         } else {
             groups[++last] = groups[i];
         }
@@ -180,6 +192,7 @@ void failure_list_merge(struct failure_list *sum, const struct failure_list *oth
         groups[i] = other->distinct[i];
         if (groups[i].command != NULL) groups[i].command = xstrdup(groups[i].command);
         json_incref(groups[i].steps);
+        json_incref(groups[i].smallest);
     }
     join_groups(sum);
 }
@@ -189,6 +202,7 @@ void failure_list_free(struct failure_list *list)
     for (size_t i = 0; i < list->distinct_count; i++) {
         free(list->distinct[i].command);
         json_decref(list->distinct[i].steps);
+        json_decref(list->distinct[i].smallest);
     }
     free(list->seeds);
     free(list->distinct);
@@ -255,13 +269,14 @@ void failure_list_to_json(const struct failure_list *list, json_t *object)
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct failed_seed *first = &list->distinct[i].first;
         const char *command = list->distinct[i].command; /* `up` and `check` have none */
-        json_array_append_new(distinct, json_pack("{ss,sI,sI,so,so*,so*,sO*}", "id", first->id.text,
-                                                  "count", (json_int_t)list->distinct[i].count,
-                                                  "first_seed", (json_int_t)first->seed, "text",
-                                                  json_any_text(first->failure), "mistake",
-                                                  optional_text(first->mistake), "command",
-                                                  optional_text(command != NULL ? command : ""),
-                                                  "last_steps", list->distinct[i].steps));
+        json_array_append_new(
+            distinct,
+            json_pack("{ss,sI,sI,so,so*,so*,sO*,sO*}", "id", first->id.text, "count",
+                      (json_int_t)list->distinct[i].count, "first_seed", (json_int_t)first->seed,
+                      "text", json_any_text(first->failure), "mistake",
+                      optional_text(first->mistake), "command",
+                      optional_text(command != NULL ? command : ""), "last_steps",
+                      list->distinct[i].steps, "smallest_plan", list->distinct[i].smallest));
     }
 
     if (list->command != NULL) json_object_set_new(object, "command", json_any_text(list->command));

@@ -26,9 +26,17 @@ struct failed_seed {
 struct distinct_failure {
     struct failed_seed first; /* the one with the lowest seed */
     uint64_t count;
-    char *command; /* repeats `first`; NULL before failure_list_set_command() */
-    json_t *steps; /* the last steps of `first`, or NULL */
+    char *command;    /* repeats `first`; NULL before failure_list_set_command() */
+    json_t *steps;    /* the last steps of `first`, or NULL */
+    json_t *smallest; /* the result of shrinking its plan, or NULL */
 };
+struct smallest_plan {
+    const char *command;             /* runs it */
+    const struct run_result *result; /* it may break a safety rule, although `first` has stalled */
+    size_t lines;
+    uint64_t turns; /* that the program has taken during the search */
+};
+void failure_list_set_smallest(struct distinct_failure *failure, struct smallest_plan smallest);
 void failure_list_set_steps(struct distinct_failure *failure, const struct last_steps *steps);
 /* A zeroed struct is an empty list. */
 struct failure_list {
@@ -51,7 +59,7 @@ struct seed_cause failed_seed_cause(const struct failed_seed *failed, bool has_n
 
 /* Set the commands, after the last failure_list_add(). `adds_seed` appends --seeds to them. */
 void failure_list_set_command(struct failure_list *list, const char *command, bool adds_seed);
-/* Copy the mistake and the steps that explaining a failure has found. */
+/* Copy the mistake, the steps and the smallest plan that explaining a failure has found. */
 void failure_list_set_explained(struct failure_list *list,
                                 const struct distinct_failure *explained);
 void failure_list_add(struct failure_list *list, const struct failed_seed *failed);

@@ -50,6 +50,8 @@ struct backend {
     struct event_watch *watch;   /* the backend passes all events to it */
     struct ignore_list *ignored; /* shared with the checkers; may be NULL */
     bool is_virtual;             /* the clients also run on the cluster clock */
+    bool ends_livelocks; /* turns are counted, and so slow that a livelock must end a wait */
+    bool is_hasty;       /* see struct runner_config */
     /* Return the time on the plan's clock, in ns. It is monotonic, and keeps running while the
      * cluster clock is stopped. Otherwise, `wait 1s` after `rate 0` would never finish. */
     uint64_t (*now)(void *state);

@@ -92,36 +92,6 @@ uint64_t interpreter_watch_leader(struct interpreter *run)
     return run->next_watch_ns = now_ns + OBSERVE_INTERVAL_NS;
 }
 
-/* ---- deadlines that progress renews ---- */
-
-/* These times are for the usual election timeout. */
-static const uint64_t SAMPLE_INTERVAL_NS = NS_PER_S;
-static const uint64_t RENEWAL_NS = 10 * NS_PER_S;   /* to finish the step after the last progress */
-static const uint64_t STEP_MAX_NS = 600 * NS_PER_S; /* a load can outrun a follower forever */
-
-static void watch_progress(struct interpreter *run)
-{
-    const struct backend *backend = run->backend;
-    if (!run->plan->renews_deadlines || run->now_ns < run->next_sample_ns) return;
-
-    struct expect_view view;
-    backend->observe(backend->state, &view);
-    if (catch_up_sample(&run->catch_up, &view, backend->evidence(backend->state),
-                        backend->cluster_now(backend->state), run->is_renewed))
-        run->progress_ns = run->now_ns;
-    run->next_sample_ns = run->now_ns + interpreter_patience_ns(run, SAMPLE_INTERVAL_NS);
-}
-
-bool interpreter_renew_deadline(struct interpreter *run)
-{
-    if (run->progress_ns == run->step_start_ns) return false;
-
-    uint64_t until_ns = MIN_OF(run->progress_ns + interpreter_patience_ns(run, RENEWAL_NS),
-                               run->step_start_ns + interpreter_patience_ns(run, STEP_MAX_NS));
-    run->is_renewed = !interpreter_has_reached(run, until_ns);
-    return run->is_renewed;
-}
-
 /* ---- repeats ---- */
 
 static void begin_round(struct interpreter *run, uint64_t number)
@@ -227,6 +197,7 @@ static void begin_step(struct interpreter *run, const struct step *step)
     run->step_start_ns = run->lag_start_ns = run->progress_ns = run->next_sample_ns = run->now_ns;
     run->catch_up = (struct catch_up){ 0 };
     run->is_renewed = false;
+    run->livelock_turns = 0;
     run->allows_lag = interpreter_compares_growing_logs(run, step);
     run->pending = NULL;
     run->next_call_ns = run->report_due_ns = 0;
@@ -267,7 +238,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
     case STEP_END: next = run_end(run, step); break;
     }
     if (!is_done) {
-        watch_progress(run);
+        interpreter_watch_progress(run);
         return false;
     }
 

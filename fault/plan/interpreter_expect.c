@@ -355,9 +355,16 @@ bool interpreter_run_expect(struct interpreter *run, const struct step *step)
     if (within_ns == 0 && run->allows_lag) within_ns = interpreter_patience_ns(run, LAG_NS);
 
     uint64_t until_ns = run->step_start_ns + within_ns;
-    enum truth truth = check(run, step, run->now_ns >= until_ns);
+    bool gives_up =
+        expectation_has(step->expect, NEEDS_PROGRESS) && interpreter_gives_up_early(run, within_ns);
+    enum truth truth = check(run, step, gives_up || run->now_ns >= until_ns);
     if (truth == TRUTH_MET || has_held(run, &run->expectation)) {
         pass_expectation(run, step);
+        return true;
+    }
+
+    if (gives_up && truth != TRUTH_UNKNOWN) {
+        fail_expectation(run, step, run->now_ns - run->step_start_ns);
         return true;
     }
 

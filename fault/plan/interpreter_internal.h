@@ -37,6 +37,9 @@ struct step_effect { /* summary of all executions of a command */
     char *no_effect_text;
     peer_set kill_pending; /* peers that will kill themselves at a crash point */
 };
+struct advance { /* a sample at which an entry had been committed, or a follower was catching up */
+    uint64_t time_ns, turns, commits;
+};
 enum phase { PHASE_STEPS, PHASE_HISTORY, PHASE_LAST_EVENTS, PHASE_HALTED, PHASE_END };
 
 struct interpreter {
@@ -77,6 +80,8 @@ struct interpreter {
     uint64_t next_sample_ns; /* for `catch_up` */
     bool is_renewed;         /* progress has carried the step past its deadline */
     struct catch_up catch_up;
+    struct advance last_advance;
+    uint64_t livelock_turns; /* the turns since then if they are far too many, or else 0 */
     struct pending_operation *pending;
     uint64_t next_call_ns;    /* the earliest time for the step's next operation */
     uint32_t failed_attempts; /* of the step's write, with an unknown outcome */
@@ -112,13 +117,23 @@ bool interpreter_has_reached(struct interpreter *run, uint64_t plan_ns);
 void interpreter_poll_again_soon(struct interpreter *run);
 /* Adapt a time limit that the plan has not chosen to the peers' election timeout. */
 uint64_t interpreter_patience_ns(const struct interpreter *run, uint64_t usual_ns);
-/* Call this while a step waits past its deadline. Return true if it may wait longer, because the
- * plan has `deadlines renewed`, and a follower has just made progress (fault/plan/catch_up.h). */
-bool interpreter_renew_deadline(struct interpreter *run);
 /* Return the time on the clock that stamps the operations of the history. */
 uint64_t interpreter_history_now(const struct interpreter *run);
 /* Return the cluster's totals, such as its commits and elections. */
 struct expect_counts interpreter_counts_now(const struct interpreter *run);
+
+/* ---- interpreter_deadline.c ---- */
+
+/* Call this at each poll at which the current step waits. */
+void interpreter_watch_progress(struct interpreter *run);
+/* Call this while a step waits past its deadline. Return true if it may wait longer, because the
+ * plan has `deadlines renewed`, and a follower has just made progress (fault/plan/catch_up.h). */
+bool interpreter_renew_deadline(struct interpreter *run);
+/* Call this while a step needs the cluster to make progress within `within_ns` of its start. Return
+ * true if it should fail before that time, because of a livelock or because the run is hasty. */
+bool interpreter_gives_up_early(struct interpreter *run, uint64_t within_ns);
+/* Say what the nodes have been busy with. Call this only if `livelock_turns` is not 0. */
+void interpreter_describe_livelock(const struct interpreter *run, struct out *out);
 
 /* ---- interpreter_command.c ---- */
 

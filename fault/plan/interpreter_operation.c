@@ -105,6 +105,13 @@ static bool may_try_again(struct interpreter *run, const struct step *step,
     return has_time || run->failed_attempts + 1 < peer_count(view.live);
 }
 
+/* Return true if the step should fail, although its client is still trying. */
+static bool gives_up_early(struct interpreter *run, const struct step *step)
+{
+    if (step->no_answer || step->any_result) return false;
+    return interpreter_gives_up_early(run, interpreter_patience_ns(run, COMMAND_GIVE_UP_NS));
+}
+
 /* Start an operation with `nowait`. Its client keeps trying in the background, and the history gets
  * its outcome. As for a change, the step has no effect if there is no peer to ask. */
 static void start_unawaited(struct interpreter *run, const struct step *step)
@@ -148,11 +155,15 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         return true;
     }
     if (!interpreter_get_answer(run, &answer)) {
-        if (step->for_ns == 0 || !interpreter_has_reached(run, run->step_start_ns + step->for_ns))
-            return false;
         answer = (struct answer){ .status = HISTORY_UNKNOWN,
                                   .unanswered = true,
                                   .reason = "no answer in time" };
+        if (gives_up_early(run, step)) {
+            fail_operation(run, step, &answer);
+            return true;
+        }
+        if (step->for_ns == 0 || !interpreter_has_reached(run, run->step_start_ns + step->for_ns))
+            return false;
     }
     if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;

@@ -276,6 +276,14 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
         return;
     }
 
+    char livelock[MESSAGE_SIZE];
+    if (run->livelock_turns > 0) {
+        struct out out = { livelock, sizeof(livelock), 0 };
+        interpreter_describe_livelock(run, &out);
+        out_add(&out, "; %s", symptom);
+        symptom = livelock;
+    }
+
     struct diagnosis diagnosis;
     struct diagnosis_text words;
     run->backend->diagnose(run->backend->state, question, &diagnosis);

@@ -1,12 +1,8 @@
 /* cluster/sim/investigate/investigate.c - reruns and shrinks failed plans. */
 #include "cluster/sim/investigate/investigate.h"
 
-#include "cluster/sim/investigate/shrink.h"
-
 #include <stdlib.h>
 #include <string.h>
-
-enum { RUNS_MAX = 10000 };
 
 void plan_run_parse(char *text, struct plan_run *run)
 {
@@ -42,17 +38,62 @@ static char *explain_last_line(char *plan)
     return explained;
 }
 
-void investigate_smallest(const struct runner_config *config, const struct plan_run *failed,
-                          struct plan_run *smallest)
+/* Shrink a plan under `config`. Then run the result as a user would: to its end, and with the true
+ * deadlines. */
+static void shrink_and_run(const struct runner_config *config, const struct plan_run *failed,
+                           struct shrink_budget *budget, struct plan_run *smallest)
 {
-    const struct runner_config correct = { .stopped = config->stopped };
+    const struct runner_config correct = { .is_hasty = config->is_hasty,
+                                           .stopped = config->stopped };
     bool is_own_bug = config->bug == NULL && config->nodes == NULL;
     char *text =
-        shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result, RUNS_MAX);
+        shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result, budget);
 
     struct runner_config ordinary = *config;
     ordinary.stopped = NULL;
+    ordinary.is_hasty = false;
     plan_run_simulate(&ordinary, explain_last_line(text), smallest);
+}
+
+/* Each candidate for a stall waits until its deadline, which takes most of its run. So shrink with
+ * short deadlines. Return false, and no plan, unless the result also fails with the true ones. */
+static bool shrink_hastily(const struct runner_config *config, const struct plan_run *failed,
+                           struct shrink_budget *budget, struct plan_run *smallest)
+{
+    struct runner_config hasty = *config;
+    struct plan_run original;
+    hasty.is_hasty = true;
+    plan_run_simulate(&hasty, xstrdup(failed->text), &original);
+    budget->turns += original.result.counts[COUNT_TURNS];
+
+    /* an earlier step may need more time than a hasty run gives it */
+    bool is_same_stall = failure_id_equals(original.result.id, failed->result.id.text) &&
+                         original.result.line == failed->result.line;
+    if (is_same_stall) shrink_and_run(&hasty, &original, budget, smallest);
+    plan_run_free(&original);
+    if (!is_same_stall) return false;
+
+    if (failure_id_equals(smallest->result.id, failed->result.id.text)) return true;
+    if (shrink_prefers(&smallest->result, &failed->result)) return true;
+
+    budget->turns += smallest->result.counts[COUNT_TURNS];
+    plan_run_free(smallest);
+    return false;
+}
+
+void investigate_smallest(const struct runner_config *config, const struct plan_run *failed,
+                          struct shrink_budget *budget, struct plan_run *smallest)
+{
+    /* Ringside's own Raft is fast enough to wait for every deadline */
+    bool is_slow_stall = failed->result.end == PLAN_UNMET && config->nodes != NULL;
+    if (!is_slow_stall || !shrink_hastily(config, failed, budget, smallest))
+        shrink_and_run(config, failed, budget, smallest);
+    if (!shrink_prefers(&smallest->result, &failed->result)) return;
+
+    struct plan_run unsafe = *smallest;
+    budget->turns += unsafe.result.counts[COUNT_TURNS];
+    shrink_and_run(config, &unsafe, budget, smallest);
+    plan_run_free(&unsafe);
 }
 
 enum harm investigate_harm(const struct bug *bug, const struct plan *plan,

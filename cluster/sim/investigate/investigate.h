@@ -7,7 +7,7 @@
 #ifndef CLUSTER_SIM_INVESTIGATE_INVESTIGATE_H
 #define CLUSTER_SIM_INVESTIGATE_INVESTIGATE_H
 
-#include "cluster/sim/runner.h"
+#include "cluster/sim/investigate/shrink.h"
 
 /* A plan, and the result of running it. */
 struct plan_run {
@@ -22,10 +22,11 @@ void plan_run_parse(char *text, struct plan_run *run);
 void plan_run_simulate(const struct runner_config *config, char *text, struct plan_run *run);
 void plan_run_free(struct plan_run *run);
 
-/* Find and run the smallest plan that fails like `failed` did under `config`. config->stopped ends
- * only the search, so there is always a result. */
+/* Find and run the smallest plan that fails like `failed` did under `config`. If `failed` is a
+ * stall, the result may break a safety rule instead (shrink_prefers). The budget and config->stopped
+ * end only the search, so there is always a result. */
 void investigate_smallest(const struct runner_config *config, const struct plan_run *failed,
-                          struct plan_run *smallest);
+                          struct shrink_budget *budget, struct plan_run *smallest);
 
 enum harm {
     HARM_UNKNOWN,  /* there is no museum bug or no broken rule, or the run cannot continue */

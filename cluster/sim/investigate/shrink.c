@@ -17,8 +17,9 @@ enum { FEW_LINES = 10, PAIR_LINES = 16 };
 enum { SEEDS_TRIED = 20, FEW_SEEDS = 6 };
 /* After so many turns of a user's nodes, try neither other seeds nor pairs of lines. */
 enum { THOROUGH_TURNS = 150000 };
-/* A storm or a hang takes seconds to recognize, so stop after so many of them. */
-enum { SLOW_FAILURES_MAX = 4 };
+/* A node that is stuck within one turn takes seconds to recognize, which no budget of turns counts.
+ * So stop after so many such runs. */
+enum { STUCK_TURNS_MAX = 4 };
 /* An `every` stays if the failure needs more of its executions. */
 enum { FEW_EXECUTIONS = 4 };
 /* How many visits to a crash point are tried as the only crash. */
@@ -44,8 +45,9 @@ struct shrink {
     char *non_faults;
     /* Ringside's Raft passes the original even if new leaders append no empty entry */
     bool needs_no_noop;
-    uint32_t runs_left, slow_failures;
-    uint64_t node_turns; /* of a user's nodes, in all runs so far */
+    struct shrink_budget *budget;
+    uint32_t stuck_turns;
+    bool has_better_failure; /* the smallest plan breaks a safety rule, instead of stalling */
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
     uint32_t seeds;
     bool has_crashed;     /* true if the latest candidate has reached a crash point */
@@ -69,6 +71,28 @@ static char *print_plan(const struct plan *plan)
     char *text = plan_print(plan);
     CHECK_ALLOCATED(text);
     return text;
+}
+
+bool shrink_budget_is_spent(const struct shrink_budget *budget)
+{
+    if (budget->runs >= budget->runs_max) return true;
+    return budget->turns_max != 0 && budget->turns >= budget->turns_max;
+}
+
+bool shrink_prefers(const struct run_result *outcome, const struct run_result *failed)
+{
+    return failed->end == PLAN_UNMET && outcome->end == PLAN_UNSAFE &&
+           failure_is_rule(violation_kind(&outcome->violation));
+}
+
+/* Run a plan on the program that has failed. */
+static void run_program(struct shrink *shrink, const struct plan *plan, struct run_result *outcome)
+{
+    runner_run(&shrink->config, plan, NULL, outcome);
+    shrink->budget->turns += outcome->counts[COUNT_TURNS];
+
+    bool has_endless_work = outcome->violation.reason == VIOLATION_WITHIN_NODE;
+    shrink->stuck_turns += has_endless_work || run_result_is_hang(outcome);
 }
 
 static bool same_failure(const struct run_result *a, const struct run_result *b)
@@ -305,7 +329,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
         return false;
 
     if (shrink->correct != NULL) {
-        shrink->runs_left -= shrink->runs_left > 0;
+        shrink->budget->runs++;
         if (!program_has(runner_program(&shrink->config), OBEYS_SETTINGS) &&
             violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
             return allows_progress(shrink, plan, outcome->line);
@@ -340,15 +364,15 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan,
 {
     struct run_result outcome;
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
-    shrink->runs_left--;
-    runner_run(&shrink->config, plan, NULL, &outcome);
-    if (!program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS))
-        shrink->node_turns += outcome.counts[COUNT_TURNS];
-    bool is_storm = violation_kind(&outcome.violation) == FAILURE_MESSAGE_STORM;
-    shrink->slow_failures += is_storm || run_result_is_hang(&outcome);
+    shrink->budget->runs++;
+    run_program(shrink, plan, &outcome);
 
     shrink->has_crashed = outcome.crashes.count > 0;
     *ending = ending_of(plan, &outcome);
+    if (shrink->correct != NULL && shrink_prefers(&outcome, shrink->failed)) {
+        shrink->has_better_failure = correct_raft_passes(shrink, plan, 1); /* (SH2) */
+        return shrink->has_better_failure;
+    }
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
 
@@ -366,9 +390,12 @@ static bool add_tried(struct shrink *shrink, const char *text, uint64_t seed)
 
 static bool has_reached_limit(const struct shrink *shrink)
 {
-    if (shrink->slow_failures >= SLOW_FAILURES_MAX) return true;
-    if (shrink->is_thorough && shrink->node_turns > THOROUGH_TURNS) return true;
-    return shrink->runs_left == 0 || (shrink->config.stopped != NULL && shrink->config.stopped());
+    if (shrink->has_better_failure || shrink->stuck_turns >= STUCK_TURNS_MAX) return true;
+    if (shrink_budget_is_spent(shrink->budget)) return true;
+
+    bool is_slow = !program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS);
+    if (shrink->is_thorough && is_slow && shrink->budget->turns > THOROUGH_TURNS) return true;
+    return shrink->config.stopped != NULL && shrink->config.stopped();
 }
 
 /* Run the plan `text`, and keep it if it fails like the original. Takes ownership of `text`.
@@ -396,17 +423,11 @@ static bool try_plan(struct shrink *shrink, char *text)
     if (!same) return false;
     shrink->text = text;
     shrink->ending = ending;
+    if (shrink->budget->show_lines != NULL) shrink->budget->show_lines(text_count_lines(text));
     return true;
 }
 
 /* ---- lines ---- */
-
-static size_t count_lines(const char *text)
-{
-    size_t lines = 0;
-    for (; *text != '\0'; text++) lines += *text == '\n';
-    return lines;
-}
 
 /* Return `text` with `count` lines removed, starting at line `from`. Lines are numbered from 0. */
 static char *text_without(const char *text, size_t from, size_t count)
@@ -433,7 +454,7 @@ static bool try_without_both(struct shrink *shrink, size_t first, size_t second)
 static bool remove_chunks(struct shrink *shrink, size_t chunk)
 {
     bool removed = false;
-    size_t lines = count_lines(shrink->text);
+    size_t lines = text_count_lines(shrink->text);
     for (size_t from = lines; from > 1 && !has_reached_limit(shrink);) {
         size_t count = MIN_OF(chunk, from - 1);
         from -= count;
@@ -447,8 +468,8 @@ static bool remove_chunks(struct shrink *shrink, size_t chunk)
 static bool remove_pairs(struct shrink *shrink)
 {
     bool removed = false;
-    if (count_lines(shrink->text) > PAIR_LINES) return false;
-    for (size_t second = count_lines(shrink->text); second-- > 2;)
+    if (text_count_lines(shrink->text) > PAIR_LINES) return false;
+    for (size_t second = text_count_lines(shrink->text); second-- > 2;)
         for (size_t first = second; first-- > 1 && !has_reached_limit(shrink);) {
             if (!try_without_both(shrink, first, second)) continue;
             removed = true;
@@ -460,7 +481,7 @@ static bool remove_pairs(struct shrink *shrink)
 
 static void remove_lines(struct shrink *shrink)
 {
-    for (size_t chunk = count_lines(shrink->text) / 2; chunk > 1; chunk /= 2)
+    for (size_t chunk = text_count_lines(shrink->text) / 2; chunk > 1; chunk /= 2)
         remove_chunks(shrink, chunk);
     while (remove_chunks(shrink, 1)) continue;
 }
@@ -468,7 +489,7 @@ static void remove_lines(struct shrink *shrink)
 /* Replace "at 2s heal" with "at 2s" if only the time matters. */
 static void remove_commands(struct shrink *shrink)
 {
-    size_t lines = count_lines(shrink->text);
+    size_t lines = text_count_lines(shrink->text);
     for (size_t number = 1; number < lines && !has_reached_limit(shrink); number++) {
         char *text = xstrdup(shrink->text), *line = text;
         for (size_t i = 0; i < number; i++) line = strchr(line, '\n') + 1;
@@ -526,7 +547,7 @@ static void unroll_step(struct shrink *shrink, const struct plan *plan, size_t i
         }
     }
 
-    if (kept.count > FEW_EXECUTIONS) {
+    if (kept.count > FEW_EXECUTIONS && !shrink->has_better_failure) {
         free(shrink->text);
         shrink->text = xstrdup(before);
         shrink->ending = ending_before;
@@ -578,6 +599,12 @@ static bool weaken_command(struct command *command, uint32_t change)
             return command->rule_fields != 0;
         }
         return false;
+    }
+    /* `heal cuts 1` can make both `heal cuts 1 > 2` and `heal cuts 2 > 1` needless */
+    if (command->verb == VERB_HEAL && command->groups == 2 && change < 2) {
+        command->group[0] = command->group[change];
+        command->groups = 1;
+        return true;
     }
     if (command->skips > 0 && change < 2) {
         command->skips = change == 0 ? 0 : command->skips - 1;
@@ -797,7 +824,7 @@ static void keep_one_crash(struct shrink *shrink, size_t points_tried)
         if (crashes_everywhere(&plan.steps[i])) lines[count++] = command_of(&plan.steps[i]);
 
     struct run_result outcome = { 0 };
-    if (count > 0) runner_run(&shrink->config, &plan, NULL, &outcome);
+    if (count > 0) run_program(shrink, &plan, &outcome);
     for (size_t i = 0; i < count; i++) lines[i]->is_on = false;
 
     bool is_done = false;
@@ -846,7 +873,7 @@ static void cut_after_failure(struct shrink *shrink)
 /* Replace the last line with `line`. Return true if the plan still fails. */
 static bool try_last_line(struct shrink *shrink, const char *line)
 {
-    char *start = text_without(shrink->text, count_lines(shrink->text) - 1, 1), *text;
+    char *start = text_without(shrink->text, text_count_lines(shrink->text) - 1, 1), *text;
     CHECK(asprintf(&text, "%s%s\n", start, line) >= 0);
     free(start);
     struct plan plan;
@@ -869,7 +896,7 @@ static void trim_end(struct shrink *shrink)
     bool only_waits = last != NULL && last->kind == STEP_AT && last->command == NULL;
     uint64_t ms = only_waits ? last->time_ns / NS_PER_MS : 0;
     plan_free(&plan);
-    if (shrink->failed->end == PLAN_UNSAFE && count_lines(shrink->text) == 2)
+    if (shrink->failed->end == PLAN_UNSAFE && text_count_lines(shrink->text) == 2)
         try_last_line(shrink, "wait leader");
     for (uint64_t less = ms / 2; less > 0 && !has_reached_limit(shrink);) {
         snprintf(line, sizeof(line), "at %llums", U(ms - less));
@@ -908,7 +935,7 @@ static void add_first_election(struct shrink *shrink)
     if (!is_unsafe_node || has_reached_limit(shrink) || !parse_plan(shrink->text, &plan)) return;
 
     struct run_result outcome;
-    runner_run(&shrink->config, &plan, NULL, &outcome);
+    run_program(shrink, &plan, &outcome);
     bool shows_elections = coverage_has(outcome.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     if (shows_elections && outcome.counts[COUNT_ELECTIONS] == 0 && !waits_for_leader(&plan)) {
         char ending[96], *text;
@@ -927,7 +954,7 @@ static void add_first_election(struct shrink *shrink)
 /* A peer or a fault often remains only because the seed's schedule depends on it. */
 static void shrink_with_other_seeds(struct shrink *shrink)
 {
-    bool is_short = count_lines(shrink->text) <= FEW_LINES;
+    bool is_short = text_count_lines(shrink->text) <= FEW_LINES;
     shrink->seeds = is_short && !program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS)
                         ? FEW_SEEDS
                         : SEEDS_TRIED;
@@ -968,10 +995,10 @@ static void shrink_all(struct shrink *shrink)
     remove_lines(shrink);
     simplify_cluster(shrink);
     keep_one_crash(shrink, 1); /* this also saves the later candidates their restarts */
+    remove_single_rounds(shrink);
     weaken_lines(shrink, false);
     remove_lines(shrink);
 
-    remove_single_rounds(shrink);
     if (has_recurring_faults(shrink->text)) {
         trim_end(shrink);
         unroll_steps(shrink);
@@ -1009,11 +1036,13 @@ static bool correct_raft_passes_smallest(const struct shrink *shrink, int seeds)
 static void remove_leniency(struct shrink *shrink)
 {
     struct plan plan;
-    if (!shrink->original.has_optional_faults || !parse_plan(shrink->text, &plan)) return;
+    if (!parse_plan(shrink->text, &plan)) return;
 
-    plan.has_optional_faults = false; /* this never changes a run */
-    free(shrink->text);
-    shrink->text = print_plan(&plan);
+    if (plan.has_optional_faults) {
+        plan.has_optional_faults = false; /* this never changes a run */
+        free(shrink->text);
+        shrink->text = print_plan(&plan);
+    }
 
     /* the plan of a stall stays patient, so that a slow but correct program passes it */
     if (plan.renews_deadlines && shrink->failed->end != PLAN_UNMET) {
@@ -1036,15 +1065,16 @@ static void drop_idle_times(struct shrink *shrink)
 }
 
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
-                  const char *text, const struct run_result *failed, uint32_t runs_max)
+                  const char *text, const struct run_result *failed, struct shrink_budget *budget)
 {
     struct shrink shrink = { .config = { .bug = config->bug,
                                          .nodes = config->nodes,
+                                         .is_hasty = config->is_hasty,
                                          .ignored = config->ignored,
                                          .stopped = config->stopped },
                              .correct = correct,
                              .failed = failed,
-                             .runs_left = runs_max,
+                             .budget = budget,
                              .seeds = 1,
                              .text = strdup(text) };
     CHECK_ALLOCATED(shrink.text);

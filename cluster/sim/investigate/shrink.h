@@ -20,17 +20,32 @@
  *              candidate also runs on Ringside's own Raft. If the bug is in that Raft, there is
  *              nothing to compare with. The search then makes only changes that cannot make a plan
  *              stricter, such as removing a fault or a line without effect
- *        -     the search stops after `runs_max` runs, or soon after config->stopped returns true.
- *              All runs of one candidate on correct Raft count as one. */
+ *        -     the one exception to the first rule: if a candidate for a stall breaks a safety rule,
+ *              the search ends with that candidate, because its failure says more
+ *        -     the search stops when its budget is spent, or soon after config->stopped returns
+ *              true. The budget counts work and not time, so every machine gets the same plan. */
 #ifndef CLUSTER_SIM_INVESTIGATE_SHRINK_H
 #define CLUSTER_SIM_INVESTIGATE_SHRINK_H
 
 #include "cluster/sim/runner.h"
 
+/* The limits of shrinking, and the work so far. Several searches can share one budget. */
+struct shrink_budget {
+    uint32_t runs, runs_max; /* all runs of one candidate on correct Raft count as one */
+    uint64_t turns;          /* of the program that has failed, and not of correct Raft */
+    uint64_t turns_max;      /* 0 if there is no limit */
+    /* Called with the lines of the smallest plan so far, whenever it changes. May be NULL. */
+    void (*show_lines)(size_t lines);
+};
+bool shrink_budget_is_spent(const struct shrink_budget *budget);
+
+/* Return true if a run has broken a safety rule, which makes it a better example than `failed`. */
+bool shrink_prefers(const struct run_result *outcome, const struct run_result *failed);
+
 /* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `correct` is a
  * configuration with a correct Raft, or NULL if Ringside itself has the bug. Return the smallest
  * plan as text; the caller frees it. */
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
-                  const char *text, const struct run_result *failed, uint32_t runs_max);
+                  const char *text, const struct run_result *failed, struct shrink_budget *budget);
 
 #endif

@@ -18,6 +18,8 @@
 
 enum { SEEDS_MAX = 1000, LINES_MAX = 30, RUNS_MAX = 300 };
 
+#define RUNS(count) (&(struct shrink_budget){ .runs_max = (count) })
+
 static const struct runner_config correct = { .bug = NULL };
 
 static void run_text(const char *text, const struct bug *bug, struct run_result *outcome)
@@ -50,18 +52,11 @@ static char *failing_plan(const struct bug *bug, const char *lines, const char *
     return NULL;
 }
 
-static size_t count_lines(const char *text)
-{
-    size_t lines = 0;
-    for (; *text != '\0'; text++) lines += *text == '\n';
-    return lines;
-}
-
 static char *shrink(const struct bug *bug, bool known, const char *text,
                     const struct run_result *failed)
 {
     return shrink_plan(&(struct runner_config){ .bug = bug }, known ? &correct : NULL, text, failed,
-                       RUNS_MAX);
+                       RUNS(RUNS_MAX));
 }
 
 /* ---- any failure ---- */
@@ -94,8 +89,8 @@ static void check_shrunk(const struct bug *bug, const char *text, const struct r
     assert_string_equal(wrong.statement, failed->statement);
     if (right.end != PLAN_DONE)
         fail_msg("the plan also fails without the bug: %s\n%s", right.failure, text);
-    if (is_short && count_lines(text) > LINES_MAX)
-        fail_msg("the shrunk plan still has %zu lines:\n%s", count_lines(text), text);
+    if (is_short && text_count_lines(text) > LINES_MAX)
+        fail_msg("the shrunk plan still has %zu lines:\n%s", text_count_lines(text), text);
 }
 
 static void shrunk_plan_fails_for_the_same_reason(void **state)
@@ -196,7 +191,7 @@ static void named_peers_are_removed(void **state)
     const struct runner_config config = { .bug = bug_find("read-without-quorum") };
     struct run_result failed;
     run_text(plan, config.bug, &failed);
-    char *smallest = shrink_plan(&config, &correct, plan, &failed, 10 * RUNS_MAX);
+    char *smallest = shrink_plan(&config, &correct, plan, &failed, RUNS(10 * RUNS_MAX));
     check_shrunk(config.bug, smallest, &failed, true);
     assert_contains(smallest, "cluster 3 ");
     assert_null(strstr(smallest, "dup"));
@@ -212,7 +207,7 @@ static void lines_after_the_failure_need_no_run(void **state)
     struct run_result failed;
     run_text(plan, NULL, &failed);
 
-    char *cut = shrink_plan(&correct, NULL, plan, &failed, 0);
+    char *cut = shrink_plan(&correct, NULL, plan, &failed, RUNS(0));
     assert_contains(cut, "expect no leader\n        wait 1s\n    end\nend\n");
     assert_null(strstr(cut, "wait 3s"));
     free(cut);
@@ -231,10 +226,10 @@ static void stopped_search_leaves_no_line_after_a_broken_rule(void **state)
                               "", &seed, &failed);
 
     for (uint32_t runs = 0; runs < 20; runs++) {
-        char *smallest = shrink_plan(&config, NULL, text, &failed, runs);
+        char *smallest = shrink_plan(&config, NULL, text, &failed, RUNS(runs));
         run_text(smallest, config.bug, &again);
         assert_int_equal(again.end, PLAN_UNSAFE);
-        assert_int_equal(again.violation.line, count_lines(smallest));
+        assert_int_equal(again.violation.line, text_count_lines(smallest));
         free(smallest);
     }
     free(text);
@@ -253,8 +248,8 @@ static void recurring_fault_becomes_single_ones(void **state)
                               "every 700ms isolate leader\nat 6s\nend\n",
                               "", &seed, &failed);
 
-    char *smallest =
-        shrink_plan(&(struct runner_config){ .bug = bug }, &correct, text, &failed, 10 * RUNS_MAX);
+    char *smallest = shrink_plan(&(struct runner_config){ .bug = bug }, &correct, text, &failed,
+                                 RUNS(10 * RUNS_MAX));
     check_shrunk(bug, smallest, &failed, true);
     assert_in_range(count_matches(smallest, "isolate"), 1, 2);
     if (strstr(smallest, "every") != NULL) fail_msg("%s", smallest);
@@ -338,11 +333,40 @@ static void stopped_search_returns_the_best_so_far(void **state)
     char *text = failing_plan(bug, NULL, "", &seed, &failed);
     calls = 0;
     const struct runner_config config = { .bug = bug, .stopped = has_called_enough };
-    char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS_MAX);
+    char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS(RUNS_MAX));
     assert_in_range(calls, 500, 700); /* the search stops soon after it has reached the limit */
     run_text(smaller, bug, &again);
     assert_int_equal(violation_kind(&again.violation), violation_kind(&failed.violation));
     free(smaller);
+    free(text);
+}
+
+static size_t shown_lines;
+
+static void show_lines(size_t lines)
+{
+    shown_lines = lines;
+}
+
+static void search_ends_when_its_turns_are_spent(void **state)
+{
+    const struct runner_config config = { .bug = bug_find("followers-do-not-apply") };
+    struct run_result failed;
+    uint64_t seed = 1;
+    UNUSED(state);
+    char *text = failing_plan(config.bug, NULL, "", &seed, &failed);
+
+    struct shrink_budget ample = { .runs_max = RUNS_MAX, .show_lines = show_lines };
+    char *smallest = shrink_plan(&config, &correct, text, &failed, &ample);
+    assert_int_equal(shown_lines, text_count_lines(smallest));
+
+    struct shrink_budget scarce = { .runs_max = RUNS_MAX, .turns_max = ample.turns / 10 };
+    char *smaller = shrink_plan(&config, &correct, text, &failed, &scarce);
+    assert_in_range(scarce.turns, scarce.turns_max, ample.turns / 2);
+    assert_true(text_count_lines(smaller) > text_count_lines(smallest));
+    check_shrunk(config.bug, smaller, &failed, false);
+    free(smaller);
+    free(smallest);
     free(text);
 }
 
@@ -439,6 +463,7 @@ int main(void)
         cmocka_unit_test(last_wait_ends_at_the_failure),
         cmocka_unit_test(named_peers_are_removed),
         cmocka_unit_test(stopped_search_returns_the_best_so_far),
+        cmocka_unit_test(search_ends_when_its_turns_are_spent),
         IN_SANDBOX_FAILED(shrinking_stops_at_the_time_limit),
         IN_SANDBOX_FAILED(interrupted_search_prints_the_best_plan),
     };

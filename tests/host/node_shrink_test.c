@@ -1,0 +1,149 @@
+/* tests/host/node_shrink_test.c - the stall of a user's node gets its verdict and its smallest plan
+ * without waiting for every deadline. */
+#include "base/exit_code.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/sizes.h"
+#include "tests/harness/viz/terminal.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#define NODE "--node=tests/host/programs/stalls.py "
+#define LAGS_AND_RESTARTS                                                                          \
+    "cluster 3\nisolate 3\nput x 1\nwait 100ms\nkill 3\nrestart 3\nheal\nresume all\n"
+
+/* Shrink a plan that stalls, and return the member `smallest_plan` of the results. */
+static json_t *shrink(const char *node, const char *plan, struct output *output)
+{
+    const char *path = sandbox_path("results.json");
+    *output = RUN("sim", node, "--json", path, sandbox_file("a.plan", plan));
+    assert_int_equal(output->code, EXIT_UNMET);
+
+    json_t *results = json_load_file(path, 0, NULL), *smallest;
+    assert_int_equal(
+        json_unpack(results, "{s[{sO}]}", "distinct_failures", "smallest_plan", &smallest), 0);
+    json_decref(results);
+    return smallest;
+}
+
+static const char *text_of(const json_t *smallest, const char *member)
+{
+    return json_string_value(json_object_get(smallest, member));
+}
+
+/* Run a command that Ringside has printed, and return its exit code. */
+static int exit_code_of(const char *command)
+{
+    char line[2048];
+    snprintf(line, sizeof(line), "%s%s --no-shrink >/dev/null", program_word(),
+             command + strlen("ringside"));
+    return WEXITSTATUS(system(line));
+}
+
+static void longer_deadline_costs_no_more_turns(void **state)
+{
+    UNUSED(state);
+    struct output output;
+    json_t *usual =
+        shrink(NODE "deaf", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
+    json_t *patient =
+        shrink(NODE "deaf", LAGS_AND_RESTARTS "expect logs equal within 30s\n", &output);
+
+    assert_true(json_equal(json_object_get(usual, "turns"), json_object_get(patient, "turns")));
+    assert_contains(output.out, "\n# heal\n# expect logs equal within 30s\n");
+    json_decref(usual);
+    json_decref(patient);
+}
+
+/* Without the restart, the node misses a short deadline, but meets the true one. */
+static void slow_step_is_not_taken_for_the_stall(void **state)
+{
+    UNUSED(state);
+    struct output output;
+    json_t *smallest =
+        shrink(NODE "slow", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
+
+    assert_contains(output.out, "\n# restart 3\n");
+    assert_string_equal(text_of(smallest, "id"), "unmet-expectation/logs-equal");
+    assert_int_equal(exit_code_of(text_of(smallest, "command")), EXIT_UNMET);
+    json_decref(smallest);
+}
+
+/* Without `isolate 3`, the peer has an entry that it can forget. */
+static void broken_rule_replaces_the_stall(void **state)
+{
+    UNUSED(state);
+    struct output output;
+    json_t *smallest =
+        shrink(NODE "forgetful", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
+
+    const char *stall = strstr(output.out, "\n# seed 1: peer 3 does not follow leader");
+    const char *unsafe = strstr(output.out, "\n# the smallest plan that breaks a safety rule");
+    assert_non_null(stall);
+    assert_true(unsafe > stall);
+    assert_contains(unsafe, "\n# a smaller plan is unsafe: commit-durability: ");
+    assert_null(strstr(output.out, "new processes"));
+    assert_null(strstr(unsafe, "ringside play")); /* the recording shows the stall */
+
+    assert_int_equal(exit_code_of(value_after(stall, "# to run it again: ")), EXIT_UNMET);
+    assert_contains(unsafe, text_of(smallest, "command"));
+    assert_int_equal(exit_code_of(text_of(smallest, "command")), EXIT_UNSAFE);
+    json_decref(smallest);
+}
+
+static void terminal_shows_the_lines_that_are_left(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    const char *plan = sandbox_file("a.plan", LAGS_AND_RESTARTS "expect logs equal within 1s\n");
+    terminal_open(&terminal, 80, 24, (const char *const[]){ "sim", NODE "deaf", plan, NULL });
+
+    assert_int_equal(terminal_close(&terminal), EXIT_UNMET);
+    assert_contains(terminal.output, "shrinking the plan: 7 lines left");
+}
+
+static void livelock_ends_the_wait(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 5\ndelay 1ms\nexpect leader within 10m\n");
+    struct output output = RUN("sim", NODE "insistent", "--no-shrink", plan);
+
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_true(summary_number(output.out, "virtual_ms") < 10000);
+    const char *livelock = value_after(output.out, "#   livelock: ");
+    assert_contains(livelock, "last sent `vote? term ");
+    assert_contains(livelock, "last sent `no vote, term ");
+}
+
+/* With a heartbeat every millisecond, the nodes take 25,000 turns in which nothing advances. */
+static void busy_cluster_gets_its_whole_deadline(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3\nisolate 3\nput x 1\nheal\n"
+                                              "expect logs equal within 10s\n");
+    struct output output = RUN("sim", NODE "slow chatty", "--no-shrink", plan);
+
+    assert_int_equal(output.code, EXIT_OK);
+    assert_true(summary_number(output.out, "turns") > 20000);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(longer_deadline_costs_no_more_turns),
+        IN_SANDBOX_FAILED(slow_step_is_not_taken_for_the_stall),
+        IN_SANDBOX_FAILED(broken_rule_replaces_the_stall),
+        IN_SANDBOX_FAILED(terminal_shows_the_lines_that_are_left),
+        IN_SANDBOX_FAILED(livelock_ends_the_wait),
+        IN_SANDBOX(busy_cluster_gets_its_whole_deadline),
+    };
+    GROUP_TESTS(tests);
+
+    TESTS_IN(MEDIUM_RUN, "broken_rule_replaces_the_stall");
+    TESTS_IN(LONG_RUN, "*");
+    return group_run("node_shrink");
+}
