@@ -370,7 +370,8 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan,
     shrink->has_crashed = outcome.crashes.count > 0;
     *ending = ending_of(plan, &outcome);
     if (shrink->correct != NULL && shrink_prefers(&outcome, shrink->failed)) {
-        shrink->has_better_failure = correct_raft_passes(shrink, plan, 1); /* (SH2) */
+        /* the repaired program must be able to pass the plan (SH2) */
+        shrink->has_better_failure = correct_raft_passes(shrink, plan, 1);
         return shrink->has_better_failure;
     }
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);

@@ -15,13 +15,12 @@
  *        shorter waits, single faults instead of recurring ones).
  * Leaves running the plans to cluster/sim/runner.h, and the decision to stop early to the caller.
  * Always -     the result fails in the same way as the original: the failure has the same ID,
- *              and an unmet expectation is the same statement
+ *              and an unmet expectation is the same statement. The one exception is a candidate for
+ *              a stall that breaks a safety rule. That says more, so the search ends with it
  *        (SH2) if correct Raft passes the original plan, it also passes the result, because each
  *              candidate also runs on Ringside's own Raft. If the bug is in that Raft, there is
  *              nothing to compare with. The search then makes only changes that cannot make a plan
  *              stricter, such as removing a fault or a line without effect
- *        -     the one exception to the first rule: if a candidate for a stall breaks a safety rule,
- *              the search ends with that candidate, because its failure says more
  *        -     the search stops when its budget is spent, or soon after config->stopped returns
  *              true. The budget counts work and not time, so every machine gets the same plan. */
 #ifndef CLUSTER_SIM_INVESTIGATE_SHRINK_H
