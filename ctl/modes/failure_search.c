@@ -11,7 +11,7 @@ enum { BLAME_SECONDS_MAX = 120 };
 /* Shrinking is limited by work and not by time, so that every machine gets the same plan. Either
  * number of turns takes about a minute: the first with a node in Python, and the second with
  * Ringside's own Raft. */
-enum { NODE_TURNS_MAX = 500000, OWN_TURNS_MAX = 30000000, RUNS_MAX = 10000 };
+enum { NODE_TURNS_MAX = 500000, OWN_TURNS_MAX = 10000000, RUNS_MAX = 10000 };
 
 static uint64_t limit_ns; /* the real time at which the search stops */
 
