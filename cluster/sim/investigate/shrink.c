@@ -15,8 +15,9 @@ enum { FEW_LINES = 10, PAIR_LINES = 16 };
 /* How many seeds to try. A user's nodes are slow, so a plan that already has FEW_LINES lines gets
  * only FEW_SEEDS with them. */
 enum { SEEDS_TRIED = 20, FEW_SEEDS = 6 };
-/* After so many turns of a user's nodes, try neither other seeds nor pairs of lines. */
-enum { THOROUGH_TURNS = 150000 };
+/* After so many turns of a user's nodes, a short plan is tried neither with other seeds nor without
+ * pairs of lines. */
+enum { THOROUGH_TURNS = 150000, SHORT_LINES = 15 };
 /* A node that is stuck within one turn takes seconds to recognize, which no budget of turns counts.
  * So stop after so many such runs. */
 enum { STUCK_TURNS_MAX = 4 };
@@ -389,13 +390,19 @@ static bool add_tried(struct shrink *shrink, const char *text, uint64_t seed)
     return true;
 }
 
+/* Return true if a few more lines are not worth the time that a user's nodes would need. */
+static bool is_good_enough(const struct shrink *shrink)
+{
+    if (program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS)) return false;
+    return shrink->budget->turns > THOROUGH_TURNS && text_count_lines(shrink->text) <= SHORT_LINES;
+}
+
 static bool has_reached_limit(const struct shrink *shrink)
 {
     if (shrink->has_better_failure || shrink->stuck_turns >= STUCK_TURNS_MAX) return true;
     if (shrink_budget_is_spent(shrink->budget)) return true;
 
-    bool is_slow = !program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS);
-    if (shrink->is_thorough && is_slow && shrink->budget->turns > THOROUGH_TURNS) return true;
+    if (shrink->is_thorough && is_good_enough(shrink)) return true;
     return shrink->config.stopped != NULL && shrink->config.stopped();
 }
 
