@@ -5,7 +5,8 @@ usage: transcript.py PROGRAM FILE [--only-console], in the top folder.
 With REWRITE=1, the file gets the new output, unless a verdict has changed.
 
 In a `console` block, "$ " begins a command, and the other lines are its output. One line "..."
-stands for any lines. The numbers of `ringside run` are not compared, because it runs in real time.
+stands for any lines. The numbers of `ringside run` are not compared, because it runs in real time,
+except for a number after "exit code".
 The commands of an `sh` block must only be accepted, and run one seed or one graded plan. Those with
 `sudo` are skipped. A dashboard is closed at once.
 
@@ -133,7 +134,8 @@ def essence(output, command, mark):
     if mark == "varies":
         output = " ".join(output.split()[:1] + output.splitlines()[-1:])
     if is_real_time(command):
-        return re.sub(r"(operation|election|kill)s", r"\1", re.sub(r"\d[\d.,]*", "0", output)).split()
+        without_numbers = re.sub(r"(?<!exit code )\d[\d.,]*", "0", output)
+        return re.sub(r"(operation|election|kill)s", r"\1", without_numbers).split()
     return re.sub(r" in [\d.]+ s$|\d{4}-\d\d-\d\d \d\d:\d\d", "", output, flags=re.M)
 
 
