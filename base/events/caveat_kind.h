@@ -3,7 +3,7 @@
  *
  * To add a reason, add a row here, and call caveat_add() in the code that knows the fact. That code
  * decides nothing. The row says what follows, and judge() in ctl/runner/summary.c applies it.
- * `make rewrite` copies this table to docs/verdicts.md, and tests/ctl/runner/caveat_test.c demands
+ * `make rewrite` copies this table to docs/results.md, and tests/ctl/runner/caveat_test.c demands
  * a correct and a broken program for each row. */
 #ifndef BASE_EVENTS_CAVEAT_KIND_H
 #define BASE_EVENTS_CAVEAT_KIND_H
@@ -39,54 +39,54 @@ enum caveat_trait {
     X(UNKNOWN_STEP, "unknown-step", WARNING, WARNING, INCONCLUSIVE, 0,                             \
       "Ringside cannot tell whether an expectation is met, or which peer has a role")              \
     X(UNKNOWN_LAB_STEP, "unknown-lab-step", WARNING, WARNING, WARNING, 0,                          \
-      "the same for a lab, whose author does not choose what Ringside can read")                   \
+      "Ringside could not read the lab's state for this step")                                     \
     X(UNKNOWN_ROLE, "unknown-role", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,     \
       "a step failed after the plan had relied on roles that the nodes do not report")             \
     X(UNREPORTED_STATE, "unreported-state", NOTE, NOTE, INCONCLUSIVE, ONLY_IN_JSON,                \
       "the nodes do not report, or have withdrawn, state that a safety rule needs")                \
     X(UNCHECKED_RULES, "unchecked-rules", NOTE, NOTE, NOTE, ONLY_IN_JSON,                          \
-      "some rules are not checked for this program")                                               \
+      "some safety rules are not checked for this program")                                        \
     X(SILENT_NODE, "silent-node", WARNING, WARNING, INCONCLUSIVE, HIDES_VIOLATIONS,                \
       "a node has not reported its state since its restart")                                       \
     X(AMBIGUOUS_REPORT, "ambiguous-report", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,           \
       "a snapshot conflicts with a node's log, and its reports lack `last`")                       \
     X(UNCOMPARED_STATE, "uncompared-state", NOTE, NOTE, NOTE, 0,                                   \
-      "a node has applied the entry of a `state_hash`, but has no hash for it or a later one")     \
+      "a node's state machine was not compared, because its latest `state_hash` is missing")       \
     X(LATE_REPORTS, "late-reports", NOTE, NEVER, NOTE, ONLY_IN_JSON,                               \
-      "a node sends before it reports, so what its leader can know is not checked")                \
+      "a node sends before it reports, so a leader's premature commit may go unnoticed")           \
     X(MISSED_EVENTS, "incomplete", NEVER, NOTE, NOTE, 0, "the safety checker missed events")       \
     X(MISSED_STATE, "missed-state", NOTE, NEVER, NEVER, ONLY_IN_JSON,                              \
       "the course's tester killed a peer while its state could not be read")                       \
     X(DROPPED_LINE, "dropped-line", FAILURE, WARNING, WARNING, NEEDS_LOGS,                         \
-      "a node wrote an invalid line, which only a run in real time drops")                         \
+      "a node wrote an invalid line; a run in real time drops the line and continues")             \
     X(UNCHECKED_HISTORY, "unchecked-history", WARNING, WARNING, WARNING, 0,                        \
       "the history lacks a successful read or write, or was too large")                            \
     /* what a plan asks for, but does not get */                                                   \
     X(HOST_LIMIT, "host-limit", WARNING, WARNING, WARNING, HIDES_VIOLATIONS,                       \
-      "the host prevents something, such as disk faults")                                          \
+      "this machine does not allow a part of the test, such as disk faults")                       \
     X(UNSEEN_WRITES, "unseen-writes", WARNING, WARNING, WARNING, NEEDS_LOGS | HIDES_VIOLATIONS,    \
       "disk faults do not reach a node's writes")                                                  \
     X(MISSED_FAULT, "missed-fault", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,     \
-      "a step expected the harm of a disk fault that may not have reached the node")               \
+      "a failed step relied on a disk fault, which may not have reached the node")                 \
     X(NO_EFFECT, "no-effect", WARNING, WARNING, WARNING, 0,                                        \
       "a line of the plan, or a kind of fault, request or operation, never worked")                \
     X(NEEDLESS_LINE, "needless-line", NOTE, NOTE, NOTE, ONLY_IN_JSON,                              \
       "a line had no effect and needed none, such as `heal` without a fault")                      \
     X(FEW_ATTEMPTS, "few-attempts", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                \
-      "something never worked, but was tried only a few times, and under faults")                  \
+      "all attempts of one kind failed, but they were few, and faults disturbed them")             \
     X(FAILED_REPETITION, "failed-repetition", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
       "a command of `every` could not always be executed")                                         \
     X(INVISIBLE_REQUEST, "invisible-request", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
       "the peers do not report the effect of a transfer, a snapshot or a change")                  \
     X(DISTURBED_REQUEST, "disturbed-request", NOTE, NOTE, NOTE, ONLY_IN_JSON,                      \
-      "a fault or the end of the run overtook a transfer, a snapshot or a change")                 \
+      "a fault or the end of the run interrupted a transfer, a snapshot or a change")              \
     X(SPARED_DISK, "spared-disk", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                  \
       "a disk fault does not apply, such as a power cut without `syncs`")                          \
     /* failures that a correct program can have */                                                 \
     X(EXCUSED_ATTEMPTS, "excused-attempts", NOTE, NOTE, NOTE, ONLY_IN_JSON,                        \
-      "something never worked, but the plan expects that, or ended too soon")                      \
+      "all attempts of one kind failed, but the plan expects that, or ended too soon")             \
     X(UNRECOVERED, "unrecovered", WARNING, WARNING, WARNING, NEEDS_LOGS,                           \
-      "every operation failed in the end, although a majority could work")                         \
+      "at the end of the run, every operation failed, although a majority could work")             \
     X(SLOW_CATCH_UP, "slow-catch-up", WARNING, WARNING, WARNING, 0,                                \
       "a step needed more time, because a follower was still catching up")                         \
     X(GROWING_LOGS, "growing-logs", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                \
@@ -106,7 +106,8 @@ enum caveat_trait {
       "the machine's own storage failed; `sim` and `run` end with an error instead")               \
     X(REPEATED_START, "repeated-start", NEVER, WARNING, NEVER, 0,                                  \
       "the nodes of a seed started only when Ringside tried again")                                \
-    X(KEPT_LOGS, "logs", NEVER, NOTE, NEVER, 0, "a warning has kept the logs")                     \
+    X(KEPT_LOGS, "logs", NEVER, NOTE, NEVER, 0,                                                    \
+      "Ringside has kept the peers' logs, because they may explain a warning")                     \
     /* --merge */                                                                                  \
     X(CHANGED_FILES, "changed-files", WARNING, WARNING, NEVER, 0,                                  \
       "the program or a plan has changed since the merged shards ran")                             \
@@ -122,7 +123,7 @@ enum caveat_trait {
     X(PROGRAM_WARNING, "program", WARNING, WARNING, WARNING, NEEDS_LOGS,                           \
       "a node, adapter or script sent a warning, or did something doubtful")                       \
     X(PROGRAM_NOTE, "program-note", NOTE, NOTE, NOTE, ONLY_IF_VERBOSE,                             \
-      "it sent a note, for example about the exit of a removed server")
+      "a node, adapter or script sent a note, such as the exit of a removed server")
 #define CAVEAT_ENUM(name, ...) CAVEAT_##name,
 enum caveat_kind { CAVEAT_LIST(CAVEAT_ENUM) CAVEAT_KIND_COUNT };
 #undef CAVEAT_ENUM

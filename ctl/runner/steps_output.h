@@ -11,7 +11,7 @@
 /* Print nothing if there are no steps. */
 void steps_print(const struct last_steps *steps, struct tap *tap);
 void steps_print_plain(const struct last_steps *steps, FILE *file);
-/* Return a new array, as docs/verdicts.md describes it, or NULL if there are no steps. */
+/* Return a new array, as docs/results.md describes it, or NULL if there are no steps. */
 json_t *steps_to_json(const struct last_steps *steps);
 
 #endif

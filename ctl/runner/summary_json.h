@@ -1,5 +1,5 @@
 /* ctl/runner/summary_json.h - writes a summary as JSON, and reads it again.
- * Owns   the format (docs/verdicts.md). The top level has the total, and `results` has an object
+ * Owns   the format (docs/results.md). The top level has the total, and `results` has an object
  *        with the same members for each test. Files of version 1.0 have only the total. */
 #ifndef CTL_RUNNER_SUMMARY_JSON_H
 #define CTL_RUNNER_SUMMARY_JSON_H

@@ -97,7 +97,7 @@ static void documents_list_every_caveat(void **state)
     UNUSED(state);
     static const struct markup table = { "<!-- ", " -->\n", "\n\n" };
     char *text = help_text(print_caveats);
-    assert_generated("docs/verdicts.md", &table, "base/events/caveat_kind.h", text);
+    assert_generated("docs/results.md", &table, "base/events/caveat_kind.h", text);
     free(text);
 }
 

@@ -40,6 +40,7 @@ readme() {
     is_current README.md
     cp README.md "$work/out"
     says '^FAIL .*both became leader'
+    says '^exit code 0$'
 }
 
 course_guide() {
@@ -61,7 +62,7 @@ server_guide() {
     guide servers.md 'found no value'
 }
 
-reference() { for page in plans simulation verdicts; do is_current docs/$page.md --only-console; done; }
+reference() { for page in plans simulation verdicts results; do is_current docs/$page.md --only-console; done; }
 
 disk_reference() {
     printf '%s\n' 'cluster 1' 'put x 1' 'power-cut 1' 'restart 1' 'get x' >"$work/cut.plan"
@@ -80,6 +81,8 @@ stale_output_is_noticed() {
     is_refused 'exit code 1'
     sample 'ringside sim --seeds 1..1' 'FAIL seed 1'
     is_refused 'the verdict has changed'
+    sample ': ringside run; echo "exit code $?"' 'exit code 2'
+    is_refused 'out of date'
     sample 'ringside sim --seeds 1..1' 'ok   seeds 1..1: 0 operations, 0 kills, 0 elections'
     is_refused 'out of date'
 
