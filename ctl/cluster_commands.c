@@ -303,9 +303,9 @@ int status_main(int argc, char **argv)
 
 const struct syntax do_syntax = {
     "VERB...",
-    "Execute one verb on a running cluster and print the result. To list the verbs: ringside "
-    "do help. The other commands of the "
-    "control socket also work: status, state, start, applied and subscribe.",
+    "Execute one verb on a running cluster and print the result. `ringside do help` lists the "
+    "verbs. The other commands of the control socket also work, such as status, state, start, "
+    "applied and subscribe.",
     0,
     INT_MAX,
     .examples = { "ringside do kill leader", "ringside do partition leader \\| rest",

@@ -353,7 +353,8 @@ static const struct option_row option_rows[] = {
                   "number of tests that run at once (default: one per allowed CPU)") },
     { INCLUDES(grade, options, test_options, test_option_rows) },
     { .heading = "Sandbox" },
-    { "allow", 0, "PATH", "let nodes read PATH, besides the files that COMMAND names; repeatable",
+    { "allow", 0, "PATH",
+      "let nodes read PATH, besides the files that COMMAND names; can be repeated",
       PARSES(grade, sandbox, parse_allow) },
     { "memory", 0, "SIZE", "memory limit for each node in the sandbox (default: 1G)",
       SETS_BYTES(grade, sandbox.memory_bytes) },
@@ -366,13 +367,13 @@ static const struct option_row option_rows[] = {
 const struct syntax grade_syntax = {
     "[DIR...] [PLAN...]",
     "Grade a Raft implementation in a sandbox: elections (part A), the log (B), persistence "
-    "(C) and snapshots (D). PLAN replaces the built-in plans and seeds; with --node, a folder "
-    "stands for its plans.\v"
-    "With --course or --go, each further DIR is another submission, and each submission gets "
-    "one row. "
-    "A test is \"not checked\" if the node does not report the state that the test needs. The "
-    "exit code is 0 only if all tests pass. If a test fails, a recording and the stderr of all "
-    "nodes are kept in $TMPDIR or /tmp." EXIT_CODES_HELP,
+    "(C) and snapshots (D).\v"
+    "With --course or --go, each further DIR is another submission, and each submission gets one "
+    "row. If you name plans, they replace the built-in plans and seeds. With --node, PLAN can also "
+    "be a folder of plans.\n\n"
+    "A test is \"not checked\" if the node does not report the state that the test needs. The exit "
+    "code is 0 only if all tests pass. If a test fails, Ringside saves a recording and the stderr "
+    "of all nodes in $TMPDIR or /tmp." EXIT_CODES_HELP,
     0,
     INT_MAX,
     .examples = { "ringside grade --node ./my-raft.py", "ringside grade --course src/raft --part B",

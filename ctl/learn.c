@@ -266,8 +266,8 @@ static const struct option_row option_rows[] = {
     { "list", 0, NULL, "list the lessons", .brief = "list the lessons",
       SETS_FLAG(learn, list_only) },
     { "headless", 0, NULL,
-      "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
-      "them as tests (TAP 13)",
+      "run lesson N or all lessons without the dashboard; with --html or --cast, save them, and "
+      "otherwise test them and print TAP 13",
       .brief = "skip the dashboard, for example with --html", SETS_FLAG(learn, is_headless) },
     { NAME_OPTION(learn, dashboard.name,
                   "name of the cluster (default: learn, or learn-N if that is running)") },
@@ -283,20 +283,18 @@ static const struct option_row option_rows[] = {
 const struct syntax learn_syntax = {
     "[N]",
     "Take guided lessons on a real cluster: an election, a split vote, the synchronous RPC "
-    "trap, and more. Start with lesson N, or choose from a menu. "
-    "The cluster's clock is stopped while "
-    "you read. Enter or Right continues, and speeds up a running lesson. Left returns to the "
-    "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
-    "so a presentation clicker works. The comma and period keys step through single events. "
-    "If a page asks for a prediction, Up and Down choose "
-    "an answer, and Enter or PageDown reveals the right one. "
-    "The a key switches between an exercise and its answer. "
-    ":lesson opens the menu, :lesson N jumps to lesson N, and :page N to page N. "
-    "All other dashboard keys work as usual, also on an earlier page. "
-    "If you change the cluster, Enter undoes your changes and returns to your "
-    "page. For a projector, enlarge the terminal's font, because every lesson fits in "
-    "80x24. The b key fills the screen with the diagram or the logs, with large roles and "
-    "cells.",
+    "trap, and more. Start with lesson N, or choose from a menu.\v"
+    "The cluster's clock is stopped while you read a page. Enter or Right continues, and speeds up "
+    "a running lesson. Left returns to the previous page and shows the cluster as it was then. The "
+    "comma and period keys step through single events. :lesson opens the menu, :lesson N jumps to "
+    "lesson N, and :page N jumps to page N.\n\n"
+    "If a page asks for a prediction, Up and Down choose an answer, and Enter or PageDown reveals "
+    "the right one. The a key switches between an exercise and its answer.\n\n"
+    "All other dashboard keys work as usual, even on an earlier page. If you change the cluster, "
+    "Enter undoes your changes and returns to your page.\n\n"
+    "For a projector, enlarge the terminal's font: every lesson fits in 80x24. The b key fills the "
+    "screen with the diagram or the logs. PageDown and PageUp also turn pages, so a presentation "
+    "clicker works.",
     0,
     1,
     .examples = { "ringside learn", "ringside learn 3",

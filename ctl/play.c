@@ -95,9 +95,10 @@ static const struct option_row option_rows[] = {
 
 const struct syntax play_syntax = {
     "FILE",
-    "Open a recording in the dashboard. Recordings are saved by R in the dashboard, by the "
-    "--record option of up, run and sim, and by plans that fail. Space plays the recording, + "
-    "and - change the speed, and ? shows all keys.",
+    "Open a recording in the dashboard. Space plays the recording, + and - change the speed, and ? "
+    "shows all keys.\v"
+    "To save a recording, press R in the dashboard, or use the --record option of up, run and sim. "
+    "A plan that fails also leaves a recording.",
     1,
     2,
     .examples = { "ringside play run.rec --at 1.5s", "ringside play run.rec --html run.html",

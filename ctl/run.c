@@ -63,12 +63,13 @@ static const struct option_row option_rows[] = {
 
 const struct syntax run_syntax = {
     "PLAN...\n--seeds A..B [PLAN...]",
-    "Run plans on real processes and print a verdict for each. A pipe gets TAP 13.\v"
-    "All plans are read before the first one runs; - is standard input, and a folder stands "
-    "for its plans. If a plan fails, a "
-    "trace and a recording are kept in $TMPDIR or /tmp, and their names are "
-    "printed. With --seeds, each failure keeps a folder there. Runs in real time are not "
-    "reproducible, so their plans are not shrunk." EXIT_CODES_HELP,
+    "Run plans on real processes and print a verdict for each.\v"
+    "If PLAN is a folder, all plans in it are run. If PLAN is -, the plan is read from standard "
+    "input. All plans are read before the first one runs. If the output goes to a pipe or a file, "
+    "its format is TAP 13.\n\n"
+    "If a plan fails, Ringside saves a trace and a recording in $TMPDIR or /tmp, and prints their "
+    "names. With --seeds, each failure gets its own folder there. A run in real time is not "
+    "reproducible, so its plan is not shrunk." EXIT_CODES_HELP,
     0,
     INT_MAX,
     .examples = { "ringside run my.plan", "ringside run --node ./my-raft.py my.plan",

@@ -207,19 +207,20 @@ static const struct option_row option_rows[] = {
     { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
       SETS_FLAG(command_line, options.runs_twice) },
     { "buggify", 0, "POINT",
-      "enable only this rare path of an adapter, or `none`; with -POINT, the seed chooses among "
-      "the others; can be repeated",
+      "enable only this rare path of an adapter; `none` enables no path, and -POINT disables one "
+      "and lets the seed choose among the others; can be repeated",
       PARSES(command_line, options.shared.buggify, parse_buggify) },
     { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
       SETS_FLAG(command_line, should_merge) },
     { .heading = "Failures" },
-    { "no-shrink", 0, NULL, "report and record a failed plan as it is",
+    { "no-shrink", 0, NULL, "report and record a failed plan without shrinking it",
       SETS_FLAG(command_line, options.no_shrink) },
-    { "no-blame", 0, NULL, "do not repeat a lab's failure to find its lines and preemptions",
+    { "no-blame", 0, NULL,
+      "do not repeat a failed run to find a lab's lines and preemptions, or the cause of a stall",
       SETS_FLAG(command_line, options.skips_blame) },
     { "debug", 0, "[PEER@]TIME",
-      "run once without time limits, and attach delve or gdb to a node, or to one of the "
-      "course's tests, at TIME",
+      "run once without time limits, and at TIME attach delve or gdb to PEER, or with --tests to "
+      "the test",
       PARSES(command_line, options.debugger, debug_parse) },
     { INCLUDES(command_line, options.shared, shared_options, shared_option_rows) },
     { INCLUDES(command_line, options.shared, shared_options, race_option_rows) },
@@ -234,15 +235,15 @@ static const struct option_row option_rows[] = {
 
 const struct syntax sim_syntax = {
     "PLAN...\n--seeds A..B [PLAN...]\n--merge FILE...",
-    "Run plans in virtual time and print a verdict for each. A pipe gets TAP 13. The peers run the "
-    "same "
-    "code as on real processes, but the network and the disks are simulated. That is usually "
-    "hundreds of times faster than real time, and the same seed always gives the same run.\v"
-    "If PLAN is -, the plan is read from standard input. A folder stands for its plans. If a plan "
-    "fails, the smallest plan that fails for the same reason is kept in $TMPDIR or /tmp, or next "
-    "to the file of --record. So are a trace and a recording. These, and the files of options such "
-    "as --log, show your PLAN as you wrote it, but a random plan in its smallest "
-    "form." EXIT_CODES_HELP,
+    "Run plans in virtual time and print a verdict for each. The peers run the same code as on "
+    "real processes, but the network and the disks are simulated. That is usually hundreds of "
+    "times faster than real time, and the same seed always gives the same run.\v"
+    "If PLAN is a folder, all plans in it are run. If PLAN is -, the plan is read from standard "
+    "input. If the output goes to a pipe or a file, its format is TAP 13.\n\n"
+    "If a plan fails, Ringside shrinks it to the smallest plan that fails for the same reason. It "
+    "saves that plan, a trace and a recording in $TMPDIR or /tmp, or next to the file of --record. "
+    "The trace, the recording and the files of options such as --log show the run of your PLAN as "
+    "you wrote it. For a random plan, they show the run of the smallest plan." EXIT_CODES_HELP,
     0,
     INT_MAX,
     .examples = { "ringside sim my.plan", "ringside sim --seeds 1..1000",

@@ -422,7 +422,8 @@ static const struct option_row option_rows[] = {
       "lost, and the other peers cannot rejoin",
       SETS_NUMBER(up, config.cluster.survivor, 1, PEER_MAX) },
     { "accept-data-loss", 0, NULL,
-      "start even if --force-new-cluster drops a better peer, or if DIR/cluster is lost",
+      "allow --force-new-cluster even if a majority is intact or another peer has a newer log, "
+      "and start even if DIR/cluster is lost",
       SETS_FLAG(up, config.cluster.accepts_data_loss) },
     { .heading = "Raft settings" },
     { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
@@ -434,8 +435,7 @@ static const struct option_row option_rows[] = {
       "half the size of the last snapshot if that is more)",
       SETS_BYTES(up, config.cluster.log_limit) },
     { .heading = "Cluster" },
-    { "headless", 0, NULL,
-      "start without a dashboard; stop the cluster with Ctrl-C or: ringside down",
+    { "headless", 0, NULL, "start without a dashboard; Ctrl-C or `ringside down` stops the cluster",
       .brief = "start without a dashboard", SETS_FLAG(up, is_headless) },
     { "for", 0, "TIME", "stop the cluster after TIME", SETS_TIME(up, duration_ns) },
     { "seed", 0, "S", "seed for random timeouts and link faults (default: the current time)",
@@ -455,9 +455,11 @@ const struct syntax up_syntax = {
     "[PLAN]",
     "Start a Raft cluster and open the dashboard. Each peer "
     "is a process. The cluster stops when this command ends.\v"
-    "A plan sets the size and the settings, and runs first. The cluster is then yours, even if "
-    "the plan has failed.\n\nRingside checks the safety rules and the clients' answers while the "
-    "cluster runs. The exit code is that of run, also after a crash.",
+    "If you name a PLAN, it sets the size of the cluster and its settings, and runs first. The "
+    "cluster keeps running after the plan, even if the plan has failed.\n\n"
+    "Ringside checks the safety rules and the clients' answers while the cluster runs. It exits "
+    "with 3 if your node crashes or breaks a safety rule, or if a client gets a wrong answer. It "
+    "exits with 2 if the plan fails, or if one of Ringside's own peers crashes.",
     0,
     1,
     .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",

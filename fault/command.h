@@ -53,8 +53,8 @@
     X(POWER_CUT, "power-cut", power_cut,                                                           \
       FAULT | ON_PEERS | DISTURBS_PROCESS | DISTURBS_DISK | HAS_OWN_EVENT, BY_RESTART,             \
       "PEERS [zeros]", 0, NULL,                                                                    \
-      "kill peers; simulated disks also lose data that was not synced, or have zeros in its "      \
-      "place",                                                                                     \
+      "kill peers; simulated disks also lose the data that was not synced, and with `zeros` "      \
+      "keep zeros in its place",                                                                   \
       PEERS, "kill peers, and lose data that was not synced", "power-cut all")                     \
     X(RESTART, "restart", peers, REPAIRS | ON_PEERS, NO_FAULT, "PEERS", 'r', "restart %p",         \
       "restart dead peers from their disks", PEERS, "restart dead peers from their disks",         \
@@ -83,7 +83,8 @@
       "cut links between groups; cuts add up until heal", NETWORK, "cut links between groups",     \
       "partition 1 2 | 3 4 5")                                                                     \
     X(HEAL, "heal", heal, REPAIRS, NO_FAULT, "[cuts] [PEERS [> PEERS]]", 'H', "heal",              \
-      "remove cuts and link faults, or only cuts: everywhere, at some peers or on some links",     \
+      "remove all faults of links, or with `cuts` only the cuts; PEERS limits this to some "       \
+      "peers' links, and PEERS > PEERS to one direction",                                          \
       NETWORK, "remove cuts and other faults of links", "heal")                                    \
     X(DROP, "drop", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                           \
       "PERCENT [on LINKS] | PEER > PEER message N", 'D', "drop %h",                                \
@@ -125,7 +126,7 @@
       DISKS, "change a byte of the log or the snapshot", "corrupt-disk 2")                         \
     X(WIPE_DISK, "wipe-disk", peers,                                                               \
       FAULT | ON_PEERS | DISTURBS_PROCESS | DISTURBS_DISK | HAS_OWN_EVENT, BY_RESTART, "PEERS", 0, \
-      NULL, "kill peers and erase their data; Ringside's refuse to restart", DISKS,                \
+      NULL, "kill peers and erase their data; Ringside's own peers then refuse to restart", DISKS, \
       "kill peers and erase their data", "wipe-disk 2")                                            \
     X(SKEW, "skew", skew, ON_PEERS | DISTURBS_CLOCK | HAS_OWN_EVENT, BY_OFF, "PERCENT [on PEERS]", \
       0, NULL, "make a peer's clock run fast (+5%) or slow (-5%)", TIME,                           \
@@ -148,7 +149,7 @@
       "make leaders send heartbeats now", RAFT, "make leaders send heartbeats now",                \
       "heartbeat leader")                                                                          \
     X(ADD, "add", change, 0, NO_FAULT, "PEERS [as learner] [on PEER] [nowait]", 'A', "add %n",     \
-      "add peers as learners, and promote them unless they are to stay learners", MEMBERS,         \
+      "add peers as learners, and then promote them, except with `as learner`", MEMBERS,           \
       "add peers, as voters or as learners", "add 6")                                              \
     X(PROMOTE, "promote", change, 0, NO_FAULT, "PEERS [on PEER] [nowait]", 0, NULL,                \
       "turn learners into voters when they have caught up", MEMBERS, "turn learners into voters",  \
@@ -182,7 +183,7 @@
       "[OPS] [RATE/s] [keys N|burst N] [clients N] [bytes N] | off", 0, NULL,                      \
       "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
       "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
-      "16 clients, 16 keys, 16-byte values). A value such as c3-4; comes from operation 4 of "     \
+      "16 clients, 16 keys, 16-byte values). The value `c3-4;` comes from operation 4 of "         \
       "client 3. A burst ends when one operation has succeeded on each of N keys",                 \
       CLIENTS, "start or stop clients with random operations", "load 50/s")                        \
     X(ELECTABLE, "electable", nothing, NO_PEERS, NO_FAULT, "", 0, NULL,                            \
