@@ -210,6 +210,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 # The contents of these files are embedded in the program.
 $(OUT)/ctl/learn/lessons.o $(BUILD)/wasm/ctl/learn/lessons.o: $(wildcard plans/lessons/*.plan)
 $(OUT)/viz/export/web/web_page.o: $(wildcard $(addprefix viz/export/web/*.,html css js))
+$(OUT)/tests/ctl/playground/playground_test.o: tests/ctl/playground/layout.js
 $(OUT)/host/go_build.o $(FUZZ_OUT)/host/go_build.o: $(OUT)/go_sources.bin
 $(OUT)/host/server/server.o: host/server/ringside.py host/server/ringside_members.py
 $(OUT)/ctl/grade/grade_suite.o: $(wildcard plans/course/*.plan)
@@ -320,7 +321,7 @@ tidy:
 LINT_STEPS ?= 20000
 LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
 CODE = $(sort $(shell find $(FOLDERS) tests examples -name '*.[ch]'))
-SCRIPTS = $(wildcard viz/export/web/*.js ctl/playground/*.js)
+SCRIPTS = $(wildcard viz/export/web/*.js ctl/playground/*.js tests/ctl/playground/*.js)
 # Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
 lint: tidy $(OBJECTS) $(OUT)/ctl/main.o
 	@scripts/circles.sh $(filter %.o,$^)

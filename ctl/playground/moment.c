@@ -5,37 +5,58 @@
 #include "viz/export/caption.h"
 #include "viz/export/web/web_state.h"
 #include "viz/model/peer_card.h"
+#include "viz/model/tie.h"
+#include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 
 enum { OPERATIONS_SHOWN = 8, TEXT_BYTES = 512 };
 
-/* Write one line for each variable that a peer has, with the names of [R Fig.2]. */
-static void describe_variables(struct out *out, const struct cluster_state *cluster, uint32_t id)
+/* Return the variables that a peer has, with the names of [R Fig.2]. */
+static json_t *variables_json(const struct model_peer *peer)
 {
-    const struct model_peer *peer = &cluster->peer[id];
+    json_t *list = json_array();
     for (enum peer_variable i = 0; i < VARIABLE_COUNT; i++) {
         struct variable_text variable = peer_card_variable(peer, i);
         if (variable.is_volatile && !peer->process.alive) continue;
 
-        out_add(out, "%s%s: %s", i > 0 ? "\n" : "", variable.name, variable.value);
+        json_array_append_new(
+            list, json_pack("{s:s,s:s}", "name", variable.name, "value", variable.value));
     }
+    return list;
+}
 
+/* Return a leader's indexes for each of its followers. Other peers have none. */
+static json_t *followers_json(const struct cluster_state *cluster, uint32_t id)
+{
     peer_set followers = peer_card_followers(cluster, id);
+    json_t *list = json_array();
+
     for (uint32_t other = 1; other <= cluster->slots; other++) {
         if (!peer_in(followers, other)) continue;
 
-        struct variable_text next = peer_card_next_index(peer, other);
-        struct variable_text match = peer_card_match_index(peer, other);
-        out_add(out, "\n%s[%u]: %s, ", next.name, other, next.value);
-        out_add(out, "%s[%u]: %s", match.name, other, match.value);
+        struct variable_text next = peer_card_next_index(&cluster->peer[id], other);
+        struct variable_text match = peer_card_match_index(&cluster->peer[id], other);
+        json_array_append_new(list, json_pack("{s:i,s:s,s:s}", "peer", (int)other, "nextIndex",
+                                              next.value, "matchIndex", match.value));
     }
+    return list;
+}
+
+/* Return the color of a peer's term, or null. As in the dashboard, only a term that gets a leader
+ * has a color, and a dead peer has none. */
+static json_t *term_color_json(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    if (!peer->process.alive || !led_terms_has(&cluster->led_terms, peer->page.term))
+        return json_null();
+    return json_integer(led_terms_color(&cluster->led_terms, peer->page.term));
 }
 
 static void add_to_peer(json_t *peer, const struct cluster_state *cluster, uint32_t id)
 {
-    char text[TEXT_BYTES];
-    describe_variables(&(struct out){ text, sizeof(text), 0 }, cluster, id);
-    json_object_set_new(peer, "variables", json_string(text));
+    json_object_set_new(peer, "variables", variables_json(&cluster->peer[id]));
+    json_object_set_new(peer, "followers", followers_json(cluster, id));
+    json_object_set_new(peer, "receiver", json_integer(side_receiver(cluster, id)));
     json_object_set_new(peer, "canTimeOut", json_boolean(peer_card_can_time_out(cluster, id)));
 
     uint32_t left_ppm; /* an export has a timer in coarse steps */
@@ -46,6 +67,54 @@ static void add_to_peer(json_t *peer, const struct cluster_state *cluster, uint3
     const struct follower_progress *progress = &cluster->peer[cluster->leader].page.followers[id];
     json_object_set_new(peer, "nextIndex", json_integer((json_int_t)progress->next_index));
     json_object_set_new(peer, "matchIndex", json_integer((json_int_t)progress->match_index));
+}
+
+/* Return the peers that would compete in the next term if all timers expired now. */
+static peer_set find_rivals(const struct cluster_state *cluster)
+{
+    peer_set voters = state_voters(cluster, PEER_NONE), rivals = 0;
+    uint64_t newest_term = 0;
+
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
+        if (!peer_in(voters, id) || !peer_card_can_time_out(cluster, id)) continue;
+
+        uint64_t term = cluster->peer[id].page.term;
+        if (term > newest_term) rivals = 0;
+        if (term >= newest_term) rivals |= peer_bit(id);
+        newest_term = MAX_OF(newest_term, term);
+    }
+    return rivals;
+}
+
+/* Return why the vote might not be split if `rivals` time out together, or NULL. Each rival votes
+ * for itself, so only the other peers, such as the leader, could still decide the election. */
+static const char *find_split_obstacle(const struct cluster_state *cluster, peer_set rivals)
+{
+    if (!tie_is_supported(cluster)) return "it needs a cluster without pre-vote and check-quorum";
+    if (peer_count(rivals) < 2) return "it needs two running followers in the same term";
+
+    peer_set undecided = state_alive(cluster) & ~rivals;
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
+        peer_set votes = peer_bit(id) | (undecided & state_linked(cluster, id));
+        if (peer_in(rivals, id) && state_has_quorum(cluster, id, votes))
+            return "the peers that cannot compete would decide it; kill the leader, or use more "
+                   "peers";
+    }
+    return NULL;
+}
+
+/* Return the `command` that splits the vote now, or the `obstacle` to that. */
+static json_t *split_vote_json(const struct cluster_state *cluster)
+{
+    peer_set rivals = find_rivals(cluster);
+    const char *obstacle = find_split_obstacle(cluster, rivals);
+    if (obstacle != NULL) return json_pack("{s:s}", "obstacle", obstacle);
+
+    char command[TEXT_BYTES];
+    struct out out = { command, sizeof(command), 0 };
+    out_add(&out, "timeout ");
+    out_peers(&out, rivals);
+    return json_pack("{s:s}", "command", command);
 }
 
 /* Return the latest operations with their answers. Those of a load appear only if they conflict. */
@@ -80,7 +149,11 @@ json_t *moment_json(const struct model *model, const struct view *view)
 
     uint64_t loss_ppm = 0, delay_ns = 0; /* for the sliders */
     for (uint32_t id = 1; id <= cluster->slots; id++) {
-        add_to_peer(json_array_get(json_object_get(state, "peers"), id - 1), cluster, id);
+        json_t *peer = json_array_get(json_object_get(state, "peers"), id - 1);
+        add_to_peer(peer, cluster, id);
+        if (!strip_is_active(view))
+            json_object_set_new(peer, "termColor", term_color_json(cluster, id));
+
         for (uint32_t to = 1; to <= cluster->slots; to++) {
             loss_ppm = MAX_OF(loss_ppm, cluster->link[id][to].rule.loss_ppm);
             delay_ns = MAX_OF(delay_ns, cluster->link[id][to].rule.delay_max_ns);
@@ -94,6 +167,7 @@ json_t *moment_json(const struct model *model, const struct view *view)
     side_choose_minority(&(struct out){ partition, sizeof(partition), 0 }, cluster,
                          MAX_OF(cluster->leader, 1));
     json_object_set_new(state, "partition", json_string(partition));
+    json_object_set_new(state, "splitVote", split_vote_json(cluster));
 
     char caption[TEXT_BYTES] = "";
     const struct space_time_row *row = space_time_row_at(&model->space_time, 0);

@@ -22,13 +22,16 @@ function toast(text) {
 
 function showTitle(name) {
   document.title = `${name} · Ringside`;
-  update(document.querySelector("h1"), make("small", {}, "Ringside"), " ", name);
+  update(document.querySelector("h1"), make("small", {}, "Ringside"), " ", make("span", {}, name));
 }
 
 function showEditor(isShown) {
   document.body.classList.toggle("editing", isShown);
-  button("edit").setAttribute("aria-pressed", isShown);
+  if (isShown) closeSelection();
+  drawStage(); /* the editor takes room from the picture */
 }
+
+const openDialog = () => document.querySelector("dialog[open]");
 
 /* ---- runs ---- */
 
@@ -87,13 +90,13 @@ function refusePlan({error, isFatal}) {
   if (isFatal || !player.frame) {
     page.run = page.course = player.frame = null;
     closeExplanation();
+    closeSelection();
     setStory({pages: [], chapters: []});
     setLayout(true);
     update(
         byId("picture"),
         make("p", {class: "empty"}, "This plan cannot run. Edit it, or start over."));
-    for (const id of ["event", "marks", "rerun", "failure", "guide", "client", "chapters"])
-      update(byId(id));
+    for (const id of ["marks", "rerun", "failure", "guide", "client", "chapters"]) update(byId(id));
   }
 
   play(false);
@@ -107,9 +110,9 @@ function refusePlan({error, isFatal}) {
 async function simulate(part) {
   showText(part.plan);
   byId("bugs").value = part.bug ?? "";
-  update(byId("event"), "Simulating…");
+  document.body.classList.add("simulating");
   const run = await engine.call("run", part);
-  update(byId("event"));
+  document.body.classList.remove("simulating");
   return run.error ? refusePlan(run) : run;
 }
 
@@ -132,6 +135,7 @@ async function load(part, detour = null) {
   if (!run) return;
 
   remember();
+  closeSelection();
   if (run.limit) toast(`${run.limit} The run stops at ${clock(run.end / 1e9)}.`);
   const course =
       run.pages.length > 0 ? courseOf([run], {number: 0, name: "a plan with pages"}) : null;
@@ -199,6 +203,7 @@ async function startOver(seed) {
 function chooseBug(name) {
   const bug = page.bugs.find(bug => bug.name === name);
   byId("bugs").value = "";
+  openDialog()?.close();
   showEditor(false);
   return bug ? load({plan: bug.plan, bug: name}) : startOver(1);
 }
@@ -222,7 +227,8 @@ async function openLink(link) {
 async function openAddress() {
   const link = new URLSearchParams(location.hash.slice(1));
   const isHome = location.hash === "" || page.lessons[link.get("lesson") - 1]?.needsProcesses;
-  closePopup();
+  openDialog()?.close();
+  closeSelection();
   showEditor(false);
   showTitle(isHome ? "Learn Raft" : "Raft playground");
   document.body.classList.toggle("home", Boolean(isHome));
@@ -241,7 +247,6 @@ async function openAddress() {
 /* ---- actions ---- */
 
 const nextValue = () => player.frame.writes.length + 1;
-const quoted = value => /^\w+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`;
 /* Without a leader, the client looks for one. */
 const send = (operation, peer = player.frame.state.leader) =>
     act(`${operation}${peer ? ` on ${peer}` : ""} nowait`);
@@ -250,6 +255,19 @@ function partition() {
   const {groups, partition} = player.frame.state;
   if (groups.length > 0) return toast("There is already a partition. Heal it first.");
   return act(`partition ${partition}`);
+}
+
+function splitVote() {
+  const {command, obstacle} = player.frame.state.splitVote;
+  return command ? act(command) : toast(`No split vote: ${obstacle}.`);
+}
+
+/* Close the selection first, because it may cover what happens next. */
+function afterSelection(action) {
+  return value => {
+    closeSelection();
+    return action(value);
+  };
 }
 
 function toggleLink(ends) {
@@ -276,7 +294,10 @@ async function share() {
 }
 
 Object.assign(pageActions, {
-  edit: () => showEditor(!document.body.matches(".editing")),
+  menu: () => byId("menu").showModal(),
+  keys: () => byId("key-list").showModal(),
+  edit: () => showEditor(true),
+  "close-editor": () => showEditor(false),
   reset: () => startOver(1 + Math.floor(1e6 * Math.random())),
   configure: () => startOver(page.run?.seed ?? 1),
   undo: () => page.earlier.pop()?.(),
@@ -296,36 +317,31 @@ Object.assign(actions, {
     return page.detour.back();
   },
   command: command => act(command),
-  drop: command => act(command, true),
+  drop: afterSelection(command => act(command, true)),
   partition,
   heal: () => act("heal"),
+  "split-vote": splitVote,
   link: toggleLink,
-  write: () => send(`put x ${nextValue()}`),
-  "write-here": id => send(`put x ${quoted(byId("value").value)}`, id),
+  write: id => send(`put x ${nextValue()}`, id),
   read: id => send("get x", id),
-  peer: (id, element) => showPeerPopup(element, player.frame.state, +id, nextValue()),
-  message: (flight, element) => showMessagePopup(element, JSON.parse(flight))
+  "write-here": afterSelection(id => actions.write(id)),
+  "read-here": afterSelection(id => actions.read(id)),
+  peer: id => select({peer: +id}),
+  message: flight => select({message: JSON.parse(flight)}),
+  deselect: closeSelection
 });
-Object.assign(keys, {u: "undo"});
 
 /* ---- start ---- */
 
-/* This sees a key before the player does. */
-function onOwnKey(event) {
-  const {key, target, ctrlKey, altKey, metaKey} = event;
-  const isTyped = target.matches("input, textarea, select") || ctrlKey || altKey || metaKey;
-  if (key === "Escape") return popupAnchor ? closePopup() : perform("close");
-  if (isTyped || !player.frame) return;
-  /* these keys move on, but an open popup holds the run */
-  if (target.id === "popup" && [" ", "Enter"].includes(key) && !player.playing) closePopup();
-
-  const peer = /^\d$/.test(key) && document.querySelector(`[data-do=peer][data-value="${key}"]`);
-  if (peer) press(peer);
+/* A click on a dialog's button or beside the dialog closes it. One on the empty picture closes the
+ * selection. */
+function onOwnClick({target}) {
+  if (target.matches("dialog, dialog button")) openDialog().close();
+  if (target.closest("#stage") && !target.closest("[data-do]")) closeSelection();
 }
 
 function addListeners() {
-  const isInPopup = ({target}) => target.closest("#popup") && !target.closest("[data-do]");
-  addEventListener("click", event => isInPopup(event) || closePopup(), {capture: true});
+  addEventListener("click", onOwnClick, {capture: true});
   addEventListener("keydown", onOwnKey, {capture: true});
   addEventListener("hashchange", () => enqueue(openAddress));
   document.querySelector("main").addEventListener(
@@ -335,7 +351,6 @@ function addListeners() {
 
   byId("editor").onfocus = () => play(false); /* a growing plan would move the cursor */
   byId("editor").oninput = hideStaleHash;
-  byId("popup").onsubmit = event => event.preventDefault();
   for (const id of ["peers", "pre-vote", "noop"]) byId(id).onchange = () => perform("configure");
   byId("bugs").onchange = ({target: {value}}) => enqueue(() => chooseBug(value));
   byId("progress").onchange = drawStage;
@@ -344,7 +359,11 @@ function addListeners() {
   byId("delay").onchange = ({target}) => perform("command", `delay ${target.value}ms`);
 }
 
-byId("offer").textContent = "Explain";
+/* The player has explanations below its picture. Here they are beside it, to leave it its room. */
+byId("failure").after(byId("story"));
+byId("tools").append(Object.assign(byId("offer"), {textContent: "Explain", hidden: false}));
+
+drawKeyList();
 addListeners();
 enqueue(async () => {
   const menus = await engine.call("menus");

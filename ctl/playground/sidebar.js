@@ -5,9 +5,11 @@ function drawGuide({title, text, steps, step}) {
   if (!title) return [];
   if (!steps) return [make("h2", {}, title), make("p", {}, text)];
 
-  const items = steps.map(
-      (text, i) => make("li", {class: i < step ? "done" : "", "aria-current": i === step}, text));
-  return [make("h2", {}, title), make("ol", {}, ...items), make("p", {class: "quiet"}, text)];
+  return [
+    make("h2", {}, title),
+    make("p", {}, make("b", {class: "step"}, `${step + 1}/${steps.length}`), " ", steps[step]),
+    make("p", {class: "quiet"}, text, " Press ", make("kbd", {}, "?"), " for the keys.")
+  ];
 }
 
 function drawIntroduction({run, detour, bugs}, guide) {
@@ -22,7 +24,9 @@ function drawIntroduction({run, detour, bugs}, guide) {
   if (!bug) return [...drawGuide(guide), ...skip];
   return [
     make("h2", {}, bug.title), make("p", {class: "tale", tabindex: 0}, bug.story), ...skip,
-    make("p", {class: "quiet"}, "Start over keeps this bug, so you can provoke it yourself.")
+    make(
+        "p", {class: "quiet"},
+        "Start over, in the menu, keeps this bug, so you can provoke it yourself.")
   ];
 }
 

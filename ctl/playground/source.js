@@ -67,13 +67,14 @@ async function begin(run, courseAndDetour, place) {
 
 function showFrame(frame) {
   const isNewPage = frame.lesson !== player.frame?.lesson;
-  /* in motion, the captions of single messages would change too fast to be read */
-  if (player.playing && !frame.lesson)
-    frame.caption =
-        page.run.events.findLast(({position}) => position <= frame.position)?.text ?? "";
+  const isRoomKnown = hasPages() || byId("picture").querySelector(".fitted");
 
   drawSidebar(page, frame);
+  drawSelection(frame);
   present(frame);
+  if (!isRoomKnown) drawStage(); /* only now can the figure be measured */
+
+  if (isNewPage && frame.lesson) closeSelection(); /* it would cover the page's text */
   if (isNewPage) updateAddress();
 }
 
@@ -140,18 +141,19 @@ async function explain(position) {
 
   const steps = explanation.steps.map(step => ({...step, place: Math.min(step.time, end)}));
   setExplanation({title: explanation.title, steps, askedAt: player.frame.place});
-  byId("numbers").append(actionButton("close", {"aria-label": "Close"}, "×"));
-  byId("offer").hidden = true;
+  byId("numbers").append(closeButton("close"));
+  document.body.classList.add("explaining");
+  closeSelection();
+  showEditor(false);
 
   /* a run that has just stopped stays at its failure */
   await explainStep(
       failure && isAtEnd() ? Math.max(steps.findIndex(step => step.place >= end), 0) : 0);
-  byId("story").scrollIntoView({block: "nearest"});
 }
 
 function closeExplanation() {
   setExplanation(null);
-  byId("offer").hidden = false;
+  document.body.classList.remove("explaining");
 }
 
 function leaveExplanation() {
@@ -167,5 +169,5 @@ player.source = {
   advance,
   decorate: (frame, named) =>
       decorateScene(frame, named, named || page.detour ? 0 : frame.guide?.peer),
-  isHeld: () => page.isPressed || popupAnchor
+  isHeld: () => page.isPressed || selection.message || openDialog()
 };

@@ -244,6 +244,46 @@ static void suggested_partition_leaves_a_running_majority(void **state)
     assert_string_equal(text_of(json_object_get(reply, "state"), "partition"), "1 4 | 2 3 5");
 }
 
+/* Each row asks for a split vote after 5 s. Without an obstacle, it gets so many candidates. */
+static const struct split_row {
+    const char *name, *plan, *obstacle;
+    int candidates;
+} split_rows[] = {
+    { "vote_is_split_despite_a_leader", LED_BY_1, "", 4 },
+    { "vote_is_split_among_four_peers", "cluster 4 preset watch\ntimeout 1\n", "", 3 },
+    { "vote_is_split_without_a_leader", "cluster 3 preset watch\ntimeout 1\nat 4.9s kill 1\n", "",
+      2 },
+    { "vote_is_split_in_the_newest_term", LED_BY_1 "partition 1 2 | 3 4 5\nat 4.9s kill leader\n",
+      "", 2 },
+    { "leader_of_three_would_decide_the_vote", "cluster 3 preset watch\ntimeout 1\n",
+      "kill the leader", 0 },
+    { "vote_is_not_split_with_pre_vote", "cluster 5 preset watch pre-vote on\n", "pre-vote", 0 },
+    { "single_follower_cannot_split_the_vote", LED_BY_1 "kill 3 4 5\n", "two running", 0 },
+};
+
+static void split_row_holds(void **state)
+{
+    const struct split_row *row = *state;
+    char plan[256];
+    snprintf(plan, sizeof(plan), "%sat 9s\n", row->plan);
+    run(plan);
+    json_decref(state_at(5));
+
+    const json_t *split = json_object_get(json_object_get(reply, "state"), "splitVote");
+    assert_contains(text_of(split, "obstacle"), row->obstacle);
+    if (row->candidates == 0) return;
+
+    act(5, text_of(split, "command"));
+    json_decref(state_at(5.5)); /* all replies have arrived, and a winner would lead */
+
+    size_t i;
+    const json_t *peer;
+    int candidates = 0;
+    json_array_foreach (json_object_get(json_object_get(reply, "state"), "peers"), i, peer)
+        candidates += strcmp(text_of(peer, "role"), "candidate") == 0;
+    assert_int_equal(candidates, row->candidates);
+}
+
 static void free_play_without_the_noop_keeps_its_timers(void **state)
 {
     UNUSED(state);
@@ -285,7 +325,9 @@ static void dropped_message_never_arrives(void **state)
 
     json_decref(state_at(0.9));
     const json_t *peers = json_object_get(json_object_get(reply, "state"), "peers");
-    assert_contains(text_of(json_array_get(peers, 1), "variables"), "currentTerm: 0");
+    const json_t *term = json_array_get(json_object_get(json_array_get(peers, 1), "variables"), 0);
+    assert_string_equal(text_of(term, "name"), "currentTerm");
+    assert_string_equal(text_of(term, "value"), "0");
 
     run("cluster 2\ndrop 1 > 2 message 7\n");
     assert_contains(text_of(json_object_get(reply, "failure"), "text"), "no message 7");
@@ -394,6 +436,7 @@ int main(void)
     GROUP_TEST(write_is_not_confused_with_the_load);
     GROUP_ROWS(guide_rows, name, guide_row_holds);
     GROUP_TEST(suggested_partition_leaves_a_running_majority);
+    GROUP_ROWS(split_rows, name, split_row_holds);
     GROUP_TEST(free_play_without_the_noop_keeps_its_timers);
     GROUP_TEST(vote_request_moves_in_small_steps);
     GROUP_TEST(dropped_message_never_arrives);

@@ -1,12 +1,15 @@
 /* tests/ctl/playground/playground_test.c - the playground in Chromium, with real clicks and keys.
  * The Makefile builds the page with this program if Emscripten is installed. */
+#include "base/embed.h"
 #include "ctl/learn/lessons.h"
+#include "fault/command.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/pages.h"
+#include "viz/view/key_table.h"
 
 #include <ctype.h>
 #include <jansson.h>
@@ -17,12 +20,15 @@
 #define LED_BY_1 "cluster 5 preset watch\ntimeout 1\n"
 #define LEADER "player.frame.state.leader"
 #define PEER(id) "[data-do=peer][data-value=\"" #id "\"]"
-#define OFFER(verb) "#popup [data-value^=" verb "]"
+#define OFFER(verb) "#selection [data-value^=" verb "]"
 
 static const struct browser_screen laptop = { 1366, 768, false, false },
                                    phone = { 390, 760, true, true },
                                    projector = { 1366, 680, false, false },
-                                   turned_phone = { 844, 390, true, false };
+                                   turned_phone = { 844, 390, true, false },
+                                   blog = { 800, 580, false, true };
+
+EMBED(layout_script, "tests/ctl/playground/layout.js")
 
 /* The result is valid until the next call. */
 static const char *value_of(const char *expression)
@@ -47,6 +53,13 @@ static void click(const char *selector)
     browser_click(browser, selector);
     AWAIT("hasClicked");
     settle();
+}
+
+static void click_in_menu(const char *selector)
+{
+    click("[data-do=menu]");
+    click(selector);
+    if (strcmp(value_of("byId('menu').open"), "true") == 0) click("#menu .close");
 }
 
 static void press(const char *key)
@@ -111,6 +124,21 @@ static void choose(const char *id, const char *value)
     settle();
 }
 
+/* Call a function of layout.js. */
+static const char *measure(const char *function)
+{
+    char *script;
+    assert_true(asprintf(&script, "%s.%s()", embedded_layout_script, function) > 0);
+    const char *value = value_of(script);
+    free(script);
+    return value;
+}
+
+static void assert_all_is_visible(void)
+{
+    assert_string_equal(measure("problems"), "");
+}
+
 /* Check that `ringside sim` agrees with the page's run. `bug` may be NULL. Return its exit code. */
 static int assert_same_as_native(const char *plan, const char *bug)
 {
@@ -146,20 +174,24 @@ static void killed_leader_is_replaced(void **state)
     AWAIT("player.frame.timeNs > 14e9"); /* the plan has grown */
 }
 
-/* Only press what the guide points at. */
-static void guide_leads_to_a_lost_write_on_a_phone(void **state)
+/* Only press what the guide points at. Nothing may need scrolling. */
+static void follow_the_guide(const struct browser_screen *screen)
 {
-    UNUSED(state);
-    open_plan(&phone, NULL);
+    open_plan(screen, NULL);
     go_to(4.1);
-    click(".hinted");
-    click(".hinted");
-    click("[data-do=write-here]");
+    for (int i = 0; i < 3; i++) { /* Partition, the leader, and "Write here" */
+        assert_all_is_visible();
+        click(".hinted");
+    }
     go_to(9);
     assert_contains(value_of("byId('client').textContent"), "on 2 of 5 peers");
 
+    assert_all_is_visible();
     click(".hinted");
     go_to(11);
+    assert_contains(value_of("byId('guide').innerText"), "You have lost a write");
+    assert_all_is_visible();
+
     click("[data-do=write]");
     go_to(12);
     assert_string_equal(
@@ -168,7 +200,15 @@ static void guide_leads_to_a_lost_write_on_a_phone(void **state)
 
     click(".write-lost button");
     assert_contains(value_of("byId('story').innerText"), "Why x=1 was lost");
-    assert_string_equal(value_of("document.documentElement.scrollWidth"), "390");
+    assert_all_is_visible();
+}
+
+static void guide_leads_to_a_lost_write_on_small_screens(void **state)
+{
+    UNUSED(state);
+    follow_the_guide(&phone);
+    follow_the_guide(&turned_phone);
+    follow_the_guide(&blog);
 }
 
 static void action_in_the_past_replaces_the_future_until_undone(void **state)
@@ -188,6 +228,7 @@ static void action_in_the_past_replaces_the_future_until_undone(void **state)
     go_to(4);
     assert_string_equal(value_of("before === JSON.stringify(player.frame)"), "true");
 
+    click("[data-do=deselect]");
     click("[data-do=undo]");
     assert_string_equal(value_of("byId('editor').value"), plan);
 }
@@ -199,7 +240,7 @@ static void links_and_messages_can_be_clicked(void **state)
     open_plan(&laptop, LED_BY_1 "at 10s\n");
     go_to(0.004);
     click("[data-do=message]");
-    assert_contains(value_of("byId('popup').innerText"), "RequestVote: term 1, candidateId 1");
+    assert_contains(value_of("byId('selection').innerText"), "RequestVote: term 1, candidateId 1");
     click("[data-do=drop]");
     assert_contains(value_of("page.run.plan"), "drop 1 > ");
     assert_string_equal(value_of("player.frame.flights.filter(flight => flight.isLost).length"),
@@ -220,20 +261,99 @@ static void keyboard_is_enough(void **state)
     UNUSED(state);
     open_plan(&laptop, LED_BY_1 "at 10s\n");
     go_to(1);
+    for (int i = 0; i < 3; i++) press("Tab"); /* past the header, to the first link */
+    press("Enter");
     press("3");
     press("Tab");
     press("Tab");
     press(" ");
-    for (int i = 0; i < 3; i++) press("Tab"); /* from peer 3 to the first link */
-    press("Enter");
     assert_contains(
         value_of("page.run.plan"),
-        "at 1s pause 3\nat 1s name leader as leader-a\nat 1s cut leader-a 2 > leader-a 2\n");
+        "at 1s name leader as leader-a\nat 1s cut leader-a 2 > leader-a 2\nat 1s pause 3\n");
+
+    press("Escape");
+    assert_string_equal(value_of("document.activeElement.ariaLabel"), "Peer 3, paused");
 
     press("ArrowRight");
     assert_string_equal(value_of("player.frame.timeNs > 1e9"), "true");
     press(" ");
     assert_string_equal(value_of("player.playing > 0"), "true");
+}
+
+static void press_verb(enum verb verb)
+{
+    press((char[]){ (char)verb_rows[verb].key, '\0' });
+}
+
+static void keys_of_the_dashboard_work(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 10s\n");
+    go_to(1);
+    press_verb(VERB_KILL);
+    assert_contains(value_of("byId('toast').innerText"), "Select the peer to kill");
+
+    press_verb(VERB_PUT);
+    press_verb(VERB_GET);
+    press("3");
+    press_verb(VERB_KILL);
+    press_verb(VERB_RESTART);
+    press_verb(VERB_ISOLATE);
+    press_verb(VERB_HEAL);
+    assert_contains(value_of("page.run.plan"),
+                    "at 1s put x 1 on 1 nowait\nat 1s get x on 1 nowait\nat 1s kill 3\n"
+                    "at 1s restart 3\nat 1s isolate 3\nat 1s heal\n");
+
+    go_to(2);
+    press(key_rows[VIEW_LEADER].keys);
+    assert_string_equal(value_of("byId('selection-title').innerText"), "Peer 1: leader");
+    press_verb(VERB_PARTITION);
+    go_to(8);
+    press("2");
+    press_verb(VERB_PUT); /* it goes to the stale leader, which is on the side of peer 2 */
+    assert_contains(value_of("page.run.plan"), "at 8s put x 2 on leader-a nowait\n");
+
+    press(key_rows[VIEW_SPLIT_VOTE].keys);
+    go_to(8.5);
+    assert_string_equal(value_of("document.querySelectorAll('.ring .candidate').length"), "2");
+
+    press(key_rows[VIEW_HELP].keys);
+    assert_contains(value_of("byId('key-list').innerText"), "V\nsplit the vote");
+    press(key_rows[VIEW_HELP].keys);
+    assert_string_equal(value_of("byId('key-list').open"), "false");
+}
+
+static void mark_on_the_timeline_leads_to_its_event(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 3s kill 2\nat 10s\n");
+    go_to(9);
+    click("#marks > :last-child");
+    assert_string_equal(value_of("player.frame.time"), "3");
+    assert_contains(value_of("document.querySelector('#marks .e').title"), "leader");
+}
+
+#define FILLS(selector)                                                                            \
+    "[...document.querySelectorAll('" selector "')].map(node => getComputedStyle(node).fill)"
+
+static void cards_have_the_colors_of_their_terms(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 1s partition 1 2 | 3 4 5\ntimeout 3\nat 10s\n");
+    go_to(2);
+    value_of("window.entries = [...new Set(" FILLS(".logs .committed > rect") ")]");
+    assert_string_equal(value_of(FILLS(".chip rect") ".map(fill => entries.indexOf(fill))"),
+                        "0,0,1,1,1");
+}
+
+static void menu_offers_even_numbers_of_peers(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, NULL);
+    choose("peers", "4");
+    assert_string_equal(value_of("player.frame.state.peers.length"), "4");
+    choose("peers", "6");
+    assert_string_equal(value_of("player.frame.state.peers.length"), "6");
 }
 
 static void space_plays_instead_of_killing_the_chosen_peer(void **state)
@@ -266,10 +386,10 @@ static void link_and_download_repeat_the_story(void **state)
     UNUSED(state);
     open_plan(&laptop, NULL);
     choose("peers", "7");
-    click("#pre-vote");
+    click_in_menu("#pre-vote");
     go_to(4);
-    click("#loss");
-    click("#delay");
+    click_in_menu("#loss");
+    click_in_menu("#delay");
     go_to(4.5);
     click("[data-do=heal]");
     click("[data-do=write]");
@@ -286,7 +406,7 @@ static void link_and_download_repeat_the_story(void **state)
 
     value_of("HTMLAnchorElement.prototype.click = function() { window.saved = "
              "decodeURIComponent(this.href.split(',')[1]) }");
-    click("[data-do=edit]");
+    click_in_menu("[data-do=edit]");
     click("[data-do=download]");
     assert_contains(value_of("saved"), "\nexpect leader ");
     assert_int_equal(assert_same_as_native(value_of("saved"), NULL), 0);
@@ -306,7 +426,7 @@ static void edited_plan_has_no_hash_until_it_runs(void **state)
 {
     UNUSED(state);
     open_plan(&laptop, "cluster 3\nwait 1m");
-    click("[data-do=edit]");
+    click_in_menu("[data-do=edit]");
     click("#editor");
     press("s");
     assert_string_equal(value_of("byId('hash').checkVisibility()"), "false");
@@ -320,14 +440,14 @@ static void peer_shows_the_variables_of_figure_2(void **state)
     UNUSED(state);
     open_plan(&laptop, LED_BY_1 "at 1s kill 5\nput x 1\nat 10s\n");
     go_to(2);
-    click("#progress");
+    click_in_menu("#progress");
     assert_string_equal(value_of("document.querySelectorAll('.logs .progress').length"), "8");
 
     click(PEER(1));
-    assert_contains(value_of("byId('popup').innerText"),
-                    "currentTerm: 1\nvotedFor: 1\nlog[]: 1..2\ncommitIndex: 2\n"
-                    "lastApplied: 2\nnextIndex[2]: 3, matchIndex[2]: 2\n");
-    assert_contains(value_of("byId('popup').innerText"), "matchIndex[5]: 1");
+    assert_contains(value_of("byId('selection').innerText"),
+                    "currentTerm\n1\nvotedFor\n1\nlog[]\n1..2\ncommitIndex\n2\nlastApplied\n2\n");
+    assert_string_equal(value_of("document.querySelector('#selection table').innerText"),
+                        "peer\t2\t3\t4\t5\nnextIndex\t3\t3\t3\t3\nmatchIndex\t2\t2\t2\t1");
 }
 
 static void start_over_keeps_the_settings_and_draws_a_seed(void **state)
@@ -336,9 +456,9 @@ static void start_over_keeps_the_settings_and_draws_a_seed(void **state)
     open_plan(&laptop, NULL);
     choose("bugs", "lease-by-timer");
     choose("peers", "3");
-    click("#noop");
+    click_in_menu("#noop");
     value_of("Math.random = () => 0.5");
-    click("[data-do=reset]");
+    click_in_menu("[data-do=reset]");
     assert_string_equal(value_of("[page.run.bug, page.run.peers, page.run.hasNoop, page.run.seed]"),
                         "lease-by-timer,3,false,500001");
     assert_contains(value_of("page.run.plan"), "reads lease");
@@ -355,7 +475,7 @@ static void clicks_provoke_a_stale_read(void **state)
     choose("bugs", "read-without-quorum");
     assert_contains(value_of("byId('bugs').selectedOptions[0].text"), "stale read");
     value_of("Math.random = () => 0");
-    click("[data-do=reset]");
+    click_in_menu("[data-do=reset]");
 
     go_to(4);
     click("[data-do=write]");
@@ -369,7 +489,7 @@ static void clicks_provoke_a_stale_read(void **state)
     assert_string_equal(value_of("player.frame.state.verdict"), "safe");
 
     click(".ring .stale");
-    click("#popup [data-do=read]");
+    click("[data-do=read-here]");
     go_to(99);
     assert_string_equal(value_of("document.querySelector('.trip').textContent"),
                         "get x: 1 (wrong)");
@@ -516,7 +636,7 @@ static void teacher_runs_a_lesson_and_shares_its_start(void **state)
                        "at 2s partition 1 2 | 3 4 5\nat 2.5s put x 1 on 1 nowait\nwait 100ms\n"
                        "say Look.\nwith question \"Will it survive?\"\nwith choice yes\n"
                        "with right-choice no\nat 7s heal\nat 9s say Overwritten.\n");
-    click("[data-do=edit]");
+    click_in_menu("[data-do=edit]");
     click("[data-do=apply]");
     assert_string_equal(value_of("byId('text').checkVisibility()"), "true");
     assert_int_equal(count_matches(value_of("document.querySelector('.logs').textContent"), "x=1"),
@@ -535,7 +655,7 @@ static void teacher_runs_a_lesson_and_shares_its_start(void **state)
 
     click(PEER(1));
     click(OFFER("kill"));
-    click("[data-do=edit]");
+    click_in_menu("[data-do=edit]");
     assert_contains(value_of("byId('plan-pane').innerText"), "lacks its say lines");
 }
 
@@ -590,30 +710,67 @@ static void phone_has_readable_text_and_all_logs(void **state)
     }
 }
 
-static int64_t count_logs_above_the_bar(void)
+static const struct screen_row {
+    const char *name;
+    const struct browser_screen *screen;
+} screen_rows[] = {
+    { "free_play_fits_into_a_blog", &blog },
+    { "free_play_fits_a_phone", &phone },
+    { "free_play_fits_a_turned_phone", &turned_phone },
+    { "free_play_fits_a_projector", &projector },
+};
+
+/* Peer 1 is cut off with a long log, and waits for a write while peer 3 is elected. */
+static void assert_partition_fits(const struct browser_screen *screen, int peers, const char *side)
 {
-    return strtoll(value_of("[...document.querySelectorAll('.log')].filter(log => "
-                            "log.getBoundingClientRect().bottom + scrollY <= "
-                            "byId('tools').firstElementChild.getBoundingClientRect().top).length"),
-                   NULL, 10);
+    char plan[256];
+    snprintf(plan, sizeof(plan),
+             "cluster %d preset watch\ntimeout 1\nrepeat 12\nput x 1\nend\n"
+             "at 2s partition %s | rest\nput x 2 on 1 nowait\nat 3s timeout 3\n"
+             "at 4s put x 3 on 3 nowait\nat 9s\n",
+             peers, side);
+    open_plan(screen, plan);
+
+    static const double moments[] = { 2.002, 3.004, 3.016, 4.004, 4.012, 5 };
+    for (size_t i = 0; i < COUNT(moments); i++) {
+        go_to(moments[i]);
+        assert_string_equal(value_of("document.querySelectorAll('.side text').length"), "2");
+        assert_all_is_visible();
+    }
+
+    click(PEER(3));
+    assert_contains(value_of("byId('selection').innerText"), "matchIndex");
+    assert_all_is_visible();
 }
 
-static void logs_begin_above_the_bar_of_a_phone(void **state)
+static void screen_row_holds(void **state)
+{
+    const struct screen_row *row = *state;
+    assert_partition_fits(row->screen, 5, "1 2");
+    assert_partition_fits(row->screen, 3, "1");
+    assert_partition_fits(row->screen, 4, "1");
+    assert_partition_fits(row->screen, 6, "1 4");
+    assert_partition_fits(row->screen, 7, "1 2 7");
+
+    choose("bugs", "commit-by-counting"); /* its story and its failure need room as well */
+    go_to(0);
+    assert_all_is_visible();
+    click("[data-do=end]");
+    assert_all_is_visible();
+}
+
+static void projector_shows_a_large_cluster_and_few_controls(void **state)
 {
     UNUSED(state);
-    open_plan(&(struct browser_screen){ 390, 844, true, false }, NULL);
+    open_plan(&projector, NULL);
     go_to(4);
-    assert_int_equal(count_logs_above_the_bar(), 5);
+    assert_in_range(atoi(measure("clusterShare")), 50, 100);
+    assert_in_range(atoi(measure("countControls")), 1, 15);
 
-    choose("peers", "7");
-    go_to(4);
-    assert_in_range(count_logs_above_the_bar(), 1, 7);
-
-    choose("bugs", "commit-by-counting"); /* its story is above the picture, and then its failure */
-    go_to(0);
-    assert_in_range(count_logs_above_the_bar(), 1, 3);
-    go_to(999);
-    assert_in_range(count_logs_above_the_bar(), 1, 3);
+    click(PEER(1));
+    assert_in_range(atoi(measure("countControls")), 1, 15);
+    click("[data-do=menu]");
+    assert_in_range(atoi(measure("countControls")), 1, 15);
 }
 
 /* ---- hostile links ---- */
@@ -675,7 +832,7 @@ static void huge_and_endless_plans_are_stopped(void **state)
     value_of("engine.PATIENCE_MS = 500, location.hash = 'plan=rate 0%0Astep 1000m'");
     AWAIT("byId('error').innerText.includes('computes for too long')");
     value_of("engine.PATIENCE_MS = 1e6");
-    click("[data-do=reset]");
+    click_in_menu("[data-do=reset]");
     assert_string_equal(value_of("player.frame.state.verdict"), "safe");
 }
 
@@ -725,10 +882,14 @@ static void page_has_made_no_request_and_no_error(void **state)
 int main(void)
 {
     GROUP_TEST(killed_leader_is_replaced);
-    GROUP_TEST(guide_leads_to_a_lost_write_on_a_phone);
+    GROUP_TEST(guide_leads_to_a_lost_write_on_small_screens);
     GROUP_TEST(action_in_the_past_replaces_the_future_until_undone);
     GROUP_TEST(links_and_messages_can_be_clicked);
     GROUP_TEST(keyboard_is_enough);
+    GROUP_TEST(keys_of_the_dashboard_work);
+    GROUP_TEST(mark_on_the_timeline_leads_to_its_event);
+    GROUP_TEST(cards_have_the_colors_of_their_terms);
+    GROUP_TEST(menu_offers_even_numbers_of_peers);
     GROUP_TEST(space_plays_instead_of_killing_the_chosen_peer);
     GROUP_TEST(bug_stops_the_run_and_is_explained);
     GROUP_TEST(link_and_download_repeat_the_story);
@@ -746,7 +907,8 @@ int main(void)
     GROUP_TEST(teacher_runs_a_lesson_and_shares_its_start);
     GROUP_TEST(projector_shows_large_terms);
     GROUP_TEST(phone_has_readable_text_and_all_logs);
-    GROUP_TEST(logs_begin_above_the_bar_of_a_phone);
+    GROUP_ROWS(screen_rows, name, screen_row_holds);
+    GROUP_TEST(projector_shows_a_large_cluster_and_few_controls);
     GROUP_TEST(mistake_can_be_repaired_in_the_editor);
     GROUP_TEST(texts_cannot_inject_html);
     GROUP_TEST(huge_and_endless_plans_are_stopped);

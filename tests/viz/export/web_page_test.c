@@ -149,7 +149,7 @@ static void candidate_has_one_vote_mark_per_peer(void **state)
                  "peer.role === 'candidate' && peer.votes ? [peer.votes.length + peer.votes[i]] : "
                  "[])).reduce((a, b) => a === b && a)",
                  "5y");
-    assert_value("[...drawVotes('n?y').children].map(mark => mark.firstChild.tagName + "
+    assert_value("[...drawVotes('n?y', [0, 0], 70).children].map(mark => mark.firstChild.tagName + "
                  "mark.classList).join()",
                  "path,circle,circleyes");
 }

@@ -208,10 +208,11 @@ function spanSlider(lesson) {
       (lesson ? axisThrough(shown.map(page => page.place), PAGE_REACH) : axisThrough([0, last]));
   slider.max = player.axis.max;
 
-  const drawTick = ({place, kind}, n) => make(
-      "i",
-      {class: kind, style: `left:${100 * player.axis.positionOf(place) / (+slider.max || 1)}%`},
-      lesson ? n + 1 : "");
+  const drawTick = ({place, kind, text}, n) => {
+    const style = `left:${100 * player.axis.positionOf(place) / (+slider.max || 1)}%`;
+    if (lesson) return make("i", {class: kind, style}, n + 1);
+    return make("i", {class: kind, style, title: text, "data-do": "go", "data-value": place});
+  };
   byId("marks").replaceChildren(...shown.slice(hidesFuture ? -TICKS_SHOWN : 0).map(drawTick));
 }
 

@@ -3,11 +3,13 @@
  * logs. The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
 const CARD = {
   width: 124,
-  height: 62
+  height: 62,
+  lowHeight: 44 /* of a card with only two rows */
 };
 const PADDING = 9, TIMER_STEPS = 20, RING_PEERS_MAX = 9;
 /* The cards' centers are at most `x` and `y` from the middle. A smaller `power` widens the corners,
- * and `card` scales the cards. `margin` is the room for the names of a partition's sides. */
+ * and `card` scales the cards. `margin` is the room for the names of a partition's sides. A ring
+ * that was fitted to its room has the `places` of its seats instead, and may have low cards. */
 const shapeOf = (width, height, x, y, power, card = 1) =>
     ({width, height, x, y, power, card, margin: 26});
 const RINGS = {
@@ -59,9 +61,29 @@ function clock(time) {
   return `${digits(ms / 60000, 2)}:${digits(ms / 1000 % 60, 2)}.${digits(ms % 1000, 3)}`;
 }
 
+/* ---- areas ---- */
+
+/* An area has a center, and reaches `dx` to each side, and `dy` up and down. */
+const around = ([x, y], dx, dy, shift = 0) => ({x: x + shift, y, dx, dy});
+const aroundPill = (place, text) => around(place, 8 + 4.1 * text.length, 12);
+const overlap = (a, b) => Math.abs(a.x - b.x) < a.dx + b.dx && Math.abs(a.y - b.y) < a.dy + b.dy;
+
+/* Add the first free one of `areas` to those that are `taken`. Return it, or undefined. */
+function claim(areas, taken) {
+  const free = areas.find(area => !taken.some(other => overlap(area, other)));
+  if (free) taken.push(free);
+  return free;
+}
+
 /* ---- ring ---- */
 
+const cardHeight = ring => ring.hasLowCards ? CARD.lowHeight : CARD.height;
+const aroundCard = (place, ring) =>
+    around(place, ring.card * CARD.width / 2, ring.card * cardHeight(ring) / 2);
+
 function placeOf(id, count, ring) {
+  if (ring.places) return ring.places[ring.seats.indexOf(id)];
+
   const angle = 2 * Math.PI * ring.seats.indexOf(id) / count,
         lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
   const down = count > 1 ? (1 - Math.cos(angle)) / (1 + lowest) : 0.5;
@@ -70,43 +92,62 @@ function placeOf(id, count, ring) {
 }
 
 /* Draw one mark for each peer: a dot for a vote, a cross for a rejection, or else a circle. */
-const drawVotes = votes =>
-    at(-12, 20, "votes",
-       ...[...votes].map(
-           (vote, i) => vote === "-"
-               ? ""
-               : at(Math.min(12, 70 / votes.length) * i, 0, vote === "y" ? "yes" : "",
-                    vote === "n" ? make("path", {d: "M-3.5-3.5l7 7m0-7l-7 7"})
-                                 : make("circle", {r: 3.6}))));
-
-function drawTimer(steps, y) {
-  const width = CARD.width - 2 * PADDING,
-        bar = (style, width) => make("rect", {class: style, width, height: 4, rx: 2});
-  return at(-width / 2, y, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
+function drawVotes(votes, [x, y], width) {
+  const distance = Math.min(12, width / votes.length);
+  const drawVote = (vote, i) =>
+      at(distance * i, 0, vote === "y" ? "yes" : "",
+         vote === "n" ? make("path", {d: "M-3.5-3.5l7 7m0-7l-7 7"}) : make("circle", {r: 3.6}));
+  return at(x, y, "votes", ...[...votes].map((vote, i) => vote === "-" ? "" : drawVote(vote, i)));
 }
 
-function drawPeer(peer, id, [x, y], scale) {
-  const left = PADDING - CARD.width / 2, hasTimer = peer.timer !== undefined;
+function drawTimer(steps, [x, y], width) {
+  const bar = (style, width) => make("rect", {class: style, width, height: 4, rx: 2});
+  return at(x, y, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
+}
+
+/* Draw a term on the color that its entries have in the logs. */
+function drawTermChip({fields: [term], termColor}, [x, y], isLarge) {
+  const width = 8 + (isLarge ? 10.4 : 7.4) * term.length;
+  const style = `chip ${isLarge ? "large" : ""} ${termColor === null ? "" : `led t${termColor}`}`;
+  return at(x + width / 2, y, style, box(width, 18, 5), label(0, 0, "term", term));
+}
+
+/* The term has its own row, so that the back row of a class can read it. */
+function drawCardRows(peer, left) {
   const [term, ...others] = peer.fields, hasOthers = others.length > 0;
-  /* the term has its own row, so that the back row of a class can read it */
-  const words = [
-    at(left + 7, -18, "number", make("circle", {r: 9}), label(0, 0, "name", id)),
-    label(left + 21, -18, peer.title.length > 10 ? "start long" : "start", peer.title),
-    label(left, 2, hasOthers ? "term start" : "term large start", term),
-    hasOthers ? label(-left, 2, "commit end", others.join(", ")) : ""
-  ];
+  const hasTimer = peer.timer !== undefined, isNoteLong = peer.votes || peer.note?.length > 12;
+  const shapes = [];
+
+  if (peer.termColor !== undefined) shapes.push(drawTermChip(peer, [left - 2, 1], true));
+  else shapes.push(label(left, 2, hasOthers ? "term start" : "term large start", term));
+  if (hasOthers) shapes.push(label(-left, 2, "commit end", others.join(", ")));
+
+  if (peer.note) shapes.push(label(left, 20, isNoteLong ? "start long" : "start", peer.note));
+  if (peer.votes) shapes.push(drawVotes(peer.votes, [-12, 20], 70));
+  else if (hasTimer) shapes.push(drawTimer(peer.timer, [left, peer.chosen ? 24.5 : 18], -2 * left));
+  if (peer.chosen) shapes.push(label(left, hasTimer ? 16 : 20, "ballot start", peer.chosen));
+  return shapes;
+}
+
+/* On a low card, the term shares its row with the votes or the timer. */
+function drawLowCardRow(peer, left) {
+  const term = drawTermChip(peer, [left - 2, 10], false);
+  if (peer.votes) return [term, drawVotes(peer.votes, [16, 10], 47)];
+  if (peer.timer !== undefined) return [term, drawTimer(peer.timer, [14, 8], 39)];
+  return [term];
+}
+
+function drawPeer(peer, id, [x, y], ring) {
+  const left = PADDING - CARD.width / 2, height = cardHeight(ring);
+  const titleY = ring.hasLowCards ? -11 : -18;
 
   return make(
-      "g", {class: roleClass(peer), transform: `translate(${x} ${y}) scale(${scale})`},
-      box(CARD.width, CARD.height, 10), ...words,
-      peer.note
-          ? label(left, 20, peer.votes || peer.note.length > 12 ? "start long" : "start", peer.note)
-          : "",
-      peer.votes     ? drawVotes(peer.votes)
-          : hasTimer ? drawTimer(peer.timer, peer.chosen ? 24.5 : 18)
-                     : "",
-      peer.chosen ? label(left, hasTimer ? 16 : 20, "ballot start", peer.chosen) : "",
-      peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
+      "g", {class: roleClass(peer), transform: `translate(${x} ${y}) scale(${ring.card})`},
+      box(CARD.width, height, 10),
+      at(left + 7, titleY, "number", make("circle", {r: 9}), label(0, 0, "name", id)),
+      label(left + 21, titleY, peer.title.length > 10 ? "start long" : "start", peer.title),
+      ...ring.hasLowCards ? drawLowCardRow(peer, left) : drawCardRows(peer, left),
+      peer.fault ? pill(0, height / 2 + 6, "fault", peer.fault) : "");
 }
 
 /* Return the peers in clockwise order. They keep their places unless the sides of a partition would
@@ -132,19 +173,35 @@ function hullOf(points) {
   return [...half(points), ...half(points.reverse())];
 }
 
-/* Draw a tinted region around one side of a partition. Its name is on the outside of the ring. */
-function drawSide(group, peers, ring) {
-  const count = peers.length, name = peers[group[0] - 1].side;
-  const places = group.map(id => placeOf(id, count, ring)).sort((a, b) => a[1] - b[1]);
-  const dx = ring.card * CARD.width / 2 - 8, dy = ring.card * CARD.height / 2 - 8;
-  const corners = places.flatMap(
-      ([x, y]) => [[x - dx, y - dy], [x + dx, y - dy], [x - dx, y + dy], [x + dx, y + dy]]);
-  const isAbove = places[0][1] + places.at(-1)[1] < ring.height - 1,
-        [x, y] = places.at(isAbove ? 0 : -1);
-  const d = `M${hullOf(corners).join("L")}z`;
-  return make(
-      "g", {class: `side ${name}`}, make("path", {class: "gap", d}), make("path", {d}),
-      label(x, y + (isAbove ? -1 : 1) * (dy + 2 + ring.margin), "", name));
+/* Return an area for the name of a side, whose cards are sorted from top to bottom. The name is on
+ * the outside of the ring, or else in any free place next to one of its cards. */
+function placeSideName(cards, ring, taken) {
+  const HALF_WIDTH = 38, HALF_HEIGHT = 7;
+  const isAbove = cards[0].y + cards.at(-1).y < ring.height - 1;
+  const outside = isAbove ? -1 : 1, outermost = cards.at(isAbove ? 0 : -1);
+  const over = ({x, y, dy}, direction) => [x, y + direction * (dy + ring.margin - 6)];
+  const inside = ({x, y, dx}) => [x + Math.sign(ring.width / 2 - x) * (dx + HALF_WIDTH + 8), y];
+
+  const places = [over(outermost, outside), over(outermost, -outside), ...cards.map(inside)];
+  const areas = places.map(place => around(place, HALF_WIDTH, HALF_HEIGHT));
+  return claim(areas, taken) ?? areas[0];
+}
+
+/* Return the tinted `region` around one side of a partition, and its `name`. */
+function drawSide(group, peers, ring, taken) {
+  const {side} = peers[group[0] - 1], INSET = 8;
+  const cards =
+      group.map(id => aroundCard(placeOf(id, peers.length, ring), ring)).sort((a, b) => a.y - b.y);
+  const dx = cards[0].dx - INSET, dy = cards[0].dy - INSET;
+  const corners = cards.flatMap(
+      ({x, y}) => [[x - dx, y - dy], [x + dx, y - dy], [x - dx, y + dy], [x + dx, y + dy]]);
+
+  const d = `M${hullOf(corners).join("L")}z`, {x, y} = placeSideName(cards, ring, taken);
+  return {
+    region:
+        make("g", {class: `region ${side}`}, make("path", {class: "gap", d}), make("path", {d})),
+    name: at(x, y, `side ${side}`, label(0, 0, "", side))
+  };
 }
 
 /* Return the two ends of the visible part of a link. `shift` moves it sideways, away from the
@@ -153,8 +210,8 @@ function linkOf(from, to, count, ring, shift) {
   const [x, y] = placeOf(from, count, ring), [toX, toY] = placeOf(to, count, ring),
             length = Math.hypot(toX - x, toY - y);
   const dx = (toX - x) / length, dy = (toY - y) / length;
-  const edge = ring.card * Math.min(CARD.width / 2 / Math.abs(dx), CARD.height / 2 / Math.abs(dy)) +
-      5 + shift / 2;
+  const card = aroundCard([x, y], ring);
+  const edge = Math.min(card.dx / Math.abs(dx), card.dy / Math.abs(dy)) + 5 + shift / 2;
   const point = part =>
       [x + dx * (edge + part * (length - 2 * edge)) - dy * shift,
        y + dy * (edge + part * (length - 2 * edge)) + dx * shift];
@@ -171,8 +228,6 @@ function linkOf(from, to, count, ring, shift) {
  * of the same sender. Labels never overlap each other or a `reserved` area. */
 function drawLabels(arrows, cards, reserved) {
   const labels = [], PARTS = [0.45, 0.55, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
-  const overlap = (a, b) => Math.abs(a.x - b.x) < a.dx + b.dx && Math.abs(a.y - b.y) < a.dy + b.dy;
-  const around = ([x, y], dx, dy, shift = 0) => ({x: x + shift, y, dx, dy});
   const dotsOf = ({link}) => [...Array(21).keys()].map(i => around(link.point(i / 20), 2, 2));
   const place = (arrow, obstacles) => {
     const half = 8 + 4.1 * arrow.text.length, taken = [...labels, ...reserved, ...obstacles];
@@ -194,29 +249,49 @@ function drawLabels(arrows, cards, reserved) {
   return labels.map(({x, y, style, text}) => pill(x, y, style, text));
 }
 
+/* Return parts of a way, from 0 to 1: first `wanted`, then those within `reach`, nearest first. */
+function partsNear(wanted, reach) {
+  const STEPS = 50, distance = part => Math.abs(part - wanted);
+  const parts = [...Array(STEPS + 1).keys()].map(i => i / STEPS);
+  const near = parts.filter(part => distance(part) <= reach);
+  return [wanted, ...near.sort((a, b) => distance(a) - distance(b))];
+}
+
+/* Return the places for the label of a client's trip, the best one first: on the wire as far as the
+ * trip has come, elsewhere on the wire, or next to it. */
+function placesOfTrip({peer, progress, isAnswer}, [x, y], [toX, toY]) {
+  if (!peer || (isAnswer && progress >= 1)) return [[x, y + 28], [x, y - 28]];
+
+  const parts = partsNear(0.2 + 0.4 * (isAnswer ? 1 - progress : progress), 0.4);
+  return [0, 28, -28].flatMap(
+      shift => parts.map(part => [x + part * (toX - x), y + part * (toY - y) + shift]));
+}
+
 /* Draw the client in the middle of the ring, with a wire to each peer that it has asked. An answer
  * that has arrived stands below the client. */
-function drawClient(trips, ring) {
-  const x = ring.width / 2, y = ring.height / 2 + (ring.seats.length > 1 ? 36 : 90);
-  const wires = [], labels = [], areas = [];
-  for (const {peer, progress, isAnswer, isWrong, text} of trips) {
-    const [toX, toY] = peer ? placeOf(peer, ring.seats.length, ring) : [x, y];
-    const part = 0.2 + 0.4 * (isAnswer ? 1 - progress : progress);
-    const isAtClient = !peer || (isAnswer && progress >= 1);
-    const place = isAtClient ? [x, y + 28] : [x + part * (toX - x), y + part * (toY - y)];
-    wires.push(make("path", {class: "wire", d: `M${x} ${y}L${toX} ${toY}`}));
-    labels.push(pill(...place, isWrong ? "trip rejection" : "trip", text));
-    areas.push(
-        {x, y, dx: 35, dy: 14}, {x: place[0], y: place[1], dx: 8 + 4.1 * text.length, dy: 12});
+function drawClient(trips, ring, taken) {
+  if (trips.length === 0) return {wires: [], labels: []};
+
+  const belowCenter = ring.seats.length > 1 ? Math.min(36, ring.height / 12) : 90;
+  const home = [ring.width / 2, ring.height / 2 + belowCenter];
+  const wires = [], labels = [at(...home, "client", box(70, 28, 7), label(0, 0, "name", "client"))];
+  taken.push(around(home, 35, 14));
+
+  for (const trip of trips) {
+    const end = trip.peer ? placeOf(trip.peer, ring.seats.length, ring) : home;
+    wires.push(make("path", {class: "wire", d: `M${home}L${end}`}));
+
+    const areas = placesOfTrip(trip, home, end).map(place => aroundPill(place, trip.text));
+    const {x, y} = claim(areas, taken) ?? areas[0];
+    labels.push(pill(x, y, trip.isWrong ? "trip rejection" : "trip", trip.text));
   }
-  const client = at(x, y, "client", box(70, 28, 7), label(0, 0, "name", "client"));
-  return {wires, areas, labels: trips.length > 0 ? [client, ...labels] : []};
+  return {wires, labels};
 }
 
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its
  * newest message. If a step of an explanation is about a message, only that message is shown. A
  * partition has regions instead of cut links. */
-function drawRing({peers, messages, named, groups, client, asTarget, drawOverlay}, shape) {
+function drawRing({peers, messages, named, groups, client, asTarget, drawTargets}, shape) {
   const count = peers.length, lines = [], marks = [], arrows = [],
         ring = {...shape, seats: seatsOf(groups, count)};
   const newest = new Map((named?.message ? [named.message] : messages)
@@ -243,26 +318,24 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawOverlay
           ![from, to].some(id => peers[id - 1].condition === "dead"))
         lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
     }
-  const sides =
-      [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, peers, ring));
-  const outlines = peers.flatMap(
-      (_, i) => named?.peers.includes(i + 1)
-          ? at(...placeOf(i + 1, count, ring), "named",
-               box(ring.card * CARD.width + 9, ring.card * CARD.height + 9, 16))
-          : []);
-  const cards =
-      peers.map((_, i) => placeOf(i + 1, count, ring))
-          .map(([x,
-                 y]) => ({x, y, dx: ring.card * CARD.width / 2, dy: ring.card * CARD.height / 2}));
-  const drawCard = (peer, i) =>
-      asTarget(i + 1, drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card));
-  const {wires, areas, labels} = drawClient(client ?? [], ring);
+
+  const places = peers.map((_, i) => placeOf(i + 1, count, ring));
+  const cards = places.map(place => aroundCard(place, ring)), taken = [...cards];
+  const sides = [...groups]
+                    .sort((a, b) => b.length - a.length)
+                    .map(group => drawSide(group, peers, ring, taken));
+  const {wires, labels} = drawClient(client ?? [], ring, taken);
+  const arrowLabels = drawLabels(arrows, cards, taken.slice(count));
+
+  const drawCard = (peer, i) => asTarget(i + 1, drawPeer(peer, i + 1, places[i], ring));
+  const outlines = cards.filter((_, i) => named?.peers.includes(i + 1))
+                       .map(({x, y, dx, dy}) => at(x, y, "named", box(2 * dx + 9, 2 * dy + 9, 16)));
 
   /* each layer is a group, so that a card keeps its node, and the focus, if the others change */
   const layers = [
-    [...sides, ...lines, ...wires], peers.map(drawCard),
-    [...outlines, ...marks, ...drawLabels(arrows, cards, areas), ...labels],
-    drawOverlay?.(ring) ?? []
+    [...sides.map(side => side.region), ...lines, ...wires, ...sides.map(side => side.name)],
+    drawTargets?.(ring, taken) ?? [], peers.map(drawCard),
+    [...outlines, ...marks, ...arrowLabels, ...labels]
   ];
   return drawing(
       "ring", "Peers and messages", ring.width, ring.height + 2 * ring.margin,
@@ -272,7 +345,8 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawOverlay
 /* ---- logs ---- */
 
 /* Return the width of a peer's name, and the distances between columns and rows. */
-function logSizes({peers, repair, onlyLogs, isTall, isLesson}, count, isNarrow) {
+function logSizes({peers, repair, onlyLogs, isTall, isLesson, fit}, count, isNarrow) {
+  if (fit) return fit.logs;
   if (peers.length > RING_PEERS_MAX && !isNarrow) return {name: 250, column: 660 / count, row: 31};
   if (repair) return isNarrow ? {name: 46, column: 30, row: 38} : {name: 78, column: 52, row: 42};
   if (onlyLogs)
@@ -498,7 +572,8 @@ const drawLegend = ({commands}, name, hasFaultyLink) => make(
         ? [" ", make("span", {}, make("b", {class: "dashes"}, "– – –"), " link with faults")]
         : []);
 
-function ringOf({peers, isTall, isLesson, hidesLogs}, isNarrow) {
+function ringOf({peers, isTall, isLesson, hidesLogs, fit}, isNarrow) {
+  if (fit) return fit.ring;
   if (peers.length > 5) return isNarrow ? RINGS.narrowCrowded : RINGS.crowded;
   if (isNarrow)
     return (isLesson && !hidesLogs) || innerHeight <= 500 ? RINGS.narrowFlat : RINGS.narrow;
@@ -506,16 +581,22 @@ function ringOf({peers, isTall, isLesson, hidesLogs}, isNarrow) {
   return isLesson && !hidesLogs ? RINGS.tall : RINGS.wide;
 }
 
+function figureAttributes({peers, fit}) {
+  if (!fit) return {class: peers.length > RING_PEERS_MAX ? "figure tall" : "figure"};
+  return {class: `figure fitted ${fit.isStacked ? "stacked" : ""}`, style: `--scale:${fit.scale}`};
+}
+
 /* `state.named` has the peers, the index and the message that a step of an explanation names.
  * A lesson page has its own `state.headline`. All other frames have a summary of the cluster
  * instead. In a lesson, `columns` is the same on all pages, so that the cells stay in place.
- * In the playground, `state.asTarget` makes a peer's shape clickable, and `state.drawOverlay`
- * returns shapes to put on the ring. */
+ * In the playground, `state.asTarget` makes a peer's shape clickable, and `state.drawTargets`
+ * returns shapes to put below the cards. Free play brings its sizes in `state.fit` (fit.js). */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING_PEERS_MAX;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const {asTarget = asItIs} = state, ring = ringOf(state, isNarrow);
-  const logs = () => drawLogs(state, minimum, isNarrow, hasRing ? asItIs : asTarget);
+  const logs = () => state.fit ? drawLogs(state, state.fit.columns, state.fit.hasLowRows)
+                               : drawLogs(state, minimum, isNarrow, hasRing ? asItIs : asTarget);
   const badges = make(
       "span", {class: "badges"}, state.bug ? make("b", {class: "bug"}, `bug ${state.bug}`) : "",
       state.label ? make("b", {class: "safe"}, state.label) : "",
@@ -533,8 +614,7 @@ function drawPicture(state, columns, isNarrow) {
         "div", {class: state.headline ? "headline" : "headline summary"},
         make("p", {}, ...sentences), badges),
     make(
-        "div", {class: state.peers.length > RING_PEERS_MAX ? "figure tall" : "figure"},
-        hasRing ? drawRing({...state, asTarget}, ring) : "",
+        "div", figureAttributes(state), hasRing ? drawRing({...state, asTarget}, ring) : "",
         state.hidesLogs && hasRing ? "" : make("div", {class: "rows"}, logs())),
     state.repair ? drawDialog(state.repair.lines) : "",
     state.hidesLogs
