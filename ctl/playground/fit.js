@@ -74,7 +74,7 @@ function fitLogs(count, width, height) {
   return {columns, hasLowRows, logs: {name: LOG_NAME, column, row}};
 }
 
-/* Return the newest entries that fit, or those up to the entry that an explanation names. */
+/* Return the newest entries that fit, or earlier ones if an explanation names one of them. */
 function cropLogs({peers, first, named, showsProgress}, fit) {
   const columns = fit.columns - (showsProgress ? 1 : 0); /* nextIndex may be after the last entry */
   const namedColumn = named?.index >= first ? named.index - first : Infinity;

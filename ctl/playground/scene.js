@@ -26,10 +26,11 @@ function drawLinkTargets(state, ring) {
 
 /* Return the `shape` of a moving message, and its center. A label keeps clear of the cards and of
  * other labels. If it has no room near its message, the message is a dot. */
-function placeMessage({text, progress, isRoutine, isLost}, link, taken) {
+function placeMessage({text, progress, isRoutine, isLost}, link, taken, isCrowded) {
   const [x, y] = link.point(progress), dot = r => make("circle", {class: "dot", r});
   if (isLost) return {x, y, shape: make("path", {class: "cross", d: "M-6-6l12 12m0-12l-12 12"})};
   if (isRoutine) return {x, y, shape: dot(5)};
+  if (isCrowded) return {x, y, shape: dot(8)};
 
   const areas = partsNear(progress, 0.5).map(part => aroundPill(link.point(part), text));
   const area = claim(areas, taken);
@@ -38,10 +39,10 @@ function placeMessage({text, progress, isRoutine, isLost}, link, taken) {
 
 /* Requests are filled, replies are hollow, and a lost message is a cross. The `trail` ends where
  * the message really is. */
-function drawFlight(flight, ring, taken) {
+function drawFlight(flight, ring, taken, isCrowded) {
   const {from, to, kind, fields, drop, progress, isReply} = flight;
   const link = linkOf(from, to, ring.seats.length, ring, 0);
-  const {x, y, shape, hasLabel} = placeMessage(flight, link, taken);
+  const {x, y, shape, hasLabel} = placeMessage(flight, link, taken, isCrowded);
   const style = `message ${kind} ${isReply ? "reply" : "request"}`;
 
   const d = `M${link.point(0)}L${link.point(progress)}`;
@@ -51,9 +52,12 @@ function drawFlight(flight, ring, taken) {
   return {trail: make("path", {class: `trail ${style}`, d}), message, hasLabel};
 }
 
-/* The labels come last, so that no trail or dot covers them. */
+/* A crowd of messages, as in a split vote, has no labels, because they could not be read. Labels
+ * come last, so that no trail or dot covers them. */
 function drawFlights(flights, ring, taken) {
-  const drawn = flights.map(flight => drawFlight(flight, ring, taken));
+  const isCrowded = flights.filter(flight => !flight.isRoutine).length > ring.seats.length;
+  const drawn = flights.map(flight => drawFlight(flight, ring, taken, isCrowded));
+
   const dots = drawn.filter(one => !one.hasLabel), labels = drawn.filter(one => one.hasLabel);
   return [...drawn.map(one => one.trail), ...[...dots, ...labels].map(one => one.message)];
 }
