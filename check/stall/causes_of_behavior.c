@@ -338,7 +338,7 @@ static void add_held_back(struct diagnosis *diagnosis, bool is_by_leader)
         if (support_handicap(diagnosis, holder, id).severity >= SEVERE) continue;
 
         if (keeps_refusing(&diagnosis->facts, id, holder)) {
-            diagnosis_add(diagnosis, FINDING(REFUSAL_RESETS_TIMER, id, .other = holder));
+            diagnosis_add(diagnosis, FINDING(IDLE_WHILE_REFUSING, id, .other = holder));
         } else {
             if (diagnosis->facts.peer[holder].role != LEADER)
                 causes_add_skew(diagnosis, holder, id);

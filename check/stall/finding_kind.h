@@ -50,7 +50,7 @@
     X(REMOVED_DISRUPTS, "removed-disrupts", 0)                                                     \
     X(NO_TIMERS, "no-timers", 0)                                                                   \
     X(NO_CANDIDATE, "no-candidate", 0)                                                             \
-    X(REFUSAL_RESETS_TIMER, "refusal-resets-timer", 0)                                             \
+    X(IDLE_WHILE_REFUSING, "idle-while-refusing", 0)                                               \
     X(HELD_BACK, "held-back", 0)                                                                   \
     X(SLOW_CLOCK, "slow-clock", 0)                                                                 \
     X(FAST_CLOCK, "fast-clock", 0)                                                                 \

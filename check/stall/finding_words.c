@@ -133,10 +133,10 @@ static const struct finding_words words[FINDING_NONE] = {
         .predicate = "could win an election, but [one?starts|start] none",
         .details = " for over {duration}",
     },
-    [FINDING_REFUSAL_RESETS_TIMER] = {
-        .predicate = "could win an election, but [one?restarts its|restart their] timer whenever "
-                     "[one?it refuses|they refuse] peer {other} a vote",
-        .details = "; Figure 2 allows that only for a granted vote",
+    [FINDING_IDLE_WHILE_REFUSING] = {
+        .predicate = "could win an election, but [one?starts|start] none while "
+                     "[one?it keeps|they keep] refusing peer {other} a vote",
+        .details = "; in Figure 2, only a granted vote restarts the election timer",
     },
     [FINDING_HELD_BACK] = {
         .predicate = "could win an election, but [one?starts|start] none",

@@ -47,7 +47,7 @@ static const char *explain_stop(const struct shrink_budget *budget)
 struct shrinking search_smallest(struct runner_config config, const struct plan_run *failed,
                                  uint64_t until_ns, struct plan_run *smallest, struct tap *tap)
 {
-    struct shrink_budget budget = { .runs_max = RUNS_MAX };
+    struct shrink_budget budget = { .runs_max = RUNS_MAX, .is_overdue = interrupt_is_overdue };
     if (until_ns == TIME_NEVER)
         budget.turns_max = config.nodes != NULL ? NODE_TURNS_MAX : OWN_TURNS_MAX;
 

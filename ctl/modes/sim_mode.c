@@ -183,6 +183,8 @@ static void save_smallest(const struct shared_options *options, const char *befo
 /* Describe the plan for the JSON results. */
 static void list_smallest(const struct failure_case *failure, const struct printed_run *run)
 {
+    if (run->plan_run.result.end == PLAN_RUNNING) return; /* a signal has ended its run */
+
     struct smallest_plan smallest = { run->command, &run->plan_run.result,
                                       text_count_lines(run->plan_run.text), run->shrinking.turns };
     failure_list_set_smallest(failure->distinct, smallest);
@@ -397,7 +399,7 @@ static void print_debug_command(const struct suite *suite, const struct printed_
                                 struct tap *tap)
 {
     const struct run_result *result = &run->plan_run.result;
-    if (suite->nodes == NULL || result->end == PLAN_DONE) return;
+    if (suite->nodes == NULL || result->end == PLAN_DONE || result->end == PLAN_RUNNING) return;
 
     const struct violation *violation = &result->violation;
     uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;

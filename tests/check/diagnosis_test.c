@@ -320,7 +320,7 @@ static const struct {
     { "same-timeout", "had already voted in each term" },
     { "old-leader-heard", "peers 3 4 5 could win an election, but start none while peer 1" },
     { "asked-is-contact",
-      "peer 2 could win an election, but restarts its timer whenever it refuses peer 3" },
+      "peer 2 could win an election, but starts none while it keeps refusing peer 3" },
     { "heartbeats-without-disk", "could win an election, but start none while peer" },
     { "term-from-snapshot", "peer 3 still needs a snapshot" },
     { "append-instead-of-snapshot", "has rejected the same append" },

@@ -144,7 +144,7 @@ static bool is_true(const struct run *run, const struct world *world, const stru
     case FINDING_NO_TIMERS:
     case FINDING_TIMERS_RUNNING:
     case FINDING_NO_CANDIDATE:
-    case FINDING_REFUSAL_RESETS_TIMER:
+    case FINDING_IDLE_WHILE_REFUSING:
     case FINDING_HELD_BACK: return could_win(world, id);
     case FINDING_TRANSFER: return status.role == LEADER && status.transfer_target == finding->other;
     case FINDING_NO_HEARTBEATS: return status.role == LEADER;

@@ -512,7 +512,7 @@ timer_restarted_by_refusal() {
     printf '%s\n' 'cluster 3 seed 1' 'isolate 3' 'wait leader' 'put 1 1' 'skew -40%' 'skew +40% on 3' 'pause leader' heal \
         'expect leader within 15s' >plan
     fails sim --no-shrink plan
-    says '^# failed: .*restarts its timer whenever it refuses peer 3 a vote'
+    says '^# failed: .*starts none while it keeps refusing peer 3 a vote'
 }
 
 # The calibration sees only one election, and no follower gets an entry.

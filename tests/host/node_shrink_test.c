@@ -7,6 +7,7 @@
 #include "tests/harness/viz/terminal.h"
 
 #include <jansson.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -106,6 +107,28 @@ static void terminal_shows_the_lines_that_are_left(void **state)
     assert_contains(terminal.output, "shrinking the plan: 7 lines left");
 }
 
+/* A signal kills Ringside after eight seconds, but one more run of this plan would take 30. */
+static void interrupt_prints_the_plan_of_a_slow_node(void **state)
+{
+    UNUSED(state);
+    char node[512];
+    struct program program;
+    snprintf(node, sizeof(node), NODE "sluggish %s", sandbox_path("is-slow"));
+    const char *plan =
+        sandbox_file("a.plan", LAGS_AND_RESTARTS "expect logs equal within 40s\nget x\n");
+    program_start(&program, (const char *const[]){ "sim", node, plan, NULL });
+
+    WAIT_UNTIL(program_has_printed(program.out, "# shrinking the plan"));
+    sandbox_file("is-slow", "");
+    assert_int_equal(kill(program.pid, SIGINT), 0);
+
+    struct output output = program_finish(&program);
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "shrinking stopped by a signal");
+    assert_contains(output.out, "\n# expect logs equal within 40s\n");
+    assert_null(strstr(output.out, "--debug"));
+}
+
 static void livelock_ends_the_wait(void **state)
 {
     UNUSED(state);
@@ -138,6 +161,7 @@ int main(void)
         IN_SANDBOX_FAILED(slow_step_is_not_taken_for_the_stall),
         IN_SANDBOX_FAILED(broken_rule_replaces_the_stall),
         IN_SANDBOX_FAILED(terminal_shows_the_lines_that_are_left),
+        IN_SANDBOX_FAILED(interrupt_prints_the_plan_of_a_slow_node),
         IN_SANDBOX_FAILED(livelock_ends_the_wait),
         IN_SANDBOX(busy_cluster_gets_its_whole_deadline),
     };

@@ -38,8 +38,7 @@ static char *explain_last_line(char *plan)
     return explained;
 }
 
-/* Shrink a plan under `config`. Then run the result as a user would: to its end, and with the true
- * deadlines. */
+/* Shrink a plan under `config`. Then run the result as a user would: with the true deadlines. */
 static void shrink_and_run(const struct runner_config *config, const struct plan_run *failed,
                            struct shrink_budget *budget, struct plan_run *smallest)
 {
@@ -50,7 +49,7 @@ static void shrink_and_run(const struct runner_config *config, const struct plan
         shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result, budget);
 
     struct runner_config ordinary = *config;
-    ordinary.stopped = NULL;
+    ordinary.stopped = budget->is_overdue;
     ordinary.is_hasty = false;
     plan_run_simulate(&ordinary, explain_last_line(text), smallest);
 }
@@ -73,6 +72,7 @@ static bool shrink_hastily(const struct runner_config *config, const struct plan
     plan_run_free(&original);
     if (!is_same_stall) return false;
 
+    if (smallest->result.end == PLAN_RUNNING) return true; /* there is no time to confirm it */
     if (failure_id_equals(smallest->result.id, failed->result.id.text)) return true;
     if (shrink_prefers(&smallest->result, &failed->result)) return true;
 

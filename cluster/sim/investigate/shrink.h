@@ -35,6 +35,8 @@ struct shrink_budget {
     uint64_t turns_max;      /* 0 if there is no limit */
     /* Called with the lines of the smallest plan so far, whenever it changes. May be NULL. */
     void (*show_lines)(size_t lines);
+    /* Ends even the last run of the smallest plan, which follows the search. May be NULL. */
+    bool (*is_overdue)(void);
 };
 bool shrink_budget_is_spent(const struct shrink_budget *budget);
 

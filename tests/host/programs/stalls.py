@@ -2,6 +2,7 @@
 """examples/raft.py with a reason to stall, for node_shrink_test.c. The argument says which."""
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../../../examples")
 import raft
@@ -66,9 +67,18 @@ class Insistent(raft.Raft):
         self.ask(src)
 
 
+class Sluggish(DeafAfterRestart):
+    """Needs 20 ms for each turn as soon as the file exists that the second argument names."""
+
+    def turn(self, *arguments, **members):
+        if os.path.exists(sys.argv[2]):
+            time.sleep(0.02)
+        super().turn(*arguments, **members)
+
+
 if "chatty" in sys.argv:  # as busy as a healthy cluster may be
     raft.HEARTBEAT_MS = 1
 raft.Raft = {"deaf": DeafAfterRestart, "slow": SlowOrDeaf, "forgetful": DeafAndForgetful,
-             "insistent": Insistent}[sys.argv[1]]
+             "insistent": Insistent, "sluggish": Sluggish}[sys.argv[1]]
 raft.Journal = Journal
 raft.main()
