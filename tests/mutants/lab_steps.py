@@ -68,7 +68,7 @@ def has_values(change, before, after):
         return new is None or after.last >= new
     if kind == "deletion":
         return new is None or before.last >= new
-    return kind == "save" or after.sent == new
+    return kind == "save" or after.sent == (new or 0)
 
 
 def is_true(change, step, changes):

@@ -18,7 +18,7 @@ type witness struct {
 
 	numbers map[subject]int
 	role    string
-	entries map[entry]int // how often the log has each; a client's retry makes equal ones
+	entries []entry // nil before the first look
 	sent    map[subject]sched.Origin
 }
 
@@ -95,23 +95,48 @@ func (w *witness) compareRole() {
 }
 
 func (w *witness) compareEntries(list []entry) {
-	entries := make(map[entry]int, len(list))
-	for _, e := range list {
-		entries[e]++
+	old := w.entries
+	w.entries = append([]entry{}, list...)
+	if old == nil || isCompacted(old, list) {
+		return
 	}
 
-	if w.entries != nil && hasMore(w.entries, entries) {
+	if hasMore(old, list) {
 		w.note("deletion", sched.Here(), nil)
 	}
-	if w.entries != nil && hasMore(entries, w.entries) {
+	if hasMore(list, old) {
 		w.note("entries", sched.Here(), nil)
 	}
-	w.entries = entries
 }
 
-func hasMore(a, b map[entry]int) bool {
-	for e, count := range a {
-		if count > b[e] {
+// isCompacted tells a snapshot, which removes the start of a log, from a conflict, which removes its end. Many labs
+// replace the first entry with a placeholder, so that one may differ.
+func isCompacted(old, now []entry) bool {
+	if len(now) == 0 || len(now) >= len(old) || areEqual(now, old[:len(now)]) {
+		return false
+	}
+	rest := now[1:]
+	return areEqual(rest, old[len(old)-len(rest):])
+}
+
+// areEqual compares two lists of the same length.
+func areEqual(a, b []entry) bool {
+	for i := range a {
+		if a[i] != b[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// hasMore returns true if some entry is in a more often than in b. A client's retry makes equal entries.
+func hasMore(a, b []entry) bool {
+	counts := make(map[entry]int, len(b))
+	for _, e := range b {
+		counts[e]++
+	}
+	for _, e := range a {
+		if counts[e]--; counts[e] < 0 {
 			return true
 		}
 	}
