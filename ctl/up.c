@@ -342,8 +342,7 @@ static void print_verdict(const struct up *up, const struct run_result *result)
 
     char text[2 * VIOLATION_TEXT] = "";
     struct out out = { text, sizeof(text), 0 };
-    if (failure_is_rule(kind)) out_add(&out, "safety was violated: ");
-    if (result->end == PLAN_UNSAFE) failure_add_label(&out, kind, true);
+    if (result->end == PLAN_UNSAFE) failure_add_label(&out, kind, false);
     if (result->end == PLAN_UNSAFE || violation_is_crash(violation))
         fprintf(stderr, "ringside up: %s%s\n", text, violation_describe(violation).text);
     steps_print_plain(&result->steps, stderr);

@@ -193,9 +193,9 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
         violation->answer_ns != event->time_ns)
         return "the history check failed here; to see an operation, type its time, e.g. :1.5s";
     if (event->kind == TRACE_UNSAFE && event->failure == FAILURE_LINEARIZABILITY)
-        return "this is the failure; v explains it, the lanes (F7) show the calls and answers";
+        return "this is the failure; v explains it, the lanes tab shows the calls and answers";
     if (event->kind == TRACE_UNSAFE && event->failure == FAILURE_STORE_FIRST && view->entry == 0)
-        return "this is the failure; v explains it, F6 shows the term and vote on disk";
+        return "this is the failure; v explains it, the peer tab shows the term and vote on disk";
     return "this is the failure; v explains it step by step";
 }
 
@@ -251,7 +251,7 @@ static void open_replay(struct view *view, const struct scene *scene,
 /* The past and saved recordings also need the live cluster's verdict. */
 static void record_verdict(struct scene *scene)
 {
-    recording_set_verdict(scene->recording, &scene->live->cluster.page);
+    recording_set_verdict(scene->recording, &scene->reader->page);
     recording_header_set_verdict(recording_get_header(scene->recording),
                                  &scene->past->cluster.page);
     if (scene->has_backdated || !wrong_answer_backdate(scene->recording)) return;

@@ -158,7 +158,7 @@ static uint64_t value_of(const void *context, struct template_name name)
     if (name_is(name, "many")) return peer_count(narration->peers) > 1;
     if (name_is(name, "to_many")) return peer_count(narration->others) > 1;
     if (name_is(name, "repeated")) return narration->count > 1;
-    if (name_is(name, "range")) return narration->range_ns;
+    if (name_is(name, "range")) return narration->is_range;
     if (name_is(name, "commands"))
         return narration->commands != NULL && narration->commands[0] != '\0';
 
@@ -209,8 +209,7 @@ static bool put_phrase(struct out *out, const struct narration *narration,
     else if (name_is(name, "others")) out_peers(out, narration->others | trace_others(event));
     else if (name_is(name, "entries")) out_entries(out, event->first_index, event->last_index);
     else if (name_is(name, "range"))
-        out_add(out, "%llu..%llu in %.1f s", U(narration->first_index), U(trace_last_index(event)),
-                (double)narration->range_ns / NS_PER_S);
+        out_add(out, "%llu..%llu", U(narration->first_index), U(trace_last_index(event)));
     else if (name_is(name, "commands")) out_add(out, "%s", narration->commands);
     else if (name_is(name, "messages"))
         out_add(out, narration->count > 1 ? "%llu messages" : "a message", U(narration->count));

@@ -18,8 +18,9 @@ struct narration {
     bool is_bare;           /* omit the reason and the remarks, because the caller has its own */
     peer_set peers, others; /* the peers that report the events, and the peers that they mention */
     uint64_t count;         /* the number of events */
-    uint64_t first_index, range_ns; /* if `range_ns` is not 0, a range and its duration */
-    const char *commands;           /* those of the entries that are proposed or deleted */
+    bool is_range;          /* the events cover the entries from `first_index` on */
+    uint64_t first_index;
+    const char *commands; /* those of the entries that are proposed or deleted */
 };
 /* Add a description without a subject. The event may contain any bytes. */
 void narrate(struct spans *spans, const struct narration *narration);

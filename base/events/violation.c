@@ -254,6 +254,13 @@ static void add_clock(struct out *out, const struct clock_finding *clock)
                 clock->peer);
 }
 
+void violation_add_answer_time(struct out *out, const struct violation *violation)
+{
+    uint64_t answer_ms = violation->answer_ns / NS_PER_MS;
+    if (violation->answer_ns != 0)
+        out_add(out, "; the answer came at %.3fs", (double)answer_ms / 1e3);
+}
+
 _Static_assert(sizeof(struct violation_text) <= SPANS_BYTES, "templates do not cut it off");
 
 struct violation_text violation_describe(const struct violation *violation)
@@ -276,6 +283,9 @@ struct violation_text violation_describe(const struct violation *violation)
 
     if (violation->configuration.index != 0 && !placed.configuration)
         expand(&out, violation, " ({configuration})");
+    /* the detail of a lost write already has the time, before its list of faults */
+    if (violation->reason != VIOLATION_ACKNOWLEDGED_WRITE_LOST)
+        violation_add_answer_time(&out, violation);
     add_clock(&out, &violation->clock);
 
     bool has_remark = violation->detail[0] != '\0' && !placed.detail;

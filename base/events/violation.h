@@ -10,6 +10,7 @@
 #include "base/events/trace_event.h"
 #include "base/events/violation_reason.h"
 #include "base/raft/preview_entry.h"
+#include "base/text.h"
 
 /* Shown as "index 7 term 3 (put color red)", or "no index 7". */
 struct named_entry {
@@ -115,6 +116,9 @@ struct trace_event violation_event(const struct violation *violation);
  * indexes, two terms, and either `other` or `vote`. A damaged event gives VIOLATION_NONE. */
 struct trace_event violation_to_illegal_state(const struct violation *violation);
 struct violation violation_from_illegal_state(const struct trace_event *event);
+
+/* Add "; the answer came at 1.250s" if the time of a wrong answer is known. */
+void violation_add_answer_time(struct out *out, const struct violation *violation);
 
 enum { VIOLATION_TEXT = 1024 };
 struct violation_text {

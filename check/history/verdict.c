@@ -178,8 +178,11 @@ static void draw_bars(struct out *out, const struct history *history,
     for (size_t i = 0; i < count; i++) {
         bars[i] = bar_of(&history->operations[indexes[i]]);
         bar_axis_add(&axis, &bars[i]);
-        operation_event_describe(&(struct out){ requests[i], sizeof(requests[i]), 0 },
-                                 &bars[i].call);
+
+        struct out request = { requests[i], sizeof(requests[i]), 0 };
+        uint32_t peer = history->operations[indexes[i]].peer;
+        operation_event_describe(&request, &bars[i].call);
+        if (peer != 0) out_add(&request, " on %u", peer);
         width = MAX_OF(width, text_width(requests[i]));
     }
 
@@ -197,88 +200,71 @@ static void draw_bars(struct out *out, const struct history *history,
 
 /* ---- the simple reason ---- */
 
-static void write_peer(const struct report *report, const struct operation *operation)
+/* Name an operation by what it did: "put k b". A file can have it many times, so add its line. */
+static void write_name(const struct report *report, const struct operation *operation)
 {
-    if (operation->peer != 0) fprintf(report->file, " on peer %u", operation->peer);
+    write_request(report, operation);
+    if (operation->line > 0) fprintf(report->file, " (line %u)", operation->line);
 }
 
-/* Write what the operation saw, for example " line 3 read a". */
-static void write_claim(const struct report *report, const struct operation *suspect)
+/* Write the answer of an operation that is not a put or an append, as in " returned a". */
+static void write_answer(const struct report *report, const struct operation *operation)
 {
-    const char *observed = suspect->op == OPERATION_GET ? suspect->output : suspect->expect;
-    bool found =
-        suspect->op == OPERATION_GET ? observed != NULL : suspect->done == (observed != NULL);
-    write_number(report, suspect);
-    if (suspect->op == OPERATION_DEL) found = suspect->done;
-    if (observed == NULL) {
-        fprintf(report->file, found ? " found a value" : " found no value");
-        return;
-    }
-    fprintf(report->file, suspect->op == OPERATION_GET ? " read"
-                          : found                      ? " replaced"
-                                                       : " did not find");
-    write_text(report, observed);
+    fprintf(report->file, " returned");
+    if (operation->op != OPERATION_GET) fprintf(report->file, operation->done ? " true" : " false");
+    else if (operation->output == NULL) fprintf(report->file, " no value");
+    else write_text(report, operation->output);
 }
 
-/* Write what had changed, for example " line 2 had already replaced it with b". If only a read
- * shows that something had changed, write " line 2 had already read b". */
-static void write_change(const struct report *report, const struct operation *change,
-                         bool was_absent)
+/* Write the operation that an answer ignores: " after put k b had succeeded". If only a read shows
+ * the change, write " after get k had returned b". */
+static void write_change(const struct report *report, const struct operation *change)
 {
-    write_number(report, change);
-    if (operation_only_reads(change)) {
-        const char *seen = change->op == OPERATION_GET ? change->output : change->expect;
-        fprintf(report->file, " had already %s", seen != NULL ? "read" : "found no value");
-        if (seen != NULL) write_text(report, seen);
-        return;
-    }
-    fprintf(report->file, " had already %s",
-            change->op == OPERATION_DEL      ? "deleted it"
-            : change->op == OPERATION_APPEND ? "appended"
-            : was_absent                     ? "written"
-                                             : "replaced it with");
-    if (change->op != OPERATION_DEL) write_text(report, change->value);
+    fprintf(report->file, " after ");
+    write_name(report, change);
+    fprintf(report->file, " had");
+    if (change->op == OPERATION_GET) write_answer(report, change);
+    else fprintf(report->file, " succeeded");
 }
 
 static void write_reason(const struct report *report, const struct reason *reason)
 {
     FILE *file = report->file;
     const struct operation *suspect = reason->suspect, *other = reason->other;
-    bool was_absent = (suspect->op == OPERATION_GET ? suspect->output : suspect->expect) == NULL;
     const char *recent = report->history->has_forgotten ? " recent" : "";
-    write_claim(report, suspect);
-    write_peer(report, suspect);
-    write_return(file, report->history, suspect);
-    fprintf(file, ", but");
+    const char *value = suspect->op == OPERATION_GET ? "that value" : "the expected value";
+
+    write_name(report, suspect);
+    if (suspect->peer != 0) fprintf(file, " on peer %u", suspect->peer);
+    write_answer(report, suspect);
+
     switch (reason->kind) {
     case REASON_NONE: break;
     case REASON_NEVER_WRITTEN:
-        fprintf(file, " no%s operation writes that value to this key", recent);
+        fprintf(file, ", but no%s operation writes %s", recent, value);
         break;
     case REASON_WRITE_FAILED:
-        fprintf(file, " no%s write of that value had succeeded:", recent);
-        write_number(report, other);
+        fprintf(file, ", but no%s write of %s had succeeded: ", recent, value);
+        write_name(report, other);
         fprintf(file, " failed");
-        write_peer(report, other);
         break;
-    case REASON_WRITTEN_LATER: fprintf(file, " no%s write of that value had begun", recent); break;
+    case REASON_WRITTEN_LATER:
+        fprintf(file, ", but no%s write of %s had begun", recent, value);
+        break;
     case REASON_OVERWRITTEN:
-    case REASON_APPEND_LOST:
-        write_change(report, other, was_absent);
-        write_peer(report, other);
-        break;
+    case REASON_APPEND_LOST: write_change(report, other); break;
     case REASON_APPEND_REPEATED:
-        write_number(report, other);
-        fprintf(file, " appended");
-        write_text(report, other->value);
-        fprintf(file, " only once, and the value contains it twice");
+        fprintf(file, ", as if ");
+        write_name(report, other);
+        fprintf(file, " had been executed twice");
         break;
     case REASON_STILL_THERE:
-        if (was_absent)
-            fprintf(file, other != NULL ? " the key had been absent since" : " the key was absent");
-        if (other != NULL) write_number(report, other);
-        if (other != NULL && !was_absent)
-            fprintf(file, " had written it, and nothing had changed it");
+        if (other == NULL) {
+            fprintf(file, ", but the key was absent");
+            break;
+        }
+        write_change(report, other);
+        fprintf(file, ", and nothing had changed the key since");
         break;
     }
 }
@@ -287,13 +273,14 @@ static void write_reason(const struct report *report, const struct reason *reaso
 
 static void write_summary(const struct report *report, const struct linearizable_result *result)
 {
-    fprintf(report->file, "key");
+    if (result->reason.kind != REASON_NONE) {
+        write_reason(report, &result->reason);
+        return;
+    }
+
+    fprintf(report->file, "no order explains these %zu operations on key",
+            result->counterexample_count);
     write_text(report, result->key);
-    fprintf(report->file, ":");
-    if (result->reason.kind != REASON_NONE) write_reason(report, &result->reason);
-    else
-        fprintf(report->file, " no order explains these %zu operations",
-                result->counterexample_count);
 }
 
 /* Return true if an initial value of the key could explain an answer in a file. */
@@ -319,6 +306,10 @@ static void write_contradiction(FILE *file, const struct history *history,
     report.decimals = decimals_of(&report, result);
     fprintf(file, "not linearizable: ");
     write_summary(&report, result);
+    if (result->reason.kind != REASON_NONE && history->has_origin) {
+        fprintf(file, "; the answer came");
+        write_return(file, history, result->reason.suspect);
+    }
     fprintf(file, "\n");
 
     if (omitted_count(result) > 0)

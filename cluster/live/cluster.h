@@ -120,6 +120,9 @@ err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer, bool is_power_cu
 err_t cluster_pause_peer(struct cluster *cluster, uint32_t peer);
 err_t cluster_resume_peer(struct cluster *cluster, uint32_t peer);
 err_t cluster_restart_peer(struct cluster *cluster, uint32_t peer);
+/* Pause all running peers to preserve a failure. That is no fault, so it leaves no events until a
+ * peer is resumed or started. */
+void cluster_halt(struct cluster *cluster);
 /* Handle children that have exited, stopped or continued. Call this regularly, or whenever a pidfd
  * becomes readable. */
 void cluster_reap(struct cluster *cluster);

@@ -64,6 +64,24 @@ static bool wait_for_child(struct cluster *cluster, pid_t pid, int options, uint
     return has_changed;
 }
 
+static void trace_pause(struct cluster *cluster, uint32_t peer, enum trace_kind kind)
+{
+    cluster_add_event(cluster, (struct trace_event){ .kind = kind, .other = (uint8_t)peer });
+}
+
+/* A peer is about to run. From now on, it matters that the others do not, so trace their pauses. */
+static void end_halt(struct cluster *cluster)
+{
+    if (cluster->page.halted == 0) return;
+
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (peer_in(cluster->page.halted, id) && cluster->children[id].paused)
+            trace_pause(cluster, id, TRACE_PAUSED);
+
+    cluster->page.halted = 0;
+    cluster_publish_page(cluster);
+}
+
 /* ---- starting a peer ---- */
 
 /* Inject a bug into the peer. The hooks are never freed, because they are needed until the process
@@ -144,6 +162,8 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
 {
     struct child *child = &cluster->children[peer];
     CHECK(child->pid == 0); /* the previous process has been reaped (CU3) */
+    end_halt(cluster);
+
     child->incarnation++;
     child->started_ns = real_now_ns();
     cluster->last_errors[peer] = (struct last_error){ 0 };
@@ -237,13 +257,15 @@ static void set_paused(struct cluster *cluster, uint32_t peer, bool is_paused)
 {
     struct child *child = &cluster->children[peer];
     if (child->paused == is_paused) return;
+    if (!is_paused) end_halt(cluster);
+
     child->paused = is_paused;
     if (program_has(cluster->config.program.kind, RUNS_PROGRAM))
         reaper_pause_programs(child->pid, is_paused);
     publish_process_page(cluster, peer);
-    cluster_add_event(cluster,
-                      (struct trace_event){ .kind = is_paused ? TRACE_PAUSED : TRACE_RESUMED,
-                                            .other = (uint8_t)peer });
+
+    if (!peer_in(cluster->page.halted, peer))
+        trace_pause(cluster, peer, is_paused ? TRACE_PAUSED : TRACE_RESUMED);
 }
 
 /* Record why a client exited, unless it succeeded or was told to stop. */
@@ -371,6 +393,20 @@ err_t cluster_pause_peer(struct cluster *cluster, uint32_t peer)
     waitid(P_PID, (id_t)child->pid, &info, WSTOPPED | WNOHANG);
     set_paused(cluster, peer, true);
     return ERR_OK;
+}
+
+void cluster_halt(struct cluster *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (cluster_peer_is_alive(cluster, id) && !cluster->children[id].paused)
+            cluster->page.halted |= peer_bit(id);
+
+    /* a dashboard must know the reason before it sees a paused peer */
+    cluster->page.halted_ns = cluster_now_ns(cluster);
+    cluster_publish_page(cluster);
+
+    /* this fails for peers that are already dead or paused */
+    for (uint32_t id = 1; id <= cluster->peers; id++) (void)cluster_pause_peer(cluster, id);
 }
 
 err_t cluster_resume_peer(struct cluster *cluster, uint32_t peer)

@@ -27,8 +27,10 @@ static void fail_answer(struct interpreter *run, const char *name, const struct 
 
     struct violation lost = *wrong;
     lost.reason = VIOLATION_ACKNOWLEDGED_WRITE_LOST;
-    out_add(&(struct out){ lost.detail, sizeof(lost.detail), 0 },
-            "an acknowledged write was lost (%s): %s; %s", wrong->headline, wrong->detail, faults);
+    struct out detail = { lost.detail, sizeof(lost.detail), 0 };
+    out_add(&detail, "an acknowledged write was lost (%s): %s", wrong->headline, wrong->detail);
+    violation_add_answer_time(&detail, wrong);
+    out_add(&detail, "; %s", faults);
     interpreter_fail_unsafe(run, name, is_lost ? &lost : wrong);
 
     if (!is_lost && run->tap != NULL)

@@ -87,11 +87,13 @@ struct trip_times {
 static struct trip_times times_of(const struct model *model,
                                   const struct client_operation *operation)
 {
+    /* a recording is unsafe from the moment of the wrong answer, which must have arrived by then */
+    bool is_instant = client_model_verdict(model, operation) == CLIENT_WRONG;
     if (model->past)
         return (struct trip_times){ .now_ns = model->cluster.time_ns,
                                     .called_ns = operation->bar.call.time_ns,
                                     .answered_ns = operation->bar.answer.time_ns,
-                                    .trip_ns = FLIGHT_NS / PPM * model->play_ppm,
+                                    .trip_ns = is_instant ? 0 : FLIGHT_NS / PPM * model->play_ppm,
                                     .shown_ns =
                                         MAX_OF(SHOWN_NS / PPM * model->play_ppm, PAUSED_SHOWN_NS) };
 

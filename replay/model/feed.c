@@ -256,17 +256,6 @@ static struct feed_line *find_step(struct feed *feed, const struct trace_event *
     return NULL;
 }
 
-/* Return true if the event pauses a peer because safety has just been violated. */
-static bool is_pause_for_violation(const struct feed *feed, const struct trace_event *event)
-{
-    for (uint32_t i = feed->count; i > 0 && event->kind == TRACE_PAUSED; i--) {
-        const struct trace_event *earlier = &feed->lines[i - 1].event;
-        if (earlier->time_ns + MERGE_WINDOW_NS < event->time_ns) break;
-        if (earlier->kind == TRACE_UNSAFE) return true;
-    }
-    return false;
-}
-
 /* Insert a line in time order (FD1). */
 static void insert_line(struct feed *feed, const struct feed_line *line)
 {
@@ -390,7 +379,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     if (event->self > PEER_MAX || event->other > PEER_MAX) return;
     if (trace_is_hidden(event->kind) || trace_confirms_kill(event) || is_redundant(feed, event))
         return;
-    if (is_pause_for_violation(feed, event) || fold_repair(feed, event)) return;
+    if (fold_repair(feed, event)) return;
 
     struct feed_line *step = find_step(feed, event), *line = find_line(feed, event);
     if (step != NULL) {

@@ -161,7 +161,7 @@ peer_set state_running_as(const struct cluster_state *state, enum role role)
 
 bool state_is_halted(const struct cluster_state *state)
 {
-    return state->page.violations != 0 && state_alive(state) != 0 && state_running(state) == 0;
+    return state->page.violations != 0 && state->page.halted != 0;
 }
 
 peer_set state_linked(const struct cluster_state *state, uint32_t id)

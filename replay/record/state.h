@@ -124,7 +124,8 @@ peer_set state_running_as(const struct cluster_state *state, enum role role);
 /* Return the peers whose processes exist, and those that are also not paused. */
 peer_set state_alive(const struct cluster_state *state);
 peer_set state_running(const struct cluster_state *state);
-/* Return true if Ringside has paused all peers because of a failure, and none has been resumed. */
+/* Return true if Ringside has paused all peers because of a failure, and none has run since.
+ * Only the state of a live cluster knows this. */
 bool state_is_halted(const struct cluster_state *state);
 /* Return `id` and the peers, dead or alive, to which its links work in both directions. */
 peer_set state_linked(const struct cluster_state *state, uint32_t id);

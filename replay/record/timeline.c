@@ -32,8 +32,8 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state)
 {
     const struct model_peer *leader = &state->peer[state->leader];
-    bool is_paused_by_fault = leader->process.paused && !state_is_halted(state);
-    cell->has_leader = state->leader != 0 && !is_paused_by_fault && leader->page.disk_errno == 0;
+    cell->has_leader =
+        state->leader != 0 && !leader->process.paused && leader->page.disk_errno == 0;
     cell->term = cell->has_leader ? leader->page.term : state->term;
 }
 
@@ -130,9 +130,8 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
 
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
     struct timeline_fault fault = timeline_fault_of(event);
-    /* omit a command that changes no link, and the pause of all peers after a violation */
-    bool is_omitted = (event->kind == TRACE_LINKS_CHANGED && !timeline->has_new_rule) ||
-                      (event->kind == TRACE_PAUSED && cell->failure == TIMELINE_UNSAFE);
+    /* omit a command that changes no link */
+    bool is_omitted = event->kind == TRACE_LINKS_CHANGED && !timeline->has_new_rule;
     if (event->kind == TRACE_RULE || event->kind == TRACE_LINKS_CHANGED)
         timeline->has_new_rule = event->kind == TRACE_RULE;
 

@@ -252,70 +252,60 @@ static const struct report_row {
     const char *name, *history, *report;
 } report_rows[] = {
     { "report: a value that was never written", "put 1 @1-2; get 7 @3-4",
-      "not linearizable: key k: operation 2 read 7, but no operation writes that value to this "
-      "key\n"
+      "not linearizable: get k returned 7, but no operation writes that value\n"
       "  operation 2  client 2        2ns ..      3ns  get k: 7\n" },
     { "report: a cas that replaces a value that was never written", "put 1 @1-2; cas 7 8 yes @3-4",
-      "not linearizable: key k: operation 2 replaced 7, but no operation writes that value to this "
-      "key\n" },
+      "not linearizable: cas k 7 8 returned true, but no operation writes the expected value\n" },
     { "report: the only write failed", "put 1 @1-2; put 2 @3-4!; get 2 @5-6",
-      "not linearizable: key k: operation 3 read 2, but no write of that value had succeeded: "
-      "operation 2 failed\n" },
+      "not linearizable: get k returned 2, but no write of that value had succeeded: put k 2 "
+      "failed\n" },
     { "report: the only write was a cas that saw another value", "cas 1 2 no @1-2; get 2 @3-4",
-      "not linearizable: key k: operation 2 read 2, but no write of that value had succeeded: "
-      "operation 1 failed\n" },
+      "not linearizable: get k returned 2, but no write of that value had succeeded: cas k 1 2 "
+      "failed\n" },
     { "report: a value that was written later", "get 1 @1-2; put 1 @3-?",
-      "not linearizable: key k: operation 1 read 1, but no write of that value had begun\n"
+      "not linearizable: get k returned 1, but no write of that value had begun\n"
       "  operation 1  client 1        0ns ..      1ns  get k: 1\n" },
     { "report: a later write that failed", "get 1 @1-2; put 1 @3-4!",
-      "not linearizable: key k: operation 1 read 1, but no write of that value had begun\n" },
+      "not linearizable: get k returned 1, but no write of that value had begun\n" },
     { "report: stale read", "put 1 @1-2; put 2 @3-4; put 1 @1-4!; get 1 @5-6",
-      "not linearizable: key k: operation 4 read 1, but operation 2 had already replaced it with "
-      "2\n" },
+      "not linearizable: get k returned 1 after put k 2 had succeeded\n" },
     { "report: values with punctuation are quoted", "put 1 @1-2; get 7, @3-4",
-      "not linearizable: key k: operation 2 read \"7,\", but no operation writes that value to "
-      "this key\n" },
+      "not linearizable: get k returned \"7,\", but no operation writes that value\n" },
     { "report: deleted value", "put 1 @1-2; del @3-4; get 1 @5-6",
-      "not linearizable: key k: operation 3 read 1, but operation 2 had already deleted it\n" },
+      "not linearizable: get k returned 1 after del k had succeeded\n" },
     { "report: lost write", "put 1 @1-2; get - @3-4",
-      "not linearizable: key k: operation 2 found no value, but operation 1 had already written "
-      "1\n" },
+      "not linearizable: get k returned no value after put k 1 had succeeded\n" },
     { "report: a del that fails although the key exists", "put 1 @1-2; del no @3-4",
-      "not linearizable: key k: operation 2 found no value, but operation 1 had already written "
-      "1\n" },
+      "not linearizable: del k returned false after put k 1 had succeeded\n" },
     { "report: a del that succeeds although the key is absent", "del yes @3-4",
-      "not linearizable: key k: operation 1 found a value, but the key was absent\n" },
+      "not linearizable: del k returned true, but the key was absent\n" },
     { "report: a del that succeeds although the key was deleted",
       "put 1 @1-2; del @3-4; del yes @5-6",
-      "not linearizable: key k: operation 3 found a value, but the key had been absent since "
-      "operation 2\n" },
+      "not linearizable: del k returned true after del k had succeeded, and nothing had changed "
+      "the key since\n" },
     { "report: a cas that fails although the value matches",
       "put 1 @1-2; get 1 @3-4; cas 1 2 no @5-6",
-      "not linearizable: key k: operation 3 did not find 1, but operation 1 had written it, and "
-      "nothing had changed it\n" },
+      "not linearizable: cas k 1 2 returned false after put k 1 had succeeded, and nothing had "
+      "changed the key since\n" },
     { "report: a cas that expects an absent key fails although the key is absent",
-      "cas - 2 no @5-6",
-      "not linearizable: key k: operation 1 found a value, but the key was absent\n" },
+      "cas - 2 no @5-6", "not linearizable: cas k 2 returned false, but the key was absent\n" },
     { "report: lost append", "append a @1-2; append b @3-4; append c @5-6; get ac @7-8",
-      "not linearizable: key k: operation 4 read ac, but operation 2 had already appended b\n" },
+      "not linearizable: get k returned ac after append k b had succeeded\n" },
     { "report: an append that was applied twice", "append a @1-2; append b @3-4; get aba @5-6",
-      "not linearizable: key k: operation 3 read aba, but operation 1 appended a only once, and "
-      "the value contains it twice\n" },
+      "not linearizable: get k returned aba, as if append k a had been executed twice\n" },
     { "report: an append is not blamed if other writes could produce the duplicate",
       "append ab @1-2; append a @3-4; append b @5-6; put 1 @7-8; get abab @9-10",
-      "not linearizable: key k: operation 5 read abab, but operation 4 had already replaced it "
-      "with 1\n" },
+      "not linearizable: get k returned abab after put k 1 had succeeded\n" },
     { "report: a read that an earlier read proves stale",
       "put 1 @1-2; put 2 @3-9; get 2 @4-5; get 1 @6-7",
-      "not linearizable: key k: operation 4 read 1, but operation 3 had already read 2\n" },
+      "not linearizable: get k returned 1 after get k had returned 2\n" },
     { "report: an error that no single operation explains",
       "put 1 @1-9; put 2 @1-9; get 1 @2-4; get 2 @2-4; get 2 @5-6; get 1 @5-6",
-      "not linearizable: key k: no order explains these 6 operations\n" },
+      "not linearizable: no order explains these 6 operations on key k\n" },
     { "report: the times of a long run are in seconds",
       "put 1 @1-2; put 2 @3000000001-3000000002; "
       "get 1 @4000000001-4000000301",
-      "not linearizable: key k: operation 3 read 1, but operation 2 had already replaced it with "
-      "2\n"
+      "not linearizable: get k returned 1 after put k 2 had succeeded\n"
       "  operation 1  client 1     0.000000000s ..   0.000000001s  put k 1\n"
       "  operation 2  client 2     3.000000000s ..   3.000000001s  put k 2\n"
       "  operation 3  client 3     4.000000000s ..   4.000000300s  get k: 1\n"
@@ -324,8 +314,7 @@ static const struct report_row {
       "  put k 2           |---|            ok\n"
       "  get k                      |----|  1 (wrong)\n" },
     { "report: an operation that takes no time still has a bar", "put 1 @1-1; get - @2-2",
-      "not linearizable: key k: operation 2 found no value, but operation 1 had already written "
-      "1\n"
+      "not linearizable: get k returned no value after put k 1 had succeeded\n"
       "  operation 1  client 1        0ns ..      0ns  put k 1\n"
       "  operation 2  client 2        1ns ..      1ns  get k: (absent)\n"
       "from call to answer, not to scale:\n"
@@ -333,7 +322,7 @@ static const struct report_row {
       "  get k                   |-------|  no value (wrong)\n" },
     { "report: the bar of an operation without an answer stays open",
       "put 1 @1-2; put 2 @3-?; get 2 @4-5; get 1 @6-7",
-      "not linearizable: key k: operation 4 read 1, but operation 3 had already read 2\n"
+      "not linearizable: get k returned 1 after get k had returned 2\n"
       "  operation 1  client 1        0ns ..      1ns  put k 1\n"
       "  operation 2  client 2        2ns ..        ?  put k 2: unknown\n"
       "  operation 3  client 3        3ns ..      4ns  get k: 2\n"
@@ -376,7 +365,7 @@ static void report_says_when_the_impossible_answer_arrived(void **unused)
 {
     UNUSED(unused);
     char *report = report_of("put 1 @1-2; get - @3000000000-4001999999", true);
-    assert_non_null(strstr(report, "operation 2 found no value at 4.001s, but operation 1 had"));
+    assert_non_null(strstr(report, "put k 1 had succeeded; the answer came at 4.001s\n"));
     free(report);
 }
 
@@ -390,7 +379,7 @@ static void long_report_shows_the_last_operations(void **unused)
     for (unsigned i = 1; i <= 45; i++) out_add(&out, "put %u @%u-%u; ", i, 2 * i, 2 * i + 1);
     out_add(&out, "del yes @100-103; del yes @101-102");
     char *report = report_of(history, false);
-    assert_non_null(strstr(report, "no order explains these 47 operations\n"
+    assert_non_null(strstr(report, "no order explains these 47 operations on key k\n"
                                    "  7 earlier operations\n"
                                    "  operation 8 "));
     assert_non_null(strstr(report, "  operation 47 "));

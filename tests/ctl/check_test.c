@@ -87,7 +87,7 @@ static const struct check_row {
     { "not linearizable", PUT OP("get", "\"output\":\"w\",\"call\":3,\"return\":4"), NULL,
       EXIT_UNSAFE, "not linearizable" },
     { "the report shows the reason and the input lines", STALE_READ, NULL, EXIT_UNSAFE,
-      "not linearizable: key k: line 4 read a, but line 3 had already replaced it with b\n"
+      "not linearizable: get k (line 4) returned a after put k b (line 3) had succeeded\n"
       "  line 1  client 1        0ns ..    150ns  put k a\n"
       "  line 3  client 2      200ns ..    300ns  put k b\n"
       "  line 4  client 3      400ns ..    500ns  get k: a\n" },
@@ -96,17 +96,17 @@ static const struct check_row {
           OP("put", "\"value\":\"b\",\"call\":1,\"return\":9")
               OP("get", "\"output\":\"a\",\"call\":11,\"return\":12")
                   OP("get", "\"output\":\"b\",\"call\":13,\"return\":14"),
-      NULL, EXIT_UNSAFE, "line 4 read b, but line 3 had already read a\n" },
+      NULL, EXIT_UNSAFE, "get k (line 4) returned b after get k (line 3) had returned a\n" },
     { "a cas that changes nothing has replaced nothing",
       PUT OP("put", "\"value\":\"b\",\"call\":3,\"return\":4") IDLE_CAS STALE_GET, NULL,
-      EXIT_UNSAFE, "line 4 read v, but line 2 had already replaced it with b\n" },
+      EXIT_UNSAFE, "get k (line 4) returned v after put k b (line 2) had succeeded\n" },
     { "a cas that changes nothing is a witness",
       PUT OP("put", "\"value\":\"b\",\"call\":3,\"return\":40") IDLE_CAS STALE_GET, NULL,
-      EXIT_UNSAFE, "line 4 read v, but line 3 had already read b\n" },
+      EXIT_UNSAFE, "(line 4) returned v after cas k b b (line 3) had succeeded\n" },
     { "a value disappears",
       UNKNOWN_PUT OP("get", "\"output\":\"v\",\"call\":3,\"return\":4")
           OP("get", "\"output\":null,\"call\":5,\"return\":6"),
-      NULL, EXIT_UNSAFE, "line 3 found no value, but line 2 had already read v\n" },
+      NULL, EXIT_UNSAFE, "(line 3) returned no value after get k (line 2) had returned v\n" },
     { "writes do not make up for reads that all fail", PUT FAILED_GET, NULL, EXIT_UNMET,
       "0 of 1 reads succeeded; the last error of a read was no table" },
     { "one successful read is enough",
@@ -119,7 +119,7 @@ static const struct check_row {
     { "the error of a read in EDN is quoted", EDN_READ ":info :error [:down \"n1\"]}", NULL,
       EXIT_UNMET, "was :down \"n1\"" },
     { "a string from EDN is quoted once", EDN_READ ":ok :value \"x y\"}", NULL, EXIT_UNSAFE,
-      "read \"x y\", but" },
+      "returned \"x y\", but" },
     { "a table may be a part of the key", OP("del", "\"table\":1,\"call\":1,\"return\":2"), NULL,
       EXIT_INPUT, "unknown field \"table\"" },
     { "a text log is named", "0\t:invoke\t:write\t1\n", NULL, EXIT_INPUT, "Jepsen's text log" },

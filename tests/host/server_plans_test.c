@@ -37,7 +37,7 @@ static const struct row {
 } rows[] = {
     { "a burst writes and reads each key once", "", BURST, EXIT_OK, "600 operations on 300 keys" },
     { "a burst repeats a failed write", "fails-once", BURST, EXIT_OK, "601 operations" },
-    { "a lost write in a burst is found", "loses", BURST, EXIT_UNSAFE, "key 1000150" },
+    { "a lost write in a burst is found", "loses", BURST, EXIT_UNSAFE, "get 1000150 " },
     { "large values pass", "", LARGE, EXIT_OK, "10 operations on 5 keys" },
     { "a truncated value is found", "truncates", LARGE, EXIT_UNSAFE, "(+4995)" },
     { "any result accepts a failure", "stalls",

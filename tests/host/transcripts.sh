@@ -59,7 +59,7 @@ library_guide() {
 server_guide() {
     needs_namespaces
     needs_version etcd-server 3.4
-    guide servers.md 'found no value'
+    guide servers.md 'returned no value'
 }
 
 reference() { for page in plans simulation verdicts results; do is_current docs/$page.md --only-console; done; }

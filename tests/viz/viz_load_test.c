@@ -29,7 +29,7 @@ static const struct frame_row {
       "at 1s drop 100% on 2 3 4 5 > 1\npropose x\nwait 100ms\n", "", "5 peers, unacked",
       "No commit" },
     { "log repairs do not split the commits", LOAD "at 1s drop 20% on 1 > 2\nwait 20s\n", "",
-      " in 20.0 s", "from clients" },
+      "<<COMMITTED range=101..4100>>", "from clients" },
     { "a delay discards the old latencies", "at 1s heal\nwait 1s\ndelay 50ms\nwait 1s\n", "\xf8",
       "send to receive            -", "since 00" },
     { "a stall has no commit latency",

@@ -170,9 +170,10 @@ static void assert_layout(const struct model *model, const struct view *view, in
     struct part parts[AREA_COUNT];
     size_t count = list_parts(&layout, parts);
 
-    if (layout.part[AREA_PANE].rows + layout.part[AREA_DIAGRAM].rows +
-            layout.part[AREA_FIGURE].rows ==
-        0)
+    const struct area *part = layout.part;
+    bool table_has_peers = view->pane == PANE_CLUSTER && part[AREA_TABLE].rows > 0;
+    int shown_rows = part[AREA_PANE].rows + part[AREA_DIAGRAM].rows + part[AREA_FIGURE].rows;
+    if (shown_rows == 0 && !table_has_peers)
         fail_msg("%dx%d: the pane has no room\n%s", columns, rows,
                  frame_text(model, view, columns, rows));
 
@@ -424,7 +425,7 @@ static const char *row_from_bottom(const char *frame, int rows, int number)
     return frame;
 }
 
-static void two_writes_do_not_cover_the_timeline(void **state)
+static void writes_do_not_cover_the_timeline(void **state)
 {
     static const struct {
         int columns, rows, line; /* `line` is the row with the line, counted from the bottom */
@@ -443,7 +444,7 @@ static void two_writes_do_not_cover_the_timeline(void **state)
         /* only the status row changes */
         size_t status = (size_t)(row_from_bottom(before, rows, 2) - before);
         assert_memory_equal(after, before, status);
-        assert_ptr_equal(strstr(after, " a=b:  | c=d:\n"), after + status);
+        assert_ptr_equal(strstr(after, " c=d:\n"), after + status);
         assert_string_equal(row_from_bottom(after, rows, 1), row_from_bottom(before, rows, 1));
         free(after);
         free(before);
@@ -481,7 +482,7 @@ int main(void)
         cmocka_unit_test(filter_applies_to_the_lanes),
         cmocka_unit_test(steady_writes_leave_room_for_the_election),
         cmocka_unit_test(writes_and_faults_move_no_pane),
-        cmocka_unit_test(two_writes_do_not_cover_the_timeline),
+        cmocka_unit_test(writes_do_not_cover_the_timeline),
         cmocka_unit_test(long_timers_are_in_minutes)
     };
     GROUP_ROWS(scenes, name, scene_fits_every_screen);

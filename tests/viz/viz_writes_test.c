@@ -240,8 +240,14 @@ static void finished_writes_do_not_hide_a_coming_loss(void **state)
         writes_update(writes, model);
     }
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "a=b to peer 1: waiting: entry 16"));
     assert_non_null(strstr(frame, "a=e: ok"));
+    free(frame);
+
+    model->now_ns += NS_PER_S;
+    publish(model, 1, ENTRY(REPLACED));
+    writes_update(writes, model);
+    frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "a=b to peer 1: lost"));
     free(frame);
     free(view);
     model_free(model);
@@ -303,7 +309,7 @@ static void fast_write_is_shown_next_to_a_waiting_one(void **state)
 }
 
 /* The status row has room for two writes. After a partition, the oldest write is lost last. */
-static void writes_that_changed_last_are_shown(void **state)
+static void write_that_changed_last_is_shown(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -314,7 +320,7 @@ static void writes_that_changed_last_are_shown(void **state)
                                     { .line = "put a old", .visible = true, .changed_ns = 2 },
                                     { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n a=lost:  | a=kept:\n ? help"));
+    assert_non_null(strstr(text, "\n a=lost:\n ? help"));
     free(text);
     free(view);
     model_free(model);
@@ -326,19 +332,17 @@ static void status_that_does_not_fit_ends_with_an_ellipsis(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     const char *status = "waiting: peer 4 is not the leader";
-    for (int i = 0; i < 2; i++) {
-        view->writes.write[i] = (struct tracked_write){ .line = "get x on 4", .visible = true };
-        spans_either(&view->writes.write[i].status, SPAN_WHY, status, status);
-    }
+    view->writes.write[0] = (struct tracked_write){ .line = "get x on 4", .visible = true };
+    spans_either(&view->writes.write[0].status, SPAN_WHY, status, status);
 
-    char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "peer 4 is not t> | "));
+    char *text = frame_text(model, view, 40, 24);
+    assert_non_null(strstr(text, " get x on 4: waiting: peer 4 is not th>\n"));
     free(text);
     free(view);
     model_free(model);
 }
 
-static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
+static void loss_wins_a_tie_and_offers_v(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -351,7 +355,7 @@ static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
     spans_either(&write[1].status, SPAN_WHY, "committed as entry 5", "committed");
 
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, ": lost for a long reason | a=2 to peer 3: committed  "));
+    assert_non_null(strstr(text, "\n a=1 to peer 1: lost for a long reason  "));
     assert_non_null(strstr(text, " v explain\n"));
     free(text);
     free(view);
@@ -494,14 +498,14 @@ int main(void)
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(status_that_does_not_fit_ends_with_an_ellipsis),
-        cmocka_unit_test(two_writes_are_shortened_and_a_loss_offers_v),
+        cmocka_unit_test(loss_wins_a_tie_and_offers_v),
         cmocka_unit_test(outcome_of_a_write_replaces_the_message),
         cmocka_unit_test(paused_leader_is_named),
         cmocka_unit_test(clock_keys_keep_the_result_of_a_write),
         cmocka_unit_test(finished_writes_do_not_hide_a_coming_loss),
         cmocka_unit_test(fast_and_slow_writes_look_alike),
         cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),
-        cmocka_unit_test(writes_that_changed_last_are_shown),
+        cmocka_unit_test(write_that_changed_last_is_shown),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
         cmocka_unit_test(write_waits_for_a_failed_disk),
     };

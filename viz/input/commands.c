@@ -153,7 +153,7 @@ static void report_wrong_answer(struct view *view, const struct model *model)
     operation_event_describe(&out, &wrong->bar.call);
     out_add(&out, ": ");
     operation_bar_add_answer(&out, &wrong->bar);
-    out_add(&out, " is a wrong answer. F2 shows the conflict, and v explains it.");
+    out_add(&out, " is a wrong answer. See the events tab, or press v for the cause.");
 
     view_show_message(view, false, text);
     view->reported_wrong = wrong->bar.call.extra;
@@ -274,8 +274,8 @@ static void add_remaining_faults(struct out *out, const struct cluster_state *cl
     out_add(out, " ");
     summary_name_peers(out, disks | clocks);
     out_add(out,
-            peer_count(disks | clocks) == 1 ? " still has a %s fault; see F10."
-                                            : " still have %s faults; see F10.",
+            peer_count(disks | clocks) == 1 ? " still has a %s fault; see the faults tab."
+                                            : " still have %s faults; see the faults tab.",
             clocks == 0  ? "disk"
             : disks == 0 ? "clock"
                          : "disk or clock");

@@ -1,6 +1,7 @@
 /* viz/model/live.c - reads all pages first, and then the trace events that led to them. */
 #include "viz/model/live.h"
 
+#include "replay/model/client.h"
 #include "replay/record/entry_texts.h"
 
 #include <stdlib.h>
@@ -124,12 +125,54 @@ static void read_events(struct live_model *live)
             limits_routine && trace_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ;
         count_event(model, &event);
         model->skipped += skip;
-        if (!skip) show_event(model, &event);
+
+        if (event.kind == TRACE_UNSAFE && event.failure == FAILURE_LINEARIZABILITY) {
+            live->verdict = event;
+            live->holds_verdict = true;
+        } else if (!skip) show_event(model, &event);
     }
 
     uint64_t missed = reader_finish(&live->reader, model->recording);
     model->skipped += missed;
     if (missed > 0 || live->is_overloaded) model_observe_gap(model);
+}
+
+/* ---- failures ---- */
+
+/* Undo the halt in the model, because it would hide the state that has led to the failure (RD5). */
+static void keep_last_picture(struct cluster_state *cluster)
+{
+    if (cluster->page.halted == 0) return;
+
+    cluster->time_ns = cluster->page.halted_ns;
+    for (uint32_t id = 1; id <= cluster->slots; id++)
+        if (peer_in(cluster->page.halted, id)) cluster->peer[id].process.paused = 0;
+}
+
+static bool is_wrong_answer_on_its_way(const struct model *model)
+{
+    const struct client_operation *wrong = client_model_wrong_answer(model);
+    struct client_trip trip;
+    if (wrong == NULL || !client_model_trip(model, wrong, &trip)) return false;
+
+    return !trip.is_answer || trip.progress < 1;
+}
+
+/* The checker is faster than the animation, so hide its verdict until that has ended (RD6). */
+static void time_verdict(struct live_model *live)
+{
+    struct model *model = live->model;
+    struct cluster_page *page = &model->cluster.page;
+    live->page = *page;
+
+    if (is_wrong_answer_on_its_way(model)) {
+        page->violations = 0;
+        page->first_violation = (struct violation){ 0 };
+    }
+    if (!live->holds_verdict || page->violations == 0) return;
+
+    show_event(model, &live->verdict);
+    live->holds_verdict = false;
 }
 
 /* ---- reading everything ---- */
@@ -187,6 +230,7 @@ void live_model_read(struct live_model *live, uint64_t now_ns)
     model->now_ns = now_ns;
 
     reader_read_pages(&live->reader, now_ns);
+    keep_last_picture(cluster);
     model->lesson = live->reader.lesson;
     model->highlights_changes = model->highlights_changes && cluster->clock.rate_ppm == 0;
     for (uint32_t id = 1; id <= cluster->slots; id++)
@@ -197,7 +241,8 @@ void live_model_read(struct live_model *live, uint64_t now_ns)
     uint64_t position = model->recording != NULL ? recording_end(model->recording) : 0;
     struct timeline_cell cell = { .begin_ns = cluster->time_ns, .position = position };
     timeline_set_leader(&cell, cluster);
-    timeline_step(&model->timeline, now_ns, cluster->clock.rate_ppm == 0, &cell);
+    bool stands_still = cluster->clock.rate_ppm == 0 || cluster->page.halted != 0;
+    timeline_step(&model->timeline, now_ns, stands_still, &cell);
 
     /* Messages that were lost before the first read are too old to be animated. */
     model->view_ns = is_first ? 0 : now_ns;
@@ -205,6 +250,7 @@ void live_model_read(struct live_model *live, uint64_t now_ns)
     update_leaderless_time(model);
     led_terms_freeze(&cluster->led_terms); /* the next frame shows their colors */
     model->view_ns = now_ns;
+    time_verdict(live);
 
     numbers_add_load(&model->numbers, cluster);
     /* start again after a stop, so that the rate neither decays nor includes the stopped time */

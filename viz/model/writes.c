@@ -16,8 +16,8 @@ static const uint64_t KEEP_NS = 15 * NS_PER_S; /* how long the outcome of a writ
 
 /* ---- sending ---- */
 
-/* Return true if a visible write is neither committed nor lost yet. Later writes are then shown
- * next to it, so that the user can compare the two sides of a partition. */
+/* Return true if a visible write is neither committed nor lost yet. Later writes must then be
+ * visible too, or that write would hide their results. */
 static bool has_open_write(const struct writes *writes)
 {
     for (uint32_t i = 0; i < WRITES; i++)

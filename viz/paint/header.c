@@ -149,6 +149,8 @@ static void add_speed(struct header *header, const struct model *model, const st
         add(header, RANK_MODE, INK_BAR_WARN, "playing %gx", rate);
     else if (view->past)
         add(header, RANK_MODE, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
+    else if (state_is_halted(&model->cluster))
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "stopped by Ringside");
     else if (clock_is_slow_motion(&model->cluster.clock) || view->splits_vote)
         add(header, RANK_ALWAYS, INK_BAR_WARN, "slow motion");
     else if (model->cluster.page.holding != 0)

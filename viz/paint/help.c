@@ -250,7 +250,8 @@ static const char *const verb_key_help[VERB_COUNT] = {
     [VERB_REMOVE] = "expel the peer from the configuration; it keeps running",
     [VERB_TRANSFER] = "give the leadership to the selected peer",
     [VERB_PUT] = "write a key and a value, such as \"x 1\"",
-    [VERB_GET] = "ask the selected peer or the leader for a value; F2 shows the operations as bars",
+    [VERB_GET] =
+        "ask the selected peer or the leader for a value; the events tab shows the answers",
 };
 
 static void paint_verb_keys(struct page *page)

@@ -335,6 +335,8 @@ void text_failure(struct out *out, const struct violation *violation)
     if (violation->reason == VIOLATION_STEP_FAILED)
         out_add(out, "PLAN FAILED at line %u: %s%s%.*s (%s)", violation->line, violation->detail,
                 seen > 0 ? "; " : "", seen, details, violation->headline);
+    else if (violation_kind(violation) == FAILURE_LINEARIZABILITY) /* its text has a label */
+        out_add(out, "%s", violation_describe(violation).text);
     else out_add(out, "%s: %s", violation_banner(violation), violation_describe(violation).text);
 }
 

@@ -233,7 +233,7 @@ const char *text_time(uint64_t cluster_ns, char text[32]);
 const char *text_whole_time(uint64_t cluster_ns, char text[32]);
 /* Format a time without leading zeros: "8.873" or "1:08.873". */
 const char *text_brief_time(uint64_t time_ns, char text[32]);
-/* Write "UNSAFE: " or "PLAN FAILED", and the reason. */
+/* Write one label, such as "UNSAFE: " or "PLAN FAILED", and the reason. */
 void text_failure(struct out *out, const struct violation *violation);
 /* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
 const char *text_rule(const struct link_rule *rule, char *text, size_t size);
@@ -305,13 +305,8 @@ void paint_current_event(const struct area *box, const struct model *model,
 int current_event_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return true if one of the user's writes is outstanding, or has just been committed or lost. */
 bool has_writes(const struct view *view);
-/* Draw the write that changed last and one other write. An outstanding write is preferred.
- * Return true if the row also offers the key `v`. */
+/* Draw the write that changed last. Return true if the row also offers the key `v`. */
 bool paint_writes(const struct area *area, const struct view *view);
-/* If the supervisor has paused all peers after a violation, say so in the status row and return
- * true. */
-bool paint_pause_reason(const struct area *area, const struct model *model,
-                        const struct view *view);
 /* If a returning peer has just made the leader step down, offer `v` in the status row and return
  * true. */
 bool paint_step_down_offer(const struct area *area, const struct model *model,
@@ -320,12 +315,11 @@ bool paint_step_down_offer(const struct area *area, const struct model *model,
 bool log_is_under_load(const struct model *model, const struct view *view);
 
 enum { CARD_COLUMNS = 18, SMALL_CARD_ROWS = 3 };
-/* Draw cards in rows, for clusters that are too large for a circle. */
-void paint_card_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
-/* Return true if a cluster pane in this area has room for wires between the peers. */
-bool cluster_has_wires(const struct area *area, const struct model *model);
+/* Return true if a cluster pane in this area has room for the cards of all peers. */
+bool cluster_fits(const struct area *area, const struct model *model);
+/* Draw the peers as cards, or nothing if they do not fit. */
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 /* Draw a box with as many of the latest operations as fit, as bars on a time axis. */
 void paint_operations(const struct area *box, const struct model *model);

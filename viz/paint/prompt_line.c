@@ -187,7 +187,6 @@ bool paint_prompt(const struct layout *layout, const struct model *model, const 
     bool is_hidden = view->message_topic == ABOUT_FONT && has_writes(view);
     if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
-    else if (paint_pause_reason(&hint, model, view)) return true;
     else if (!view->prompt.open && layout->part[AREA_STATUS].rows > 0) {
         if (paint_writes(&layout->part[AREA_STATUS], view)) return true;
     } else if (view->shows_welcome && !hint.options.omits_remarks) paint_welcome(&hint);

@@ -54,6 +54,16 @@ static const char *death_reason_of(const struct trace_event *event, const struct
     return death_reason[0] != '\0' ? death_reason : NULL;
 }
 
+/* A single row may cut the details off, so their label is the rule's title, which makes the point.
+ * The details of a wrong answer fit if they lack its time and the state of the clocks. */
+static void add_point_first(struct out *out, const struct violation *violation)
+{
+    enum failure_kind kind = violation_kind(violation);
+    struct violation_text details = violation_describe(violation);
+    out_add(out, "%s: %s", failure_title(kind),
+            kind == FAILURE_LINEARIZABILITY ? violation->detail : details.text);
+}
+
 bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
                           const struct model *model, enum failure_part part)
 {
@@ -63,7 +73,8 @@ bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
     enum failure_kind kind = violation_kind(violation);
     const char *rule = failure_rule_name(kind);
     struct out *out = spans_next(spans, (struct span){ 0 });
-    if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);
+    if (part == PART_DETAILS && failure_is_rule(kind)) add_point_first(out, violation);
+    else if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);
     else if (violation->reason == VIOLATION_STEP_FAILED)
         out_add(out, "PLAN FAILED at line %u: %s", violation->line, violation->headline);
     else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "%s", violation_banner(violation));
@@ -253,14 +264,14 @@ static void add_survivors(struct spans *spans, const struct feed_line *line,
         spans_add(spans, SPAN_MORE, ", not a majority");
 }
 
-/* Return the duration of routine events that took a while, or else 0. */
-static uint64_t range_ns_of(const struct feed_line *line)
+/* Return true if a line stands for routine events that took a while. */
+static bool is_long_range(const struct feed_line *line)
 {
     const struct trace_event *event = &line->event;
     bool is_range = trace_is_routine(event->kind) && line->count > 1 &&
                     line->first_index < trace_last_index(event);
     bool is_long = event->time_ns >= line->first_ns + NS_PER_S / 10;
-    return is_range && is_long ? event->time_ns - line->first_ns : 0;
+    return is_range && is_long;
 }
 
 static void add_event(struct spans *spans, const struct feed_line *line, const struct model *model,
@@ -279,13 +290,13 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
                                    .others = line->others,
                                    .count = line->count,
                                    .first_index = line->first_index,
-                                   .range_ns = range_ns_of(line),
+                                   .is_range = is_long_range(line),
                                    .commands = commands };
     narrate(spans, &narration);
 
     bool is_verified = model_broken_rule(model) == FAILURE_NONE &&
                        program_has(model_live_program(model), SHOWS_ALL_STATE);
-    bool is_single_commit = event->kind == TRACE_COMMITTED && narration.range_ns == 0;
+    bool is_single_commit = event->kind == TRACE_COMMITTED && !narration.is_range;
     const char *death = death_reason_of(event, model);
     if (form->reason != NULL) spans_add(spans, SPAN_WHY, "%s", form->reason);
     else if (is_win) explain_win(spans, &model->feed, event);

@@ -1,92 +1,54 @@
-/* viz/paint/write_list.c - draws the outcome of the user's recent writes in the status row, and
- * offers to explain a surprise. */
+/* viz/paint/write_list.c - draws the outcome of one of the user's recent writes in the status row,
+ * and offers to explain a surprise. */
 #include "viz/paint/paint.h"
 
 #include "viz/paint/sentence.h"
 
 #include <string.h>
 
-enum { SHOWN = 2, GAP = 3 };
-
-struct shown_write {
-    const struct tracked_write *write;
-    char line[sizeof(((struct tracked_write *)NULL)->line) + sizeof(" peer")];
-    char status[SPANS_BYTES];
-};
+enum { GAP = 3 };
 
 bool has_writes(const struct view *view)
 {
     return !view->past && writes_are_visible(&view->writes);
 }
 
-/* Return how many visible writes have changed more recently than `write`. */
-static int count_newer(const struct writes *writes, const struct tracked_write *write)
+/* Return the visible write that has changed last, or NULL. Among writes that have changed in the
+ * same frame, a lost one is the news, and otherwise the newest one. */
+static const struct tracked_write *choose_write(const struct writes *writes)
 {
-    int count = 0;
-    for (uint32_t i = 0; i < WRITES; i++)
-        count += writes->write[i].visible && writes->write[i].changed_ns > write->changed_ns;
-    return count;
-}
+    const struct tracked_write *chosen = NULL;
+    for (uint32_t i = 0; i < WRITES; i++) {
+        const struct tracked_write *write = &writes->write[(writes->next + i) % WRITES];
+        if (!write->visible) continue;
 
-/* Return the priority of a write; 0 is the highest. The latest change comes first. Open
- * writes follow, so that finished ones cannot hide them until they expire. */
-static int rank_of(const struct writes *writes, const struct tracked_write *write)
-{
-    int newer = count_newer(writes, write);
-    return newer == 0 || write->state == WRITE_WAITING ? newer : WRITES + newer;
-}
-
-static bool is_shown(const struct writes *writes, const struct tracked_write *write)
-{
-    int places = SHOWN;
-    for (const struct tracked_write *other = writes->write; other < writes->write + WRITES; other++)
-        places -= other->visible && rank_of(writes, other) < rank_of(writes, write);
-    return write->visible && places > 0;
-}
-
-/* List the writes with the highest priority, newest first, and return their number. */
-static int choose_writes(struct shown_write shown[SHOWN], const struct view *view)
-{
-    const struct writes *writes = &view->writes;
-    int count = 0;
-    for (uint32_t i = 1; i <= WRITES && count < SHOWN; i++) {
-        const struct tracked_write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
-        if (!is_shown(writes, write)) continue;
-        shown[count].write = write;
-        writes_spell(write->line, &(struct out){ shown[count].line, sizeof(shown->line), 0 });
-        spans_text(&write->status, SPAN_ALL, shown[count++].status, sizeof(shown->status));
+        bool is_later = chosen == NULL || write->changed_ns > chosen->changed_ns;
+        bool wins_tie = !is_later && write->changed_ns == chosen->changed_ns && !chosen->is_lost;
+        if (is_later || wins_tie) chosen = write;
     }
-    return count;
+    return chosen;
 }
 
-static int width_of(const struct shown_write *shown)
-{
-    return text_width(shown->line) + 2 + text_width(shown->status);
-}
-
-/* Omit details of the status until the write fits in `width` columns, if possible. */
-static void fit_status(struct shown_write *shown, int width)
-{
-    const struct spans *status = &shown->write->status;
-    detail_set kept = spans_fit(status, width - text_width(shown->line) - 2);
-    spans_text(status, kept, shown->status, sizeof(shown->status));
-}
-
-/* Draw the command and its status. If they don't fit, omit the end of the command. */
-static void paint_write(const struct area *area, const struct shown_write *shown)
+/* Draw the command and its status. If they don't fit, omit details of the status, and then the end
+ * of the command. */
+static void paint_write(const struct area *area, const struct tracked_write *write)
 {
     static const enum ink inks[] = { [WRITE_WAITING] = INK_WARN,
                                      [WRITE_UNANSWERED] = INK_WARN,
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_DEAD };
-    int room = MAX_OF(area->columns - (int)strlen(shown->status) - 2, area->columns / 3);
-    bool is_cut = text_width(shown->line) > room;
-    int x =
-        put_text(area, 0, 0, INK_PLAIN, "%.*s", text_fit(shown->line, room - is_cut), shown->line);
+    char line[sizeof(write->line) + sizeof(" peer")], status[SPANS_BYTES];
+    writes_spell(write->line, &(struct out){ line, sizeof(line), 0 });
+    detail_set kept = spans_fit(&write->status, area->columns - text_width(line) - 2);
+    spans_text(&write->status, kept, status, sizeof(status));
+
+    int room = MAX_OF(area->columns - (int)strlen(status) - 2, area->columns / 3);
+    bool is_cut = text_width(line) > room;
+    int x = put_text(area, 0, 0, INK_PLAIN, "%.*s", text_fit(line, room - is_cut), line);
 
     if (is_cut) x = put_glyph(area, 0, x, INK_QUIET, GLYPH_MORE_RIGHT);
     x = put_text(area, 0, x, INK_PLAIN, ": ");
-    x = put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
+    x = put_text(area, 0, x, inks[write->state], "%s", status);
     if (x > area->columns) put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
@@ -117,45 +79,17 @@ bool paint_step_down_offer(const struct area *area, const struct model *model,
     return true;
 }
 
-bool paint_pause_reason(const struct area *area, const struct model *model, const struct view *view)
-{
-    bool is_halted = state_is_halted(&model->cluster) && !view->past;
-    bool allows_remark =
-        !area->options.has_callouts && !view->prompt.open && !area->options.omits_remarks;
-    if (!is_halted || !allows_remark) return false;
-
-    put_text(area, 0, 1, INK_WARN, "Ringside paused all peers, because a safety rule was broken.");
-    offer_explanation(area, "explain");
-    return true;
-}
-
 bool paint_writes(const struct area *area, const struct view *view)
 {
-    struct shown_write shown[SHOWN];
-    int count = choose_writes(shown, view), room = area->columns - 2, x = 1;
-    bool has_loss = false;
+    const struct tracked_write *write = choose_write(&view->writes);
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
+    if (write == NULL) return false;
 
-    for (int i = 0; i < count; i++) has_loss |= shown[i].write->is_lost;
-    bool offers = has_loss && !area->options.omits_remarks;
+    int room = area->columns - 2;
+    bool offers = write->is_lost && !area->options.omits_remarks;
     if (offers) room -= offer_explanation(area, "explain");
-    if (count == SHOWN) {
-        /* the details of a success matter least */
-        int minor = shown[0].write->state == WRITE_DONE ? 0 : 1;
-        room -= GAP;
-        fit_status(&shown[minor], room - width_of(&shown[!minor]));
-        fit_status(&shown[!minor], room - width_of(&shown[minor]));
-        int width = MIN_OF(width_of(&shown[1]), MAX_OF(room - width_of(&shown[0]), room / 2));
-        struct area older = area_part(area, 0, x, 1, width);
-        paint_write(&older, &shown[1]);
-        put_glyph(area, 0, x + width + 1, INK_FAINT, GLYPH_DIVIDER);
-        x += width + GAP;
-        room -= width;
-    }
-    if (count == 0) return false;
 
-    struct area newer = area_part(area, 0, x, 1, room);
-    fit_status(&shown[0], room);
-    paint_write(&newer, &shown[0]);
+    struct area row = area_part(area, 0, 1, 1, room);
+    paint_write(&row, write);
     return offers;
 }

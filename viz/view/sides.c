@@ -19,7 +19,7 @@ peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
 bool side_has_majority(const struct cluster_state *cluster, peer_set side)
 {
     return quorum_is_known(cluster) &&
-           state_has_quorum(cluster, PEER_NONE, side & state_alive(cluster));
+           state_has_quorum(cluster, PEER_NONE, side & state_running(cluster));
 }
 
 static bool has_leader(const struct cluster_state *cluster, uint32_t peer)
@@ -100,9 +100,10 @@ void side_choose_minority(struct out *out, const struct cluster_state *cluster, 
 const char *side_name(const struct cluster_state *cluster, uint32_t peer)
 {
     if (!quorum_is_known(cluster)) return "side";
-    return state_has_quorum(cluster, side_receiver(cluster, peer), side_of(cluster, peer))
-               ? "majority"
-               : "minority";
+
+    peer_set running = side_of(cluster, peer) & state_running(cluster);
+    return state_has_quorum(cluster, side_receiver(cluster, peer), running) ? "majority"
+                                                                            : "minority";
 }
 
 void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer)

@@ -26,7 +26,8 @@ bool side_switches_next(const struct view *view, const struct cluster_state *clu
 /* Write the arguments of a partition, such as "1 2 | 3 4 5", in which `first` and the peers after
  * it form the largest possible minority. */
 void side_choose_minority(struct out *out, const struct cluster_state *cluster, uint32_t first);
-/* Return "majority" or "minority" for the side of `peer`, or "side" if the voters are unknown. */
+/* Return "majority" if enough voters are running on the side of `peer`, and otherwise "minority".
+ * Return "side" if the voters are unknown. */
 const char *side_name(const struct cluster_state *cluster, uint32_t peer);
 /* Say which peer and side receive an operation that is sent to the side of `peer`. */
 void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer);

@@ -147,9 +147,7 @@ static nfds_t fill_poll_fds(struct supervisor *supervisor, struct pollfd *fds)
 static void pause_all_peers(struct supervisor *supervisor)
 {
     supervisor->must_pause = false;
-    /* cluster_pause_peer fails for peers that are already dead or paused. */
-    for (uint32_t id = 1; id <= supervisor->cluster->peers; id++)
-        (void)cluster_pause_peer(supervisor->cluster, id);
+    cluster_halt(supervisor->cluster);
     log_conflict_describe(supervisor->cluster, &supervisor->cluster->page.first_violation);
     cluster_publish_page(supervisor->cluster);
     trace_monitor_poll(supervisor->monitor);

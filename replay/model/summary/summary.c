@@ -147,6 +147,14 @@ static bool has_crashed(const struct cluster_state *state, uint32_t id)
     return state->page.violations > 0 && violation_is_crash(failure) && failure->peer == id;
 }
 
+static peer_set crashed_peers(const struct cluster_state *state)
+{
+    peer_set crashed = 0;
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (has_crashed(state, id)) crashed |= peer_bit(id);
+    return crashed;
+}
+
 static const char *const follower_names[] = {
     [STANDING_VOTER] = "follower",      [STANDING_OLD_VOTER] = "old voter",
     [STANDING_NEW_VOTER] = "new voter", [STANDING_LEARNER] = "learner",
@@ -282,7 +290,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "Peer %u leads", state->leader);
         if (state_peer_knows(leader, STATE_TERM))
             out_add(&out, " term %" PRIu64, leader->page.term);
-        if (leader->process.paused && !state_is_halted(state)) out_add(&out, ", but is paused");
+        if (leader->process.paused) out_add(&out, ", but is paused");
         else if (!can_reach_majority(state, state->leader))
             out_add(&out, ", but %s", cut_texts[cut_of(state, state->leader)][0]);
         out_add(&out, ".");
@@ -495,13 +503,51 @@ static void describe_refusal(struct summary *summary, const struct cluster_state
     out_add(&out, "Its log is behind.");
 }
 
+/* Return the peers whose request for a vote or a pre-vote, or a reply to it, is on its way. */
+static peer_set find_askers(const struct cluster_state *state)
+{
+    peer_set askers = 0;
+    for (uint32_t i = 0; i < MIN_OF(state->in_flight.count, IN_FLIGHT_MAX); i++) {
+        const struct message_event *sent = &state->in_flight.transit[i].sent;
+        if (sent->to > state->slots || !is_alive(state, sent->to)) continue;
+
+        if (sent->kind == MESSAGE_VOTE_REQUEST || sent->kind == MESSAGE_PRE_VOTE_REQUEST)
+            askers |= peer_bit(sent->from);
+        if (sent->kind == MESSAGE_VOTE_REPLY || sent->kind == MESSAGE_PRE_VOTE_REPLY)
+            askers |= peer_bit(sent->to);
+    }
+    return askers;
+}
+
+/* A candidate whose requests were lost or refused only waits for its next timeout. */
+static void describe_candidates(struct summary *summary, const struct cluster_state *state,
+                                peer_set candidates, uint64_t term)
+{
+    peer_set askers = candidates & find_askers(state);
+    bool is_asking = askers != 0;
+
+    char one[48], several[48];
+    snprintf(one, sizeof(one), "%s in term %llu", is_asking ? "asks for votes" : "is a candidate",
+             U(term));
+    snprintf(several, sizeof(several), "%s in term %llu",
+             is_asking ? "ask for votes" : "are candidates", U(term));
+    describe(summary, is_asking ? askers : candidates, one, several);
+}
+
+static void describe_pre_candidates(struct summary *summary, const struct cluster_state *state,
+                                    peer_set peers)
+{
+    peer_set askers = peers & find_askers(state);
+    if (askers != 0) describe(summary, askers, "asks for pre-votes", "ask for pre-votes");
+    else describe(summary, peers, "is a pre-candidate", "are pre-candidates");
+}
+
 /* Describe the leader and the candidates. A lost election comes first, so that it always fits. */
 static void describe_election(struct summary *summary, const struct cluster_state *state,
                               peer_set working, uint32_t waiting)
 {
     uint64_t term;
     peer_set candidates = find_candidates(state, &term);
-    char one[48], several[48];
     if (summary_split_vote(state, &term) != 0) {
         struct out out = begin_sentence(summary);
         out_add(&out, "The vote in term %llu is split", U(term));
@@ -518,11 +564,9 @@ static void describe_election(struct summary *summary, const struct cluster_stat
     if (has_lost) describe_refusal(summary, state, asker);
 
     describe_leader(summary, state, waiting);
-    snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
-    snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state_is_vote_blocked(&state->peer[id])) candidates &= ~peer_bit(id);
-    describe(summary, candidates & working, one, several);
+    describe_candidates(summary, state, candidates & working, term);
     if (asker != PEER_NONE && !has_lost) describe_refusal(summary, state, asker);
 }
 
@@ -545,6 +589,17 @@ static void describe_change(struct summary *summary, const struct cluster_state 
     }
 }
 
+static void describe_deaths(struct summary *summary, const struct cluster_state *state,
+                            peer_set dead)
+{
+    peer_set crashed = dead & crashed_peers(state);
+
+    /* if the failure is a crash, summary_add_failure() names these peers */
+    if (!violation_is_crash(&state->page.first_violation))
+        describe(summary, crashed, "crashed", "crashed");
+    describe_fault(summary, dead & ~crashed, FINDING_DEAD);
+}
+
 void summary_write(const struct cluster_state *state, const struct stall_report *stall,
                    struct summary *summary)
 {
@@ -559,7 +614,7 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
 
         waiting += !alive && peer->process.starts == 0;
         if (!alive && peer->process.starts > 0) dead |= peer_bit(id);
-        if (stopped && id != state->leader && !state_is_halted(state)) paused |= peer_bit(id);
+        if (stopped && id != state->leader) paused |= peer_bit(id);
         if (fails) failing |= peer_bit(id);
         else if (alive && peer->control_page.slow_disk_ns > 0) slow |= peer_bit(id);
         if (alive && state_skew_ppm(peer) != 0) skewed |= peer_bit(id);
@@ -595,7 +650,7 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
     peer_set members = state_members(state, PEER_NONE);
     peer_set active = working & ~state_running_as(state, FOLLOWER);
     describe(summary, active & ~state_voters(state, PEER_NONE), "is not a voter", "are not voters");
-    describe_fault(summary, dead & members, FINDING_DEAD);
+    describe_deaths(summary, state, dead & members);
 
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
@@ -608,8 +663,8 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
 
     /* the diagram already shows a partition, so a second leader gets the room first */
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
-    describe(summary, state_running_as(state, PRE_CANDIDATE) & working & ~cut, "asks for pre-votes",
-             "ask for pre-votes");
+    describe_pre_candidates(summary, state,
+                            state_running_as(state, PRE_CANDIDATE) & working & ~cut);
 
     describe_fault(summary, failing, FINDING_FAILED_DISK);
     describe_fault(summary, paused, FINDING_PAUSED);
@@ -646,8 +701,10 @@ void summary_add_failure(const struct cluster_state *state, struct summary *summ
     summary->is_stalled = true;
 
     struct out out = { summary->sentence[0], SUMMARY_BYTES, 0 };
-    if (violation_is_crash(failure)) out_add(&out, "Peer %u crashed.", failure->peer);
-    else if (kind == FAILURE_LINEARIZABILITY) out_add(&out, "A client got a wrong answer.");
+    if (violation_is_crash(failure)) {
+        summary_name_peers(&out, crashed_peers(state) | peer_bit(failure->peer));
+        out_add(&out, " crashed.");
+    } else if (kind == FAILURE_LINEARIZABILITY) out_add(&out, "A client got a wrong answer.");
     else if (failure_is_rule(kind)) out_add(&out, "%s is broken.", failure_rule_name(kind));
     else summary_add_sentence(&out, failure_title(kind));
 }

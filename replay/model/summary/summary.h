@@ -12,7 +12,7 @@
 /* The course numbers its peers from 0, and gives each one its own number in a variable `me`. */
 #define COURSE_NUMBERING "peer 1 has me = 0"
 
-enum { SUMMARY_SENTENCES = 20, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
+enum { SUMMARY_SENTENCES = 21, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {
     uint32_t count;  /* at least 1 */
     bool is_stalled; /* the first sentence is the cause of a stall, or a failure */

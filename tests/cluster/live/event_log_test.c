@@ -103,7 +103,8 @@ static void last_message_gives_the_reason(void **state)
     const struct end_row *row = *state;
     struct output output = program_run(row->words);
     const char *last = output.err;
-    if (strstr(last, "safety was violated: ") != NULL) last = strchr(last, '\n') + 1;
+    bool has_verdict = strcmp(row->words[0], "up") == 0 && row->code == 3;
+    if (has_verdict) last = strchr(last, '\n') + 1;
     assert_string_equal(last, row->err);
     assert_int_equal(output.code, row->code);
 }

@@ -105,17 +105,40 @@ static void stale_read_is_unsafe_on_every_screen(void **state)
     DO("get x on 1");
     WAIT_UNTIL(has_verdict("UNSAFE"));
     assert_contains(RUN("status", "--name", cluster.name).out,
-                    "\nlinearizability: not linearizable: key x: operation 3 read old on peer 1");
+                    "not linearizable: get x on peer 1 returned old after put x new had succeeded");
     assert_contains(live_frame(""), "UNSAFE: not linearizable");
     assert_contains(live_frame(""), "A client got a wrong answer.");
-    assert_null(strstr(live_frame(""), "are paused"));
     assert_contains(live_frame("v"), "In short: ");
     assert_int_equal(ringside_down(&cluster), 3);
+    assert_true(has_printed("ringside up: not linearizable: get x on peer 1 returned old"));
 
     /* the recording is unsafe from the answer on, and not from the moment of the check */
     assert_contains(recorded_frame(""), "UNSAFE: not linearizable");
     assert_contains(recorded_frame(","), "answers get x with old");
     assert_contains(recorded_frame("v"), "In short: ");
+}
+
+static void halt_keeps_the_last_picture_until_a_peer_runs(void **state)
+{
+    UNUSED(state);
+    UP("--preset", "hand", "--bug", "read-without-quorum");
+    elect(1);
+    DO("put x old on 1");
+    depose_leader_and_write("x");
+    DO("get x on 1");
+    WAIT_UNTIL(ringside_peer_flag(&cluster, 3, "paused"));
+
+    const char *frame = live_frame("");
+    assert_contains(frame, "stopped by Ringside");
+    assert_contains(frame, "stale leader");
+    assert_contains(frame, "cut link");
+    assert_null(strstr(frame, "paused"));
+
+    DO("resume 3");
+    assert_contains(live_frame(""), "paused leader");
+    assert_null(strstr(live_frame(""), "stopped by Ringside"));
+    assert_int_equal(ringside_down(&cluster), 3);
+    assert_contains(RUN("play", recording, "--at", "999s", "--dump").out, "paused leader");
 }
 
 static void last_answer_before_the_end_is_checked(void **state)
@@ -128,7 +151,7 @@ static void last_answer_before_the_end_is_checked(void **state)
 
     DO("get x on 1");
     assert_int_equal(ringside_down(&cluster), 3);
-    assert_true(has_printed("found no value on peer 1"));
+    assert_true(has_printed("get x on peer 1 returned no value"));
 }
 
 /* The load has written the stale value, after so many others that the check has forgotten most. */
@@ -163,7 +186,7 @@ static void wrong_answer_to_the_load_is_explained(void **state)
     WAIT_UNTIL(has_verdict("UNSAFE"));
     assert_contains(live_frame("v"), "In short: ");
     assert_int_equal(ringside_down(&cluster), 3);
-    assert_true(has_printed("client 1 read old on peer 1"));
+    assert_true(has_printed("get k1 on peer 1 returned old"));
     assert_contains(recorded_frame(","), "answers get k1 with old");
 }
 
@@ -282,12 +305,28 @@ static void crash_of_an_own_peer_outlasts_its_restart(void **state)
     assert_contains(recorded_frame(""), "CRASHED");
 }
 
+static void header_names_every_crashed_peer(void **state)
+{
+    UNUSED(state);
+    UP("--preset", "hand");
+    elect(1);
+    for (uint32_t peer = 2; peer <= 3; peer++) {
+        kill((pid_t)ringside_peer_number(&cluster, peer, "pid"), SIGTERM);
+        WAIT_UNTIL(ringside_peer_flag(&cluster, peer, "crashed"));
+    }
+
+    WAIT_UNTIL(has_verdict("CRASHED"));
+    assert_contains(live_frame(""), "Peers 2 and 3 crashed.");
+    assert_int_equal(ringside_down(&cluster), 2);
+}
+
 #define VERDICT_TEST(test) cmocka_unit_test_setup_teardown(test, open_sandbox, close_sandbox)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         VERDICT_TEST(stale_read_is_unsafe_on_every_screen),
+        VERDICT_TEST(halt_keeps_the_last_picture_until_a_peer_runs),
         VERDICT_TEST(last_answer_before_the_end_is_checked),
         VERDICT_TEST(stale_read_after_a_long_load_is_unsafe),
         VERDICT_TEST(wrong_answer_to_the_load_is_explained),
@@ -297,6 +336,7 @@ int main(void)
         VERDICT_TEST(too_many_keys_are_not_called_safe),
         VERDICT_TEST(crash_of_a_node_is_not_a_kill),
         VERDICT_TEST(crash_of_an_own_peer_outlasts_its_restart),
+        VERDICT_TEST(header_names_every_crashed_peer),
     };
     GROUP_TESTS(tests);
 

@@ -144,8 +144,7 @@ static void violation_pauses_all_peers(void **state)
     assert_false(all_paused());
     reports("monotonic-term", part);
     assert_int_equal(ringside_down(&cluster), 3);
-    assert_true(program_has_printed(cluster.program.err,
-                                    "safety was violated: monotonic-term: term too low: "));
+    assert_true(program_has_printed(cluster.program.err, "ringside up: term too low: "));
 }
 
 static void lanes_show_operations(void **state)

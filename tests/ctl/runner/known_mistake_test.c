@@ -63,7 +63,7 @@ static void debugger_stops_at_a_wrong_answer(void **state)
     const char *tap = RUN("sim", "--no-shrink", "--node", node, plan).out;
 
     char option[32];
-    snprintf(option, sizeof(option), " --debug %c@", value_after(tap, "read 7 on peer ")[0]);
+    snprintf(option, sizeof(option), " --debug %c@", value_after(tap, "get a on peer ")[0]);
     assert_contains(tap, option);
 }
 

@@ -221,7 +221,7 @@ static void recording_opens_at_the_wrong_answer(void **state)
                                 .out;
         assert_contains(frame, time);
         assert_contains(strstr(frame, time), " Linearizability is broken. It requires that ");
-        assert_contains(frame, ";\" on peer ");
+        assert_contains(frame, "not linearizable: get k");
         /* the summary and the dashboard show the same verdict */
         assert_contains(failed.out, "\n  safe: \"no\"\n  linearizable: \"no\"\n");
         assert_contains(frame, " UNSAFE: not linearizable ");
@@ -312,7 +312,7 @@ static void small_screen_shows_the_cause(void **state)
     assert_contains(small_screen("stale-vote-reply", "plans/bugs/stale-vote-reply.plan"),
                     " 1 <<VOTE_COUNTED other=2>> ");
     assert_contains(small_screen("read-without-quorum", "plans/bugs/read-without-quorum.plan"),
-                    "the lanes (F7) show the calls and answers");
+                    "the lanes tab shows the calls and answers");
     const char *plan = "cluster 3 seed 1\nwait leader\nload put 100/s\ndrop 30% on all\nwait 5s\n"
                        "expect no leader\n";
     assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)),

@@ -112,9 +112,11 @@ void assert_phrases(const char *text, const char *const *phrases)
 void assert_shows_violation(const char *frame, const char *recording_path)
 {
     struct recording *recording = load_recording(recording_path);
+    const struct violation *violation = recording_violation(recording);
     char start[32];
-    snprintf(start, sizeof(start), "UNSAFE: %.16s",
-             violation_describe(&recording_get_header(recording)->violation).text);
+    snprintf(start, sizeof(start), ": %.16s", violation_describe(violation).text);
+    if (violation_kind(violation) == FAILURE_LINEARIZABILITY)
+        snprintf(start, sizeof(start), ": %.16s", violation->detail);
     recording_free(recording);
 
     assert_contains(frame, start);

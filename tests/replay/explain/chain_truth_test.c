@@ -352,7 +352,7 @@ static void merged_commits_keep_their_range(void **state)
                                      "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                      "at 1.16s heal\nwait 2s\n");
     assert_contains(RUN("play", path, "--dump", "events", "--size", "200x100").out,
-                    " peer 3 <<COMMITTED range='2..23 in 0.6 s'>>");
+                    " peer 3 <<COMMITTED range='2..23'>>");
 }
 
 static void events_with_different_numbers_are_no_repetitions(void **state)

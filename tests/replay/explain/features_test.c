@@ -30,7 +30,7 @@ static const struct row screens[] = {
     { "a pre-candidate",
       THREE,
       PARTIAL "wait 1s\ntimeout 3\nwait 10ms\n",
-      { "pre-candidate", "Peer 3 asks for pre-votes", "(pre-)vote" },
+      { "pre-candidate", "Peer 3 is a pre-candidate", "(pre-)vote" },
       "term 2" },
     { "a pre-candidate that returns",
       THREE,

@@ -149,9 +149,6 @@ static const struct line_row {
         EVENT(2, COMMIT_LEARNED, 2, 0, 4, .index = 4),
         EVENT(2, APPLIED, 2, 0, 4, .applied_index = 4) },
       "2 COMMIT_LEARNED x1 4..0\n12 APPLIED x2 4..0\n" },
-    { "the pauses that follow a violation are not shown",
-      { EVENT(1, UNSAFE, 0, 1, 0), EVENT(2, PAUSED, 0, 1, 0), EVENT(NS_PER_S, PAUSED, 0, 2, 0) },
-      "0 UNSAFE x1\n0 PAUSED x1\n" },
     { "an invalid peer is ignored", { EVENT(1, KILLED, 200, 1, 0) }, "" },
 };
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/events/trace_text.h"
+#include "check/history/history_event.h"
 #include "replay/model/replay.h"
 #include "replay/record/recording.h"
 #include "tests/harness/cmocka.h"
@@ -372,6 +373,51 @@ static void late_reader_has_a_commit_rate_and_marks_unknown_calls(void **state)
     region_close(region);
 }
 
+static bool shows_failure(struct live_model *reader, uint64_t now_ns)
+{
+    live_model_read(reader, now_ns);
+    struct view *view = new_view(reader->model, true);
+    char *frame = frame_text(reader->model, view, 80, 24);
+    bool is_shown = strstr(frame, "UNSAFE") != NULL;
+
+    assert_int_equal(strstr(frame, "not linearizable") != NULL, is_shown);
+    assert_int_equal(strstr(frame, "! unsafe") != NULL, is_shown);
+    free(frame);
+    free(view);
+    return is_shown;
+}
+
+static void verdict_waits_until_the_wrong_answer_has_arrived(void **state)
+{
+    UNUSED(state);
+    struct region *region = new_region(3, "wrong");
+    struct live_model *reader = live_model_new(region);
+    uint64_t start_ns = real_now_ns();
+    clock_start(region_clock(region), start_ns, PPM);
+    assert_false(shows_failure(reader, start_ns));
+
+    struct operation get = { .op = OPERATION_GET, .key = "x", .output = "old" };
+    struct cluster_page page = { .violations = 1,
+                                 .first_violation = VIOLATION(WRONG_ANSWER, .operations = { 1 }) };
+    struct trace_event events[] = { history_event(&get, TRACE_CALLED, 1),
+                                    history_event(&get, TRACE_ANSWERED, 1),
+                                    violation_event(&page.first_violation) };
+    latch_write(region_cluster_page(region), &page, CLUSTER_PAGE_WORDS);
+    for (size_t i = 0; i < COUNT(events); i++) {
+        events[i].time_ns = i + 1;
+        trace_write(region_trace(region, SUPERVISOR), &events[i]);
+    }
+
+    /* the request and the answer each take one flight */
+    uint64_t called_ns = start_ns + NS_PER_S;
+    assert_false(shows_failure(reader, called_ns));
+    assert_false(shows_failure(reader, called_ns + 2 * FLIGHT_NS - 1));
+    assert_true(shows_failure(reader, called_ns + 2 * FLIGHT_NS));
+
+    live_model_free(reader);
+    region_close(region);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -385,6 +431,7 @@ int main(void)
         cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
         cmocka_unit_test(leaderless_time_is_the_same_for_late_readers_and_replays),
         cmocka_unit_test(late_reader_has_a_commit_rate_and_marks_unknown_calls),
+        cmocka_unit_test(verdict_waits_until_the_wrong_answer_has_arrived),
         cmocka_unit_test(held_messages_are_sorted)
     };
     const struct CMUnitTest last[] = { cmocka_unit_test(dump_works_without_a_terminal) };

@@ -196,18 +196,21 @@ static void stale_vote_is_marked_once_it_is_counted(void **state)
     replay_close(&replay);
 }
 
-static void dashboard_says_why_all_peers_are_paused(void **state)
+static void only_the_header_says_that_the_cluster_is_stopped(void **state)
 {
     UNUSED(state);
     struct model *model = scene_unsafe();
     struct view *view = new_view(model, false);
-    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
-        model->cluster.peer[id].process.paused = model->cluster.peer[id].process.alive != 0;
-        char *frame = frame_text(model, view, 80, 24);
-        bool is_last = id == model->cluster.slots;
-        assert_int_equal(strstr(frame, "Ringside paused all peers") != NULL, is_last);
-        free(frame);
-    }
+    char *running = frame_text(model, view, 80, 24);
+    model->cluster.page.halted = peers_up_to(model->cluster.slots);
+    char *halted = frame_text(model, view, 80, 24);
+
+    const char *label = strstr(halted, "stopped by Ringside");
+    assert_null(strstr(running, "Ringside"));
+    assert_true(label != NULL && label < strchr(halted, '\n'));
+    assert_null(strstr(strchr(halted, '\n'), "Ringside"));
+    free(running);
+    free(halted);
     free(view);
     free(model);
 }
@@ -225,7 +228,7 @@ int main(void)
     GROUP_TEST(log_legend_explains_the_bars_only_while_they_are_shown);
     GROUP_TEST(term_has_one_color_on_all_cards);
     GROUP_TEST(lanes_show_microseconds_and_explain_the_roles);
-    GROUP_TEST(dashboard_says_why_all_peers_are_paused);
+    GROUP_TEST(only_the_header_says_that_the_cluster_is_stopped);
     frames_open();
     int failed = group_run("chain_screen");
     frames_close();

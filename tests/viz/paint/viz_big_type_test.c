@@ -463,7 +463,7 @@ static void lesson_can_give_the_room_of_the_logs_to_the_diagram(void **state)
     free(model);
 }
 
-static void big_type_shows_two_writes(void **state)
+static void big_type_shows_the_newest_write(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -472,7 +472,7 @@ static void big_type_shows_two_writes(void **state)
     view->writes.write[1] = (struct tracked_write){ .line = "put a 2", .visible = true };
     view->big_type = true;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "\n a=1:  │ a=2:"));
+    assert_non_null(strstr(frame, "\n a=2:"));
     free(frame);
     free(view);
     free(model);
@@ -606,7 +606,7 @@ int main(void)
         cmocka_unit_test(logs_show_the_votes_of_a_leader_only_after_its_election),
         cmocka_unit_test(explanation_marks_its_peers_in_big_type),
         cmocka_unit_test(lesson_can_give_the_room_of_the_logs_to_the_diagram),
-        cmocka_unit_test(big_type_shows_two_writes),
+        cmocka_unit_test(big_type_shows_the_newest_write),
         cmocka_unit_test(step_about_an_index_shows_that_index_of_all_logs),
         cmocka_unit_test(lesson_hides_its_setup_and_shows_its_label),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),

@@ -146,10 +146,10 @@ static void recording_shows_the_trips_while_it_plays(void **state)
     assert_false(shows("client"));
 }
 
-static void client_fits_beside_up_to_seven_peers(void **state)
+static void client_fits_beside_up_to_five_peers(void **state)
 {
     UNUSED(state);
-    for (uint32_t peers = 1; peers <= 7; peers++)
+    for (uint32_t peers = 1; peers <= 5; peers++)
         for (uint8_t peer = 1; peer <= peers; peer++) {
             open_scene(scene_led_by(1, peers));
             add(TRACE_CALLED, 1, peer, PUT("1"));
@@ -306,7 +306,7 @@ int main(void)
         cmocka_unit_test(typed_request_travels_before_it_is_sent),
         cmocka_unit_test(only_a_waiting_operation_stays_beside_a_newer_one),
         cmocka_unit_test(recording_shows_the_trips_while_it_plays),
-        cmocka_unit_test(client_fits_beside_up_to_seven_peers),
+        cmocka_unit_test(client_fits_beside_up_to_five_peers),
         cmocka_unit_test(load_is_one_box_with_its_rate),
         cmocka_unit_test(bars_say_what_the_client_was_told),
         cmocka_unit_test(conflict_outlasts_later_operations),

@@ -155,7 +155,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
                                            .delay_min_ns = 100 * NS_PER_MS,
                                            .delay_max_ns = 300 * NS_PER_MS };
     for (uint32_t peers = 3; peers <= 7; peers++)
-        for (int i = 0; i < 3; i++) {
+        for (int i = peers > 5; i < 3; i++) { /* the smallest screen has cards for five peers */
             struct model *model = scene_led_by(2, peers);
             for (uint32_t id = 1; id <= peers; id++)
                 if (id != 2)
@@ -277,6 +277,8 @@ static void walls_separate_every_partition(void **state)
             for (size_t i = 0; i < 2 * COUNT(usual_areas); i++) {
                 int rows = usual_areas[i / 2].rows,
                     columns = MAX_OF(usual_areas[i / 2].columns, cluster_columns(peers));
+                if (peers > 5) rows = MAX_OF(rows, 18); /* otherwise, they get the table */
+
                 struct placement placement;
                 assert_true(place(model, rows, columns, i % 2, &placement));
                 if (placement.sides > 1) assert_walls(&placement, peers, rows, columns);

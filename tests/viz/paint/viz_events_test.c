@@ -215,7 +215,7 @@ static void summary_of_a_load_ignores_old_commits(void **state)
     free(model);
 }
 
-static void merged_lines_have_a_range_and_a_duration(void **state)
+static void merged_lines_have_a_range(void **state)
 {
     UNUSED(state);
     struct model *model = scene_story();
@@ -225,21 +225,21 @@ static void merged_lines_have_a_range_and_a_duration(void **state)
         feed_add(&model->feed, &event);
     feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_COMMIT_LEARNED, 4, .term = 2,
                                                   .index = 511 });
-    assert_pane(model, view, "peer 2 <<COMMITTED range='206..511 in 6.1 s'>>\n");
+    assert_pane(model, view, "peer 2 <<COMMITTED range='206..511'>>\n");
     view->pane = PANE_CLUSTER; /* the side pane hides lost messages, so they split no range */
     feed_add(&model->feed,
              &(struct trace_event){ event.time_ns, TRACE_DROPPED_CUT, 2, .other = 1 });
     event = (struct trace_event){ event.time_ns, TRACE_PROPOSED,     2,
                                   .term = 2,     .first_index = 512, .last_index = 512 };
     feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 2 <<COMMITTED range='206..511 in 6.1 s'>>\n");
+    assert_pane(model, view, "peer 2 <<COMMITTED range='206..511'>>\n");
     feed_add(&model->feed, &(struct trace_event){ 30 * NS_PER_S, TRACE_PAUSED, .other = 1 });
     event = (struct trace_event){ 31 * NS_PER_S, TRACE_PROPOSED,   5,
                                   .term = 1,     .first_index = 6, .last_index = 6 };
     for (; event.first_index <= 8;
          event.last_index = ++event.first_index, event.time_ns += 150 * NS_PER_MS)
         feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 5 <<PROPOSED range='6..8 in 0.3 s'>>");
+    assert_pane(model, view, "peer 5 <<PROPOSED range='6..8'>>");
     free(view);
     free(model);
 }
@@ -350,7 +350,7 @@ int main(void)
     GROUP_TEST(side_pane_keeps_separate_commits_and_hides_the_clock);
     GROUP_TEST(times_have_no_leading_zeros);
     GROUP_TEST(summary_of_a_load_ignores_old_commits);
-    GROUP_TEST(merged_lines_have_a_range_and_a_duration);
+    GROUP_TEST(merged_lines_have_a_range);
     GROUP_TEST(deletion_lists_only_the_commands_of_the_user);
     GROUP_TEST(candidate_that_sees_a_higher_term_has_a_line);
     frames_open();

@@ -259,8 +259,7 @@ static const struct screen panes[] = {
     { "cluster-three", scene_three, 60, 16, false, "\xf3" },
     { "cluster-partition", scene_partition, 60, 17, false, "\xf3" },
     { "cluster-seven", scene_seven, 80, 19, false, "\xf3" },
-    { "cluster-nine-partition", nine_in_partition, 80, 18, false, "\xf3" },
-    { "cluster-many", scene_many, 80, 10, false, "40\xf3" },
+    { "cluster-nine-partition", nine_in_partition, 100, 28, false, "\xf3" },
 };
 
 int main(void)

@@ -68,10 +68,12 @@ static void wires_connect_their_cards_and_avoid_all_others(void **state)
     }
 }
 
-/* The sizes of the diagram at 80x24, in a lesson, below the table of peers, and at 120x40. */
+/* The sizes of the diagram at 80x24, in a lesson, zoomed, and at 120x40. */
 static const struct area usual_areas[] = {
-    { .rows = 15, .columns = 54 }, { .rows = 14, .columns = 58 },  { .rows = 9, .columns = 80 },
-    { .rows = 30, .columns = 59 }, { .rows = 10, .columns = 118 },
+    { .rows = 15, .columns = 54 },
+    { .rows = 14, .columns = 58 },
+    { .rows = 18, .columns = 80 },
+    { .rows = 30, .columns = 59 },
 };
 
 /* Route the wires of a leader, and assert that they do not cross. */

@@ -48,7 +48,7 @@ static enum ink header_ink(const struct card *card, const struct area *area)
 {
     enum ink ink = peer_ink(card->model, card->id);
     bool is_plain = ink == INK_PLAIN || ink == INK_DEAD;
-    if (is_plain && area->rows > 1 && !area->is_card) return ink;
+    if (is_plain && !area->is_card) return ink;
     if (ink == INK_PLAIN && highlight_has_peer(card->view, card->id)) return INK_BADGE_NAMED;
     if (ink == INK_PLAIN && is_outsider(card)) return ink;
     return badge_ink(card->model, card->id);
@@ -58,7 +58,7 @@ static void paint_outline(const struct card *card, const struct area *area)
 {
     enum ink ink = peer_ink(card->model, card->id);
     for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    if (area->is_card || area->rows == 1) return;
+    if (area->is_card) return;
     /* these inks are underlined if there are few colors, which would garble the lines */
     if (ink == INK_STALE_LEADER) ink = INK_WARN;
     if (ink == INK_CANDIDATE) ink = INK_ELECTION;
@@ -83,16 +83,12 @@ static void paint_heading(const struct card *card, const struct area *area)
     char name[32];
     const char *role = summary_peer(&card->model->cluster, card->id);
     enum ink ink = header_ink(card, area);
-    int corner = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
+    int corner = !area->is_card, room = area->columns - (int)strlen(role) - 1;
 
-    /* a card of one row has its vote in place of the word "peer" */
-    uint64_t vote = area->rows == 1 ? card->model->cluster.peer[card->id].page.voted_for : 0;
-    int number = snprintf(name, sizeof(name), "%u", card->id);
-    int width = vote != 0 ? snprintf(name, sizeof(name), "%u  %u", card->id, (uint8_t)vote)
-                          : snprintf(name, sizeof(name), "peer %u", card->id);
+    int width = snprintf(name, sizeof(name), "peer %u", card->id);
 
     /* the course counts from 0 */
-    bool names_me = program_has(card->model->cluster.program, COUNTS_FROM_ZERO) && vote == 0;
+    bool names_me = program_has(card->model->cluster.program, COUNTS_FROM_ZERO);
     if (names_me && width + (int)strlen(" (me 0)") + 2 * PADDING <= room)
         width = snprintf(name, sizeof(name), "peer %u (me %u)", card->id, card->id - 1);
 
@@ -108,7 +104,6 @@ static void paint_heading(const struct card *card, const struct area *area)
 
     struct area text = area_part(area, 0, padding, 1, width);
     put_text(&text, 0, 0, ink, "%s", name);
-    if (vote != 0) put_char(&text, 0, number + 1, ink, glyph_char(area->theme, GLYPH_VOTE_YES));
     put_text(area, 0, room + 1 - padding, ink, "%s", role);
     paint_symbols(card, &text, ink);
 }
@@ -571,8 +566,7 @@ void card_paint(const struct card *card, const struct area *place)
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     bool is_small = place->rows <= SMALL_CARD_ROWS, is_big = place->is_big && !is_small;
     struct area area = *place;
-    area.is_card =
-        area.theme->scheme == VIZ_256 && area.rows > 1 && peer->process.alive && !is_outsider(card);
+    area.is_card = area.theme->scheme == VIZ_256 && peer->process.alive && !is_outsider(card);
     struct area number = area_part(&area, 0, 0, area.rows, is_big ? (3 * area.rows - 1) / 2 : 0);
     struct area body = area_part(&area, 0, number.columns + PADDING, area.rows,
                                  area.columns - number.columns - 2 * PADDING);
@@ -586,7 +580,7 @@ void card_paint(const struct card *card, const struct area *place)
     }
 
     paint_heading(card, &area);
-    if (area.rows == 1 || !peer->published) return;
+    if (!peer->published) return;
     if (!is_small) paint_body(card, &body);
     else if (!paint_small_authority(card, &body)) paint_small_body(card, &body);
 }

@@ -19,16 +19,6 @@ int cluster_columns(uint32_t peers)
     return 3 * CARD_COLUMNS + spare;
 }
 
-/* Return the place of a peer's label next to a card of one row. */
-static struct point place_label(const struct diagram *diagram, uint32_t id)
-{
-    struct rectangle card = diagram->placement.card[id];
-    int width = (int)strlen(diagram->label[id].text);
-    int x = MIN_OF(card.x + (card.columns - width + 1) / 2, diagram->area->columns - width);
-    int y = card.y > 0 ? card.y - 1 : 1;
-    return (struct point){ MIN_OF(y, diagram->area->rows - 1), MAX_OF(x, 0) };
-}
-
 /* Keep marks and labels away from the cards. */
 static void reserve_cards(const struct diagram *diagram)
 {
@@ -40,9 +30,6 @@ static void reserve_cards(const struct diagram *diagram)
             diagram_reserve(diagram, (struct point){ p.y, card.x }, card.columns);
         if (diagram->area->is_big) /* a filled label would seem to continue the card's header */
             diagram_reserve(diagram, (struct point){ card.y, card.x + card.columns }, 1);
-        p = place_label(diagram, id);
-        for (size_t i = 0; i < strlen(diagram->label[id].text) && card.rows == 1; i++, p.x++)
-            diagram_reserve(diagram, p, 1);
     }
 }
 
@@ -94,9 +81,7 @@ static void paint_cards(const struct diagram *diagram)
             card.label = " lost data ";
             card.label_ink = INK_BAD;
         }
-        struct point p = place_label(diagram, id);
         card_paint(&card, &place);
-        if (at.rows == 1) put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);
     }
 }
 
@@ -284,7 +269,7 @@ static struct area inside_of(const struct area *area)
     return area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
 }
 
-bool cluster_has_wires(const struct area *area, const struct model *model)
+bool cluster_fits(const struct area *area, const struct model *model)
 {
     struct area inside = inside_of(area);
     struct placement placement;
@@ -297,10 +282,8 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     bool drawn[GLYPH_COUNT] = { false };
     inside.drawn = drawn;
     struct diagram diagram = { .area = &inside, .model = model, .view = view };
-    if (!placement_choose(&model->cluster, &inside, &diagram.placement)) {
-        paint_card_rows(area, model, view);
-        return;
-    }
+    if (!placement_choose(&model->cluster, &inside, &diagram.placement)) return;
+
     diagram.occupied = xcalloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.wire_count = xcalloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.router = router_new(&inside);

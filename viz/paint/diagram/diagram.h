@@ -111,7 +111,7 @@ struct card {
     const char *label; /* for the last row, between two spaces; "" if there is none */
     enum ink label_ink;
 };
-/* Draw a peer. A card of one row shows only the number and the role, and higher ones show more. */
+/* Draw a peer. A card has at least SMALL_CARD_ROWS rows, and higher ones show more. */
 void card_paint(const struct card *card, const struct area *place);
 /* Return true if the votes that a peer has received are prominent in this view. */
 bool card_is_counting_votes(const struct model *model, const struct view *view, uint32_t id);

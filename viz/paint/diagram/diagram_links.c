@@ -469,8 +469,8 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
             if (peer_in(diagram->wired[from], to)) paint_link_fault(diagram, from, to, are_labels);
 }
 
-/* Label a peer whose links need no label: with its vote in an election, with its blocked call, as
- * part of a minority behind a wall, or with a fault of its own. */
+/* Label a peer whose links need no label: with its blocked call, as part of a minority behind a
+ * wall, or with a fault of its own. */
 static void label_state(struct diagram *diagram, uint32_t id)
 {
     const struct placement *placement = &diagram->placement;
@@ -478,12 +478,8 @@ static void label_state(struct diagram *diagram, uint32_t id)
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     const char *fault = state_peer_fault(peer);
     uint32_t blocker = state_blocking_peer(&diagram->model->cluster, id);
-    bool has_body = placement->card[id].rows > 1; /* the body of a card shows the vote */
 
-    if (shown_vote(diagram, id) != 0 && !has_body) {
-        snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
-        label->ink = INK_GOOD;
-    } else if (blocker != 0 && peer->process.alive) {
+    if (blocker != 0 && peer->process.alive) {
         snprintf(label->text, sizeof(label->text), " waits for %u ", blocker);
         label->ink = INK_WARN;
     } else if (side_has_majority(&diagram->model->cluster, placement->side[0]) &&

@@ -17,8 +17,8 @@ static const struct card_size {
     { 6, 21, 6, 0 },
     { 6, 18, 6, 0 },
     { 5, 25, 0, 2 },
+    { SMALL_CARD_ROWS, CARD_COLUMNS + 2, 2, 2 }, /* has room for "vote: 2" */
     { SMALL_CARD_ROWS, CARD_COLUMNS, 2, 2 },
-    { 1, CARD_COLUMNS, 1, 1 },
 };
 
 /* ---- the circle ---- */
@@ -100,12 +100,10 @@ static bool place_grid(struct placement *placement, const uint32_t *order, uint3
 {
     enum { MIDDLE_MIN = 12, GAPS_MIN = 3 };
     int spare = room.rows - 3 * size->rows, gaps = MIN_OF(spare, 2 * (size->rows + 1));
-    /* two more columns leave room for the word "peer" before most roles */
-    int columns = size->columns + 2 * (size->rows == SMALL_CARD_ROWS);
+    int columns = size->columns;
     int x = (room.columns - columns) / 2, margin = MAX_OF(x - columns - 2, 4) / 4;
     int reach = MIN_OF(x - margin, columns + MIN_OF(2 * gaps, 16));
-    if (peers != 5 || size->rows == 1 || gaps < MAX_OF(GAPS_MIN, size->rows - 2) ||
-        2 * reach - columns < MIDDLE_MIN)
+    if (peers != 5 || gaps < MAX_OF(GAPS_MIN, size->rows - 2) || 2 * reach - columns < MIDDLE_MIN)
         return false;
     int top = (spare - gaps) / 2, upper_gap = gaps > 4 ? gaps / 2 : 1;
     const struct point middle = { top + size->rows + upper_gap, reach },

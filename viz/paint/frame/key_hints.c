@@ -92,7 +92,7 @@ static void add_look_back(struct key_bar *bar)
 /* Return true if a verb can affect one of the peers or the links. */
 static bool is_useful(enum verb verb, const struct cluster_state *cluster, peer_set peers)
 {
-    peer_set alive = 0, paused = 0;
+    peer_set alive = 0, paused = cluster->page.halted;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct process_page *process = &cluster->peer[id].process;
         if (process->alive) alive |= peer_bit(id);
@@ -100,7 +100,7 @@ static bool is_useful(enum verb verb, const struct cluster_state *cluster, peer_
     }
     switch (verb) {
     case VERB_RESTART: return (peers & ~alive) != 0;
-    case VERB_RESUME: return (peers & paused) != 0;
+    case VERB_RESUME: return (peers & alive & paused) != 0;
     case VERB_PAUSE:
     case VERB_TIMEOUT_NOW: return (peers & alive & ~paused) != 0;
     case VERB_KILL:

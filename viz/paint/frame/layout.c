@@ -31,10 +31,9 @@ enum screen_trait {
     NO_LOGS = 1 << 5,   /* the logs would only distract */
     EXPLAINED = 1 << 6, /* a step of an explanation is above the keys */
     LESSON = 1 << 7,
-    EXPORTED = 1 << 8,
-    BIG = 1 << 9,
-    ZOOM = 1 << 10,
-    HELP = 1 << 11,
+    BIG = 1 << 8,
+    ZOOM = 1 << 9,
+    HELP = 1 << 10,
 };
 struct screen {
     const struct model *model;
@@ -256,18 +255,18 @@ static const struct arrangement {
     { GRAPHS, MANY | HELP, 120, TALL_SCREEN, BOXED,
       { STACK(TABS, { AREA_PEER_STRIP, ONE_ROW }, PANE, CURRENT) } },
 
-    /* narrow screens; lessons and exports need a wider diagram for their labels */
+    /* narrow screens; lessons need a wider diagram for their labels */
     { HOME | LESSON, MANY | HELP, 0, 0, BARE, { STACK(TABS, { REST(1), DIAGRAM_AND_LOGS }) } },
-    { HOME, MANY | EXPORTED | EXPLAINED | HELP, 0, 0, BOXED,
+    { HOME, MANY | EXPLAINED | HELP, 0, 0, BOXED,
       { STACK(TABS, { BY(tall_home_height), DIAGRAM_AND_LOGS },
               { REST(LIST_ROWS), STACK(EVENTS) }) } },
-    { HOME, MANY | EXPORTED | LESSON, 0, 0, BOXED,
+    { HOME, MANY | LESSON, 0, 0, BOXED,
       { STACK(TABS, { BY(short_home_height), DIAGRAM_AND_LOGS }, { AREA_LATEST, ONE_ROW }) } },
     { GRAPHS, HELP, 0, 0, BOXED, { STACK(TABS, PANE) } },
 
-    /* a table of peers replaces the cards, unless it leaves no room for the wires */
-    { HOME | MANY, HELP, 120, BOXED_SCREEN, BOXED,
-      { STACK(TABLE, { REST(LIST_ROWS), BESIDE(PANE, { AREA_EVENTS, REST(1) }) }) } },
+    /* if the cards do not fit, a table of peers replaces them */
+    { HOME, HELP, 0, BOXED_SCREEN, BOXED, { STACK(TABLE, { AREA_EVENTS, REST(1) }) } },
+    { HOME, HELP, 0, 0, BARE, { STACK(TABLE, { AREA_RULE, ONE_ROW }, { AREA_EVENTS, REST(0) }) } },
     { 0, 0, 0, BOXED_SCREEN, BOXED, { STACK(TABLE, PANE) } },
     { 0, 0, 0, 0, BARE, { STACK(TABLE, { AREA_RULE, ONE_ROW }, PANE) } },
     { 0, 0, 0, 0, BARE, { STACK(TABS, PANE, { AREA_LATEST, BY(latest_height) }) } },
@@ -299,11 +298,17 @@ static bool place(struct layout *layout, struct screen *screen, const struct cel
     return true;
 }
 
-static bool table_displaces_wires(const struct layout *layout, const struct screen *screen)
+/* Return false if the layout has a place for the cards that is too small for them. */
+static bool has_room_for_cards(const struct layout *layout, const struct screen *screen)
 {
-    bool wants_wires = has(screen, HOME) && !has(screen, MANY | HELP);
-    return wants_wires && layout->part[AREA_TABLE].rows > 0 &&
-           !cluster_has_wires(&layout->part[AREA_PANE], screen->model);
+    bool is_zoomed_home =
+        has(screen, HOME) && !has(screen, HELP) && layout->part[AREA_PANE].rows > 0;
+    struct area area = layout->part[is_zoomed_home ? AREA_PANE : AREA_DIAGRAM];
+    if (area.rows == 0) return true;
+
+    if (layout->has_boxes)
+        area = area_part(&area, 1, 1, area.rows - BORDERS, area.columns - BORDERS);
+    return cluster_fits(&area, screen->model);
 }
 
 /* Add the parts from below the header to row `end`. The boxes of the cluster tab reach `overlap`
@@ -322,7 +327,7 @@ static struct layout arrange(const struct layout *base, struct screen *screen,
         bool overlaps = layout.has_boxes && (at->needs & HOME) != 0;
         struct area body = area_part(all, 1, 0, end - 1 + (overlaps ? overlap : 0), all->columns);
         body.is_big = has(screen, BIG);
-        if (place(&layout, screen, &at->body, body) && !table_displaces_wires(&layout, screen))
+        if (place(&layout, screen, &at->body, body) && has_room_for_cards(&layout, screen))
             return layout;
     }
     return *base;
@@ -474,8 +479,7 @@ static unsigned find_traits(const struct model *model, const struct view *view)
     return HOME * (view->pane == PANE_CLUSTER) | GRAPHS * (view->pane == PANE_NUMBERS) |
            PAGE * (pane_rows[view->pane].page_columns > 0) | MANY * has_many | FIGURE * is_figure |
            NO_LOGS * (has_many || (is_lesson && has_idle_logs)) | LESSON * is_lesson |
-           EXPORTED * view->is_exported | BIG * view->big_type | ZOOM * view->zoom |
-           HELP * view->help;
+           BIG * view->big_type | ZOOM * view->zoom | HELP * view->help;
 }
 
 const struct view *layout_view(const struct area *all, const struct view *view, struct view *copy)

@@ -132,6 +132,9 @@ void grid_choose_columns(struct grid *grid, int row_width, uint64_t end, uint64_
     uint64_t first = grid->has_commands ? state_conflict(cluster) : state_divergence(cluster, 0);
     int room = row_width - grid->left;
 
+    /* a log that is only shorter would otherwise have no cell at all */
+    if (!grid->has_commands && first > 1) first--;
+
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
     uint64_t needed = grid->is_wide ? UINT64_MAX : MIN_OF(first - 1, focus - 1);
     uint64_t newest_min = grid->older_width > 0 ? 0 : 2; /* a narrow grid cannot spare any room */

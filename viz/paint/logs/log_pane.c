@@ -38,6 +38,7 @@ static void choose_style(struct grid *grid, const struct area *area, const struc
     grid->left = !is_narrow ? NAME : rows->has_names ? SHORT_NAME : 2;
     grid->term_prefix = grid->index_prefix = "";
     grid->gap = 1;
+    grid->older_width = 0;
     if (rows->has_bands) return;
 
     bool is_wordy = grid->has_commands ? area->columns >= WORDY_COLUMNS
@@ -85,14 +86,45 @@ static void paint_name(const struct area *row, const struct grid *grid, uint32_t
     put_hit(row, 0, 0, 1, row->columns, (struct hit){ HIT_PEER, id, 0 });
 }
 
+/* Return true if a member's log ends among the entries that have no column. */
+static bool hides_end_of_log(const struct grid *grid)
+{
+    const struct cluster_state *cluster = &grid->model->cluster;
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
+        bool is_member = state_standing(cluster, id) != STANDING_OUTSIDER;
+        if (is_member && grid_is_collapsed(grid, cluster->peer[id].page.last_index)) return true;
+    }
+    return false;
+}
+
+static void choose_cells(struct grid *grid, const struct area *area, const struct log_rows *rows)
+{
+    /* next_index can be past the end */
+    uint64_t end = grid->model->cluster.log_end + rows->has_progress;
+    choose_style(grid, area, rows, end);
+    if (rows->has_bands) grid_choose_bands(grid, area->columns);
+    else grid_choose_columns(grid, area->columns, end, rows->newest);
+}
+
+/* A narrow box has room for only three commands. Give them up if that reveals the place where a
+ * lagging log ends. */
+static void reveal_end_of_log(struct grid *grid, const struct area *area,
+                              const struct log_rows *rows)
+{
+    if (area->columns >= WIDE_COLUMNS || !grid->has_commands || !hides_end_of_log(grid)) return;
+
+    struct grid terms = *grid;
+    terms.has_commands = terms.has_edges = terms.is_close = false;
+    choose_cells(&terms, area, rows);
+    if (!hides_end_of_log(&terms)) *grid = terms;
+}
+
 /* Draw the indexes in the first row, and the logs below. Return the first row that is unused. */
 static int paint_logs(const struct area *area, struct grid *grid, const struct log_rows *rows)
 {
     const struct cluster_state *cluster = &grid->model->cluster;
-    uint64_t end = cluster->log_end + rows->has_progress; /* next_index can be past the end */
-    choose_style(grid, area, rows, end);
-    if (rows->has_bands) grid_choose_bands(grid, area->columns);
-    else grid_choose_columns(grid, area->columns, end, rows->newest);
+    choose_cells(grid, area, rows);
+    reveal_end_of_log(grid, area, rows);
 
     if (!state_knows(cluster, STATE_LOG)) put_text(area, 0, 1, INK_TITLE, "logs are not reported");
     else if (cluster->log_end == 0 && !grid->has_free_places)

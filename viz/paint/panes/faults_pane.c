@@ -73,7 +73,7 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
     put_text(area, y, TITLE, INK_PLAIN, "cut links");
 
     char brief[48];
-    snprintf(brief, sizeof(brief), "%u one-way links; F4 shows them", count);
+    snprintf(brief, sizeof(brief), "%u one-way links; see the links tab", count);
     bool is_complete = out.length + 1 < sizeof(text);
     if (count == 0) put_text(area, y, VALUE, INK_QUIET, "none");
     else put_either(area, y, VALUE, INK_DEAD, is_complete ? text : brief, brief);

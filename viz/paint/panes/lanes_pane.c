@@ -554,7 +554,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
         put_text(area, 1, 1, INK_QUIET, "%s",
                  model->space_time.rows == 0 ? "nothing has happened yet"
                  : view->hide_routine        ? "only routine events; press f to show them"
-                                             : "only routine events; F7 shows them");
+                                             : "only routine events; see the lanes tab");
     else if (view->hide_routine && view->filter[0] == L'\0' &&
              model->space_time.rows > SPACE_TIME_ROWS)
         put_text(area, y, 1, INK_QUIET, "routine events are hidden; press f to show them");
