@@ -359,7 +359,8 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
 {
     const struct plan_run *plan_run = &run->plan_run;
     if (run->is_other_failure && plan_run->result.end == PLAN_UNSAFE) {
-        result_print_failure("a smaller plan is unsafe", &plan_run->result, tap);
+        tap_comment(tap, "while shrinking, Ringside found a plan that breaks a safety rule");
+        result_print_failure("failed", &plan_run->result, tap);
         print_blame(suite, &plan_run->plan, &plan_run->result, tap);
         return;
     }

@@ -86,7 +86,7 @@ static void broken_rule_replaces_the_stall(void **state)
     const char *unsafe = strstr(output.out, "\n# the smallest plan that breaks a safety rule");
     assert_non_null(stall);
     assert_true(unsafe > stall);
-    assert_contains(unsafe, "\n# a smaller plan is unsafe: commit-durability: ");
+    assert_contains(unsafe, "\n# failed: commit-durability: ");
     assert_null(strstr(output.out, "new processes"));
     assert_null(strstr(unsafe, "ringside play")); /* the recording shows the stall */
 

@@ -2,8 +2,8 @@
  * failing plans are generated from random seeds and run with one of the museum's bugs. */
 #include "base/err.h"
 #include "base/text.h"
+#include "cluster/sim/investigate/investigate.h"
 #include "cluster/sim/investigate/plan_edit.h"
-#include "cluster/sim/investigate/shrink.h"
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
@@ -74,7 +74,6 @@ static const struct failure_row {
 };
 static const struct failure_row long_rows[] = {
     { "no leader", "same-timeout", "expect leader", NULL },
-    { "a write that times out", "sync-rpc", "put ", NULL },
     { "a safety violation", "commit-by-counting", "", NULL },
 };
 
@@ -108,6 +107,27 @@ static void shrunk_plan_fails_for_the_same_reason(void **state)
         free(smallest);
     }
     free(text);
+}
+
+/* A leader that waits for a paused peer stalls a write, and also lets its other followers time out.
+ * The search turns to that broken rule only if correct Raft can vouch for the candidate. */
+static void stalled_write_gives_way_to_a_broken_rule(void **state)
+{
+    const struct runner_config config = { .bug = bug_find("sync-rpc") };
+    struct plan_run failed = { 0 }, smallest;
+    uint64_t seed = 1;
+    UNUSED(state);
+    failed.text = failing_plan(config.bug, NULL, "put ", &seed, &failed.result);
+
+    char *stalling = shrink(config.bug, false, failed.text, &failed.result);
+    check_shrunk(config.bug, stalling, &failed.result, false);
+
+    investigate_smallest(&config, &failed, RUNS(10 * RUNS_MAX), &smallest);
+    assert_int_equal(smallest.result.end, PLAN_UNSAFE);
+    check_shrunk(config.bug, smallest.text, &smallest.result, true);
+    plan_run_free(&smallest);
+    free(stalling);
+    free(failed.text);
 }
 
 /* ---- lines that are kept or removed ---- */
@@ -451,6 +471,7 @@ int main(void)
     GROUP_TEST(only_needless_settings_are_removed);
     GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
+    GROUP_TEST(stalled_write_gives_way_to_a_broken_rule);
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
     GROUP_ROWS(declaration_rows, name, reference_passes_the_plans_of_a_node);
     const struct CMUnitTest ends[] = {
@@ -469,7 +490,7 @@ int main(void)
     };
     GROUP_TESTS(ends);
 
-    TESTS_IN(LONG_RUN, "a value that cannot be read");
+    TESTS_IN(LONG_RUN, "a value that cannot be read", "stalled_write_*");
     ROWS_IN(LONG_RUN, long_rows, name);
     TESTS_IN(MEDIUM_RUN, "*");
     return group_run("shrink");
