@@ -277,8 +277,8 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_RUN_FAILED] = "{headline}: {detail}",
     [VIOLATION_PEER_DIED] = "peer {peer} died: {detail}",
     [VIOLATION_ACKNOWLEDGED_ENTRY_REPLACED] =
-        "peer {peer} acknowledged {headline}, but its entry (index {index} term {term}) was "
-        "replaced by a committed one",
+        "peer {peer} acknowledged {headline}, but its entry was replaced by a committed one "
+        "(it had index {index} term {term})",
     [VIOLATION_WRITE_LOST] =
         "client {client} is told that command {command} succeeded, but the committed log, up "
         "to index {index}, does not have it",

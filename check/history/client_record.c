@@ -21,7 +21,7 @@ struct followed {
     bool is_write;
 
     uint64_t call_ns;
-    uint64_t committed_at_call; /* no entry up to this index can be the operation's */
+    struct entry_id committed_at_call;
     enum history_status status; /* HISTORY_UNKNOWN until a peer has answered */
     uint64_t answer_ns;
     uint32_t answering_peer;
@@ -217,7 +217,7 @@ void client_record_call(struct client_record *record, const struct operation *op
                                    .request = request,
                                    .is_write = operation->op != OPERATION_GET,
                                    .call_ns = now_ns,
-                                   .committed_at_call = record->commit.index,
+                                   .committed_at_call = record->commit,
                                    .status = HISTORY_UNKNOWN };
     spell(followed->text, operation, false);
     spell(followed->bare_text, operation, true);
@@ -242,10 +242,16 @@ void client_record_answer(struct client_record *record, const struct operation *
 
 /* ---- entries ---- */
 
+/* Return false if the entry was appended before the operation was called. */
 static bool follows_call(const struct seen_entry *entry, const struct followed *operation)
 {
-    if (entry->id.index <= operation->committed_at_call) return false;
-    return !entry->is_proposed || entry->proposed_ns >= operation->call_ns;
+    const struct entry_id *committed = &operation->committed_at_call;
+    bool has_new_index = entry->id.index > committed->index;
+    if (!entry->is_proposed) return has_new_index;
+    if (entry->proposed_ns < operation->call_ns) return false;
+
+    /* a stale leader still appends at indexes that its successor has committed */
+    return has_new_index || entry->id.term < committed->term;
 }
 
 /* A client whose session expires repeats its request in a new one, with the same sequence number

@@ -158,6 +158,19 @@ static void loss_is_found_at_the_end_of_a_run_without_a_repair(void **state)
     assert_true(has_loss());
 }
 
+/* The stale leader appends the write at an index that its successor has already committed. */
+static void early_ok_of_a_stale_leader_fails(void **state)
+{
+    UNUSED(state);
+    commit_other_entry("noop");
+    acknowledge_early();
+    assert_entry(1, FATE_OPEN, 1, 2);
+
+    repair_old_leader();
+    assert_entry(1, FATE_REPLACED, 1, 2);
+    assert_true(has_loss());
+}
+
 static void early_ok_passes_if_the_next_leader_keeps_the_entry(void **state)
 {
     UNUSED(state);
@@ -305,6 +318,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         WITH_RECORD(early_ok_fails_when_its_entry_is_replaced),
         WITH_RECORD(loss_is_found_at_the_end_of_a_run_without_a_repair),
+        WITH_RECORD(early_ok_of_a_stale_leader_fails),
         WITH_RECORD(early_ok_passes_if_the_next_leader_keeps_the_entry),
         WITH_RECORD(unanswered_write_may_be_lost),
         WITH_RECORD(write_may_be_committed_at_another_index),
