@@ -185,8 +185,8 @@ static void list_smallest(const struct failure_case *failure, const struct print
 {
     if (run->plan_run.result.end == PLAN_RUNNING) return; /* a signal has ended its run */
 
-    struct smallest_plan smallest = { run->command, &run->plan_run.result,
-                                      text_count_lines(run->plan_run.text), run->shrinking.turns };
+    struct smallest_plan smallest = { &run->plan_run.result, text_count_lines(run->plan_run.text),
+                                      run->shrinking.turns };
     failure_list_set_smallest(failure->distinct, smallest);
 }
 

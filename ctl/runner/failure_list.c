@@ -78,9 +78,8 @@ void failure_list_set_steps(struct distinct_failure *failure, const struct last_
 void failure_list_set_smallest(struct distinct_failure *failure, struct smallest_plan smallest)
 {
     json_decref(failure->smallest);
-    failure->smallest = json_pack("{ss,so,so,sI,sI}", "id", smallest.result->id.text, "text",
-                                  json_any_text(smallest.result->failure), "command",
-                                  json_any_text(smallest.command), "lines",
+    failure->smallest = json_pack("{ss,so,sI,sI}", "id", smallest.result->id.text, "text",
+                                  json_any_text(smallest.result->failure), "lines",
                                   (json_int_t)smallest.lines, "turns", (json_int_t)smallest.turns);
 }
 
@@ -285,6 +284,24 @@ void failure_list_to_json(const struct failure_list *list, json_t *object)
     races_to_json(&list->races, object);
 }
 
+/* Give each group the smallest plan that the JSON array of distinct failures has for its ID. */
+static void read_smallest_plans(struct failure_list *list, const json_t *distinct)
+{
+    size_t i;
+    json_t *item;
+    json_array_foreach (distinct, i, item) {
+        const char *id;
+        json_t *smallest;
+        if (json_unpack(item, "{ss,so}", "id", &id, "smallest_plan", &smallest) != 0) continue;
+
+        for (size_t group = 0; group < list->distinct_count; group++) {
+            struct distinct_failure *failure = &list->distinct[group];
+            if (failure->smallest == NULL && failure_id_equals(failure->first.id, id))
+                failure->smallest = json_incref(smallest);
+        }
+    }
+}
+
 bool failure_list_from_json(struct failure_list *list, const json_t *object, bool has_seeds)
 {
     const char *command = json_string_value(json_object_get(object, "command"));
@@ -314,6 +331,7 @@ bool failure_list_from_json(struct failure_list *list, const json_t *object, boo
     }
 
     group_seeds(list, list->seeds, list->seed_count);
+    read_smallest_plans(list, json_object_get(object, "distinct_failures"));
     if (command != NULL) failure_list_set_command(list, command, has_seeds);
     return json_is_array(array) &&
            race_list_add_json(&list->races, json_object_get(object, "races"));

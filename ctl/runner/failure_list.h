@@ -31,7 +31,6 @@ struct distinct_failure {
     json_t *smallest; /* the result of shrinking its plan, or NULL */
 };
 struct smallest_plan {
-    const char *command;             /* runs it */
     const struct run_result *result; /* it may break a safety rule, although `first` has stalled */
     size_t lines;
     uint64_t turns; /* that the program has taken during the search */

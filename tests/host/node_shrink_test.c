@@ -31,9 +31,18 @@ static json_t *shrink(const char *node, const char *plan, struct output *output)
     return smallest;
 }
 
-static const char *text_of(const json_t *smallest, const char *member)
+/* Return the command that runs the smallest plan. */
+static const char *command_of_plan(const struct output *output)
 {
-    return json_string_value(json_object_get(smallest, member));
+    static char command[1024];
+    const char *rest = value_after(output->out, ", for `");
+    snprintf(command, sizeof(command), "%.*s", (int)strcspn(rest, "`"), rest);
+    return command;
+}
+
+static const char *id_of(const json_t *smallest)
+{
+    return json_string_value(json_object_get(smallest, "id"));
 }
 
 /* Run a command that Ringside has printed, and return its exit code. */
@@ -69,8 +78,8 @@ static void slow_step_is_not_taken_for_the_stall(void **state)
         shrink(NODE "slow", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
 
     assert_contains(output.out, "\n# restart 3\n");
-    assert_string_equal(text_of(smallest, "id"), "unmet-expectation/logs-equal");
-    assert_int_equal(exit_code_of(text_of(smallest, "command")), EXIT_UNMET);
+    assert_string_equal(id_of(smallest), "unmet-expectation/logs-equal");
+    assert_int_equal(exit_code_of(command_of_plan(&output)), EXIT_UNMET);
     json_decref(smallest);
 }
 
@@ -91,8 +100,8 @@ static void broken_rule_replaces_the_stall(void **state)
     assert_null(strstr(unsafe, "ringside play")); /* the recording shows the stall */
 
     assert_int_equal(exit_code_of(value_after(stall, "# to run it again: ")), EXIT_UNMET);
-    assert_contains(unsafe, text_of(smallest, "command"));
-    assert_int_equal(exit_code_of(text_of(smallest, "command")), EXIT_UNSAFE);
+    assert_contains(id_of(smallest), "commit-durability/");
+    assert_int_equal(exit_code_of(command_of_plan(&output)), EXIT_UNSAFE);
     json_decref(smallest);
 }
 
