@@ -109,13 +109,14 @@ const char *side_name(const struct cluster_state *cluster, uint32_t peer)
 void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer)
 {
     peer_set side = side_of(cluster, peer);
+    peer_set running = side & state_running(cluster); /* only these count for the side's name */
     uint32_t receiver = side_receiver(cluster, peer);
     if (has_leader(cluster, peer))
         out_add(out, "goes to %sleader %u in the ",
                 summary_is_stale_leader(cluster, receiver) ? "stale " : "", receiver);
     else out_add(out, "goes to the ");
     out_add(out, "%s (", side_name(cluster, peer));
-    out_peers(out, side);
+    out_peers(out, running != 0 ? running : side);
     out_add(out, ")");
     if (has_leader(cluster, peer) || !quorum_is_known(cluster)) return;
     out_add(out, side_is_electing(cluster, peer) ? ", which has no leader yet"
