@@ -171,7 +171,7 @@ pysyncobj() {
     passes sim --buggify none --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
     finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
-    finds 'read old' "$dir/node.py --no-reports --leader-only" $dir/lost-write.plan
+    finds 'returned old' "$dir/node.py --no-reports --leader-only" $dir/lost-write.plan
     finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports --leader-only" $dir/snapshot.plan
     finds 'exited with code 1' $dir/node.py $dir/split-entry.plan split-entry
 
