@@ -234,6 +234,15 @@ static void guide_row_holds(void **state)
     assert_string_equal(text_of(guide, "action"), row->action);
 }
 
+/* A slow reader writes to the old leader long after the majority has committed at that index. */
+static void guide_ends_after_a_late_write(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "at 1s partition 1 2 | 3 4 5\nat 20s put x 1 on 1 nowait\nat 35s heal\nat 45s\n");
+    json_decref(state_at(44));
+    assert_string_equal(text_of(json_object_get(reply, "guide"), "title"), "You have lost a write");
+}
+
 static void suggested_partition_leaves_a_running_majority(void **state)
 {
     UNUSED(state);
@@ -435,6 +444,7 @@ int main(void)
     GROUP_TEST(equal_writes_have_their_own_outcomes);
     GROUP_TEST(write_is_not_confused_with_the_load);
     GROUP_ROWS(guide_rows, name, guide_row_holds);
+    GROUP_TEST(guide_ends_after_a_late_write);
     GROUP_TEST(suggested_partition_leaves_a_running_majority);
     GROUP_ROWS(split_rows, name, split_row_holds);
     GROUP_TEST(free_play_without_the_noop_keeps_its_timers);
