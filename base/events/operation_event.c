@@ -88,7 +88,7 @@ struct operation_entry operation_entry_decode(const struct trace_event *event)
 {
     bool has_fate = event->fate > FATE_UNKNOWN && event->fate <= FATE_REPLACED;
     if (!has_fate || event->index == 0 || event->other > PEER_MAX)
-        return (struct operation_entry){ FATE_UNKNOWN };
+        return (struct operation_entry){ .fate = FATE_UNKNOWN };
 
     return (struct operation_entry){ .fate = (enum entry_fate)event->fate,
                                      .id = { .term = event->entry_term, .index = event->index },

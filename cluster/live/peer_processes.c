@@ -66,7 +66,8 @@ static bool wait_for_child(struct cluster *cluster, pid_t pid, int options, uint
 
 static void trace_pause(struct cluster *cluster, uint32_t peer, enum trace_kind kind)
 {
-    cluster_add_event(cluster, (struct trace_event){ .kind = kind, .other = (uint8_t)peer });
+    struct trace_event event = { .kind = (uint16_t)kind, .other = (uint8_t)peer };
+    cluster_add_event(cluster, event);
 }
 
 /* A peer is about to run. From now on, it matters that the others do not, so trace their pauses. */

@@ -61,7 +61,8 @@ static void add_to_peer(json_t *peer, const struct cluster_state *cluster, uint3
 
     uint32_t left_ppm; /* an export has a timer in coarse steps */
     if (peer_card_timer(cluster, id, &left_ppm))
-        json_object_set_new(peer, "timer", json_real((double)left_ppm / PPM * WEB_TIMER_STEPS));
+        json_object_set_new(peer, "timer",
+                            json_real((double)left_ppm / PPM * (double)WEB_TIMER_STEPS));
     if (cluster->leader == 0 || cluster->leader == id) return;
 
     const struct follower_progress *progress = &cluster->peer[cluster->leader].page.followers[id];

@@ -273,7 +273,7 @@ static void describe_error(struct tracked_write *write, const struct cluster_sta
 static void describe_success(struct tracked_write *write, const struct client_operation *operation,
                              const struct model *model)
 {
-    struct operation_entry entry = { FATE_UNKNOWN };
+    struct operation_entry entry = { .fate = FATE_UNKNOWN };
     if (operation != NULL && write->request.op != OPERATION_GET) entry = operation->entry;
     if (entry.fate == FATE_COMMITTED) {
         describe_commit(write, operation);
