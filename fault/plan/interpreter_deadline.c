@@ -84,7 +84,7 @@ void interpreter_describe_livelock(const struct interpreter *run, struct out *ou
 {
     const struct backend *backend = run->backend;
     uint64_t elapsed_ms = (run->now_ns - run->last_advance.time_ns) / NS_PER_MS;
-    out_add(out, "livelock: the nodes took %llu turns in %llums, and nothing advanced",
+    out_add(out, "livelock: the nodes took %llu turns in %llums, but reported no commit",
             U(run->livelock_turns), U(elapsed_ms));
 
     const struct exchanges *exchanges = backend->evidence(backend->state)->exchanges;
