@@ -9,7 +9,7 @@
 
 enum { BLAME_SECONDS_MAX = 120 };
 /* Shrinking is limited by work and not by time, so that every machine gets the same plan. Either
- * number of turns takes about a minute: the first with a node in Python, and the second with
+ * number of turns takes a minute or two: the first with a node in Python, and the second with
  * Ringside's own Raft. */
 enum { NODE_TURNS_MAX = 500000, OWN_TURNS_MAX = 10000000, RUNS_MAX = 10000 };
 
