@@ -264,7 +264,7 @@ static void write_reason(const struct report *report, const struct reason *reaso
             break;
         }
         write_change(report, other);
-        fprintf(file, ", and nothing had changed the key since");
+        fprintf(file, ", and no other operation had changed the key since");
         break;
     }
 }

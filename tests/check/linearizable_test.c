@@ -281,12 +281,12 @@ static const struct report_row {
       "not linearizable: del k returned true, but the key was absent\n" },
     { "report: a del that succeeds although the key was deleted",
       "put 1 @1-2; del @3-4; del yes @5-6",
-      "not linearizable: del k returned true after del k had succeeded, and nothing had changed "
-      "the key since\n" },
+      "not linearizable: del k returned true after del k had succeeded, and no other "
+      "operation had changed the key since\n" },
     { "report: a cas that fails although the value matches",
       "put 1 @1-2; get 1 @3-4; cas 1 2 no @5-6",
-      "not linearizable: cas k 1 2 returned false after put k 1 had succeeded, and nothing had "
-      "changed the key since\n" },
+      "not linearizable: cas k 1 2 returned false after put k 1 had succeeded, and no other "
+      "operation had changed the key since\n" },
     { "report: a cas that expects an absent key fails although the key is absent",
       "cas - 2 no @5-6", "not linearizable: cas k 2 returned false, but the key was absent\n" },
     { "report: lost append", "append a @1-2; append b @3-4; append c @5-6; get ac @7-8",

@@ -33,7 +33,7 @@ static char *explain_last_line(char *plan)
         strchr(last + strlen("\nat "), ' ') != NULL)
         return plan;
     char *explained;
-    CHECK(asprintf(&explained, "%.*s  # run until this time\n", length, plan) >= 0);
+    CHECK(asprintf(&explained, "%.*s  # run at least until this time\n", length, plan) >= 0);
     free(plan);
     return explained;
 }

@@ -107,7 +107,7 @@ static void last_time_of_a_shrunk_plan_is_explained(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 1\nat 1s kill all\nrestart all\nat 3s heal\n");
     assert_contains(RUN("sim", "--seeds", "1", "--bug", "commit-by-counting", plan).out,
-                    "s  # run until this time\n");
+                    "s  # run at least until this time\n");
 }
 
 static void range_of_seeds_records_its_first_failure(void **state)
