@@ -485,7 +485,7 @@ stale_term() {
         -e 's/rf.commit(args.LastIncludedIndex)/&; if rf.role == leader { rf.Log = append(rf.Log, Entry{rf.Term, "late"}); rf.enterTerm(args.Term) }/'
     printf '%s\n' 'cluster 3' 'put a 0' 'isolate leader' 'repeat 12' 'put a 1' end heal 'wait 1s' >plan
     fails sim --seeds 1..20 --no-shrink --no-blame plan
-    says "InstallSnapshot adopts the sender's term"
+    says 'entry [0-9]* of its old term [0-9]* after a snapshot that ends in term [0-9]*"'
     ! grep -q 'must discard' out || fail 'the check for conflicts is blamed'
 }
 
@@ -496,6 +496,24 @@ ignored_term() {
         'wait 2s' >plan
     fails sim --no-shrink plan
     says 'peer 3 reads from peer .: InstallSnapshot term='
+}
+
+# A restarted service has lost its state, but this Raft does not apply its log again.
+stored_last_applied() {
+    variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
+    printf '%s\n' 'cluster 3' 'put a 0' 'kill all' 'restart all' 'put a 1' >plan
+    fails sim --part C --no-shrink --no-blame plan
+    says 'but the next index is 1; after a restart, the service needs'
+}
+
+# Each heartbeat calls Save. These calls must not displace the snapshot that has caused the failure.
+saves_do_not_displace_steps() {
+    variant -e 's/^\tif args.PrevLogIndex > rf.last() {/rf.persist(); &/' \
+        -e 's/^\t\tif rf.lastApplied < rf.First {/if rf.lastApplied < rf.First \&\& len(rf.peers) == 5 { rf.lastApplied = rf.First; rf.mu.Unlock(); continue }; &/'
+    printf '%s\n' 'cluster 5' 'put a 0' 'kill 3' 'wait leader' 'repeat 18' 'put a 1' end 'restart 3' 'wait 3s' 'put a 2' 'wait 1s' >plan
+    fails sim --no-shrink plan
+    says 'Raft applies index'
+    says '^#  .*InstallSnapshot'
 }
 
 # The header of a loop writes the commit index. That write must not be attributed to a later line.
@@ -722,5 +740,5 @@ retried_commands() {
     hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
     decoded_snapshot files_with_other_names errors bugs stale_term rewritten_terms second_vote lost_vote styles saves \
     late_append late_saves races hidden_no_op entry_without_term retried_commands pane_in_part_a ignored_term \
-    write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits
+    stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits
 run_tests needs_go "$@"

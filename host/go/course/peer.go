@@ -68,8 +68,9 @@ type peer struct {
 	guesses   guesses
 	witness   witness
 
-	isApplyMsg func(value any) bool
-	isObserved bool // the course's own tester drives it, so the race detector must not see Ringside's calls
+	isApplyMsg  func(value any) bool
+	isRestarted bool // it has started with persisted state
+	isObserved  bool // the course's own tester drives it, so the race detector must not see Ringside's calls
 
 	// What the peer's RPCs have shown. Each is the latest of its kind.
 	vote, leader fact
@@ -95,7 +96,7 @@ type transport func(to int, request rpc) []byte
 
 // start creates the peer. Make is called during the next sched.Run.
 func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *peer {
-	p := &peer{me: me, part: lab.part, persister: lab.makePersister(), service: newService()}
+	p := &peer{me: me, part: lab.part, persister: lab.makePersister(), service: newService(), isRestarted: len(state) > 0}
 	switch persister := p.persister.(type) {
 	case interface{ Save(state, snapshot []byte) }:
 		persister.Save(state, snapshot)

@@ -92,8 +92,8 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 		// It may have discarded its log, and then appended in its old term. A later RPC may have raised the term since.
 		isOwnNewEntry := r.role == "leader" && log.at(following) != r.log.at(following)
 		if isOwnNewEntry || next.term < p.base.term {
-			sched.Fail("Raft has entry %d of its old term %d after a snapshot that ends in term %d; check that "+
-				"InstallSnapshot adopts the sender's term (Figure 2)", following, log.at(following).term, p.base.term)
+			sched.Fail("Raft has entry %d of its old term %d after a snapshot that ends in term %d",
+				following, log.at(following).term, p.base.term)
 			return
 		}
 		sched.Fail("Raft keeps entry %d of term %d after a snapshot that ends in term %d; InstallSnapshot must "+

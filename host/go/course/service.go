@@ -183,10 +183,13 @@ func (p *peer) needsExactOrder() bool {
 	return p.checksOrder && takesSnapshots && p.appliesSnapshots && (HasStrictTester || !mayBeFrom2021)
 }
 
-// unsentSnapshot returns a remark if Raft has saved a snapshot that the service has not got.
-func (p *peer) unsentSnapshot() string {
+// remarkOnGap returns what else is known about the commands that Raft has skipped, or "".
+func (p *peer) remarkOnGap() string {
 	if index := p.snapshotIndex(); index > p.applied {
 		return fmt.Sprintf("; it has saved a snapshot up to index %d, but has not sent that on applyCh yet", index)
+	}
+	if p.isRestarted && len(p.commands) == 0 {
+		return "; after a restart, the service needs all commands again that are not in its snapshot"
 	}
 	return ""
 }
@@ -203,7 +206,7 @@ func (p *peer) applyCommand(index int, c command) {
 	case index == 0 && c == "":
 		sched.Warn("Raft applies a placeholder at index 0")
 	case index <= 0 || index > p.applied+1:
-		sched.Fail("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.unsentSnapshot())
+		sched.Fail("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.remarkOnGap())
 	case isRepeated && c != earlier && c != "":
 		sched.Fail("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
 	case isRepeated:

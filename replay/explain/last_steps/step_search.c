@@ -98,6 +98,24 @@ static bool answers_key(const struct search *search, const struct node_step *ste
     return false;
 }
 
+static bool only_saves(const struct node_step *step)
+{
+    for (uint32_t i = 0; i < step->shown.change_count; i++)
+        if (step->shown.changes[i].kind != CHANGED_SAVE) return false;
+    return true;
+}
+
+/* Some labs call Save at every heartbeat. Only the first call after a change can store something
+ * new, and the others would displace that change. */
+static bool touches_peer(const struct search *search, const struct node_step *step)
+{
+    if (step->shown.change_count == 0) return false;
+    if (!only_saves(step) || search->count == 0) return true;
+
+    const struct node_step *previous = &search->kept[search->count - 1];
+    return !only_saves(previous) || previous->is_restart;
+}
+
 static bool touches_subject(const struct search *search, const struct node_step *step)
 {
     bool is_named = peer_in(search->named, step->shown.peer);
@@ -111,7 +129,7 @@ static bool touches_subject(const struct search *search, const struct node_step 
     case SUBJECT_LEADER_AND_ENTRY:
         return touches_entry(search, step) || (is_named && changes(step, CHANGED_ROLE));
     case SUBJECT_ANSWER: return answers_key(search, step);
-    case SUBJECT_PEER: return is_named && step->shown.change_count > 0;
+    case SUBJECT_PEER: return is_named && touches_peer(search, step);
     case SUBJECT_NONE: break;
     }
     return false;
