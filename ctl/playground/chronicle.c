@@ -92,8 +92,9 @@ static void begin_write(struct chronicle *chronicle, const struct client_write *
 
     write->notes = json_array();
     json_array_append_new(chronicle->writes,
-                          json_pack("{s:i,s:o,s:o}", "number", (int)called->number, "name",
-                                    web_text(name), "notes", write->notes));
+                          json_pack("{s:i,s:i,s:o,s:o}", "number", (int)called->number, "peer",
+                                    (int)called->peer, "name", web_text(name), "notes",
+                                    write->notes));
 }
 
 static void end_write(const struct chronicle *chronicle, struct followed_write *write,

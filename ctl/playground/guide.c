@@ -17,6 +17,17 @@ static bool has_write(const json_t *writes, const char *member, const char *kind
     return false;
 }
 
+static bool has_waiting_write(const json_t *writes, uint32_t peer)
+{
+    size_t i;
+    const json_t *write;
+    json_array_foreach (writes, i, write) {
+        bool is_waiting = strcmp(json_string_value(json_object_get(write, "kind")), "waiting") == 0;
+        if (is_waiting && json_integer_value(json_object_get(write, "peer")) == peer) return true;
+    }
+    return false;
+}
+
 /* Return a leader whose side of a partition is a minority, or 0. */
 static uint32_t cut_off_leader(const struct cluster_state *cluster)
 {
@@ -52,7 +63,7 @@ json_t *guide_json(const struct cluster_state *cluster, const json_t *writes)
     peer_set leaders = summary_leaders(cluster);
     uint32_t cut_off = cut_off_leader(cluster);
     if (cut_off != 0) {
-        if (!has_write(writes, "kind", "waiting")) return step_json(GUIDE_WRITE, cut_off, NULL);
+        if (!has_waiting_write(writes, cut_off)) return step_json(GUIDE_WRITE, cut_off, NULL);
         if (peer_count(leaders) == 1) return step_json(GUIDE_WAIT, 0, NULL);
         return step_json(GUIDE_HEAL, 0, "heal");
     }

@@ -217,6 +217,9 @@ static const struct guide_row {
     { "guide_asks_for_a_write", LED_BY_1 "isolate 1\n", "write there", "" },
     { "guide_waits_for_a_second_leader", LED_BY_1 "at 8.9s isolate 1\nput x 1 on 1 nowait\n",
       "Wait until", "" },
+    { "guide_ignores_a_write_to_the_new_leader",
+      LED_BY_1 "isolate 1\ntimeout 2\nwait leader 2\nat 8.999s put x 1 on 2 nowait\n",
+      "write there", "" },
     { "guide_asks_to_heal", LED_BY_1 "isolate 1\nput x 1 on 1 nowait\n", "Press Heal", "heal" },
 };
 
