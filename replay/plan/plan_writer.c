@@ -419,7 +419,8 @@ static void print_expectations(const struct writer *writer, const struct cluster
     if (state_running(state) == 0) return; /* an expectation fails if there is nothing to check */
     if (writer->drift.has_drifted) return;
 
-    if (!state_knows(state, STATE_ROLE)) {
+    /* a server's role is only polled, so its plans may not expect a leader */
+    if (!state_knows(state, STATE_ROLE) || !program_has(state->program, REPORTS_EACH_CHANGE)) {
         bool is_healthy =
             state_is_faultless(state) && state_has_quorum(state, PEER_NONE, state_running(state));
         if (is_healthy) print_values(writer);

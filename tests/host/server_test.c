@@ -391,6 +391,27 @@ static void server_without_status_is_shown_as_started(void **state)
     assert_contains(RUN("play", path, "--dump", "--at", "end").out, "The leader is unknown.");
 }
 
+static void saved_plan_runs_with_the_server(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    char recording[256], plan[256];
+    snprintf(recording, sizeof(recording), "%s", sandbox_path("a.rec"));
+    snprintf(plan, sizeof(plan), "%s", sandbox_path("a.plan"));
+
+    ringside_up(&ringside, 2,
+                (const char *const[]){ "--server", SERVER, "--record", recording, NULL });
+    WAIT_UNTIL(ringside_leader(&ringside, 0) != 0);
+    WAIT_UNTIL(strstr(RUN("status", "--name", ringside.name).out, "follower") != NULL);
+    control_do(&ringside.control, "put k 1");
+    down();
+
+    assert_int_equal(RUN("play", recording, "--plan", plan).code, EXIT_OK);
+    struct output output = RUN("run", "--server", SERVER, plan);
+    assert_int_equal(idle_exit_code(output), EXIT_OK);
+    sandbox_delete_warning_logs(output.out);
+}
+
 static void unknown_commit_index_is_not_shown_as_0(void **state)
 {
     UNUSED(state);
@@ -519,6 +540,7 @@ int main(void)
         IN_SANDBOX(unknown_term_is_not_shown_as_0),
         IN_SANDBOX(unknown_commit_index_is_not_shown_as_0),
         IN_SANDBOX(server_without_status_is_shown_as_started),
+        IN_SANDBOX(saved_plan_runs_with_the_server),
         IN_SANDBOX(up_fails_if_the_network_ends),
         IN_SANDBOX(forbidden_namespaces_are_explained),
         IN_SANDBOX(sigkill_leaves_nothing_behind),
