@@ -14,7 +14,7 @@
 
 #include "base/events/step_event.h"
 
-enum { LAST_STEPS_MAX = 5, STEP_CHANGES_MAX = 10, STEP_TEXT_BYTES = 128, STEP_FILES_BYTES = 512 };
+enum { LAST_STEPS_MAX = 5, STEP_CHANGES_MAX = 10, STEP_TEXT_BYTES = 256, STEP_FILES_BYTES = 512 };
 
 struct last_step {
     uint64_t time_ns;  /* cluster time */

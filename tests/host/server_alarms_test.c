@@ -114,7 +114,12 @@ static void correct_server_passes_and_broken_one_fails(void **state)
 
     for (size_t i = 0; i < count; i++) {
         assert_null(strstr(finish(&correct[i], first + i, EXIT_OK).out, "term 0"));
-        finish(&broken[i], first + i, EXIT_UNSAFE);
+
+        /* a server's threads run concurrently, so its last input need not be what it answers */
+        const char *verdict = finish(&broken[i], first + i, EXIT_UNSAFE).out;
+        assert_contains(verdict, "answers get k");
+        assert_null(strstr(verdict, "reads from"));
+        assert_null(strstr(verdict, "no change"));
     }
     sandbox_delete_node_logs();
 }

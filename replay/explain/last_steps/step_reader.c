@@ -10,7 +10,7 @@
 
 /* A node in real time has finished with its input after this time, unless the machine is busy. */
 static const uint64_t REACTION_NS = 20 * NS_PER_MS;
-enum { REQUESTS_MAX = 1024, NOTES_MAX = 32 };
+enum { REQUESTS_MAX = 1024, NOTES_MAX = 32, FILES_SHOWN_BYTES = 160 };
 
 struct peer_reader {
     bool is_open;
@@ -200,12 +200,17 @@ static void close_step(struct reader *reader, struct peer_reader *peer, bool is_
         step->shown.state = peer->state;
         compare_states(peer);
         list_changes(peer, is_last);
+    } else if (step->answer_count > 0) {
+        /* a server handles its inputs concurrently, so an answer need not be to the last one */
+        step->input = (struct trace_event){ 0 };
+        step->shown.sender = PEER_NONE;
     }
     if (step->is_restart) step->shown.state.members &= ~STATE_BIT(ROLE);
     if (step->before.members == 0) step->shown.state.members = 0; /* "no change" is unknown */
 
     struct out crash = { step->shown.crash, sizeof(step->shown.crash), strlen(step->shown.crash) };
-    if (peer->files[0] != '\0') out_add(&crash, "%.160s\n", peer->files);
+    const char *more = strlen(peer->files) > FILES_SHOWN_BYTES ? "..." : "";
+    if (peer->files[0] != '\0') out_add(&crash, "%.*s%s\n", FILES_SHOWN_BYTES, peer->files, more);
     peer->files[0] = '\0';
     reader->each(reader->context, step);
 }
@@ -399,7 +404,9 @@ static void read_event(struct reader *reader, const struct trace_event *event, u
     case TRACE_REQUESTED:
     case TRACE_PROMPTED:
     case TRACE_STARTED: read_input(reader, event, position); break;
-    case TRACE_REPORTED: read_report(continue_step(reader, event, position), event); break;
+    case TRACE_REPORTED: /* a polled state may be newer or older than the step */
+        if (reader->shows_state) read_report(continue_step(reader, event, position), event);
+        break;
     case TRACE_PROPOSED:
     case TRACE_APPENDED:
     case TRACE_TRUNCATED: read_entries(continue_step(reader, event, position), event); break;

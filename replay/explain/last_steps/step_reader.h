@@ -23,8 +23,9 @@ struct node_step {
     bool has_reply;
     struct message_event reply; /* its first message back to the sender of the input */
     peer_set granted;           /* the candidates to which it has sent its vote */
-    /* its first answers to clients, as ANSWERED events with the whole operation */
-    struct trace_event answers[4];
+    /* its first answers to clients, as ANSWERED events with the whole operation; a leader
+     * that commits a batch or steps down answers all its clients at once */
+    struct trace_event answers[32];
     uint32_t answer_count;
     bool has_more_answers;
 };

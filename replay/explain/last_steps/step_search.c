@@ -80,9 +80,20 @@ static bool touches_entry(const struct search *search, const struct node_step *s
     return read.prev_index < search->index && search->index <= message_event_last_index(&read);
 }
 
-/* Most errors only redirect a client, so an error counts only if the violation is about it. */
-static bool is_refusal(const struct search *search, const struct operation_event *operation)
+static bool is_known_not_to_lead(const struct step_state *state)
 {
+    return (state->members & STATE_BIT(ROLE)) != 0 && state->role != LEADER;
+}
+
+/* Most errors only redirect a client, and would displace the steps that matter. An error for a
+ * write matters if the peer had accepted that write earlier, or if the violation is about it. */
+static bool is_refusal(const struct search *search, const struct node_step *step,
+                       const struct operation_event *operation)
+{
+    if (operation->op == OPERATION_GET) return false;
+    if (step->input.kind == TRACE_RECEIVED || step->input.kind == TRACE_PROMPTED) return true;
+    if (is_known_not_to_lead(&step->before) && step->shown.change_count == 0) return false;
+
     const struct operation_event *refused = &search->refused;
     return refused->answer == ANSWER_ERROR && operation->op == refused->op &&
            strcmp(operation->value, refused->value) == 0;
@@ -93,7 +104,7 @@ static bool answers_key(const struct search *search, const struct node_step *ste
     for (uint32_t i = 0; i < step->answer_count; i++) {
         struct operation_event operation = operation_event_decode(&step->answers[i]);
         if (strcmp(operation.key, search->key) != 0) continue;
-        if (operation.answer != ANSWER_ERROR || is_refusal(search, &operation)) return true;
+        if (operation.answer != ANSWER_ERROR || is_refusal(search, step, &operation)) return true;
     }
     return false;
 }
@@ -177,8 +188,8 @@ static void keep_step(struct search *search, const struct node_step *step)
 
 static bool is_first_start(const struct node_step *step)
 {
-    return step->before.members == 0 && !step->is_restart && step->shown.sender == PEER_NONE &&
-           step->input.kind != TRACE_REQUESTED;
+    if (step->before.members != 0 || step->is_restart || step->answer_count > 0) return false;
+    return step->shown.sender == PEER_NONE && step->input.kind != TRACE_REQUESTED;
 }
 
 static void consider_step(void *context, const struct node_step *step)

@@ -83,14 +83,19 @@ static void add_input(struct out *out, const struct recording *recording,
 
 static void add_reply(struct out *out, const struct node_step *step, const char *key)
 {
+    enum { SHOWN_ANSWERS_MAX = 4 };
+    uint32_t count = 0;
     for (uint32_t i = 0; i < step->answer_count; i++) {
         if (key != NULL && strcmp(operation_event_decode(&step->answers[i]).key, key) != 0)
             continue;
+        if (++count > SHOWN_ANSWERS_MAX) break;
 
         out_add(out, out->length == 0 ? "answers " : ", and ");
         operation_event_describe(out, &step->answers[i]);
     }
-    if (out->length > 0 && step->has_more_answers) out_add(out, ", and more");
+
+    bool has_more = count > SHOWN_ANSWERS_MAX || step->has_more_answers;
+    if (count > 0 && has_more) out_add(out, ", and more");
     if (out->length > 0 || !step->has_reply) return;
 
     bool is_known_reply = step->reply.kind != MESSAGE_NODE || step->reply.granted;

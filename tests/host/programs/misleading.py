@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -BS
 """examples/raft.py with bugs whose explanations once were false. The argument names one."""
+import json
 import os
 import sys
 
@@ -16,6 +17,17 @@ class RefusesExecutedWrite(raft.Raft):
             self.store[arguments["key"]] = 2
         else:
             super().on_request(client, operation, msg_id, **arguments)
+
+
+class RefusesWhenDeposed(raft.Raft):
+    """Tells the clients of its uncommitted entries that these have failed, although the next leader may commit them."""
+
+    def become_follower(self, leader):
+        if self.role == raft.LEADER:
+            for _, command in self.log[self.commit_index + 1:]:
+                *_, client, msg_id = json.loads(command)
+                self.send(client, "error", in_reply_to=msg_id, code=11, text="not the leader")
+        super().become_follower(leader)
 
 
 class InstallsOldSnapshot(raft.Raft):
@@ -52,6 +64,14 @@ class AcknowledgesWithoutStoring(raft.Raft):
         del self.log[self.commit_index + 1:]
 
 
+def write_without_retries(src, dest, body, write=raft.write_message):
+    """Don't declare `retries`, because an error promises nothing about a request that was sent twice."""
+    body.get("ringside", {}).pop("retries", None)
+    write(src, dest, body)
+
+
 raft.Raft = {"refuses": RefusesExecutedWrite, "old-snapshot": InstallsOldSnapshot, "whole-log": MatchesWholeLog,
-             "forgets": AcknowledgesWithoutStoring}[sys.argv[1]]
+             "deposed": RefusesWhenDeposed, "forgets": AcknowledgesWithoutStoring}[sys.argv[1]]
+if raft.Raft is RefusesWhenDeposed:
+    raft.write_message = write_without_retries
 raft.main()

@@ -39,6 +39,19 @@ static const struct row {
       "cluster 3\nput 1 1\nput 1 2 expect any result\nget 1\n",
       { "answers put 1 1 with ok", "answers put 1 2 with an error", "answers get 1 with 2" },
       NULL },
+    { "the error of a deposed leader is shown, and the redirects after it are not",
+      MISLEADING "deposed",
+      "cluster 3\nput 1 1\nname leader as old\ncut rest > old\ncas 1 1 2 nowait\nwait 200ms\n"
+      "isolate old\nwait 500ms\nheal\nwait 2s\n",
+      { "leader -> follower", "answers cas 1 1 2 with an error", "answers cas 1 1 2 with false" },
+      "reads from a client" },
+    { "neither redirects nor other answers hide the error that a later read refutes",
+      MISLEADING "deposed",
+      "cluster 3\nput 1 1\nname leader as old\ncut rest > old\n"
+      "repeat 5\nput 2 1 on old nowait\nend\nput 1 2 on old nowait\nwait 200ms\n"
+      "isolate old\nwait 500ms\nheal\nwait 1s\nput 1 2 on old expect any result\nget 1\n",
+      { "leader -> follower", "answers put 1 2 with an error", "answers get 1 with 2" },
+      "reads from a client" },
     { "a message that Ringside does not know is shown by its type",
       MISLEADING "old-snapshot",
       "cluster 3\nput x 1\nput x 2\nwait 1s\n",
