@@ -124,7 +124,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "counting replicas",
     [VIOLATION_TOO_FEW_HOLDERS] =
         "peer {peer} commits index {index}, but only {count} of {total} peers are known to "
-        "have it",
+        "have stored it",
     [VIOLATION_TOO_FEW_DISKS] =
         "peer {peer} commits index {index} term {term}, but only {count} of {total} peers have "
         "it on disk: {peers.set}",

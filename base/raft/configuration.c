@@ -80,6 +80,7 @@ static void print_set(struct out *out, const char *label, peer_set set)
 
 void configuration_print(struct out *out, const struct configuration *configuration)
 {
+    if (configuration->voters == 0) out_add(out, "no voters");
     print_set(out, "voters", configuration->voters);
     print_set(out, ", old voters", configuration->old_voters);
     print_set(out, ", learners", configuration->learners & ~configuration->old_voters);

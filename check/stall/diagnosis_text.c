@@ -113,8 +113,7 @@ static void add_state(struct out *out, const struct peer_facts *peer, struct cov
     if (!coverage_has(coverage, STATE_BIT(VOTERS))) return;
 
     out_add(out, ", ");
-    if (peer->configuration.voters != 0) configuration_print(out, &peer->configuration);
-    else out_add(out, "no voters");
+    configuration_print(out, &peer->configuration);
 }
 
 /* Describe peer `id` and those among `peers` that are in the same state. Return them. */

@@ -136,7 +136,7 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_IDLE_WHILE_REFUSING] = {
         .predicate = "could win an election, but [one?starts|start] none while "
                      "[one?it keeps|they keep] refusing peer {other} a vote",
-        .details = "; in Figure 2, only a granted vote restarts the election timer",
+        .details = "; check that the election timer runs, and that a refusal does not restart it",
     },
     [FINDING_HELD_BACK] = {
         .predicate = "could win an election, but [one?starts|start] none",

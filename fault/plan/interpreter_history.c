@@ -34,7 +34,7 @@ static void fail_answer(struct interpreter *run, const char *name, const struct 
     interpreter_fail_unsafe(run, name, is_lost ? &lost : wrong);
 
     if (!is_lost && run->tap != NULL)
-        tap_comment(run->tap, "either the answer is stale, or a write was lost (%s); %s",
+        tap_comment(run->tap, "the answer may be stale, or a write may be lost (%s); %s",
                     wrong->headline, faults);
 }
 
