@@ -11,15 +11,24 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define SERVER "python3 -S tests/host/programs/server.py"
 #define SLOPPY "python3 -S tests/host/programs/sloppy_server.py"
 
 static struct ringside ringside;
 
-static struct output run(const char *server, const char *plan, int code)
+/* The test's servers reach each other as n1 and n2. Ringside mounts these names over /etc/hosts,
+ * which a fresh chroot may lack. */
+static void skip_without_network(void)
 {
     skip_without_namespaces();
+    if (access("/etc/hosts", F_OK) != 0) skip_for_feature("/etc/hosts");
+}
+
+static struct output run(const char *server, const char *plan, int code)
+{
+    skip_without_network();
     struct output output = RUN("run", "--server", server, sandbox_file("plan", plan));
     if (idle_exit_code(output) != code)
         fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
@@ -29,7 +38,7 @@ static struct output run(const char *server, const char *plan, int code)
 
 static void up(const char *server)
 {
-    skip_without_namespaces();
+    skip_without_network();
     ringside_up(&ringside, 2, (const char *const[]){ "--server", server, NULL });
 }
 
@@ -128,7 +137,7 @@ static void status_selects_a_leader_but_is_not_judged(void **state)
 static void unknown_voters_give_no_majority(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     char path[256];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
     const char *server = SERVER " daemon";
@@ -330,7 +339,7 @@ static void server_has_its_own_system_v_memory(void **state)
 static void web_page_does_not_call_servers_safe(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     const char *server = SLOPPY " none", *plan = sandbox_file("plan", "cluster 1\nput a 1\n");
     assert_int_equal(RUN("run", "--server", server, "--html", sandbox_path("a.html"), plan).code,
                      EXIT_OK);
@@ -344,7 +353,7 @@ static void web_page_does_not_call_servers_safe(void **state)
 static void numbers_come_from_the_clients(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     const char *plan = sandbox_file("plan", "cluster 1\nload put 50/s\nput k 1\nwait 1s\nkill 1\n"
                                             "wait 500ms\nrepeat 1\nevery 1s put k 2\nwait 1s\nend\n"
                                             "restart 1\nput k 3\nget k\n");
@@ -363,7 +372,7 @@ static void numbers_come_from_the_clients(void **state)
 static void unknown_term_is_not_shown_as_0(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     char path[256];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
     const char *server = SLOPPY " role-only";
@@ -383,7 +392,7 @@ static void unknown_term_is_not_shown_as_0(void **state)
 static void server_without_status_is_shown_as_started(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     char path[256];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
     const char *server = SLOPPY " none", *plan = sandbox_file("plan", "cluster 3\nget k\n");
@@ -394,7 +403,7 @@ static void server_without_status_is_shown_as_started(void **state)
 static void saved_plan_runs_with_the_server(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     char recording[256], plan[256];
     snprintf(recording, sizeof(recording), "%s", sandbox_path("a.rec"));
     snprintf(plan, sizeof(plan), "%s", sandbox_path("a.plan"));
@@ -415,7 +424,7 @@ static void saved_plan_runs_with_the_server(void **state)
 static void unknown_commit_index_is_not_shown_as_0(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     const char *path = sandbox_path("a.rec"), *server = SLOPPY " commits";
     RUN("run", "--server", server, "--record", path,
         sandbox_file("plan", "cluster 1\nwait commit 77\n"));
@@ -469,7 +478,7 @@ static void error_has_one_line(void **state)
 static void forbidden_namespaces_are_explained(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     char command[1024];
     snprintf(
         command, sizeof(command),
@@ -481,7 +490,7 @@ static void forbidden_namespaces_are_explained(void **state)
 static void up_fails_if_the_network_ends(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     struct program program;
     program_start(&program,
                   (const char *const[]){ "up", "-n", "1", "--headless", "--server", SERVER, NULL });
@@ -499,7 +508,7 @@ static void up_fails_if_the_network_ends(void **state)
 static void sigkill_leaves_nothing_behind(void **state)
 {
     UNUSED(state);
-    skip_without_namespaces();
+    skip_without_network();
     struct program program;
     const char *server = SERVER " daemon";
     const char *plan = sandbox_file("plan", "cluster 2\npause 1\nwait 100s\n");
