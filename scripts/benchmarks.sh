@@ -16,7 +16,9 @@ jq -r '
     ["`\(.bench)`", .help, (.ops_per_s | cell(rate)), (.p50_us | cell(time)), (.p99_us | cell(time)),
      (.ratio | cell("\(short) ×\($reference)")), (.ratio_to_libraft | cell("\(short) ×")), (costs | join(", "))] |
     "| \(map(tostring) | join(" | ")) |"' "$results" >"$work/rows"
-sed -i -e "/^| --- | --- | --- | --- | ---/r $work/rows" -e '/^| `/d' "$folder/benchmarks.md"
+
+# The page has other tables, so insert the rows only below this one's heading.
+sed -i -e "/^| benchmark | /{n;r $work/rows" -e '}' -e '/^| `/d' "$folder/benchmarks.md"
 
 jq -r 'select(.bench | test("^(commit-1024|peers-)")) | "\(.peers) \(1e6 / .ops_per_s)"' "$results" >"$work/peers"
 jq -r 'select(.operations > 0 and .keys > 1) | "\(.operations) \(.p50_us / 1e6)"' "$results" >"$work/check"
