@@ -4,14 +4,21 @@
 #include <string.h>
 
 /* layout of the bits in trace_event.extra */
-enum { KIND_BITS = 8, GRANTED_BIT = 8, COPY_BIT = 9, NODE_BIT = 10, COUNT_SHIFT = 16 };
+enum {
+    KIND_BITS = 8,
+    GRANTED_BIT = 8,
+    COPY_BIT = 9,
+    NODE_BIT = 10,
+    REPLY_BIT = 11,
+    COUNT_SHIFT = 16
+};
 
 bool trace_is_message(uint32_t trace_kind)
 {
     return trace_kind >= TRACE_SENT && trace_kind <= TRACE_LOST_DEAD;
 }
 
-bool message_is_request(uint32_t message_kind, bool granted)
+bool message_is_request(uint32_t message_kind, bool is_reply)
 {
     switch ((enum message_kind)message_kind) {
     case MESSAGE_VOTE_REQUEST:
@@ -19,7 +26,7 @@ bool message_is_request(uint32_t message_kind, bool granted)
     case MESSAGE_APPEND_REQUEST:
     case MESSAGE_SNAPSHOT_REQUEST:
     case MESSAGE_READ_INDEX_REQUEST: return true;
-    case MESSAGE_NODE: return !granted;
+    case MESSAGE_NODE: return !is_reply;
     case MESSAGE_VOTE_REPLY:
     case MESSAGE_APPEND_REPLY:
     case MESSAGE_SNAPSHOT_REPLY:
@@ -61,6 +68,7 @@ void message_event_encode(const struct message_event *message_event, struct trac
         .extra = message_event->kind | (uint32_t)message_event->granted << GRANTED_BIT |
                  (uint32_t)message_event->is_copy << COPY_BIT |
                  (uint32_t)message_event->is_from_node << NODE_BIT |
+                 (uint32_t)message_event->is_reply << REPLY_BIT |
                  (uint32_t)message_event->count << COUNT_SHIFT,
         .term = message_event->term,
         .message_sequence = message_event->sequence,
@@ -68,6 +76,8 @@ void message_event_encode(const struct message_event *message_event, struct trac
         .message_prev_term = message_event->prev_term,
         .message_detail = message_event->detail,
     };
+    if (message_event->kind == MESSAGE_NODE)
+        memcpy(event->message_type, message_event->type, sizeof(event->message_type));
 }
 
 bool message_event_decode(const struct trace_event *event, struct message_event *message_event)
@@ -91,10 +101,16 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
         .count = (uint16_t)(event->extra >> COUNT_SHIFT),
         .sequence = event->message_sequence,
         .term = event->term,
-        .prev_index = event->message_prev_index,
-        .prev_term = event->message_prev_term,
         .detail = event->message_detail,
     };
+
+    if (kind == MESSAGE_NODE) {
+        message_event->is_reply = (event->extra >> REPLY_BIT) & 1;
+        memcpy(message_event->type, event->message_type, sizeof(event->message_type));
+    } else {
+        message_event->prev_index = event->message_prev_index;
+        message_event->prev_term = event->message_prev_term;
+    }
     return true;
 }
 
@@ -103,11 +119,12 @@ bool message_is_old(const struct message_event *message_event)
     return message_event->is_copy && message_event->event != TRACE_HELD;
 }
 
-void message_type_pack(const char *type, uint64_t words[2])
+bool message_is_same_kind(const struct message_event *a, const struct message_event *b)
 {
-    char bytes[2 * sizeof(uint64_t)] = { 0 };
-    memcpy(bytes, type, strnlen(type, sizeof(bytes)));
-    memcpy(words, bytes, sizeof(bytes));
+    if (a->kind != b->kind) return false;
+    if (a->kind != MESSAGE_NODE) return a->granted == b->granted;
+
+    return a->is_reply == b->is_reply && strncmp(a->type, b->type, TRACE_TYPE_MAX) == 0;
 }
 
 uint64_t message_event_last_index(const struct message_event *append)

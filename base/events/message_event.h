@@ -20,9 +20,10 @@ struct message_event {
     uint32_t event;   /* one of TRACE_SENT .. TRACE_LOST_DEAD */
     uint8_t from, to; /* IDs of the sender and the receiver */
     uint8_t kind;     /* one of MESSAGE_VOTE_REQUEST .. MESSAGE_NODE */
-    /* replies: true if the vote was granted or the request succeeded; MESSAGE_NODE: true for
-     * replies */
-    bool granted;
+    bool granted;     /* a reply says that the vote was granted, or that the request succeeded */
+    /* Only MESSAGE_NODE has these two, because its kind says neither. */
+    bool is_reply;                 /* it has `in_reply_to` */
+    char type[TRACE_TYPE_MAX + 1]; /* the beginning of the node's own `type`; untrusted */
     bool is_copy; /* HELD: the copy of a duplicated message. Otherwise, see message_is_old(). */
     /* A user's node has sent the message. Its append replies have no indexes. */
     bool is_from_node;
@@ -33,8 +34,7 @@ struct message_event {
     uint64_t term;
     /* For a vote request, these identify the candidate's last entry. For an append request, they
      * are prevLogIndex and prevLogTerm. For an append reply, they are the request's prevLogIndex
-     * and, if the request was rejected, the conflicting term. For MESSAGE_NODE,
-     * they hold its type (see message_type_pack()). */
+     * and, if the request was rejected, the conflicting term. */
     uint64_t prev_index, prev_term;
     /* The meaning depends on the event. In a SENT event, this is the leaderCommit of an append
      * request, or the first index of the conflicting term in a rejection. In a HELD event, it is
@@ -52,12 +52,10 @@ uint64_t message_event_last_index(const struct message_event *append);
 /* Return true if the event is the arrival or the loss of a copy that `dup PERCENT old` has made of
  * an earlier message. Such a copy has no SENT or HELD event, and its sender may be dead. */
 bool message_is_old(const struct message_event *message_event);
-/* Store the type of a message between nodes, such as "append_entries", in two 64-bit words. Only
- * the first 16 bytes are kept. */
-void message_type_pack(const char *type, uint64_t words[2]);
-/* Return true if the message is an RPC request. For messages between a user's nodes, `granted`
- * marks replies. */
-bool message_is_request(uint32_t message_kind, bool granted);
+/* Return true if two messages have the same kind, type and result. */
+bool message_is_same_kind(const struct message_event *a, const struct message_event *b);
+/* Return true if the message is an RPC request. `is_reply` matters only for MESSAGE_NODE. */
+bool message_is_request(uint32_t message_kind, bool is_reply);
 /* Return true if the event is about a message (TRACE_SENT .. TRACE_LOST_DEAD). */
 bool trace_is_message(uint32_t trace_kind);
 

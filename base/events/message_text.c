@@ -4,8 +4,7 @@
 /* Describe a message between nodes: "append_entries, term 3". */
 static void out_node_message(struct out *out, const struct message_event *message_event)
 {
-    uint64_t words[2] = { message_event->prev_index, message_event->prev_term };
-    out_characters(out, words, sizeof(words));
+    out_characters(out, message_event->type, TRACE_TYPE_MAX);
     if (message_event->term > 0) out_add(out, ", term %llu", U(message_event->term));
 }
 

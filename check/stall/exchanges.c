@@ -30,7 +30,7 @@ struct exchanges *exchanges_new(uint32_t slots)
 static void extend_streak(struct streak *streak, const struct message_event *message)
 {
     const struct message_event *last = &streak->last;
-    bool is_similar = message->kind == last->kind && message->granted == last->granted &&
+    bool is_similar = message_is_same_kind(message, last) &&
                       message->prev_index == last->prev_index &&
                       (message->count > 0) == (last->count > 0);
     if (!is_similar) *streak = (struct streak){ .first_ns = message->time_ns };
@@ -110,7 +110,9 @@ static void add_reply(struct exchanges *exchanges, const struct message_event *r
     struct rpc_exchange *exchange =
         &exchanges->links[link_of(exchanges, reply->to, reply->from)][kind_of(reply)];
     extend_streak(&exchange->replies, reply);
-    if (reply->granted) exchange->accepted_term = exchange->requests.last.term;
+
+    bool may_accept = reply->granted || reply->kind == MESSAGE_NODE;
+    if (may_accept) exchange->accepted_term = exchange->requests.last.term;
     if (reply->kind != MESSAGE_VOTE_REPLY) return;
 
     const struct message_event *own =
@@ -123,7 +125,7 @@ void exchanges_add(struct exchanges *exchanges, const struct message_event *mess
 {
     uint32_t from = message->from, to = message->to;
     enum exchange_kind kind = kind_of(message);
-    if (!message_is_request(message->kind, message->granted)) {
+    if (!message_is_request(message->kind, message->is_reply)) {
         add_reply(exchanges, message);
         return;
     }

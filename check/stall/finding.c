@@ -5,6 +5,8 @@
 #include "base/template.h"
 #include "check/stall/finding_words.h"
 
+#include <string.h>
+
 enum finding_trait {
     BLOCKS = 1 << 0,
     STOPS_PEER = 1 << 1,
@@ -55,7 +57,8 @@ bool finding_equals(const struct finding *a, const struct finding *b)
 {
     return a->kind == b->kind && a->other == b->other && a->count == b->count &&
            a->duration_ns == b->duration_ns && a->counted == b->counted &&
-           a->request.prev_index == b->request.prev_index;
+           a->request.prev_index == b->request.prev_index &&
+           strcmp(a->request.type, b->request.type) == 0;
 }
 
 void finding_add_subject(struct out *out, peer_set peers)

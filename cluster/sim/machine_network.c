@@ -80,7 +80,7 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
         return;
     }
     const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
-    world->counts[COUNT_RPCS] += message_is_request(frame->kind, frame->flag);
+    world->counts[COUNT_RPCS] += frame_is_request(frame);
     DL_APPEND(machine->inbox, encoded);
     machine->inbox_count++;
     if (machine->is_blocked) return;

@@ -102,8 +102,7 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
     if (is_between_peers) rule = link_rule_with_latency(&rule, &network->latency);
     else if (!link_affects_client_message(frame->kind)) rule = (struct link_rule){ 0 };
 
-    bool is_request = is_between_peers ? message_is_request(frame->kind, frame->flag)
-                                       : is_peer(network, encoded->to);
+    bool is_request = is_between_peers ? frame_is_request(frame) : is_peer(network, encoded->to);
     link_decide(&link->state, &rule, is_request, encoded->length, now_ns, &outcome);
     link->sent_bytes += encoded->length;
     if (is_between_peers) mix_in_old_messages(network, encoded, now_ns);

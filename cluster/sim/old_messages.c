@@ -4,6 +4,7 @@
 #include "node/network/wire.h"
 
 #include <stdlib.h>
+#include <xxhash.h>
 
 static uint64_t make_key(uint64_t kind, bool is_granted, bool has_entries)
 {
@@ -16,7 +17,7 @@ static uint64_t key_of(const struct frame *frame)
     if (frame->kind != MESSAGE_NODE) return make_key(frame->kind, frame->flag, frame->count > 0);
     if (rpc->kind != MESSAGE_NODE) return make_key(rpc->kind, rpc->granted, rpc->count > 0);
 
-    return rpc->prev.index ^ rpc->prev.term; /* they hold the name of an unrecognized type */
+    return XXH3_64bits(rpc->type, sizeof(rpc->type));
 }
 
 static void replace(struct encoded_packet **kept, const struct encoded_packet *encoded)

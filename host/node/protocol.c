@@ -341,7 +341,6 @@ struct packet protocol_packet(uint32_t self, const struct protocol_message *mess
         .frame = { .kind = MESSAGE_NODE,
                    .from = (uint8_t)self,
                    .to = (uint8_t)message->to,
-                   .flag = json_object_get(body, "in_reply_to") != NULL,
                    .term = message->term,
                    .body_bytes = (uint32_t)message->length,
                    .node = rpc_fields_read(body) },

@@ -51,7 +51,7 @@ static bool read_result(json_t *body, const char *letters, struct node_rpc *rpc)
 static bool read_append_request(json_t *body, struct node_rpc *rpc)
 {
     const json_t *entries = find_member(body, "entries");
-    rpc->count = json_array_size(entries);
+    rpc->count = (uint32_t)json_array_size(entries);
     if (!json_is_array(entries) && !json_is_null(entries)) return false;
 
     return read_number(body, "prevlogindex", &rpc->prev.index) &&
@@ -98,7 +98,6 @@ static enum message_kind read_rpc(json_t *body, const char *type, struct node_rp
 {
     /* a pre-vote has the fields of a vote, but is not one [T §9.6] */
     rpc->is_pre_vote = is_pre_vote(body, type);
-    rpc->grants_pre_vote = rpc->is_pre_vote && read_vote_reply(body, type, rpc) && rpc->granted;
     if (rpc->is_pre_vote || strstr(type, "snapshot") != NULL || rpc_fields_term(body) == 0)
         return MESSAGE_NODE;
     /* check for replies first, because some of them also describe the sender's log */
@@ -112,21 +111,65 @@ static enum message_kind read_rpc(json_t *body, const char *type, struct node_rp
     return MESSAGE_NODE;
 }
 
+/* ---- names ---- */
+
+/* Return the RPC that the letters of a type name, or RPC_COUNT. A word such as "vote" or "append"
+ * alone is no name, because nodes use it both for requests and for replies. */
+static enum rpc find_rpc_in_type(const char *type)
+{
+    static const char *const patterns[RPC_COUNT] = {
+        [RPC_REQUEST_VOTE] = "*@(requestvote|voterequest|voterep|voteres)*",
+        [RPC_APPEND_ENTRIES] = "*appendentr*",
+        [RPC_INSTALL_SNAPSHOT] = "*installsnap*",
+        [RPC_PRE_VOTE] = "*prevote*",
+        [RPC_TIMEOUT_NOW] = "*timeoutnow*",
+        [RPC_READ_INDEX] = "*readindex*",
+    };
+
+    enum rpc rpc = 0;
+    while (rpc < RPC_COUNT && fnmatch(patterns[rpc], type, FNM_EXTMATCH) != 0) rpc++;
+    return rpc;
+}
+
+static enum rpc_part find_part(json_t *body, const char *type, bool has_in_reply_to)
+{
+    struct node_rpc reply;
+    if (read_vote_reply(body, type, &reply) || read_result(body, "success", &reply))
+        return reply.granted ? PART_GRANTED : PART_REFUSED;
+
+    bool names_reply =
+        fnmatch("*@(reply|response|resp|result|res|ack|ok)", type, FNM_EXTMATCH) == 0;
+    return has_in_reply_to || names_reply ? PART_REPLY : PART_REQUEST;
+}
+
+/* Return the kind of a message whose fields cannot all be read. */
+static uint8_t find_kind_by_name(json_t *body, const char *type, const struct node_rpc *rpc)
+{
+    enum rpc named = rpc->is_pre_vote ? RPC_PRE_VOTE : find_rpc_in_type(type);
+    bool describes_snapshot = find_member(body, "lastincludedterm") != NULL;
+    if (named == RPC_COUNT && describes_snapshot) named = RPC_INSTALL_SNAPSHOT;
+    if (named == RPC_COUNT) return RPC_UNRECOGNIZED;
+
+    return RPC_KIND(named, find_part(body, type, rpc->is_reply));
+}
+
 struct node_rpc rpc_fields_read(json_t *body)
 {
     const char *type = json_string_value(json_object_get(body, "type"));
     char letters[NAME_SIZE];
+    letters_of(type, letters);
+
     struct node_rpc rpc = { 0 };
-    rpc.kind = read_rpc(body, letters_of(type, letters), &rpc);
-    bool may_acknowledge = rpc.kind == MESSAGE_APPEND_REPLY || rpc.kind == MESSAGE_NODE;
+    enum message_kind kind = read_rpc(body, letters, &rpc);
+    if (kind == MESSAGE_NODE) rpc = (struct node_rpc){ .is_pre_vote = rpc.is_pre_vote };
+
+    bool may_acknowledge = kind == MESSAGE_APPEND_REPLY || kind == MESSAGE_NODE;
     rpc.may_name_entry_term = may_acknowledge && may_name_entry_term(body);
-    if (rpc.kind != MESSAGE_NODE) return rpc;
-    uint64_t words[2];
-    message_type_pack(type, words);
-    return (struct node_rpc){ .kind = MESSAGE_NODE,
-                              .granted = json_object_get(body, "in_reply_to") != NULL,
-                              .may_name_entry_term = rpc.may_name_entry_term,
-                              .is_pre_vote = rpc.is_pre_vote,
-                              .grants_pre_vote = rpc.grants_pre_vote,
-                              .prev = { .index = words[0], .term = words[1] } };
+    rpc.is_reply = json_object_get(body, "in_reply_to") != NULL;
+    memcpy(rpc.type, type, strnlen(type, sizeof(rpc.type) - 1));
+
+    rpc.kind = (uint8_t)kind;
+    rpc.rpc_kind = kind == MESSAGE_NODE ? find_kind_by_name(body, letters, &rpc)
+                                        : rpc_kind_of(kind, rpc.granted);
+    return rpc;
 }

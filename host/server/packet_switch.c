@@ -44,17 +44,15 @@ static void send_packet(struct packet_switch *self, uint32_t from, uint32_t to, 
 {
     if (self->ports[to].packet_socket < 0) return;
 
-    uint64_t type[2];
-    message_type_pack("packet", type);
     struct packet packet = {
         .frame = { .kind = MESSAGE_NODE,
                    .from = (uint8_t)from,
                    .to = (uint8_t)to,
-                   .flag = true, /* it is not a request, so it does not count as an RPC */
                    .body_bytes = (uint32_t)bytes,
                    .node = { .kind = MESSAGE_NODE,
-                             .granted = true,
-                             .prev = { .index = type[0], .term = type[1] } } },
+                             .rpc_kind = RPC_UNRECOGNIZED,
+                             .is_reply = true, /* so it does not count as an RPC */
+                             .type = "packet" } },
         .body = body,
     };
     const struct net *net = &self->ports[from].net;

@@ -46,7 +46,7 @@ struct link_state {
 bool link_affects_client_message(uint32_t kind);
 void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uint32_t to);
 /* Decide what happens to a message at time `now_ns`, which must never decrease for a given link.
- * `is_request` is false for replies (message_is_request). The rule can be invalid, because shared
+ * `is_request` is false for replies (frame_is_request). The rule can be invalid, because shared
  * memory can contain any bytes. */
 void link_decide(struct link_state *state, const struct link_rule *rule, bool is_request,
                  size_t length_bytes, uint64_t now_ns, struct link_outcome *outcome);

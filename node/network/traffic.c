@@ -86,7 +86,7 @@ void traffic_received(const struct traffic *traffic, uint32_t from, const struct
     struct link_counts *counts = counts_from(traffic, from);
     counter_add(&counts->delivered, 1);
     /* count requests only, so that each RPC is counted once */
-    counter_add(&counts->requests, message_is_request(frame->kind, frame->flag));
+    counter_add(&counts->requests, frame_is_request(frame));
     write_arrival(traffic, from, frame, TRACE_RECEIVED);
 }
 

@@ -188,6 +188,18 @@ void packet_from_message(const struct message *message, struct packet *packet)
     if (is_snapshot(message->kind)) packet->frame.snapshot.offset = message->offset;
 }
 
+bool frame_is_request(const struct frame *frame)
+{
+    return message_is_request(frame->kind, frame->kind == MESSAGE_NODE && frame->node.is_reply);
+}
+
+struct message_name frame_name(const struct frame *frame)
+{
+    if (frame->kind == MESSAGE_NODE)
+        return (struct message_name){ frame->node.rpc_kind, frame->node.type };
+    return (struct message_name){ rpc_kind_of(frame->kind, frame->flag != 0), "" };
+}
+
 static void set_node_rpc(struct message_event *message_event, const struct node_rpc *rpc)
 {
     message_event->is_from_node = true;
@@ -197,6 +209,10 @@ static void set_node_rpc(struct message_event *message_event, const struct node_
     message_event->prev_index = rpc->prev.index;
     message_event->prev_term = rpc->prev.term;
     if (message_event->event == TRACE_SENT) message_event->detail = rpc->commit_index;
+    if (message_event->kind != MESSAGE_NODE) return;
+
+    message_event->is_reply = rpc->is_reply != 0;
+    memcpy(message_event->type, rpc->type, TRACE_TYPE_MAX);
 }
 
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame)

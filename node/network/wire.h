@@ -11,6 +11,7 @@
 
 #include "base/err.h"
 #include "base/events/message_event.h"
+#include "base/events/rpc_kind.h"
 #include "node/core/message.h"
 
 #define WIRE_ENTRIES_MAX 4096u       /* maximum number of entries in one frame */
@@ -35,15 +36,21 @@ enum reply_status { REPLY_LIST(REPLY_ENUM) };
 #undef REPLY_ENUM
 const char *reply_text(uint32_t status);
 
-/* What a trace shows of a message between users' nodes. The fields have the same meaning as in
- * struct message_event. `kind` is MESSAGE_NODE unless the message is one of the paper's RPCs. */
+/* What Ringside knows of a message between users' nodes (host/node/rpc_fields.h). */
 struct node_rpc {
-    struct entry_id prev;
-    uint64_t kind, count, commit_index;
-    uint16_t granted;
-    uint16_t may_name_entry_term; /* true if it may hold the term of an acknowledged entry */
-    /* Traces show a pre-vote like any unknown message, so only these two flags describe it. */
-    uint16_t is_pre_vote, grants_pre_vote;
+    struct entry_id prev; /* this and the next two are as in struct message_event */
+    uint64_t commit_index;
+    uint32_t count;
+    char type[MESSAGE_TYPE_SIZE]; /* the node's own, padded with null bytes */
+    /* One of the paper's RPCs if all its fields can be read, as checkers and traces need. Any other
+     * message is MESSAGE_NODE, and so is a pre-vote. */
+    uint8_t kind;
+    uint8_t rpc_kind; /* for faults and counts, which need only its name and its result */
+    uint8_t granted;  /* as in struct message_event */
+    uint8_t is_reply; /* it has `in_reply_to` */
+    uint8_t is_pre_vote;
+    uint8_t may_name_entry_term; /* it may hold the term of an acknowledged entry */
+    uint8_t unused[2];
 };
 
 struct frame {
@@ -61,30 +68,34 @@ struct frame {
     uint64_t sequence;
     uint64_t sent_ns; /* cluster time at which the message was sent */
     uint64_t term;
-    struct round round;
     union {
-        struct { /* for the paper's RPCs: the same fields as in struct message */
-            struct entry_id prev, conflict;
-            uint64_t commit_index, match_index;
-        } raft;
-        /* for InstallSnapshot: `last` and match_index overlap raft.prev and raft.match_index */
+        struct node_rpc node; /* for MESSAGE_NODE */
         struct {
-            struct entry_id last;
-            uint64_t hash; /* hash of the log up to the entry `last` */
-            uint64_t offset, total_bytes, match_index;
-        } snapshot;
-        struct {              /* for requests from clients and the supervisor */
-            uint64_t request; /* request number, echoed in the reply */
-            /* reply to `start`: index of the new entry; reply to `applied`: index of the first
+            struct round round;
+            union {
+                struct { /* for the paper's RPCs: the same fields as in struct message */
+                    struct entry_id prev, conflict;
+                    uint64_t commit_index, match_index;
+                } raft;
+                /* for InstallSnapshot: `last` and match_index overlap raft.prev and raft.match_index */
+                struct {
+                    struct entry_id last;
+                    uint64_t hash; /* hash of the log up to the entry `last` */
+                    uint64_t offset, total_bytes, match_index;
+                } snapshot;
+                struct {              /* for requests from clients and the supervisor */
+                    uint64_t request; /* request number, echoed in the reply */
+                    /* reply to `start`: index of the new entry; reply to `applied`: index of the first
              * entry; reply to a read that is not in the log: the last applied index; reply to a
              * change, whose body is a struct change_request: enum change_outcome; a node's error,
              * which has `flag` set and its text as the body: the code */
-            uint64_t index;
-            uint32_t status; /* enum reply_status */
-            uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
-            uint64_t unused[3];
-        } client;
-        struct node_rpc node; /* for MESSAGE_NODE */
+                    uint64_t index;
+                    uint32_t status; /* enum reply_status */
+                    uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
+                    uint64_t unused[3];
+                } client;
+            };
+        };
     };
 };
 _Static_assert(sizeof(struct frame) == 112,
@@ -93,7 +104,8 @@ _Static_assert(sizeof(struct frame) == 112,
  * names. */
 _Static_assert(sizeof(((struct frame *)0)->client) == sizeof(((struct frame *)0)->raft), "");
 _Static_assert(sizeof(((struct frame *)0)->snapshot) == sizeof(((struct frame *)0)->raft), "");
-_Static_assert(sizeof(struct node_rpc) == sizeof(((struct frame *)0)->raft), "");
+_Static_assert(sizeof(struct node_rpc) == sizeof(struct round) + sizeof(((struct frame *)0)->raft),
+               "");
 
 /* A frame with its entries or its body. The packet does not own them. */
 struct packet {
@@ -123,6 +135,10 @@ err_t wire_decode(const uint8_t *bytes, size_t length, uint32_t from, uint32_t t
 /* Convert between a packet carrying one of the paper's RPCs and a message for the core. */
 void message_from_packet(const struct packet *packet, struct message *message);
 void packet_from_message(const struct message *message, struct packet *packet);
+/* The next two accept a damaged frame. Return true if it is the request of an RPC. */
+bool frame_is_request(const struct frame *frame);
+/* Return what a message between peers is. The result points into the frame. */
+struct message_name frame_name(const struct frame *frame);
 /* Fill in a message event from a frame, which may be damaged. The caller sets `event`, `from`, `to`
  * and, unless the event is TRACE_SENT, `detail`. */
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame);

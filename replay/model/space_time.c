@@ -257,7 +257,8 @@ uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
             continue;
         if (other.event == TRACE_RECEIVED && other.sequence > message.sequence) return 0;
         bool is_sent_then = other.event == TRACE_SENT && other.time_ns == message.detail;
-        bool is_alike = other.kind == message.kind && other.prev_index == message.prev_index;
+        bool is_alike = other.kind == message.kind && other.prev_index == message.prev_index &&
+                        strcmp(other.type, message.type) == 0;
         if (!is_sent_then || !is_alike) continue;
         /* Most elections have votes that arrive just after the win. */
         bool has_same_receiver = row->lanes[message.to] == end->lanes[message.to] ||

@@ -266,6 +266,8 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
         normalize_bool(&transit->sent.is_copy);
         normalize_bool(&transit->sent.is_from_node);
         normalize_bool(&transit->sent.granted);
+        normalize_bool(&transit->sent.is_reply);
+        transit->sent.type[TRACE_TYPE_MAX] = '\0';
     }
     return keyframe;
 }

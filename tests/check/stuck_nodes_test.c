@@ -116,7 +116,7 @@ static void install(struct scene *scene)
 {
     bool is_new = scene->evidence->peer[3].installed_ns == 0;
     send_rpc(scene, 1, 3, (struct message_event){ .kind = MESSAGE_NODE });
-    send_rpc(scene, 3, 1, (struct message_event){ .kind = MESSAGE_NODE, .granted = true });
+    send_rpc(scene, 3, 1, (struct message_event){ .kind = MESSAGE_NODE, .is_reply = true });
     report(scene, scene->shows_all && is_new, 3,
            (struct trace_event){ .kind = TRACE_SNAPSHOT_INSTALLED });
 }

@@ -70,9 +70,7 @@ static void enter_line(struct scorer *scorer, uint32_t line, uint64_t now_ns)
  * knows what etcd calls them. */
 static void see_arrival(struct scorer *scorer, struct message_event message)
 {
-    uint64_t type[2];
-    message_type_pack("MsgTimeoutNow", type);
-    bool has_type = message.prev_index == type[0] && message.prev_term == type[1];
+    bool has_type = strcmp(message.type, "MsgTimeoutNow") == 0;
     if (message.kind == MESSAGE_NODE && has_type) message.kind = MESSAGE_TIMEOUT_NOW;
 
     situation_watch_see_arrival(&scorer->watch, &message);

@@ -221,11 +221,8 @@ static void only_a_report_identifies_the_timeout_now_of_a_node(void **state)
     assert_true(is_overtaken(SENT(NODE, 1, 40), true));
     assert_false(is_overtaken(SENT(NODE, 1, 50), true));
 
-    uint64_t words[2];
-    message_type_pack("timeout_now", words);
     struct message_event named = SENT(NODE, 1, 40);
-    named.prev_index = words[0];
-    named.prev_term = words[1];
+    strcpy(named.type, "timeout_now");
     assert_false(is_overtaken(named, false));
 }
 

@@ -34,18 +34,51 @@ static const struct rpc_row {
     { "pre-vote flag", "'type':'a','pre_vote':true,'vote_granted':true", "a, term 7" },
 };
 
-static void rpc_is_recognized(void **state)
+static struct frame frame_with(const char *members)
 {
-    const struct rpc_row *row = *state;
     char text[256];
-    snprintf(text, sizeof(text), "{'term':7,%s}", row->members);
+    snprintf(text, sizeof(text), "{'term':7,%s}", members);
     for (char *quote; (quote = strchr(text, '\'')) != NULL;) *quote = '"';
     json_t *body = json_loads(text, 0, NULL);
     assert_non_null(body);
+
     struct frame frame = { .kind = MESSAGE_NODE, .term = 7, .node = rpc_fields_read(body) };
+    json_decref(body);
+    return frame;
+}
+
+static const struct kind_row {
+    const char *members;
+    uint8_t kind;
+} kind_rows[] = {
+    { APPEND ",'entries':[]", RPC_KIND(RPC_APPEND_ENTRIES, PART_REQUEST) },
+    { "'type':'appended','success':false", RPC_KIND(RPC_APPEND_ENTRIES, PART_REFUSED) },
+    { "'type':'append_entries','log':[]", RPC_KIND(RPC_APPEND_ENTRIES, PART_REQUEST) },
+    { "'type':'append_entries_res','ok':1", RPC_KIND(RPC_APPEND_ENTRIES, PART_REPLY) },
+    { "'type':'vote','granted':true", RPC_KIND(RPC_REQUEST_VOTE, PART_GRANTED) },
+    { "'type':'pre_vote'", RPC_KIND(RPC_PRE_VOTE, PART_REQUEST) },
+    { "'type':'pre_vote_reply','vote_granted':false", RPC_KIND(RPC_PRE_VOTE, PART_REFUSED) },
+    { "'type':'InstallSnapshot'", RPC_KIND(RPC_INSTALL_SNAPSHOT, PART_REQUEST) },
+    { "'type':'InstallSnapshot','in_reply_to':1", RPC_KIND(RPC_INSTALL_SNAPSHOT, PART_REPLY) },
+    { "'type':'state','last_included_term':1", RPC_KIND(RPC_INSTALL_SNAPSHOT, PART_REQUEST) },
+    { "'type':'MsgTimeoutNow'", RPC_KIND(RPC_TIMEOUT_NOW, PART_REQUEST) },
+    { "'type':'vote'", RPC_UNRECOGNIZED },
+    { "'type':'MsgApp'", RPC_UNRECOGNIZED },
+};
+
+static void message_has_a_kind(void **state)
+{
+    const struct kind_row *row = *state;
+    assert_int_equal(frame_with(row->members).node.rpc_kind, row->kind);
+}
+
+static void rpc_is_recognized(void **state)
+{
+    const struct rpc_row *row = *state;
+    struct frame frame = frame_with(row->members);
     struct message_event message = { .event = TRACE_SENT, .from = 1, .to = 2 };
     struct trace_event event;
-    json_decref(body);
+    char text[256];
     message_event_set_frame(&message, &frame);
     message_event_encode(&message, &event);
     assert_true(message_event_decode(&event, &message));
@@ -89,5 +122,6 @@ int main(void)
     };
     GROUP_TESTS(tests);
     GROUP_ROWS(rpc_rows, name, rpc_is_recognized);
+    GROUP_ROWS(kind_rows, members, message_has_a_kind);
     return group_run("node_explain");
 }

@@ -255,8 +255,9 @@ void leader_checks_send(struct machine *machine, const struct frame *frame)
         allow_take_over(machine->world, frame->to, machine_status(machine).term);
 
     bool grants_vote = frame->node.kind == MESSAGE_VOTE_REPLY && frame->node.granted;
+    bool grants_pre_vote = frame->node.rpc_kind == RPC_KIND(RPC_PRE_VOTE, PART_GRANTED);
     bool is_answer = contacts->has_request && contacts->request.from == frame->to;
-    if (is_answer && (grants_vote || frame->node.grants_pre_vote)) check_support(machine);
+    if (is_answer && (grants_vote || grants_pre_vote)) check_support(machine);
 }
 
 void leader_checks_handled(struct machine *machine)

@@ -316,7 +316,7 @@ static const struct sent_row {
     { "append reply", MESSAGE_APPEND_REPLY, 0, true },
     { "snapshot reply", MESSAGE_SNAPSHOT_REPLY, 1, true },
     { "a request from a user's node", MESSAGE_NODE, 0, false },
-    { "a reply from a user's node", MESSAGE_NODE, 1, true },
+    { "a reply from a user's node", MESSAGE_NODE, 0, true },
 };
 
 static void only_replies_have_long_delays(void **state)
@@ -331,6 +331,8 @@ static void only_replies_have_long_delays(void **state)
         struct packet packet = { .frame = {
                                      .kind = (uint8_t)row->kind, .flag = row->flag, .term = 1 } };
         packet.frame.from = 1, packet.frame.to = 2;
+        if (row->kind == MESSAGE_NODE) packet.frame.node.is_reply = row->is_reply;
+
         struct link_outcome outcome =
             network_send(&network, encode_packet(&network, &packet, 0), 0);
         if (outcome.copies > 0) most_ns = MAX_OF(most_ns, outcome.deliver_at_ns[0]);

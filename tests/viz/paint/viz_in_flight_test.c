@@ -230,10 +230,7 @@ static void message_of_a_users_node_shows_its_type(void **state)
     struct view *view = new_view(model, false);
     struct message_event sent = { .event = TRACE_SENT, .from = 2, .to = 5, .kind = MESSAGE_NODE };
     struct trace_event event;
-    uint64_t words[2];
-    message_type_pack("request_vote", words);
-    sent.prev_index = words[0];
-    sent.prev_term = words[1];
+    strcpy(sent.type, "request_vote");
     message_event_encode(&sent, &event);
     model_event(model, &event, &model->cluster, 0);
     type_keys(view, model, "\xf3");

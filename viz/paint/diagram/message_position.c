@@ -109,12 +109,11 @@ void transit_text(const struct transit *transit, bool several, char text[LABEL_M
 {
     const struct message_event *sent = &transit->sent;
     bool has_entries = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0;
-    const uint64_t node_type[] = { sent->prev_index, sent->prev_term };
     struct out out = { text, LABEL_MAX, 0 };
     text[0] = '\0';
 
     if (message_is_old(sent)) out_add(&out, "old ");
-    if (sent->kind == MESSAGE_NODE) out_characters(&out, node_type, sizeof(node_type));
+    if (sent->kind == MESSAGE_NODE) out_characters(&out, sent->type, TRACE_TYPE_MAX);
     else if (!has_entries) out_add(&out, "%s", message_words_of(sent)->label);
     else if (several) out_add(&out, "entries");
     else out_add(&out, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");

@@ -233,7 +233,7 @@ static bool is_similar_loss(const struct space_time_row *older, const struct spa
     if (older->is_cause || newer->is_cause) return false;
 
     bool is_same_sender = a.from == b.from && a.term == b.term;
-    bool is_same_kind = a.kind == b.kind && a.granted == b.granted;
+    bool is_same_kind = message_is_same_kind(&a, &b);
     if (a.event != b.event || !is_same_sender || !is_same_kind) return false;
     if (a.to != b.to && a.event != TRACE_LOST_CUT) return false;
 

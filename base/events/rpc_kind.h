@@ -1,0 +1,67 @@
+/* base/events/rpc_kind.h - the kinds of messages between peers, as plans and commands name them.
+ *
+ * A fault such as `drop 100% of AppendEntries-refused` must work for any Raft. So a message has one
+ * kind in the terms of the paper, which includes the result of a reply. A message of a user's node
+ * also has the node's own `type`, which is its only name if Ringside does not recognize it.
+ *
+ * Owns   the names of the kinds, and sets of them.
+ * Leaves recognizing a node's message to host/node/rpc_fields.h. */
+#ifndef BASE_EVENTS_RPC_KIND_H
+#define BASE_EVENTS_RPC_KIND_H
+
+#include "base/raft/raft_types.h"
+#include "base/text.h"
+
+/* X(name, word): the RPCs of the paper [R Fig.2, 13] and of the thesis [T §3.10, §6.4, §9.6] */
+#define RPC_LIST(X)                                                                                \
+    X(REQUEST_VOTE, "RequestVote")                                                                 \
+    X(APPEND_ENTRIES, "AppendEntries")                                                             \
+    X(INSTALL_SNAPSHOT, "InstallSnapshot")                                                         \
+    X(PRE_VOTE, "PreVote")                                                                         \
+    X(TIMEOUT_NOW, "TimeoutNow")                                                                   \
+    X(READ_INDEX, "ReadIndex")
+#define RPC_ENUM(name, word) RPC_##name,
+enum rpc { RPC_LIST(RPC_ENUM) RPC_COUNT };
+#undef RPC_ENUM
+extern const char *const rpc_words[RPC_COUNT];
+
+/* The parts of an RPC. PART_REPLY is a reply whose result Ringside cannot read, or that has none,
+ * such as the request for the next chunk of a snapshot. */
+enum rpc_part { PART_REQUEST, PART_GRANTED, PART_REFUSED, PART_REPLY, PART_COUNT };
+
+/* A kind is a number below RPC_KIND_COUNT. RPC_UNRECOGNIZED is no part of any of these RPCs. */
+#define RPC_KIND(rpc, part) ((uint8_t)((rpc)*PART_COUNT + (part)))
+enum { RPC_UNRECOGNIZED = RPC_COUNT * PART_COUNT, RPC_KIND_COUNT };
+
+typedef uint32_t rpc_set; /* one bit for each kind, except RPC_UNRECOGNIZED */
+#define RPC_BIT(rpc, part) ((rpc_set)1 << RPC_KIND(rpc, part))
+#define RPC_REPLIES(rpc)                                                                           \
+    (RPC_BIT(rpc, PART_GRANTED) | RPC_BIT(rpc, PART_REFUSED) | RPC_BIT(rpc, PART_REPLY))
+#define RPC_ALL_PARTS(rpc) (RPC_BIT(rpc, PART_REQUEST) | RPC_REPLIES(rpc))
+
+/* The size of a node's `type`, with its null byte. Longer types are cut wherever they appear. */
+enum { MESSAGE_TYPE_SIZE = 28 };
+
+/* What a message is. */
+struct message_name {
+    uint8_t rpc_kind;
+    const char *type; /* of a user's node, with at most MESSAGE_TYPE_SIZE - 1 bytes; or "" */
+};
+
+/* Some kinds of the paper, or else one of a node's own types. A zeroed struct matches nothing. */
+struct message_kinds {
+    rpc_set rpcs;
+    char type[MESSAGE_TYPE_SIZE]; /* padded with null bytes, and empty unless `rpcs` is 0 */
+};
+
+/* Return the kind of a message of Ringside's Raft. `kind` is an enum message_kind, or any number. */
+uint8_t rpc_kind_of(uint32_t kind, bool granted);
+/* Return the kinds that a word such as "PreVote" or "RequestVote-reply" names, or 0. */
+rpc_set rpc_set_find(const char *word, size_t length);
+
+bool message_kinds_is_empty(const struct message_kinds *kinds);
+bool message_kinds_match(const struct message_kinds *kinds, struct message_name name);
+/* Append the names, joined by "+", as in "RequestVote+AppendEntries-refused". */
+void message_kinds_print(struct out *out, const struct message_kinds *kinds);
+
+#endif
