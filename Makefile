@@ -79,8 +79,8 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test test-all test-long test-threads test-arm64 coverage museum mutants campaign kills \
-        rewrite pictures screenshot bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb \
+.PHONY: all run test check tests test-all test-long test-threads test-arm64 coverage museum mutants campaign \
+        kills rewrite pictures screenshot bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb \
         dist playground site bench-playground emcc clean
 all: deps $(PROGRAM)
 
@@ -99,6 +99,10 @@ test test-all test-long: all
 test test-all test-long test-threads:
 	+@programs=$$($(RUN_TESTS) --list) && $(MAKE) -s $$programs
 	@$(RUN_TESTS) --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
+
+# Folders have these two names, so make would otherwise do nothing, and succeed.
+check tests: test
+GOALS := $(patsubst check,test,$(patsubst tests,test,$(MAKECMDGOALS)))
 
 coverage:
 	+@scripts/coverage.sh $(BUILD)/coverage $(FOLDERS)
@@ -160,11 +164,11 @@ packages:
 
 # Only these four goals install packages. The compiler is asked before dpkg, which does not know libraries from conda
 # or a home folder. With TESTS, `make test` also runs medium tests.
-INSTALLING_GOALS  := $(filter deps run test test-all,$(MAKECMDGOALS))
+INSTALLING_GOALS  := $(filter deps run test test-all,$(GOALS))
 PACKAGES.test     := $(SHORT_TEST_PACKAGES) $(if $(TESTS),$(MEDIUM_TEST_PACKAGES))
 PACKAGES.test-all := $(SHORT_TEST_PACKAGES) $(MEDIUM_TEST_PACKAGES)
 CHECK_DEPS = scripts/check_deps.sh '$(subst ','\'',$(CC) $(CPPFLAGS) $(CFLAGS))' '$(PKG_CONFIG)' $(LIBRARIES)
-TEST_NEEDS := $(if $(filter test test-%,$(MAKECMDGOALS)),cmocka python3 setpriv)
+TEST_NEEDS := $(if $(filter test test-%,$(GOALS)),cmocka python3 setpriv)
 deps:
 ifneq ($(INSTALLING_GOALS),)
 	@scripts/install_packages.sh $$($(CHECK_DEPS) 2>/dev/null || echo $(PACKAGES)) \

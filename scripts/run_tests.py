@@ -20,8 +20,8 @@ import time
 from pathlib import Path
 
 PLAN = re.compile(r"1\.\.(\d+)")
-# cmocka 1.1.5 reports a skipped test as "not ok", and 1.1.7 as "ok".
-RESULT = re.compile(r"(ok|not ok) (\d+) (-|# SKIP) (.*)")
+# A skipped test is "not ok 2 # SKIP name" in cmocka 1.1.5, "ok 2 # SKIP name" in 1.1.7, and "ok 2 - name # SKIP" in 2.
+RESULT = re.compile(r"(ok|not ok) (\d+) (-|# SKIP) (.*?)( # SKIP\b.*)?")
 # cmocka cuts a long message off without a newline, so a failure can begin in the middle of a line.
 LATE_FAILURE = re.compile(r"(.*\S)(not ok \d+ - .*)")
 NEEDS = re.compile(r"# needs (package|feature): (.*)")  # written by tests/harness/skip.h
@@ -203,7 +203,7 @@ class Run:
         self.test_began = now
         self.finished += 1
 
-        if result[3] == "# SKIP":
+        if result[3] == "# SKIP" or (result[1] == "ok" and result[5]):
             self.skipped += 1
         elif result[1] == "ok":
             self.passed += 1

@@ -251,6 +251,8 @@ static const struct report {
     { "a skip of cmocka 1.1.7 names its package",
       "echo '1..2\n# needs package: zsh\nok 1 # SKIP a\nok 2 - b'", 0,
       "apt-get install zsh\n1 passed, 0 failed, 1 skipped\n" },
+    { "a skip of cmocka 2 is no pass", "echo '1..2\nok 1 - a\nok 2 - b # SKIP'", 0,
+      "\n1 passed, 0 failed, 1 skipped\n" },
     { "a failed test is named", "echo '1..1\nnot ok 1 - a'", 1, "program: a\n0 passed, 1 failed" },
     { "a program without tests fails", "true", 1, "\n0 passed, 1 failed" },
     { "a program that ends early fails", "echo '1..2\nok 1 - a'", 1, "after 1 of 2 tests" },
@@ -383,8 +385,17 @@ static void short_suite_builds_no_program_without_short_tests(void **state)
     free(output);
 }
 
+/* Folders have these names. `make -pq` prints the rules without running them. */
+static void make_check_and_make_tests_run_the_tests(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(system("test \"$(make -pq Makefile | grep -cE '^(check|tests): test$')\" = 2"),
+                     0);
+}
+
 int main(void)
 {
+    GROUP_TEST(make_check_and_make_tests_run_the_tests);
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX(short_suite_builds_no_program_without_short_tests));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(runner_runs_a_single_test));
