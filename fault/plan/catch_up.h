@@ -14,17 +14,23 @@
  *        (CP3) a new leader may start again from the end of its log, but not after the step's
  *              first deadline. Otherwise, endless elections would count as progress
  *        (CP4) a follower whose position is hidden counts as making progress, as long as it may lag
- *              and gets messages that may be appends. */
+ *              and gets messages that may be appends
+ *        (CP5) progress is only assumed, unless Ringside has seen both the move and the lag. For
+ *              example, a leader that always has entries to send may have a backlog, but it may
+ *              also have a load. */
 #ifndef FAULT_PLAN_CATCH_UP_H
 #define FAULT_PLAN_CATCH_UP_H
 
 #include "check/stall/evidence.h"
 #include "fault/plan/expect.h"
 
+enum catch_up_progress { CATCH_UP_NONE, CATCH_UP_ASSUMED, CATCH_UP_SEEN }; /* in rising order */
+
 /* A zeroed watch has no sample. */
 struct catch_up {
     uint64_t sampled_ns;    /* on the cluster clock */
     uint64_t leader_index;  /* the end of the leader's log at that time, or 0 if it is unknown */
+    uint64_t known_index;   /* the same, or else the highest position of a follower at that time */
     uint64_t term;          /* the highest one at the first deadline */
     bool has_seen_progress; /* otherwise, any progress so far was only assumed (CP4) */
     struct follower_records {
@@ -33,9 +39,10 @@ struct catch_up {
     } follower[PEER_MAX + 1];
 };
 
-/* Take a sample, and return true if a follower has made progress since the previous one. Samples
+/* Take a sample, and return the best progress of any follower since the previous one. Samples
  * must be several heartbeats apart. `is_overdue` says that the first deadline has passed. */
-bool catch_up_sample(struct catch_up *watch, const struct expect_view *view,
-                     const struct evidence *evidence, uint64_t now_ns, bool is_overdue);
+enum catch_up_progress catch_up_sample(struct catch_up *watch, const struct expect_view *view,
+                                       const struct evidence *evidence, uint64_t now_ns,
+                                       bool is_overdue);
 
 #endif

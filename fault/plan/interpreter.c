@@ -195,6 +195,7 @@ static void begin_step(struct interpreter *run, const struct step *step)
     run->now_ns = run->backend->now(run->backend->state);
     run->has_step_begun = true;
     run->step_start_ns = run->lag_start_ns = run->progress_ns = run->next_sample_ns = run->now_ns;
+    run->doubtful_progress_ns = run->now_ns;
     run->catch_up = (struct catch_up){ 0 };
     run->is_renewed = false;
     run->livelock_turns = 0;

@@ -29,6 +29,16 @@ static bool is_too_busy(const struct interpreter *run, const struct expect_view 
     return view->counts.turns - run->last_advance.turns > usual_turns + LIVELOCK_TURNS;
 }
 
+/* Virtual time is cheap, so there we can give a program the benefit of the doubt for minutes. In
+ * real time, the user would have to sit through them. */
+static void note_progress(struct interpreter *run, enum catch_up_progress progress)
+{
+    if (progress == CATCH_UP_NONE) return;
+
+    if (progress == CATCH_UP_SEEN || run->backend->is_virtual) run->progress_ns = run->now_ns;
+    else run->doubtful_progress_ns = run->now_ns;
+}
+
 void interpreter_watch_progress(struct interpreter *run)
 {
     const struct backend *backend = run->backend;
@@ -40,11 +50,13 @@ void interpreter_watch_progress(struct interpreter *run)
     bool is_first = run->next_sample_ns == run->step_start_ns;
     run->next_sample_ns = run->now_ns + interpreter_patience_ns(run, SAMPLE_INTERVAL_NS);
 
-    bool catches_up = catch_up_sample(&run->catch_up, &view, backend->evidence(backend->state),
-                                      backend->cluster_now(backend->state), run->is_renewed);
-    if (catches_up && run->plan->renews_deadlines) run->progress_ns = run->now_ns;
+    enum catch_up_progress progress =
+        catch_up_sample(&run->catch_up, &view, backend->evidence(backend->state),
+                        backend->cluster_now(backend->state), run->is_renewed);
+    if (run->plan->renews_deadlines) note_progress(run, progress);
 
-    bool has_advanced = catches_up || view.counts.commits > run->last_advance.commits;
+    bool has_advanced =
+        progress != CATCH_UP_NONE || view.counts.commits > run->last_advance.commits;
     if (is_first || has_advanced)
         run->last_advance = (struct advance){ run->now_ns, view.counts.turns, view.counts.commits };
     run->livelock_turns = is_too_busy(run, &view) ? view.counts.turns - run->last_advance.turns : 0;
@@ -59,14 +71,23 @@ static uint64_t shorten(const struct interpreter *run, uint64_t wait_ns)
     return MIN_OF(wait_ns, interpreter_patience_ns(run, HASTY_DEADLINE_NS));
 }
 
-bool interpreter_renew_deadline(struct interpreter *run)
+/* Return until when progress at `progress_ns` lets the step wait, which takes at most `max_ns`. */
+static uint64_t renewed_deadline_ns(const struct interpreter *run, uint64_t progress_ns,
+                                    uint64_t max_ns)
 {
-    if (run->progress_ns == run->step_start_ns) return false;
+    if (progress_ns == run->step_start_ns) return run->step_start_ns;
 
     uint64_t renewal_ns = shorten(run, interpreter_patience_ns(run, RENEWAL_NS));
-    uint64_t until_ns = MIN_OF(run->progress_ns + renewal_ns,
-                               run->step_start_ns + interpreter_patience_ns(run, STEP_MAX_NS));
-    run->is_renewed = !interpreter_has_reached(run, until_ns);
+    return MIN_OF(progress_ns + renewal_ns, run->step_start_ns + max_ns);
+}
+
+bool interpreter_renew_deadline(struct interpreter *run, uint64_t within_ns)
+{
+    uint64_t certain_ns =
+        renewed_deadline_ns(run, run->progress_ns, interpreter_patience_ns(run, STEP_MAX_NS));
+    uint64_t doubtful_ns = renewed_deadline_ns(run, run->doubtful_progress_ns, 2 * within_ns);
+
+    run->is_renewed = !interpreter_has_reached(run, MAX_OF(certain_ns, doubtful_ns));
     return run->is_renewed;
 }
 
@@ -77,7 +98,7 @@ bool interpreter_gives_up_early(struct interpreter *run, uint64_t within_ns)
     uint64_t short_ns = shorten(run, within_ns);
     if (short_ns == within_ns || !interpreter_has_reached(run, run->step_start_ns + short_ns))
         return false;
-    return !interpreter_renew_deadline(run);
+    return !interpreter_renew_deadline(run, within_ns);
 }
 
 void interpreter_describe_livelock(const struct interpreter *run, struct out *out)

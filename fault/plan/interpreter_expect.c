@@ -374,7 +374,7 @@ bool interpreter_run_expect(struct interpreter *run, const struct step *step)
     bool awaits_answer =
         is_unanswered && (run->pending != NULL || interpreter_may_wait_for_client(run));
     if (awaits_answer || !interpreter_has_reached(run, until_ns) ||
-        interpreter_renew_deadline(run)) {
+        interpreter_renew_deadline(run, within_ns)) {
         if (step->expect != EXPECT_VALUE) keep_watching(run);
         return false;
     }

@@ -75,8 +75,10 @@ struct interpreter {
     peer_set restarting;        /* the peers that a `restart` is still waiting for */
     uint64_t report_due_ns;     /* a change is done, and the voters must show it by then; or 0 */
     struct expect_view before_change; /* the cluster when the change was sent */
-    uint64_t burst_left;     /* its operations that had not succeeded at the last poll, or 0 */
-    uint64_t progress_ns;    /* when the step last made progress, or else its start */
+    uint64_t burst_left;  /* its operations that had not succeeded at the last poll, or 0 */
+    uint64_t progress_ns; /* when the step last made progress, or else its start */
+    /* the same for progress in real time that Ringside could only assume (CP5) */
+    uint64_t doubtful_progress_ns;
     uint64_t next_sample_ns; /* for `catch_up` */
     bool is_renewed;         /* progress has carried the step past its deadline */
     struct catch_up catch_up;
@@ -126,9 +128,10 @@ struct expect_counts interpreter_counts_now(const struct interpreter *run);
 
 /* Call this at each poll at which the current step waits. */
 void interpreter_watch_progress(struct interpreter *run);
-/* Call this while a step waits past its deadline. Return true if it may wait longer, because the
- * plan has `deadlines renewed`, and a follower has just made progress (fault/plan/catch_up.h). */
-bool interpreter_renew_deadline(struct interpreter *run);
+/* Call this while a step waits past its deadline, which is `within_ns` after its start. Return true
+ * if it may wait longer, because the plan has `deadlines renewed`, and a follower has just made
+ * progress (fault/plan/catch_up.h). In real time, assumed progress at most doubles the deadline. */
+bool interpreter_renew_deadline(struct interpreter *run, uint64_t within_ns);
 /* Call this while a step needs the cluster to make progress within `within_ns` of its start. Return
  * true if it should fail before that time, because of a livelock or because the run is hasty. */
 bool interpreter_gives_up_early(struct interpreter *run, uint64_t within_ns);

@@ -91,7 +91,8 @@ static void fail_operation(struct interpreter *run, const struct step *step,
 static bool may_try_again(struct interpreter *run, const struct step *step,
                           const struct answer *answer)
 {
-    if (answer->unanswered && interpreter_renew_deadline(run)) return true;
+    uint64_t give_up_ns = interpreter_patience_ns(run, COMMAND_GIVE_UP_NS);
+    if (answer->unanswered && interpreter_renew_deadline(run, give_up_ns)) return true;
 
     /* only a server's client does not try the other peers by itself */
     if (answer->status != HISTORY_UNKNOWN || step->command->verb == VERB_GET) return false;
@@ -100,8 +101,7 @@ static bool may_try_again(struct interpreter *run, const struct step *step,
     bool is_pinned = step->command->groups > 0;
     if (!program_has(view.coverage.program, USES_SCRIPT) || is_pinned) return false;
 
-    bool has_time =
-        run->now_ns - run->step_start_ns < interpreter_patience_ns(run, COMMAND_GIVE_UP_NS);
+    bool has_time = run->now_ns - run->step_start_ns < give_up_ns;
     return has_time || run->failed_attempts + 1 < peer_count(view.live);
 }
 

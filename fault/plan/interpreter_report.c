@@ -246,16 +246,13 @@ static const char *hint_for(const struct interpreter *run, const struct step *st
         return "if elections take more than 1s, declare `election_timeout_ms`";
     if (may_only_elect(diagnosis))
         return "if the node serves no clients yet, declare `elections_only`";
-    return NULL;
-}
 
-static uint32_t stalled_peer(const struct diagnosis *diagnosis)
-{
-    peer_set named = diagnosis->source == SOURCE_FINDINGS ? diagnosis->findings[0].peers : 0;
-    if ((named & diagnosis->working) == 0) named = peer_bit(diagnosis->focus);
-
-    named &= diagnosis->working;
-    return named != 0 ? (uint32_t)__builtin_ctzll(named) : PEER_NONE;
+    bool may_be_catching_up = run->doubtful_progress_ns > run->progress_ns;
+    if (!may_be_catching_up) return NULL;
+    if (coverage_has(diagnosis->facts.coverage, STATE_BIT(NEXT_INDEX)))
+        return "if the cluster only needs more time, use `ringside sim`, which waits longer";
+    return "to show whether a follower is still catching up, report `next_index`, or "
+           "use `ringside sim`, which waits longer";
 }
 
 /* Return true if the step would have failed with any program, and on any machine. */

@@ -2,6 +2,7 @@
 """The template, but as slow as Figure 2 allows: each heartbeat carries one entry, and each rejection goes back by one.
 
 With `starts-over` or `resigns`, it loses its way back after 40 rejections, which is a livelock.
+With `never-commits`, it only replicates.
 """
 import os
 import sys
@@ -33,6 +34,10 @@ class Raft(raft.Raft):
             self.next_index[src] = max(self.next_index[src] - 1, self.match_index[src] + 1)
             if len(self.log) - self.next_index[src] > 40:
                 self.lose_way(src)
+
+    def commit_majority(self):
+        if "never-commits" not in sys.argv:
+            super().commit_majority()
 
     def lose_way(self, node):
         if "starts-over" in sys.argv:
