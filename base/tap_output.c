@@ -15,7 +15,7 @@ enum { SUBTEST_INDENT = 4 };
 
 static const struct tap_notation *notation(const struct tap *tap)
 {
-    return tap->style == TAP_PIPE ? &tap_pipe_notation : &tap_terminal_notation;
+    return tap->style == TAP_PROTOCOL ? &tap_protocol_notation : &tap_text_notation;
 }
 
 void tap_put(const struct tap *tap, const char *format, ...)
@@ -34,25 +34,33 @@ void tap_end_line(const struct tap *tap)
     if (tap->file != NULL) fflush(tap->file);
 }
 
-struct tap tap_open(FILE *file, bool is_verbose)
+struct tap tap_open(FILE *file, bool is_verbose, bool wants_tap)
 {
     const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
     bool is_terminal = isatty(fileno(file));
     bool refuses_color =
         (no_color != NULL && no_color[0] != '\0') || (term != NULL && strcmp(term, "dumb") == 0);
-    enum tap_style terminal_style = is_verbose ? TAP_VERBOSE_TERMINAL : TAP_BRIEF_TERMINAL;
+
+    enum tap_style style = is_verbose ? TAP_VERBOSE_TEXT : TAP_BRIEF_TEXT;
+    if (wants_tap || getenv("HARNESS_ACTIVE") != NULL) style = TAP_PROTOCOL;
+
     return (struct tap){ .file = file,
-                         .style = is_terminal ? terminal_style : TAP_PIPE,
+                         .style = style,
                          .is_verbose = is_verbose,
                          .has_color = is_terminal && !refuses_color,
-                         .columns = terminal_columns(fileno(file)),
+                         .columns = is_terminal ? terminal_columns(fileno(file)) : 0,
                          .began_ns = real_now_ns() };
+}
+
+struct tap tap_plain_text(FILE *file)
+{
+    return (struct tap){ .file = file, .style = TAP_BRIEF_TEXT };
 }
 
 struct tap *tap_detail(struct tap *tap)
 {
     static struct tap silent;
-    return tap->style == TAP_BRIEF_TERMINAL ? &silent : tap;
+    return tap->style == TAP_BRIEF_TEXT ? &silent : tap;
 }
 
 static struct tap indented(const struct tap *tap, int spaces)
@@ -103,6 +111,9 @@ void tap_point(struct tap *tap, bool ok, const char *format, ...)
     tap->points++;
     tap->failed += !ok;
     notation(tap)->point(tap, ok, text);
+
+    struct tap copy = tap_plain_text(tap->copy);
+    notation(&copy)->point(&copy, ok, text);
 }
 
 void tap_skip(struct tap *tap, const char *name, const char *reason)
@@ -142,6 +153,7 @@ void tap_tally(struct tap *tap, enum tap_color color, const char *text)
 
 static void put_lines(const struct tap *tap, struct comment comment, const char *lines)
 {
+    struct tap copy = tap_plain_text(tap->copy);
     char *text, *save = NULL;
     CHECK(asprintf(&text, "%s%s", comment.label != NULL ? " " : "", lines) >= 0);
 
@@ -149,6 +161,7 @@ static void put_lines(const struct tap *tap, struct comment comment, const char 
          line = strtok_r(NULL, "\n", &save)) {
         text_replace_controls(line);
         notation(tap)->comment(tap, comment, line);
+        notation(&copy)->comment(&copy, comment, line);
         comment.label = NULL;
     }
     free(text);

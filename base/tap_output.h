@@ -1,4 +1,4 @@
-/* base/tap_output.h - writes test results: as TAP version 13, or for a person at a terminal.
+/* base/tap_output.h - writes test results: as text for people, or as TAP version 13.
  * Owns   the kinds of output: test points, comments, YAML blocks and subtests.
  * Leaves their look to base/tap_output_internal.h, and the content to its callers. */
 #ifndef BASE_TAP_OUTPUT_H
@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-enum tap_style { TAP_PIPE, TAP_VERBOSE_TERMINAL, TAP_BRIEF_TERMINAL };
+enum tap_style { TAP_PROTOCOL, TAP_VERBOSE_TEXT, TAP_BRIEF_TEXT };
 
 /* With only `file` set, it writes TAP. A zeroed struct is silent. */
 struct tap {
@@ -16,17 +16,21 @@ struct tap {
     int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
     enum tap_style style;
     bool is_verbose, has_color;
-    int columns;           /* of the terminal */
+    int columns;           /* of the terminal, or 0 if lines are not wrapped */
     char unexplained[512]; /* the name of a failed test whose point waits for tap_cause(), or "" */
     uint64_t began_ns;
     uint32_t points, failed;
+    FILE *copy; /* also gets the test points and comments, as plain text; or NULL */
 };
 enum tap_color { TAP_BOLD, TAP_GREEN, TAP_YELLOW, TAP_RED };
 
-/* Choose the notation for `file`. A terminal is brief unless `is_verbose`, and has colors unless
- * NO_COLOR is set or TERM is dumb. */
-struct tap tap_open(FILE *file, bool is_verbose);
-/* Return the writer for comments that few readers need. In a brief terminal, it is silent. */
+/* Choose the notation for `file`. It is TAP if `wants_tap` is true or HARNESS_ACTIVE is set, as
+ * prove(1) does. Otherwise, it is text, which is brief unless `is_verbose`. Only in a terminal is
+ * that text wrapped, and it has colors there unless NO_COLOR is set or TERM is dumb. */
+struct tap tap_open(FILE *file, bool is_verbose, bool wants_tap);
+/* Return a writer of brief text without colors or wrapping. It is silent if `file` is NULL. */
+struct tap tap_plain_text(FILE *file);
+/* Return the writer for comments that few readers need. In brief text, it is silent. */
 struct tap *tap_detail(struct tap *tap);
 /* Write the version, and the number of test points to come. */
 void tap_begin(struct tap *tap, size_t points);
@@ -36,7 +40,7 @@ struct tap tap_subtest(struct tap *tap, const char *name);
 void tap_skip(struct tap *tap, const char *name, const char *reason);
 /* Tell a program that no more test points follow. */
 void tap_bail_out(struct tap *tap, const char *reason);
-/* End a terminal's output with `text` and the time since tap_open(). */
+/* End the text for people with `text` and the time since tap_open(). */
 void tap_tally(struct tap *tap, enum tap_color color, const char *text);
 
 /* Write "ok 3 - NAME" or "not ok 3 - NAME". */
@@ -70,7 +74,7 @@ struct tap tap_yaml_list(struct tap *tap, const char *key, size_t count);
 void tap_yaml_item(struct tap *list, const char *text);
 void tap_yaml_seconds(struct tap *tap, const char *key, double seconds);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
-/* Say what takes time. A terminal shows `text` until a call with NULL; a file gets a comment. */
+/* Say what takes time. The progress line has `text` until a call with NULL; TAP gets a comment. */
 void tap_progress(struct tap *tap, const char *text);
 void tap_yaml_null(struct tap *tap, const char *key); /* writes "KEY: null" */
 void tap_yaml_end(struct tap *tap);

@@ -1,4 +1,4 @@
-/* base/tap_output_internal.h - the interface of the two output formats, TAP and terminal. Only
+/* base/tap_output_internal.h - the interface of the two output formats, TAP and text. Only
  * base/tap_*.c include this file. */
 #ifndef BASE_TAP_OUTPUT_INTERNAL_H
 #define BASE_TAP_OUTPUT_INTERNAL_H
@@ -25,7 +25,7 @@ struct tap_notation {
     void (*progress)(struct tap *tap, const char *text);
     void (*tally)(const struct tap *tap, enum tap_color color, const char *text);
 };
-extern const struct tap_notation tap_pipe_notation, tap_terminal_notation;
+extern const struct tap_notation tap_protocol_notation, tap_text_notation;
 
 /* Write a part of a line, unless `tap` is silent. */
 void tap_put(const struct tap *tap, const char *format, ...) __attribute__((format(printf, 2, 3)));

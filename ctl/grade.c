@@ -2,6 +2,7 @@
 #include "base/process/interrupt.h"
 #include "ctl/grade/grade_report.h"
 #include "ctl/runner/junit.h"
+#include "ctl/runner/result_print.h"
 #include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
 #include "host/process/child.h"
@@ -60,6 +61,22 @@ static void leave(void *context)
     grade_runner_close(&grading->runner);
 }
 
+/* Keep the steps and the files of a failure for JUnit. */
+static void keep_verdict(const struct grade_result *result, struct failure_list *failures)
+{
+    if (result->failed == NULL || failures->distinct_count == 0) return;
+
+    size_t bytes;
+    FILE *file = open_memstream(&failures->distinct->verdict, &bytes);
+    CHECK_ALLOCATED(file);
+
+    struct tap tap = tap_plain_text(file);
+    result_print_failure(result->failed->id.text, result->failed, &tap);
+    result_print_logs(&result->artifacts, &tap);
+    result_print_recording(&result->artifacts, &tap);
+    CHECK(fclose(file) == 0);
+}
+
 static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
 {
     struct grading *grading = context;
@@ -68,6 +85,8 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
     grade_report_add(&grade->report, &grade->suite.tests[index], &result);
     grade->has_machine_error |=
         caveat_list_find(&result.totals->caveats, CAVEAT_FAILED_STORAGE) != NULL;
+
+    keep_verdict(&result, &grading->summary.tests[index].failures);
 
     /* a test that was not checked earns no pass, so it must not look skipped */
     enum junit_status problem = result.verdict == GRADE_FAILED ? JUNIT_FAILED : JUNIT_ERROR;
@@ -220,7 +239,7 @@ static err_t check_sandbox(void)
 static err_t grade_submissions(struct grade *grade)
 {
     grade->report.program = &grade->options.shared.program;
-    grade->report.tap = tap_open(stdout, false);
+    grade->report.tap = test_options_tap(&grade->options);
     grade->report.has_sandbox = !grade->no_sandbox;
     if (!grade->no_sandbox && check_sandbox() != ERR_OK) return ERR_SYSTEM;
 
@@ -333,7 +352,7 @@ static int run(struct grade *grade, char **arguments, size_t count)
     err_t err = suite_begin(&grade->options);
     if (err == ERR_OK) err = take_arguments(grade, arguments, count);
     if (err == ERR_OK) err = choose_tests(grade);
-    int code = err == ERR_OK ? grade_all(grade) : subcommand_fail("grade");
+    int code = err == ERR_OK ? grade_all(grade) : suite_fail("grade", &grade->options, NULL);
 
     free(grade->tests);
     grade_suite_free(&grade->suite);
@@ -352,6 +371,8 @@ static const struct option_row option_rows[] = {
     { JOBS_OPTION(grade, options.workers,
                   "number of tests that run at once (default: one per allowed CPU)") },
     { INCLUDES(grade, options, test_options, test_option_rows) },
+    { "verbose", 'v', NULL, "print a table with the time of each test, and all notes",
+      SETS_FLAG(grade, options.is_verbose) },
     { .heading = "Sandbox" },
     { "allow", 0, "PATH",
       "let nodes read PATH, besides the files that COMMAND names; can be repeated",

@@ -2,6 +2,7 @@
 #include "ctl/subcommands.h"
 
 #include "base/base.h"
+#include "base/process/interrupt.h"
 #include "base/suggestion.h"
 #include "ctl/help.h"
 #include "ctl/options/options.h"
@@ -95,5 +96,10 @@ int main(int argc, char **argv)
     }
     /* make a write past `ulimit -f` fail with an error, like a write to a full disk */
     signal(SIGXFSZ, SIG_IGN);
-    return output_finish(run(argc, argv));
+    int code = output_finish(run(argc, argv));
+
+    /* a failure is the more important news, so it keeps its exit code */
+    bool has_found_failure = code == EXIT_UNMET || code == EXIT_UNSAFE;
+    if (!has_found_failure) interrupt_pass_on();
+    return code;
 }

@@ -1,13 +1,14 @@
-/* ctl/run.c - `ringside run`: parse the command line, load all plans, and run them in order. */
+/* ctl/run.c - `ringside run`: parse the command line, load all plans, and run them. */
 #include "base/process/interrupt.h"
 #include "ctl/modes/real_mode.h"
 #include "ctl/subcommands.h"
 
 #include <limits.h>
 
-static err_t check_options(struct test_options *options, const char *name, size_t plans)
+static err_t check_options(struct test_options *options, const char *name,
+                           const struct plan_files *files)
 {
-    if (plans == 0 && !options->has_seeds)
+    if (files->count == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside run --seeds 1..10");
 
@@ -17,9 +18,14 @@ static err_t check_options(struct test_options *options, const char *name, size_
                        file);
     if (options->has_seeds && name != NULL)
         return err_set(ERR_INPUT, "--name and --seeds cannot be combined");
-    if (options->workers > 1 && !options->has_seeds)
-        return err_set(ERR_INPUT, "--jobs requires --seeds");
-    return test_options_check(options, plans);
+    if (options->workers > 1 && name != NULL)
+        return err_set(ERR_INPUT, "--name requires --jobs 1, because clusters cannot share a name");
+
+    bool is_one_run = !options->has_seeds && files->count == 1 && !files->has_folder;
+    if (is_one_run && options->time_limit_ns != TIME_NEVER)
+        return err_set(ERR_INPUT, "--for requires --seeds or several plans, because it never ends "
+                                  "a plan that has begun");
+    return test_options_check(options, files);
 }
 
 static int run(struct test_options *options, const char *name, char **arguments, size_t count)
@@ -28,13 +34,14 @@ static int run(struct test_options *options, const char *name, char **arguments,
     struct plan_files files = { "run", .program = shared->program.kind };
     err_t err = suite_begin(options);
     if (err == ERR_OK) err = plan_files_add(&files, arguments, count);
-    if (err == ERR_OK) err = check_options(options, name, files.count);
+    if (err == ERR_OK) err = check_options(options, name, &files);
     if (err == ERR_OK) err = plan_files_load(&files, options->has_seed ? &options->seed : NULL);
     if (err == ERR_OK) err = event_log_open(shared->log_path, false, &shared->log);
 
     interrupt_catch();
     if (err == ERR_OK) err = shared_options_build_node(shared);
-    int code = err == ERR_OK ? real_mode_run(options, name, &files) : subcommand_fail("run");
+    int code =
+        err == ERR_OK ? real_mode_run(options, name, &files) : suite_fail("run", options, &files);
 
     plan_files_free(&files);
     return event_log_close(shared->log, "run", code);
@@ -49,7 +56,8 @@ static const struct option_row option_rows[] = {
     { .heading = "What to test" }, /* the help begins with this group */
     { INCLUDES(command_line, options, test_options, seed_option_rows) },
     { .heading = "Which runs" },
-    { JOBS_OPTION(command_line, options.workers, "number of seeds that run at once (default: 1)") },
+    { JOBS_OPTION(command_line, options.workers,
+                  "number of seeds or plans that run at once (default: 1)") },
     { INCLUDES(command_line, options, test_options, test_option_rows) },
     { INCLUDES(command_line, options.shared, shared_options, shared_option_rows) },
     { INCLUDES(command_line, options.shared, shared_options, server_option_rows) },
@@ -65,8 +73,7 @@ const struct syntax run_syntax = {
     "PLAN...\n--seeds A..B [PLAN...]",
     "Run plans on real processes and print a verdict for each.\v"
     "If PLAN is a folder, all plans in it are run. If PLAN is -, the plan is read from standard "
-    "input. All plans are read before the first one runs. If the output goes to a pipe or a file, "
-    "its format is TAP 13.\n\n"
+    "input. All plans are read before the first one runs.\n\n"
     "If a plan fails, Ringside saves a trace and a recording in $TMPDIR or /tmp, and prints their "
     "names. With --seeds, each failure gets its own folder there. A run in real time is not "
     "reproducible, so its plan is not shrunk." EXIT_CODES_HELP,

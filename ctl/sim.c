@@ -32,10 +32,14 @@ static err_t check_debugger(struct command_line *line)
     if (options->has_seeds && options->from != options->to)
         return err_set(ERR_INPUT, "--debug requires a single seed");
 
-    const char *file = output_option(&options->shared);
-    if (options->json_path != NULL) file = "--json";
-    if (options->junit_path != NULL) file = "--junit";
-    if (file != NULL) return err_set(ERR_INPUT, "--debug cannot be combined with %s", file);
+    /* these choose the run, or turn off something that --debug omits anyway */
+    static const char *const useful[] = { "debug",  "seeds",   "seed",   "peers",     "node",
+                                          "course", "part",    "go",     "go-args",   "race",
+                                          "tests",  "buggify", "ignore", "no-shrink", "no-blame",
+                                          "strict", NULL };
+    const char *other = options_given_other_than(useful);
+    if (options->is_strict && line->tests == NULL) other = "strict";
+    if (other != NULL) return err_set(ERR_INPUT, "--debug cannot be combined with --%s", other);
 
     debugger->is_for_go = options->shared.is_for_debugger = program_has(program, IS_BUILT);
     return debugger_check(debugger);
@@ -65,12 +69,12 @@ static err_t check_tests(struct command_line *line)
         return err_set(ERR_INPUT, "--tests requires --course and --seeds, for example: ringside "
                                   "sim --course . --tests 3A --seeds 1..100");
 
-    return test_options_check(&line->options, 0);
+    return test_options_check(&line->options, &(struct plan_files){ 0 });
 }
 
 static int run_tests(struct command_line *line)
 {
-    if (check_tests(line) != ERR_OK) return subcommand_fail("sim");
+    if (check_tests(line) != ERR_OK) return suite_fail("sim", &line->options, NULL);
 
     interrupt_catch();
     return course_mode_run(&line->options, line->tests);
@@ -78,28 +82,17 @@ static int run_tests(struct command_line *line)
 
 /* ---- shards ---- */
 
-/* Return an option that only the shards can follow, or NULL if there is none. */
-static const char *shard_option(const struct test_options *options)
-{
-    if (options->shared.ignored.count > 0) return "--ignore";
-    if (buggify_choice_is_made(&options->shared.buggify)) return "--buggify";
-    if (options->has_seeds) return "--seeds";
-    if (options->has_seed) return "--seed";
-    if (options->peers != 0) return "--peers";
-    if (options->shard_text != NULL) return "--shard";
-    if (options->shared.bug != NULL) return "--bug";
-    if (options->shared.detects_races) return "--race";
-    return output_option(&options->shared);
-}
-
 static err_t check_merge(const struct command_line *line)
 {
-    const char *option = shard_option(&line->options), *json = line->options.json_path;
+    static const char *const useful[] = {
+        "merge", "strict", "json", "junit", "verbose", "tap", NULL
+    };
+    const char *option = options_given_other_than(useful), *json = line->options.json_path;
     if (line->argument_count == 0)
         return err_set(ERR_INPUT,
                        "--merge expects files, for example: ringside sim --merge result-*.json");
     if (option != NULL)
-        return err_set(ERR_INPUT, "%s changes the runs; give it to each shard instead of --merge",
+        return err_set(ERR_INPUT, "--%s changes the runs; give it to each shard instead of --merge",
                        option);
 
     struct stat file;
@@ -118,18 +111,17 @@ static int merge(const struct command_line *line)
 
 /* ---- plans ---- */
 
-static err_t check_options(struct test_options *options, size_t plans)
+static err_t check_options(struct test_options *options, const struct plan_files *files)
 {
+    size_t plans = files->count;
     if (plans == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
-    if (options->shared.program.command != NULL && options->shared.bug != NULL)
-        return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
     if (options->debugger.is_wanted && plans > 1)
         return err_set(ERR_INPUT, "--debug requires a single plan");
     if (options->runs_twice && !options->has_seeds)
         return err_set(ERR_INPUT, "--twice requires --seeds; give a plan's own seed, or else 1");
-    return test_options_check(options, plans);
+    return test_options_check(options, files);
 }
 
 /* Start the nodes for each plan that needs a declaration, and refuse it if they do not make it. */
@@ -167,7 +159,7 @@ static int run_plans(struct command_line *line)
     struct shared_options *shared = &options->shared;
     struct plan_files files = { .program = shared->program.kind, .is_virtual = true };
     err_t err = plan_files_add(&files, line->arguments, line->argument_count);
-    if (err == ERR_OK) err = check_options(options, files.count);
+    if (err == ERR_OK) err = check_options(options, &files);
     if (err == ERR_OK) err = plan_files_load(&files, options->has_seed ? &options->seed : NULL);
 
     struct virtual_nodes *nodes = NULL;
@@ -176,7 +168,8 @@ static int run_plans(struct command_line *line)
     if (err == ERR_OK) err = open_nodes(shared, &files, &nodes);
     if (err == ERR_OK && !options->has_seeds) /* a range opens it only for a failure */
         err = event_log_open(shared->log_path, false, &shared->log);
-    int code = err == ERR_OK ? sim_mode_run(options, nodes, &files) : subcommand_fail("sim");
+    int code =
+        err == ERR_OK ? sim_mode_run(options, nodes, &files) : suite_fail("sim", options, &files);
 
     if (nodes != NULL) virtual_nodes_close(nodes);
     plan_files_free(&files);
@@ -201,7 +194,8 @@ static const struct option_row option_rows[] = {
     { INCLUDES(command_line, options, test_options, seed_option_rows) },
     { .heading = "Which runs" },
     { JOBS_OPTION(command_line, options.workers,
-                  "number of processes that run seeds (default: one per allowed CPU)") },
+                  "number of seeds or plans that run at once (default: one per allowed CPU with "
+                  "--seeds, and otherwise 1)") },
     { INCLUDES(command_line, options, test_options, test_option_rows) },
     { .heading = "Which runs" },
     { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
@@ -213,7 +207,7 @@ static const struct option_row option_rows[] = {
     { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
       SETS_FLAG(command_line, should_merge) },
     { .heading = "Failures" },
-    { "no-shrink", 0, NULL, "report and record a failed plan without shrinking it",
+    { "no-shrink", 0, NULL, "do not search for the smallest plan after a failure",
       SETS_FLAG(command_line, options.no_shrink) },
     { "no-blame", 0, NULL,
       "do not repeat a failed run to find a lab's lines and preemptions, or the cause of a stall",
@@ -239,11 +233,11 @@ const struct syntax sim_syntax = {
     "real processes, but the network and the disks are simulated. That is usually hundreds of "
     "times faster than real time, and the same seed always gives the same run.\v"
     "If PLAN is a folder, all plans in it are run. If PLAN is -, the plan is read from standard "
-    "input. If the output goes to a pipe or a file, its format is TAP 13.\n\n"
-    "If a plan fails, Ringside shrinks it to the smallest plan that fails for the same reason. It "
-    "saves that plan, a trace and a recording in $TMPDIR or /tmp, or next to the file of --record. "
-    "The trace, the recording and the files of options such as --log show the run of your PLAN as "
-    "you wrote it. For a random plan, they show the run of the smallest plan." EXIT_CODES_HELP,
+    "input.\n\n"
+    "If a run fails, Ringside prints its verdict at once. It then shrinks the plan to the smallest "
+    "one that fails for the same reason. It saves that plan, a trace and a recording in $TMPDIR or "
+    "/tmp, or next to the file of --record. The trace, the recording and the files of options such "
+    "as --log show the run of the verdict." EXIT_CODES_HELP,
     0,
     INT_MAX,
     .examples = { "ringside sim my.plan", "ringside sim --seeds 1..1000",
@@ -268,6 +262,6 @@ int sim_main(int argc, char **argv)
     if (check_debugger(&line) != ERR_OK) return subcommand_fail("sim");
     if (line.should_merge && line.tests == NULL) return merge(&line);
     if (suite_begin(options) != ERR_OK) return subcommand_fail("sim");
-    if (check_buggify(&line) != ERR_OK) return subcommand_fail("sim");
+    if (check_buggify(&line) != ERR_OK) return suite_fail("sim", options, NULL);
     return line.tests != NULL ? run_tests(&line) : run_plans(&line);
 }

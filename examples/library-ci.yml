@@ -11,7 +11,15 @@ jobs:
         with: { repository: "${{ vars.RINGSIDE }}", path: ringside }
       - run: sudo apt-get update && sudo apt-get build-dep -y ./ringside && sudo make -C ringside install
       # Build your adapter here (docs/testing-a-library.md).
-      - run: ringside sim --node ./adapter --seeds 1..1000 --for 600s --strict --junit /tmp/ringside-results.xml
+      # The log gets one line for each plan that passes, the whole verdict for a failure, and a total:
+      #   ok   plans/failover.plan: 23 operations, 1 kill, 2 elections
+      #   ok   plans/restart.plan: 2 operations, 3 kills, 2 elections
+      #   2 passed in 0.41 s
+      - name: Your own plans
+        if: hashFiles('plans/*.plan') != ''
+        run: ringside sim --node ./adapter plans/ --jobs 4 --strict --junit /tmp/ringside-plans.xml
+      - name: Random plans
+        run: ringside sim --node ./adapter --seeds 1..1000 --for 600s --strict --junit /tmp/ringside-seeds.xml
       - if: failure()
         uses: actions/upload-artifact@v4
         with: { name: failures, path: "/tmp/ringside-*.*" }

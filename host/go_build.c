@@ -82,6 +82,7 @@ static size_t read_output(int fd, char output[OUTPUT_SIZE])
 {
     size_t length = 0;
     while (length < OUTPUT_SIZE - 1 && !interrupt_has_arrived()) {
+        progress_line_poll();
         if (poll(&(struct pollfd){ fd, .events = POLLIN }, 1, POLL_MS) <= 0) continue;
 
         ssize_t bytes = read(fd, output + length, OUTPUT_SIZE - 1 - length);
@@ -312,6 +313,7 @@ static err_t begin_build(struct build *build)
     if (build->lock == NULL) return ERR_SYSTEM;
     while (flock(fileno(build->lock), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         if (interrupt_has_arrived()) return ERR_SYSTEM;
+        progress_line_poll();
         poll(NULL, 0, POLL_MS);
     }
 

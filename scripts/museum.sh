@@ -45,7 +45,7 @@ explore() { # exploration runs only the core, so it cannot find bugs in the even
 plan_of() { "$ringside" bugs --json | grep "^{\"name\":\"$1\"" | sed -n 's/.*"plan":"\([^"]*\)".*/\1/p'; }
 
 seeds() {
-    out=$("$ringside" sim --seeds "1..$SEEDS" --no-shrink --bug "$1" 2>/dev/null)
+    out=$("$ringside" sim --tap --seeds "1..$SEEDS" --no-shrink --bug "$1" 2>/dev/null)
     found $? || { echo "-"; return; }
     printf '%s\n' "$out" | seeds_needed
 }
@@ -54,8 +54,8 @@ seeds() {
 # random choices.
 plan() {
     path=plans/bugs/$2
-    if [ "$1" = sim ]; then out=$("$ringside" sim --seeds 1..300 --no-shrink --bug "$3" "$path" 2>/dev/null)
-    else out=$("$ringside" run --bug "$3" "$path" 2>/dev/null); fi
+    if [ "$1" = sim ]; then out=$("$ringside" sim --tap --seeds 1..300 --no-shrink --bug "$3" "$path" 2>/dev/null)
+    else out=$("$ringside" run --tap --bug "$3" "$path" 2>/dev/null); fi
     code=$?
     found $code || { echo "-"; return; }
     what=$(printf '%s\n' "$out" | seeds_needed)

@@ -18,7 +18,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT PIPE TERM
 
 echo "No terminal, so this runs for about ten seconds: ringside run $plan"
-"$ringside" run "$plan" --log "$work/log" --topics fault,leader --record "$work/recording" >"$work/tap"
+"$ringside" run "$plan" --log "$work/log" --topics fault,leader --record "$work/recording" >"$work/verdict"
 code=$?
 [ -s "$work/recording" ] || exit $code
 
@@ -27,6 +27,6 @@ grep -vE ' (starts:|follows|detects) ' "$work/log" | cut -c 1-10,49-
 echo # the table of peers from the dashboard's last frame
 "$ringside" play "$work/recording" --dump --ascii --size 80x20 | sed -n '3,8s/^./ /p'
 echo
-grep -E '^(not )?ok|^  (failure|safe|linearizable):' "$work/tap"
+cat "$work/verdict"
 echo "For the dashboard, type make run in a terminal (ssh -t, docker run -it)."
 exit $code

@@ -21,9 +21,7 @@ static void on_alarm(int number)
         return;
     }
 
-    signal(first_signal, SIG_DFL);
-    raise(first_signal); /* the time for a clean end has run out (IR1) */
-    _exit(128 + first_signal);
+    interrupt_pass_on(); /* the time for a clean end has run out (IR1) */
 }
 
 static void on_signal(int number)
@@ -73,6 +71,15 @@ bool interrupt_is_pending(void)
 bool interrupt_is_overdue(void)
 {
     return is_overdue;
+}
+
+void interrupt_pass_on(void)
+{
+    if (first_signal == 0) return;
+
+    signal(first_signal, SIG_DFL);
+    raise(first_signal);
+    _exit(128 + first_signal); /* the first process of a container ignores the signal */
 }
 
 err_t interrupt_check(void)

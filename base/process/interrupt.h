@@ -24,5 +24,8 @@ bool interrupt_is_pending(void);
 bool interrupt_is_overdue(void);
 /* Return ERR_OK before a signal. After it, return ERR_INPUT with "interrupted by SIGINT". */
 err_t interrupt_check(void);
+/* If a signal has arrived, end the process by it. A shell stops a loop only if its child has ended
+ * that way, and takes any exit code as a sign that the child has dealt with the signal. */
+void interrupt_pass_on(void);
 
 #endif

@@ -19,7 +19,7 @@ enum { REMARKS_SIZE = CAVEATS_MAX * (CAVEAT_TEXT_SIZE + 16) };
 static const char PROVISIONAL[] = "the score is provisional, because Ringside could not read "
                                   "Raft's log or its commit index";
 
-/* The parts in which the table for a pipe differs from the brief rows for a terminal. */
+/* The parts in which the table of -v differs from the usual brief rows. */
 struct grade_printer {
     void (*begin)(const struct grade_report *report); /* may be NULL */
     void (*row)(struct grade_report *report, const struct grade_test *test,
@@ -318,7 +318,7 @@ static const struct grade_printer *grade_printer_of(const struct grade_report *r
                                                 print_reason };
     static const struct grade_printer brief = { NULL, print_brief_row, print_brief_remarks,
                                                 print_brief_reason };
-    return report->tap.style == TAP_BRIEF_TERMINAL ? &brief : &table;
+    return report->tap.style == TAP_BRIEF_TEXT ? &brief : &table;
 }
 
 static void print_races(struct grade_report *report, const struct summary *summary)

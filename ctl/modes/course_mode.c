@@ -61,7 +61,7 @@ struct test_run {
     struct violation violation; /* its reason is VIOLATION_NONE if the test has passed */
     struct course_findings findings;
     uint64_t hash, virtual_ms;
-    bool is_skipped;
+    bool is_skipped, has_panicked;
     bool only_elects;           /* see struct coverage */
     bool may_have_stalled;      /* the tester has complained, and no deadlock explains that */
     char waits[WAITS_MAX][256]; /* each says where some goroutines wait; the rest are "" */
@@ -219,6 +219,7 @@ static bool unpack_result(struct test_run *run, json_t *result)
     run->hash = (uint64_t)hash;
     run->virtual_ms = (uint64_t)virtual_ms;
     run->is_skipped = is_skipped;
+    run->has_panicked = json_is_true(json_object_get(result, "panicked"));
     run->only_elects = json_is_true(json_object_get(result, "only_elects"));
     if (run->trial != NULL && run->suspect == NULL)
         unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
@@ -499,6 +500,16 @@ static void print_blame(const struct suite *suite, struct test_run *run, struct 
     search_end_blame(&blame, tap);
 }
 
+/* Offer to stop before a broken rule or a panic. A stall has no such moment. */
+static void print_debug_command(const struct suite *suite, const struct failure_case *failure,
+                                const struct test_run *run, struct tap *tap)
+{
+    if (!has_broken_rule(run) && !run->has_panicked) return;
+
+    uint64_t stop_ns = has_broken_rule(run) ? run->findings.broken_ns : run->virtual_ms * NS_PER_MS;
+    debug_print_command(suite->options, failure->command, PEER_NONE, stop_ns, tap);
+}
+
 static err_t explain(const struct suite *suite, const struct failure_case *failure, struct tap *tap)
 {
     const struct failed_seed *failed = failure->failed;
@@ -522,13 +533,10 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     if (run.violation.reason != VIOLATION_NONE && !suite->options->skips_blame)
         print_blame(suite, &run, tap);
 
-    uint64_t stop_ns = has_broken_rule(&run) ? run.findings.broken_ns
-                                             : debug_time_of_stall(run.virtual_ms * NS_PER_MS);
     report_failure_remarks(failure->point, tap);
     if (files.logs[0] != '\0') tap_comment(tap, "output: %s", files.logs);
     tap_command(tap, "to run it again", "%s", failure->command);
-    if (failed->kind != FAILURE_DATA_RACE)
-        debug_print_command(failure->command, PEER_NONE, stop_ns, tap);
+    print_debug_command(suite, failure, &run, tap);
     result_print_recording(&files, tap);
     return ERR_OK;
 }
@@ -593,7 +601,7 @@ int course_mode_run(const struct test_options *options, const char *pattern)
     if (err != ERR_OK) err_prefix(err, "--course %s", directory);
 
     int code;
-    if (err != ERR_OK) code = subcommand_fail("sim");
+    if (err != ERR_OK) code = suite_fail("sim", options, NULL);
     else if (options->debugger.is_wanted) code = debug(&suite);
     else code = suite_run(&suite, course.tests, course.count);
 

@@ -23,19 +23,16 @@ err_t debug_parse(const char *text, void *context)
                    text);
 }
 
-void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, struct tap *tap)
+void debug_print_command(const struct test_options *options, const char *command, uint32_t peer,
+                         uint64_t time_ns, struct tap *tap)
 {
+    if (options->runs_twice) return; /* `command` has --twice */
+
     char value[64];
     struct out out = { value, sizeof(value), 0 };
     if (peer != PEER_NONE) out_add(&out, "%u@", peer);
     out_decimal(&out, time_ns / NS_PER_MS, 1000);
     tap_command(tap, "to debug", "%s --debug %ss", command, value);
-}
-
-uint64_t debug_time_of_stall(uint64_t end_ns)
-{
-    const uint64_t lead_ns = 3 * NS_PER_S; /* enough for an election timeout, or a client's retry */
-    return end_ns - MIN_OF(lead_ns, end_ns);
 }
 
 int debug_end(struct debugger *debugger, const struct job_outcome *outcome)

@@ -17,6 +17,7 @@ static uint64_t limit_ns; /* the real time at which the search stops */
 
 static bool should_stop(void)
 {
+    progress_line_poll();
     return interrupt_has_arrived() || real_now_ns() >= limit_ns;
 }
 
@@ -53,10 +54,10 @@ struct shrinking search_smallest(struct runner_config config, const struct plan_
 
     config.stopped = begin_search(
         until_ns, "shrinking the plan that has failed; Ctrl-C prints the smallest so far", tap);
-    if (tap->style != TAP_PIPE) budget.show_lines = show_lines;
+    if (tap->style != TAP_PROTOCOL) budget.show_lines = show_lines;
 
     investigate_smallest(&config, failed, &budget, smallest);
-    tap_progress(tap, NULL);
+    progress_line_end();
     return (struct shrinking){ budget.turns, explain_stop(&budget) };
 }
 

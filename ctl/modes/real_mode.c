@@ -6,7 +6,6 @@
 #include "base/progress_line.h"
 #include "cluster/sim/investigate/investigate.h"
 #include "ctl/modes/run_plan.h"
-#include "ctl/options/usage.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 
@@ -19,7 +18,7 @@ enum { START_RETRIES = 2 };
 
 static bool hides_stderr(const struct suite *suite)
 {
-    struct tap tap = tap_open(stdout, suite->options->is_verbose);
+    struct tap tap = test_options_tap(suite->options);
     return !printer_of(&tap)->shows_steps;
 }
 
@@ -36,7 +35,8 @@ static void name_evidence(const struct suite *suite, const struct job *job,
     out_add(&out, "; see %s",
             outcome->folder[0] != '\0' ? outcome->folder : outcome->artifacts.recording);
 
-    bool has_other_jobs = suite->options->workers > 1 && job->test->job_count > 1;
+    bool has_other_jobs =
+        suite->options->workers > 1 && (job->test->job_count > 1 || !suite->options->has_seeds);
     if (has_other_jobs && excuse->kind == CAVEAT_BUSY_MACHINE)
         out_add(&out, " and try fewer --jobs");
 }
@@ -48,10 +48,11 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
 {
     const char *const *name = suite->context;
     const struct shared_options *options = &suite->options->shared;
+    bool may_starve =
+        program_has(options->program.kind, NEEDS_REAL_TIME) || suite->options->workers > 1;
     struct run_config config = { .name = *name,
                                  .shared = *options,
-                                 .checks_machine =
-                                     program_has(options->program.kind, NEEDS_REAL_TIME),
+                                 .checks_machine = may_starve,
                                  .hides_stderr = hides_stderr(suite),
                                  .times = job->times,
                                  .job = job };
@@ -68,6 +69,7 @@ static err_t explain_run(const struct suite *suite, const struct failure_case *f
     failure_list_set_steps(failure->distinct, &failure->point->outcome->result.steps);
     result_print_failure("failed", &failure->point->outcome->result, tap);
     report_failure_remarks(failure->point, tap);
+    suite_print_rerun_command(failure, tap);
     result_print_recording(&failure->point->outcome->artifacts, tap);
     return ERR_OK;
 }
@@ -209,6 +211,6 @@ int real_mode_run(const struct test_options *options, const char *name,
     bool needs_traits =
         files->count == 0 && program_has(options->shared.program.kind, RUNS_PROGRAM);
     if (needs_traits && probe(&options->shared, &suite.traits) != ERR_OK)
-        return subcommand_fail("run");
+        return suite_fail("run", options, NULL);
     return suite_run_plans(&suite, files);
 }

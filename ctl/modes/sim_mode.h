@@ -1,7 +1,6 @@
-/* ctl/modes/sim_mode.h - runs plans in virtual time, and explains their failures.
- * Owns   the order in which a failure is explained: its smallest plan, the harm that it does, and
- *        the lines of the node's source that lead to it.
- * Leaves the files to ctl/modes/sim_record.h, and the searches to ctl/modes/failure_search.h. */
+/* ctl/modes/sim_mode.h - runs plans in virtual time.
+ * Owns   the first run of each plan or seed, and the run under a debugger.
+ * Leaves the files to ctl/modes/sim_record.h, and failures to ctl/modes/sim_failure.h. */
 #ifndef CTL_MODES_SIM_MODE_H
 #define CTL_MODES_SIM_MODE_H
 

@@ -6,6 +6,7 @@
 #include "base/events/trace_line.h"
 #include "base/events/trace_text.h"
 #include "base/process/interrupt.h"
+#include "base/progress_line.h"
 #include "ctl/runner/recorder.h"
 #include "node/bugs/bug_story.h"
 #include "replay/explain/last_steps/failure_story.h"
@@ -94,12 +95,24 @@ static void save_harm(const struct recording *recording, const char *record_path
 
 /* ---- runs ---- */
 
+/* A plan may simulate hours, and only these two functions get control meanwhile. */
+static bool is_interrupted(void)
+{
+    progress_line_poll();
+    return interrupt_has_arrived();
+}
+
+static bool is_overdue(void)
+{
+    progress_line_poll();
+    return interrupt_is_overdue();
+}
+
 struct runner_config sim_config(const struct shared_options *options, struct virtual_nodes *nodes)
 {
-    return (struct runner_config){ .bug = options->bug,
-                                   .nodes = nodes,
-                                   .ignored = &options->ignored,
-                                   .stopped = interrupt_is_overdue };
+    return (struct runner_config){
+        .bug = options->bug, .nodes = nodes, .ignored = &options->ignored, .stopped = is_overdue
+    };
 }
 
 static err_t open_recorder(struct output *output, const struct sim_recording *recording,
@@ -113,8 +126,6 @@ static err_t open_recorder(struct output *output, const struct sim_recording *re
 
     output->is_recording = true;
     recorder_add_plan(&output->recorder, plan, path, rerun_options_text(recording->options));
-    if (recording->shrunk_from != NULL)
-        recording_set_shrunk(output->recorder.recording, recording->shrunk_from->seed);
     return ERR_OK;
 }
 
@@ -175,30 +186,6 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
     return err != ERR_OK ? err : output.err;
 }
 
-void sim_find_mistake(const struct sim_recording *recording, const struct plan *plan,
-                      struct run_result *result)
-{
-    struct runner_config config = sim_config(recording->options, recording->nodes);
-    config.is_fresh = true;
-    if (config.nodes != NULL) { /* Ringside names no mistake of a user's program */
-        runner_run(&config, plan, NULL, result);
-        return;
-    }
-
-    struct output output = { 0 };
-    CHECK(open_recorder(&output, recording, plan, NULL, NULL) == ERR_OK); /* it has no files */
-    config.observer = (struct world_observer){ .each_event = record_event,
-                                               .each_message = record_event,
-                                               .each_entry = record_entry,
-                                               .context = &output };
-    config.each_history = write_operations;
-    runner_run(&config, plan, NULL, result);
-
-    recorder_end(&output.recorder, &result->violation);
-    failure_story_add_to_result(output.recorder.recording, result);
-    recorder_close(&output.recorder, NULL);
-}
-
 void sim_record_harm(const struct sim_recording *recording, const struct plan *plan,
                      const char *path, const struct run_result *failed, struct recorded_harm *harm)
 {
@@ -228,7 +215,7 @@ err_t sim_record_run(const struct sim_recording *recording, const struct plan *p
     config.each_history = write_operations;
     config.whole_values = options->history_path != NULL;
     config.times = times;
-    config.stopped = interrupt_has_arrived;
+    config.stopped = is_interrupted;
 
     runner_run(&config, plan, steps, result);
     if (interrupt_has_arrived()) result->end = PLAN_RUNNING; /* a node may not have had its time */

@@ -12,9 +12,8 @@
 
 struct sim_recording {
     const struct shared_options *options;
-    struct virtual_nodes *nodes;    /* NULL for Ringside's Raft */
-    bool writes_named_files;        /* sim_record_failure() also writes --record and the like */
-    const struct plan *shrunk_from; /* the original plan, if this is its smallest one; or NULL */
+    struct virtual_nodes *nodes; /* NULL for Ringside's Raft */
+    bool writes_named_files;     /* sim_record_failure() also writes --record and the like */
     const char *harm_path; /* the recording of the harm, which other recordings name; or NULL */
     bool skips_lines;      /* the steps of a lab get no lines, which is faster */
 };
@@ -50,8 +49,5 @@ bool sim_run_bug_plan(const struct bug *bug, struct plan_run *plan_run);
 /* Run the plan of a bug that has one, up to the harm if there is any. Save the recording in a
  * temporary file, and write its name to `path`. */
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX]);
-/* Run a failed plan again with new processes, and also fill result->mistake. Write no files. */
-void sim_find_mistake(const struct sim_recording *recording, const struct plan *plan,
-                      struct run_result *result);
 
 #endif

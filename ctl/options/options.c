@@ -393,6 +393,7 @@ static err_t take_option(struct parser *parser, size_t index, char **argv)
         parser->after_command = argv[optind];
     }
 
+    parser->is_given[index] = true;
     if (row->has_flag) *(bool *)(parser->target + row->flag_offset) = true;
     void *variable = parser->target + row->offset;
     err_t err = set_variable(row, optarg, variable);
@@ -491,6 +492,35 @@ static _Noreturn void exit_with_help(const struct syntax *syntax, const char *na
     exit(output_finish(EXIT_OK));
 }
 
+/* The long names of the options that the command line has. */
+static const char *given_names[OPTIONS_MAX + 1];
+
+static void keep_given_names(const struct parser *parser)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < parser->list.count; i++)
+        if (parser->is_given[i]) given_names[count++] = parser->list.rows[i].name;
+    given_names[count] = NULL;
+}
+
+static bool is_among(const char *name, const char *const *names)
+{
+    while (*names != NULL && strcmp(*names, name) != 0) names++;
+    return *names != NULL;
+}
+
+const char *options_given_other_than(const char *const *names)
+{
+    const char *const *given = given_names;
+    while (*given != NULL && is_among(*given, names)) given++;
+    return *given;
+}
+
+bool options_has_given(const char *name)
+{
+    return is_among(name, given_names);
+}
+
 int options_parse(const struct syntax *syntax, void *target, int argc, char **argv)
 {
     char *name = argv[0];
@@ -509,6 +539,7 @@ int options_parse(const struct syntax *syntax, void *target, int argc, char **ar
 
     bool has_valid_options = parse_options(&parser, argc, argv);
     bool has_valid_files = check_outputs(&parser) && options_check_meaning(&parser) == ERR_OK;
+    keep_given_names(&parser);
 
     int first = argc - parser.argument_count;
     for (int i = first; i < argc; i++) argv[i] = parser.arguments[i - first];

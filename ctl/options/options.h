@@ -133,6 +133,11 @@ void options_list(const struct syntax *syntax, struct option_list *list);
  * one line to stderr and return -1. The variables of outputs are then set only if it is safe to
  * replace their files. */
 int options_parse(const struct syntax *syntax, void *target, int argc, char **argv);
+/* Return the long name, without "--", of an option that the last options_parse() has read and that
+ * is not in `names`, or NULL if there is none. `names` ends with NULL. */
+const char *options_given_other_than(const char *const *names);
+/* Return true if the last options_parse() has read the option with this long name. */
+bool options_has_given(const char *name);
 /* Let the error for an unknown option name the subcommands that have it. `add_owners` appends them,
  * or nothing. It gets the option as it was typed, such as "-n" or "--seeds". */
 void options_set_owner_search(void (*add_owners)(struct out *out, const char *option));

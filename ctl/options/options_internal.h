@@ -11,7 +11,8 @@ struct parser {
     struct option_list list;
     char *target;
     const char *values[OPTIONS_MAX]; /* the last value of each option, or NULL */
-    char **arguments;                /* the positional ones */
+    bool is_given[OPTIONS_MAX];
+    char **arguments; /* the positional ones */
     int argument_count;
     bool wants_brief_help;
     const struct option_row *command_row; /* of a command that is a single word, or NULL */

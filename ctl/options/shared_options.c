@@ -240,6 +240,15 @@ const char *output_option(const struct shared_options *options)
     return options->log_path != NULL ? "--log" : single_plan_option(options);
 }
 
+struct shared_options shared_options_without_files(const struct shared_options *options)
+{
+    return (struct shared_options){ .bug = options->bug,
+                                    .program = options->program,
+                                    .detects_races = options->detects_races,
+                                    .ignored = options->ignored,
+                                    .buggify = options->buggify };
+}
+
 const struct option_row export_player_option_rows[] = {
     { "html", 0, "FILE", "write a web page to FILE that plays the run in any browser",
       .brief = "write a web page that plays the run",

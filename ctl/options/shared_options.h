@@ -36,6 +36,8 @@ extern const struct option_row server_option_rows[], race_option_rows[];
 const char *single_plan_option(const struct shared_options *options);
 /* The same for every option that writes a run to a file, which also includes --log. */
 const char *output_option(const struct shared_options *options);
+/* Return the options without any of these files. */
+struct shared_options shared_options_without_files(const struct shared_options *options);
 
 /* The options that select a user's node. Call shared_options_build_node after parsing. */
 extern const struct option_row node_option_rows[];

@@ -98,6 +98,7 @@ void failure_list_set_explained(struct failure_list *list, const struct distinct
         group->steps = json_incref(explained->steps);
         json_decref(group->smallest);
         group->smallest = json_incref(explained->smallest);
+        replace_text(&group->verdict, explained->verdict);
     }
 }
 
@@ -151,6 +152,7 @@ static void join_groups(struct failure_list *list)
         if (failure_id_equals(groups[last].first.id, groups[i].first.id.text)) {
             groups[last].count += groups[i].count;
             free(groups[i].command);
+            free(groups[i].verdict);
             json_decref(groups[i].steps);
             json_decref(groups[i].smallest);
         } else {
@@ -190,6 +192,7 @@ void failure_list_merge(struct failure_list *sum, const struct failure_list *oth
     for (size_t i = 0; i < other->distinct_count; i++) {
         groups[i] = other->distinct[i];
         if (groups[i].command != NULL) groups[i].command = xstrdup(groups[i].command);
+        if (groups[i].verdict != NULL) groups[i].verdict = xstrdup(groups[i].verdict);
         json_incref(groups[i].steps);
         json_incref(groups[i].smallest);
     }
@@ -200,6 +203,7 @@ void failure_list_free(struct failure_list *list)
 {
     for (size_t i = 0; i < list->distinct_count; i++) {
         free(list->distinct[i].command);
+        free(list->distinct[i].verdict);
         json_decref(list->distinct[i].steps);
         json_decref(list->distinct[i].smallest);
     }

@@ -29,6 +29,7 @@ struct distinct_failure {
     char *command;    /* repeats `first`; NULL before failure_list_set_command() */
     json_t *steps;    /* the last steps of `first`, or NULL */
     json_t *smallest; /* the result of shrinking its plan, or NULL */
+    char *verdict;    /* all that was printed to explain `first`, as plain text; or NULL */
 };
 struct smallest_plan {
     const struct run_result *result; /* it may break a safety rule, although `first` has stalled */
@@ -58,7 +59,7 @@ struct seed_cause failed_seed_cause(const struct failed_seed *failed, bool has_n
 
 /* Set the commands, after the last failure_list_add(). `adds_seed` appends --seeds to them. */
 void failure_list_set_command(struct failure_list *list, const char *command, bool adds_seed);
-/* Copy the mistake, the steps and the smallest plan that explaining a failure has found. */
+/* Copy the mistake, the steps, the smallest plan and the verdict of an explained failure. */
 void failure_list_set_explained(struct failure_list *list,
                                 const struct distinct_failure *explained);
 void failure_list_add(struct failure_list *list, const struct failed_seed *failed);

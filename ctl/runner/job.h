@@ -30,6 +30,7 @@ struct job {
     uint64_t seed;
     struct run_times *times; /* empty; the job may add its samples */
     struct job_wait *wait;
+    FILE *output; /* for text that belongs before its test's result; NULL if the loop has none */
 };
 
 /* It has no pointers, because it is copied between processes. */

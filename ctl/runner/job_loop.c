@@ -8,6 +8,7 @@
 #include "ctl/runner/progress.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <malloc.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -35,8 +36,9 @@ struct exchange {
 struct worker {
     const struct job_loop *loop;
     struct exchange *exchange;
-    pid_t pid;  /* 0 if there is no process */
-    int socket; /* the end of this process */
+    pid_t pid;    /* 0 if there is no process */
+    int socket;   /* the end of this process */
+    FILE *output; /* an unnamed file for the text of its job, or NULL */
     bool is_busy, has_hung;
     ssize_t test;        /* of its latest job, or NO_TEST */
     uint64_t number;     /* of that job: how many have started before it */
@@ -48,6 +50,7 @@ struct test_state {
     bool has_ended_early;
     struct job_outcome *worst;
     uint64_t worst_seed;
+    char *output; /* what its jobs have written in workers, or NULL */
 };
 struct state {
     const struct job_loop *loop;
@@ -102,6 +105,7 @@ static int serve(void *context)
 
     for (char byte; read(worker->socket, &byte, 1) == 1;) {
         run_job(loop, worker->exchange);
+        if (worker->output != NULL) fflush(worker->output);
         if (write(worker->socket, &byte, 1) != 1) break;
     }
 
@@ -111,6 +115,12 @@ static int serve(void *context)
 
 static err_t start_worker(struct worker *worker)
 {
+    if (worker->loop->output != NULL && worker->output == NULL) {
+        worker->output = fdopen(unnamed_file_open(NULL, O_APPEND), "a");
+        if (worker->output == NULL)
+            return err_set(ERR_SYSTEM, "cannot create a temporary file: %s", strerror(errno));
+    }
+
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
         return err_set(ERR_SYSTEM, "cannot start a process: %s", strerror(errno));
@@ -126,6 +136,7 @@ static err_t start_worker(struct worker *worker)
 /* Let an idle worker clean up and exit (SR2). */
 static void dismiss_worker(struct worker *worker)
 {
+    if (worker->output != NULL) fclose(worker->output);
     if (worker->pid == 0) return;
 
     shutdown(worker->socket, SHUT_RDWR); /* later workers have inherited this descriptor */
@@ -204,10 +215,28 @@ static void settle_held_jobs(struct state *state)
     }
 }
 
+/* Move the text of a worker's job to its test. */
+static void take_output(struct test_state *test, const struct worker *worker)
+{
+    char *text;
+    size_t bytes;
+    FILE *file = open_memstream(&text, &bytes);
+    CHECK_ALLOCATED(file);
+    if (test->output != NULL) fputs(test->output, file);
+    file_copy(fileno(worker->output), 0, file);
+    CHECK(fclose(file) == 0);
+
+    CHECK(ftruncate(fileno(worker->output), 0) == 0);
+    free(test->output);
+    test->output = text;
+}
+
 static void end_job(struct state *state, struct worker *worker)
 {
     const struct exchange *exchange = worker->exchange;
     worker->is_busy = false;
+    if (worker->output != NULL) take_output(&state->tests[worker->test], worker);
+
     if (settles_in_order(state->loop) && worker->number > state->settled) hold_job(state, worker);
     else settle_job(state, exchange);
     settle_held_jobs(state);
@@ -335,7 +364,12 @@ static void assign_job(struct state *state, struct worker *worker, size_t index)
     /* seeds start in ascending order, so that the first failure is always the same (SR3) */
     uint64_t seed = test->first_seed + progress->started++ * test->seed_step;
     struct exchange *exchange = worker->exchange;
-    exchange->job = (struct job){ index, test, seed, &exchange->times, &exchange->wait };
+    exchange->job = (struct job){ index,
+                                  test,
+                                  seed,
+                                  &exchange->times,
+                                  &exchange->wait,
+                                  worker->pid != 0 ? worker->output : state->loop->output };
     exchange->wait.since_ns = 0;
     exchange->wait.progress = worker->pid == 0 ? &state->progress : NULL;
 
@@ -354,8 +388,9 @@ static void start_job(struct state *state, struct worker *worker)
     if (index == NO_TEST || is_far_ahead) return;
 
     stop_at_error(state, interrupt_check());
-    /* the time limit spares a test's first job, because a test must run in order to pass (TV1) */
-    bool has_had_turn = state->tests[index].started > 0;
+    /* the time limit spares a first job, because something must run in order to pass (TV1) */
+    bool has_had_turn =
+        state->loop->starts_each_test ? state->tests[index].started > 0 : state->started > 0;
     if (has_had_turn && real_now_ns() >= state->loop->until_ns) stop(state, STOP_TIME_LIMIT);
     bool needs_process = state->loop->workers > 0 && worker->pid == 0;
     if (state->summary->stop == STOP_NONE && needs_process)
@@ -385,9 +420,11 @@ static void end_finished_tests(struct state *state)
         if (will_run || test->pending > 0) return;
 
         progress_line_show("");
+        if (test->output != NULL) fputs(test->output, loop->output);
         if (loop->end_test != NULL)
             stop_at_error(state, loop->end_test(loop->context, state->ended, test->worst));
         free(test->worst);
+        free(test->output);
     }
 }
 

@@ -35,13 +35,17 @@ struct job_loop {
     const struct test *tests; /* as many as the summary has */
     enum job_order order;
     enum after_failure after_failure;
-    uint32_t workers;  /* number of processes, or 0 to run the jobs in this one */
-    uint64_t until_ns; /* or TIME_NEVER; later, only the first job of each test starts */
-    uint64_t hang_ns;  /* a job that takes longer in a worker has hung */
-    bool counts_cpu;   /* hang_ns is the worker's CPU time, which a busy machine does not inflate */
-    const char *name;  /* begins the progress line on stderr; NULL for no progress */
+    uint32_t workers;      /* number of processes, or 0 to run the jobs in this one */
+    uint64_t until_ns;     /* or TIME_NEVER; later, no job starts except for the first one */
+    bool starts_each_test; /* the first job of each test also starts after that time */
+    uint64_t hang_ns;      /* a job that takes longer in a worker has hung */
+    bool counts_cpu;  /* hang_ns is the worker's CPU time, which a busy machine does not inflate */
+    const char *name; /* begins the progress line on stderr; NULL for no progress */
     /* A seed can be run again, so its outcome may be discarded (SR5). False in real time. */
     bool is_repeatable;
+    /* Gets what jobs write to their own `output`, or is NULL. Workers would mix their lines, so
+     * their text is held back until just before end_test(). */
+    FILE *output;
 
     /* Run a job, and fill the zeroed `outcome`. An error ends the loop. */
     err_t (*run)(void *context, const struct job *job, struct job_outcome *outcome);

@@ -73,26 +73,57 @@ static struct junit_case junit_case_of(const struct summary *summary, const stru
     return result;
 }
 
-static void write_problem(FILE *file, const struct failure_list *failures,
-                          const struct junit_case *result)
+/* Write the lines of an element's content. */
+static void write_text(FILE *file, const char *text)
 {
-    fprintf(file, "<%s", elements[result->status]);
-    write_attribute(file, "message", result->message);
-    if (failures->distinct_count > 0)
-        write_attribute(file, "type", failures->distinct->first.id.text);
-    fputc('>', file);
+    char *lines = xstrdup(text), *save = NULL;
+    for (char *line = strtok_r(lines, "\n", &save); line != NULL;
+         line = strtok_r(NULL, "\n", &save)) {
+        write_escaped(file, line);
+        fputc('\n', file);
+    }
+    free(lines);
+}
 
-    for (size_t i = 0; i < failures->distinct_count; i++) {
-        const struct distinct_failure *failure = &failures->distinct[i];
-        write_line(file, failure->first.id.text, failure->first.failure);
-        if (failure->first.mistake[0] != '\0') write_line(file, "mistake", failure->first.mistake);
-        if (failure->command != NULL) write_line(file, "to run it again", failure->command);
+/* A failure has no verdict if it was merged from shards, or if another one was explained first. */
+static void write_failure(FILE *file, const struct distinct_failure *failure)
+{
+    if (failure->verdict != NULL) {
+        write_text(file, failure->verdict);
+        return;
     }
 
-    const struct race_list *races = &failures->races;
+    const struct failed_seed *first = &failure->first;
+    write_line(file, first->id.text, first->failure);
+    if (first->mistake[0] != '\0') write_line(file, "mistake", first->mistake);
+    if (first->files[0] != '\0') write_line(file, "its steps, history and logs", first->files);
+    if (failure->command != NULL) write_line(file, "to run it again", failure->command);
+}
+
+/* One <testcase> of a test that has run. */
+struct row {
+    const struct totals *test;
+    const char *name;
+    const struct junit_case *result;
+    const struct distinct_failure *failures; /* those of the test that this case stands for */
+    size_t failure_count;
+};
+
+static void write_problem(FILE *file, const struct row *row)
+{
+    fprintf(file, "<%s", elements[row->result->status]);
+    write_attribute(file, "message", row->result->message);
+    if (row->failure_count > 0) write_attribute(file, "type", row->failures->first.id.text);
+    fputc('>', file);
+
+    /* some CI systems show only the content */
+    if (row->failure_count == 0) write_text(file, row->result->message);
+    for (size_t i = 0; i < row->failure_count; i++) write_failure(file, &row->failures[i]);
+
+    const struct race_list *races = &row->test->failures.races;
     for (const struct race *race = races->items; race < races->items + races->count; race++)
         write_line(file, race_id(race).text, race->text);
-    fprintf(file, "</%s>\n", elements[result->status]);
+    fprintf(file, "</%s>\n", elements[row->result->status]);
 }
 
 static void write_caveats(FILE *file, const struct caveat_list *list, enum verdict_mode mode)
@@ -107,40 +138,150 @@ static void write_caveats(FILE *file, const struct caveat_list *list, enum verdi
     if (written > 0) fputs("</system-out>\n", file);
 }
 
-static void write_case(FILE *file, const char *suite, enum verdict_mode mode,
-                       const struct totals *test, const struct junit_case *result)
+static void write_case(FILE *file, const char *suite, enum verdict_mode mode, const struct row *row)
 {
     fputs("<testcase", file);
     write_attribute(file, "classname", suite);
-    write_attribute(file, "name", test->name);
-    fprintf(file, " time=\"%.3f\">\n", test->seconds);
-    if (result->status != JUNIT_PASSED) write_problem(file, &test->failures, result);
-    write_caveats(file, &test->caveats, mode);
+    write_attribute(file, "name", row->name);
+    fprintf(file, " time=\"%.3f\">\n", row->test->seconds);
+    if (row->result->status != JUNIT_PASSED) write_problem(file, row);
+    write_caveats(file, &row->test->caveats, mode);
     fputs("</testcase>\n", file);
+}
+
+static bool has_failed_seeds(const struct summary *summary, const struct totals *test)
+{
+    return summary->has_seeds && test->failures.distinct_count > 0;
+}
+
+static size_t count_cases(const struct summary *summary, const struct totals *test)
+{
+    if (test->planned == 0) return 0; /* another shard reports it */
+    return has_failed_seeds(summary, test) ? test->failures.distinct_count : 1;
+}
+
+static void write_test(FILE *file, const char *suite, const struct summary *summary,
+                       const struct totals *test, const struct junit_case *result)
+{
+    const struct failure_list *list = &test->failures;
+    if (!has_failed_seeds(summary, test)) {
+        struct row row = { test, test->name, result, list->distinct, list->distinct_count };
+        write_case(file, suite, summary_mode(summary), &row);
+        return;
+    }
+
+    /* the name has no seed, so that it stays the same if other seeds find the bug */
+    for (size_t i = 0; i < list->distinct_count; i++) {
+        const struct distinct_failure *failure = &list->distinct[i];
+        char *name;
+        CHECK(asprintf(&name, "%s: %s", test->name, failure->first.id.text) >= 0);
+
+        struct junit_case own = { .status = result->status };
+        failed_seed_describe(&(struct out){ own.message, sizeof(own.message), 0 }, &failure->first,
+                             true);
+        write_case(file, suite, summary_mode(summary),
+                   &(struct row){ test, name, &own, failure, 1 });
+        free(name);
+    }
+}
+
+/* `counts` has the number of cases with each status. */
+static void begin_suite(FILE *file, const char *name, const size_t *counts, double seconds)
+{
+    size_t total = 0;
+    for (size_t i = 0; i < JUNIT_STATUS_COUNT; i++) total += counts[i];
+
+    fputs("<testsuite", file);
+    write_attribute(file, "name", name);
+    fprintf(file, " tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\" time=\"%.3f\">\n",
+            total, counts[JUNIT_FAILED], counts[JUNIT_ERROR], counts[JUNIT_SKIPPED], seconds);
 }
 
 void junit_write_suite(FILE *file, const char *name, const struct summary *summary,
                        const struct junit_case *cases)
 {
-    size_t counts[JUNIT_STATUS_COUNT] = { 0 }, total = 0;
-    for (size_t i = 0; i < summary->test_count; i++) {
-        if (summary->tests[i].planned == 0) continue; /* another shard reports it */
-        counts[cases[i].status]++;
-        total++;
-    }
-
-    fputs("<testsuite", file);
-    write_attribute(file, "name", name);
-    fprintf(file, " tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\" time=\"%.3f\">\n",
-            total, counts[JUNIT_FAILED], counts[JUNIT_ERROR], counts[JUNIT_SKIPPED],
-            summary->seconds);
+    size_t counts[JUNIT_STATUS_COUNT] = { 0 };
     for (size_t i = 0; i < summary->test_count; i++)
-        if (summary->tests[i].planned > 0)
-            write_case(file, name, summary_mode(summary), &summary->tests[i], &cases[i]);
+        counts[cases[i].status] += count_cases(summary, &summary->tests[i]);
+
+    begin_suite(file, name, counts, summary->seconds);
+    for (size_t i = 0; i < summary->test_count; i++)
+        if (count_cases(summary, &summary->tests[i]) > 0)
+            write_test(file, name, summary, &summary->tests[i], &cases[i]);
     fputs("</testsuite>\n", file);
 }
 
-char *junit_document(const char *name, const struct summary *summary)
+/* ---- errors ---- */
+
+/* End a <testcase> whose attributes have been written. */
+static void end_case_without_run(FILE *file, enum junit_status status, const char *message)
+{
+    fprintf(file, "><%s", elements[status]);
+    write_attribute(file, "message", message);
+    fputc('>', file);
+    write_text(file, message);
+    fprintf(file, "</%s></testcase>\n", elements[status]);
+}
+
+/* Write a suite for an error that belongs to no test. */
+static void write_incomplete(FILE *file, const char *error)
+{
+    char *message;
+    CHECK(asprintf(&message, "incomplete: %s", error) >= 0);
+
+    begin_suite(file, "ringside", (size_t[JUNIT_STATUS_COUNT]){ [JUNIT_ERROR] = 1 }, 0);
+    fputs("<testcase classname=\"ringside\" name=\"all tests\"", file);
+    end_case_without_run(file, JUNIT_ERROR, message);
+    fputs("</testsuite>\n", file);
+    free(message);
+}
+
+static size_t count_bad_plans(const struct plan_files *files)
+{
+    if (files == NULL || files->errors == NULL) return 0;
+
+    size_t count = 0;
+    for (size_t i = 0; i < files->count; i++) count += files->errors[i].text != NULL;
+    return count;
+}
+
+static void write_bad_plans(FILE *file, const struct plan_files *files)
+{
+    size_t counts[JUNIT_STATUS_COUNT] = { [JUNIT_ERROR] = count_bad_plans(files) };
+    counts[JUNIT_SKIPPED] = files->count - counts[JUNIT_ERROR];
+    begin_suite(file, "ringside", counts, 0);
+
+    for (size_t i = 0; i < files->count; i++) {
+        const struct plan_error *error = &files->errors[i];
+        fputs("<testcase classname=\"ringside\"", file);
+        write_attribute(file, "name", files->paths[i]);
+        write_attribute(file, "file", files->paths[i]);
+        if (error->line != 0) fprintf(file, " line=\"%u\"", error->line);
+
+        if (error->text != NULL) end_case_without_run(file, JUNIT_ERROR, error->text);
+        else end_case_without_run(file, JUNIT_SKIPPED, "another plan has an error");
+    }
+    fputs("</testsuite>\n", file);
+}
+
+/* ---- documents ---- */
+
+char *junit_refusal(const struct plan_files *files, const char *error)
+{
+    char *text;
+    size_t bytes;
+    FILE *file = open_memstream(&text, &bytes);
+    CHECK_ALLOCATED(file);
+
+    fputs(JUNIT_BEGIN, file);
+    if (count_bad_plans(files) > 0) write_bad_plans(file, files);
+    else write_incomplete(file, error);
+    fputs(JUNIT_END, file);
+    CHECK(fclose(file) == 0);
+    return text;
+}
+
+char *junit_document(const char *name, const struct summary *summary, const char *error)
 {
     struct junit_case *cases = xcalloc(summary->test_count, sizeof(*cases));
     bool has_any_run = false;
@@ -157,7 +298,8 @@ char *junit_document(const char *name, const struct summary *summary)
     CHECK_ALLOCATED(file);
     fputs(JUNIT_BEGIN, file);
     junit_write_suite(file, name, summary, cases);
-    if (stop_rows[summary->stop].is_abrupt) fputs(JUNIT_INCOMPLETE, file);
+    if (stop_rows[summary->stop].is_abrupt)
+        write_incomplete(file, error != NULL ? error : "the command has not finished");
     fputs(JUNIT_END, file);
     CHECK(fclose(file) == 0);
 

@@ -1,9 +1,11 @@
 /* ctl/runner/junit.h - writes a summary as JUnit XML, which CI systems display. Each test becomes a
- * test case.
+ * test case. A test whose seeds have failed becomes one for each distinct failure instead, so that
+ * CI can tell a new bug from a known one.
  * Always (JU1) the file is well formed, whatever a node has written. */
 #ifndef CTL_RUNNER_JUNIT_H
 #define CTL_RUNNER_JUNIT_H
 
+#include "ctl/runner/plan_files.h"
 #include "ctl/runner/summary.h"
 
 #define JUNIT_BEGIN "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"Ringside\">\n"
@@ -25,7 +27,11 @@ struct junit_case junit_case(enum junit_status status, const char *message);
 /* Write one <testsuite>. `cases` has an element for each test. */
 void junit_write_suite(FILE *file, const char *name, const struct summary *summary,
                        const struct junit_case *cases);
-/* Return a whole document with one suite. The caller frees it. */
-char *junit_document(const char *name, const struct summary *summary);
+/* These return a whole document, which the caller frees. */
+/* `error` says what has ended the command early, or is NULL. */
+char *junit_document(const char *name, const struct summary *summary, const char *error);
+/* No test has run, because of `error`. If that is about plans, each of them gets a test case.
+ * `files` may be NULL. */
+char *junit_refusal(const struct plan_files *files, const char *error);
 
 #endif

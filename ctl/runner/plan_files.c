@@ -115,6 +115,7 @@ err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t co
         bool is_stdin = strcmp(arguments[i], "-") == 0;
         bool is_folder = !is_stdin && stat(arguments[i], &file) == 0 && S_ISDIR(file.st_mode);
 
+        files->has_folder |= is_folder;
         if (!is_folder) add_path(files, arguments[i]);
         else if (add_folder(files, arguments[i]) != ERR_OK) return ERR_INPUT;
     }
@@ -135,20 +136,32 @@ static err_t check_early(const struct plan_files *files, size_t i)
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
     files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
+    files->errors = xcalloc(files->count + 1, sizeof(*files->errors));
+
+    err_t first_err = ERR_OK;
+    const char *first_text = NULL;
     for (size_t i = 0; i < files->count; i++) {
         struct parse_error error;
         err_t err = plan_load(files->paths[i], &files->plans[i], &error);
         if (err == ERR_OK) err = check_early(files, i);
-        if (err != ERR_OK) return err;
         if (seed != NULL) files->plans[i].seed = *seed;
+        if (err == ERR_OK) continue;
+
+        files->errors[i] = (struct plan_error){ xstrdup(err_context()), error.line };
+        if (first_err == ERR_OK) {
+            first_err = err;
+            first_text = files->errors[i].text;
+        }
     }
-    return ERR_OK;
+    return first_err == ERR_OK ? ERR_OK : err_set(first_err, "%s", first_text);
 }
 
 void plan_files_free(struct plan_files *files)
 {
     for (size_t i = 0; files->plans != NULL && i < files->count; i++) plan_free(&files->plans[i]);
     for (size_t i = 0; i < files->count; i++) free(files->paths[i]);
+    for (size_t i = 0; files->errors != NULL && i < files->count; i++) free(files->errors[i].text);
+    free(files->errors);
     free(files->plans);
     free(files->paths);
     *files = (struct plan_files){ 0 };

@@ -7,13 +7,20 @@
 #include "ctl/options/shared_options.h"
 #include "fault/plan/plan.h"
 
+struct plan_error {
+    char *text;    /* a complete message, which begins with the path; NULL if there is no error */
+    uint32_t line; /* of a syntax error, or else 0 */
+};
+
 struct plan_files {
     const char *command; /* the subcommand, for advice; NULL stands for `sim` */
     char **paths;
     size_t count;
+    bool has_folder;           /* so the user has not chosen the number of plans */
     enum program_kind program; /* what will run the plans */
     bool is_virtual;
     struct plan *plans;
+    struct plan_error *errors; /* one for each plan; NULL before plan_files_load() */
 };
 
 /* Return ERR_INPUT, and name the line, if the plan has a setting or a verb that cannot work. Of the
@@ -26,7 +33,7 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
 err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t count);
 /* Load all plans, and refuse those that cannot work whatever the nodes declare.
  * If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
- * ERR_INPUT or ERR_SYSTEM, with the complete message in err_context(). */
+ * ERR_INPUT or ERR_SYSTEM, with the first of `errors` in err_context(). */
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
 void plan_files_free(struct plan_files *files);
 /* After a plan has passed, say that its bug is off, or that the bug was on and broke no rule.

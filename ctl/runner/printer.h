@@ -1,7 +1,7 @@
 /* ctl/runner/printer.h - decides which results are printed, and in which order. The runner only
  * says what has happened, so it need not know whether a person or a program reads the output.
- * Owns   two printers. The brief one is for a terminal: a pass is one line, and a failure begins
- *        with its cause. The full one is for a pipe and for -v, and has all fields and notes.
+ * Owns   two printers. In the brief one, which is the default, a pass is one line, and a failure
+ *        begins with its cause. The full one is for TAP and for -v, and has all fields and notes.
  * Leaves the sentences that both use to ctl/runner/report.h, and margins, colors and escaping to
  *        base/tap_output.h. */
 #ifndef CTL_RUNNER_PRINTER_H
@@ -13,12 +13,12 @@ struct failed_seed;
 struct run_result;
 struct test_point;
 
-/* What can be said about a failure in virtual time. */
+/* The parts of the verdict of a failure in virtual time. The smallest plan follows them. */
 enum failure_section {
     SECTION_END,
-    SECTION_CAUSE, /* in the smallest plan */
+    SECTION_CAUSE,
     SECTION_REMARKS,
-    SECTION_PLAN,
+    SECTION_PLAN, /* a random one that will not be shrunk */
     SECTION_FILES,
     SECTION_HARM,
     SECTION_RERUN_COMMAND,
@@ -29,8 +29,8 @@ enum failure_section {
 
 struct printer {
     bool shows_steps;             /* of a single run, and what its peers write to stderr */
-    bool heads_plan_with_command; /* instead of SECTION_RERUN_COMMAND */
-    bool begins_with_cause; /* `test` says nothing about a failure, so the cause must not wait */
+    bool heads_plan_with_command; /* the smallest plan; otherwise, its command follows it */
+    bool ends_with_commands;      /* that run each failure again, so a verdict needs none */
     const char *play_label, *evidence_indent;
     const enum failure_section *sections; /* in their order, up to SECTION_END */
 
@@ -46,14 +46,14 @@ struct printer {
     void (*end)(const char *subcommand, const struct test_point *total, const char *error,
                 struct tap *tap);
 };
-extern const struct printer brief_printer, full_pipe_printer, full_terminal_printer;
+extern const struct printer brief_printer, protocol_printer, verbose_printer;
 
 static inline const struct printer *printer_of(const struct tap *tap)
 {
     static const struct printer *const printers[] = {
-        [TAP_PIPE] = &full_pipe_printer,
-        [TAP_VERBOSE_TERMINAL] = &full_terminal_printer,
-        [TAP_BRIEF_TERMINAL] = &brief_printer,
+        [TAP_PROTOCOL] = &protocol_printer,
+        [TAP_VERBOSE_TEXT] = &verbose_printer,
+        [TAP_BRIEF_TEXT] = &brief_printer,
     };
     return printers[tap->style];
 }

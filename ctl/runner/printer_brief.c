@@ -112,13 +112,11 @@ static void print_end(const char *subcommand, const struct test_point *total, co
 }
 
 static const enum failure_section sections[] = {
-    SECTION_CAUSE,        SECTION_REMARKS,       SECTION_PLAN,
-    SECTION_FILES,        SECTION_RERUN_COMMAND, SECTION_DEBUG_COMMAND,
-    SECTION_HARM_COMMAND, SECTION_PLAY_COMMAND,  SECTION_END,
+    SECTION_CAUSE,         SECTION_REMARKS,      SECTION_FILES,        SECTION_RERUN_COMMAND,
+    SECTION_DEBUG_COMMAND, SECTION_HARM_COMMAND, SECTION_PLAY_COMMAND, SECTION_END,
 };
 
 const struct printer brief_printer = {
-    .begins_with_cause = true,
     .play_label = "to see why",
     .evidence_indent = "",
     .sections = sections,

@@ -1,4 +1,4 @@
-/* ctl/runner/printer_full.c - the results with all fields and notes, for a pipe and for -v. */
+/* ctl/runner/printer_full.c - the results with all fields and notes, for TAP and for -v. */
 #include "ctl/runner/printer.h"
 
 #include "ctl/runner/report.h"
@@ -80,21 +80,22 @@ static void print_end(const char *subcommand, const struct test_point *total, co
 }
 
 /* The output is long, so the cause comes near its end. */
-static const enum failure_section pipe_sections[] = {
-    SECTION_PLAN,          SECTION_FILES,        SECTION_HARM, SECTION_CAUSE,
-    SECTION_DEBUG_COMMAND, SECTION_PLAY_COMMAND, SECTION_END,
+static const enum failure_section protocol_sections[] = {
+    SECTION_PLAN,          SECTION_FILES,         SECTION_HARM,         SECTION_CAUSE,
+    SECTION_RERUN_COMMAND, SECTION_DEBUG_COMMAND, SECTION_PLAY_COMMAND, SECTION_END,
 };
-static const enum failure_section terminal_sections[] = {
+static const enum failure_section verbose_sections[] = {
     SECTION_PLAN,          SECTION_FILES,         SECTION_HARM,         SECTION_CAUSE,
     SECTION_RERUN_COMMAND, SECTION_DEBUG_COMMAND, SECTION_PLAY_COMMAND, SECTION_END,
 };
 
-const struct printer full_pipe_printer = {
+const struct printer protocol_printer = {
     .shows_steps = true,
     .heads_plan_with_command = true,
+    .ends_with_commands = true,
     .play_label = "recording",
     .evidence_indent = "  ",
-    .sections = pipe_sections,
+    .sections = protocol_sections,
     .test = print_test,
     .begin_failure = begin_failure,
     .failed_seed = print_failed_seed,
@@ -102,11 +103,11 @@ const struct printer full_pipe_printer = {
     .end = print_end,
 };
 
-const struct printer full_terminal_printer = {
+const struct printer verbose_printer = {
     .shows_steps = true,
     .play_label = "to see why",
     .evidence_indent = "",
-    .sections = terminal_sections,
+    .sections = verbose_sections,
     .test = print_test,
     .begin_failure = begin_failure,
     .failed_seed = print_failed_seed,

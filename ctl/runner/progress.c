@@ -4,16 +4,14 @@
 #include "base/control_character.h"
 #include "base/progress_line.h"
 
-#include <unistd.h>
-
-static const uint64_t TERMINAL_INTERVAL_NS = NS_PER_S / 5, FILE_INTERVAL_NS = 5 * NS_PER_S;
+static const uint64_t INTERVAL_NS = NS_PER_S / 5;
 static const uint64_t LONG_WAIT_NS = 3 * NS_PER_S;
 
 struct progress progress_begin(const char *name, const struct summary *summary, uint64_t until_ns)
 {
     uint64_t now_ns = real_now_ns();
-    return (struct progress){ name,     summary, now_ns,
-                              until_ns, now_ns,  .is_terminal = isatty(STDERR_FILENO) };
+    progress_line_end(); /* a log's ten seconds begin now */
+    return (struct progress){ name, summary, now_ns, until_ns, .shown_ns = now_ns };
 }
 
 void progress_add_job(struct progress *progress, const struct job *job,
@@ -22,10 +20,9 @@ void progress_add_job(struct progress *progress, const struct job *job,
     progress->done++;
     progress->failed += run_result_has_failed(&outcome->result);
 
-    bool is_explained_soon = progress->is_terminal && ends_test;
     bool is_excused = caveat_list_with(&outcome->result.caveats, EXCUSES_FAILURE) != NULL;
     const char *reason = outcome->result.id.text[0] != '\0' ? outcome->result.id.text : "a warning";
-    if (outcome->folder[0] != '\0' && !is_explained_soon)
+    if (outcome->folder[0] != '\0' && !ends_test)
         progress_line_interrupt("seed %llu: %s%s, see %s\n", U(job->seed), reason,
                                 is_excused ? " (inconclusive)" : "", outcome->folder);
 }
@@ -46,8 +43,7 @@ static void add_pace(struct out *out, const struct progress *progress, uint64_t 
 /* Return true if it is time for the next line. */
 static bool take_turn(struct progress *progress, uint64_t now_ns)
 {
-    uint64_t interval_ns = progress->is_terminal ? TERMINAL_INTERVAL_NS : FILE_INTERVAL_NS;
-    if (progress->name == NULL || now_ns - progress->shown_ns < interval_ns) return false;
+    if (progress->name == NULL || now_ns - progress->shown_ns < INTERVAL_NS) return false;
 
     progress->shown_ns = now_ns;
     return true;
@@ -74,7 +70,7 @@ void progress_show(struct progress *progress, const struct job *slowest)
 
     /* a terminal's line has no room for both the pace and a step */
     bool names_wait = has_waited_long(slowest, now_ns);
-    bool has_pace = progress->done > 0 && !(names_wait && progress->is_terminal);
+    bool has_pace = progress->done > 0 && !(names_wait && progress_line_moves());
 
     char line[320];
     struct out out = { line, sizeof(line), 0 };
@@ -84,13 +80,14 @@ void progress_show(struct progress *progress, const struct job *slowest)
     if (has_pace) add_pace(&out, progress, now_ns);
     out_add(&out, "%llu failed", U(progress->failed));
     if (names_wait) {
-        out_add(&out, "; seed %llu: ", U(slowest->seed));
+        if (progress->summary->has_seeds || slowest->test->plan == NULL)
+            out_add(&out, "; seed %llu: ", U(slowest->seed));
+        else out_add(&out, "; %s: ", slowest->test->name);
         add_wait(&out, slowest->wait, now_ns);
     }
 
     text_replace_controls(line);
-    if (progress->is_terminal) progress_line_show(line);
-    else fprintf(stderr, "%s\n", line);
+    progress_line_show(line);
 }
 
 void progress_show_job(const struct progress *progress, const struct job *job)

@@ -1,6 +1,6 @@
 /* ctl/runner/progress.h - shows on stderr how many jobs have ended, and names a step that a plan
- * has long been waiting for. In a terminal, it keeps updating one line. Otherwise, it prints a line
- * every five seconds. */
+ * has long been waiting for.
+ * Leaves the difference between a terminal and a log to base/progress_line.h. */
 #ifndef CTL_RUNNER_PROGRESS_H
 #define CTL_RUNNER_PROGRESS_H
 
@@ -11,7 +11,6 @@ struct progress {
     const struct summary *summary;
     uint64_t began_ns, until_ns, shown_ns;
     uint64_t done, failed;
-    bool is_terminal;
 };
 
 /* `name` begins the line; if it is NULL, nothing is shown. `until_ns` is the time limit. */
@@ -22,7 +21,7 @@ void progress_add_job(struct progress *progress, const struct job *job,
 /* Show the numbers, unless they were shown a moment ago. `slowest` is the running job that has been
  * waiting longest, or NULL. */
 void progress_show(struct progress *progress, const struct job *slowest);
-/* In a terminal, name the job that this process is about to run. */
+/* Name the job that this process is about to run. */
 void progress_show_job(const struct progress *progress, const struct job *job);
 
 /* A job calls these two functions; `job` may be NULL. Note that it begins to wait for `text`. */

@@ -34,7 +34,7 @@ void result_add_cause(struct out *out, const struct run_result *result, bool has
 void result_print_evidence(const struct run_result *result, struct tap *tap);
 /* Print only one part of that: the last crash point, and the buggify points that have fired. */
 void result_print_points(const struct run_result *result, struct tap *tap);
-/* Print both with tap_cause(). In a pipe, also name and state the broken rule. */
+/* Print both with tap_cause(). In TAP and with -v, also name and state the broken rule. */
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap);
 /* Say how often each ignored failure has occurred in so many runs. */
 void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, struct tap *tap);

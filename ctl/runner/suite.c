@@ -2,6 +2,7 @@
 #include "ctl/runner/suite.h"
 
 #include "base/process/interrupt.h"
+#include "base/progress_line.h"
 #include "ctl/options/usage.h"
 #include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
@@ -62,15 +63,25 @@ int suite_refuse(const struct test_options *options)
     return EXIT_INPUT;
 }
 
+int suite_fail(const char *subcommand, const struct test_options *options,
+               const struct plan_files *files)
+{
+    char *junit = junit_refusal(files, err_context());
+    subcommand_fail(subcommand);
+    write_file("--junit", options->junit_path, junit, true);
+    return EXIT_INPUT;
+}
+
+/* `error` says what has ended the command early, or is NULL. */
 static err_t write_results(const struct test_options *options, const struct summary *summary,
-                           bool is_final)
+                           const char *error, bool is_final)
 {
     err_t json = ERR_OK, junit = ERR_OK;
     if (options->json_path != NULL)
         json = write_file("--json", options->json_path, summary_json(summary), is_final);
     if (options->junit_path != NULL)
-        junit = write_file("--junit", options->junit_path, junit_document("ringside", summary),
-                           is_final);
+        junit = write_file("--junit", options->junit_path,
+                           junit_document("ringside", summary, error), is_final);
     return junit != ERR_OK ? junit : json;
 }
 
@@ -128,6 +139,14 @@ static void name_command(const struct suite *suite, const struct test *test,
     failure_list_set_command(failures, command, options->has_seeds);
 }
 
+void suite_print_rerun_command(const struct failure_case *failure, struct tap *tap)
+{
+    /* the reader of a JUnit report always needs it */
+    struct tap only_copy = tap_plain_text(tap->copy);
+    bool is_known = failure->is_only_job || printer_of(tap)->ends_with_commands;
+    tap_command(is_known ? &only_copy : tap, "to run it again", "%s", failure->command);
+}
+
 /* ---- the end of a test ---- */
 
 static const struct test *test_of(const struct suite_run *run, const struct failed_seed *failed)
@@ -137,12 +156,27 @@ static const struct test *test_of(const struct suite_run *run, const struct fail
     return &run->tests[index];
 }
 
+/* Print the explanation, and keep its text for JUnit. */
+static err_t explain_failure(struct suite_run *run, const struct failure_case *failure)
+{
+    size_t bytes;
+    run->tap.copy = open_memstream(&failure->distinct->verdict, &bytes);
+    CHECK_ALLOCATED(run->tap.copy);
+
+    err_t err = run->suite->mode->explain(run->suite, failure, &run->tap);
+
+    CHECK(fclose(run->tap.copy) == 0);
+    run->tap.copy = NULL;
+    return err;
+}
+
 /* Explain the first failure, or with --all each distinct one. */
 static err_t explain_failures(struct suite_run *run, const struct test_point *point)
 {
     const struct failure_list *list = &point->totals->failures;
     size_t count = list->distinct_count;
     if (!test_options_explain_all(point->options)) count = MIN_OF(count, 1u);
+    bool is_only_job = !run->summary.has_seeds && run->summary.test_count == 1;
 
     err_t err = ERR_OK;
     for (size_t i = 0; i < count && err == ERR_OK; i++) {
@@ -152,9 +186,10 @@ static err_t explain_failures(struct suite_run *run, const struct test_point *po
                                         list->distinct[i].command,
                                         i == 0 ? point : NULL,
                                         .is_first = !run->has_explained,
+                                        .is_only_job = is_only_job,
                                         .distinct = &list->distinct[i] };
         printer_of(&run->tap)->begin_failure(point, i, &run->tap);
-        err = run->suite->mode->explain(run->suite, &failure, &run->tap);
+        err = explain_failure(run, &failure);
         failure_list_set_explained(&run->summary.tests[failure.test - run->tests].failures,
                                    failure.distinct);
         run->has_explained = true;
@@ -173,8 +208,9 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
     bool is_last = totals->name == NULL || test == &run->tests[run->summary.test_count - 1];
     bool has_failed = totals->failures.seed_count > 0;
     if (is_last || (has_failed && !run->has_explained))
-        write_results(options, &run->summary, false);
+        write_results(options, &run->summary, NULL, false);
 
+    progress_line_end();
     printer_of(&run->tap)->test(&point, &run->tap);
     bool has_passed = summary_verdict(&run->summary, totals) == TEST_PASSED;
     if (has_passed && test != NULL && test->plan != NULL)
@@ -255,7 +291,8 @@ static int finish(const char *subcommand, const struct test_options *options,
     else if (summary_exit_code(summary, total) == EXIT_INPUT)
         summary_add_reason(&out, summary, total);
 
-    if (write_results(options, summary, true) != ERR_OK && out.length == 0)
+    if (write_results(options, summary, err != ERR_OK ? error : NULL, true) != ERR_OK &&
+        out.length == 0)
         out_add(&out, "%s", err_context());
     int code = MAX_OF(summary_exit_code(summary, total), out.length > 0 ? EXIT_INPUT : EXIT_OK);
 
@@ -278,7 +315,11 @@ static err_t run_job(void *context, const struct job *job, struct job_outcome *o
 {
     struct suite_run *run = context;
     struct tap steps = { 0 };
-    if (shows_steps(run)) steps = tap_subtest(&run->tap, job->test->name);
+    if (job->output != NULL) {
+        struct tap parent = run->tap;
+        parent.file = job->output;
+        steps = tap_subtest(&parent, job->test->name);
+    }
 
     err_t err = run->suite->mode->run(run->suite, job, &steps, outcome);
     if (err == ERR_OK) tap_plan(&steps);
@@ -329,20 +370,22 @@ static struct job_loop make_loop(struct suite_run *run)
     bool is_foreign = suite->mode->is_foreign;
     bool has_processes =
         suite->mode->is_real_time || program_has(options->shared.program.kind, RUNS_PROGRAM);
-    bool may_export_here = !options->has_seeds && output_option(&options->shared) != NULL;
-    bool prints_meanwhile = shows_steps(run) || may_export_here;
+    bool runs_here = !options->has_seeds && options->workers == 1;
+    bool may_garble_export = output_option(&options->shared) != NULL && progress_line_moves();
+    bool prints_meanwhile = runs_here && (shows_steps(run) || may_garble_export);
 
     struct job_loop loop = test_options_loop(options, run->tests);
     bool shares_time = options->has_seeds && loop.until_ns != TIME_NEVER;
     loop.order = is_foreign || shares_time ? ORDER_BY_SEED : ORDER_BY_TEST;
     if (is_foreign && loop.after_failure == FAILURE_ENDS_TEST)
         loop.after_failure = FAILURE_ENDS_LOOP;
-    if (!options->has_seeds) loop.workers = 0;
+    if (runs_here) loop.workers = 0;
 
     loop.hang_ns = has_processes ? HANG_WITH_PROCESSES_NS : HANG_NS;
     loop.counts_cpu = !has_processes;
     loop.name = prints_meanwhile ? NULL : suite->subcommand;
     loop.is_repeatable = !suite->mode->is_real_time;
+    loop.output = shows_steps(run) ? run->tap.file : NULL;
     loop.run = run_job;
     loop.end_test = end_test;
     loop.context = run;
@@ -352,7 +395,7 @@ static struct job_loop make_loop(struct suite_run *run)
 int suite_run(struct suite *suite, struct test *tests, size_t count)
 {
     const struct test_options *options = suite->options;
-    struct suite_run run = { suite, tests, .tap = tap_open(stdout, options->is_verbose) };
+    struct suite_run run = { suite, tests, .tap = test_options_tap(options) };
     test_options_select_jobs(options, tests, count);
     open_summary(&run, count);
     tap_begin(&run.tap, suite->mode->is_foreign ? 1 : count);
@@ -387,7 +430,7 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files)
     uint32_t peers = suite->options->peers, fewest = suite->traits.peers_min;
     if (peers != 0 && peers < fewest) {
         err_set(ERR_INPUT, "the program needs at least %u peers; write -n %u", fewest, fewest);
-        return subcommand_fail(suite->subcommand);
+        return suite_fail(suite->subcommand, suite->options, NULL);
     }
 
     if (suite->options->shows_plans) return show_plans(suite, &random);
@@ -418,7 +461,7 @@ int suite_judge_run(const char *subcommand, const struct test_options *options,
 
     struct totals *total = summary_total(&summary);
     int code = summary_exit_code(&summary, total);
-    if (write_results(options, &summary, true) != ERR_OK) {
+    if (write_results(options, &summary, NULL, true) != ERR_OK) {
         subcommand_fail(subcommand);
         code = MAX_OF(code, EXIT_INPUT);
     }
@@ -433,12 +476,12 @@ int suite_judge_run(const char *subcommand, const struct test_options *options,
 int suite_merge(const struct test_options *options, char *const *paths, size_t count)
 {
     struct merge merge = { 0 };
-    struct tap tap = tap_open(stdout, options->is_verbose);
+    struct tap tap = test_options_tap(options);
     tap_begin(&tap, 1);
     if (merge_files(&merge, paths, count) != ERR_OK) {
         merge_free(&merge);
         tap_bail_out(&tap, err_context());
-        return subcommand_fail("sim");
+        return suite_fail("sim", options, NULL);
     }
 
     char title[32];

@@ -20,7 +20,8 @@ struct failure_case {
     struct failed_seed *failed;     /* `explain` may add its mistake */
     const char *command;            /* runs this job again */
     const struct test_point *point; /* only for the first failure of a test; otherwise NULL */
-    bool is_first; /* of this command; the files that the user has named show only this one */
+    bool is_first;    /* of this command; the files that the user has named show only this one */
+    bool is_only_job; /* so `command` says nothing new */
     struct distinct_failure *distinct; /* contains `failed`, and gets the last steps */
 };
 
@@ -32,7 +33,7 @@ struct test_mode {
      * silent. Return an error if the job has no result, for example because of a signal. */
     err_t (*run)(const struct suite *suite, const struct job *job, struct tap *steps,
                  struct job_outcome *outcome);
-    /* Print the cause, report_failure_remarks(), the smallest plan, and the commands to type next.
+    /* Print the cause, report_failure_remarks(), the commands to type next, and the smallest plan.
      * This runs in the main process. Return an error if a file cannot be written. */
     err_t (*explain)(const struct suite *suite, const struct failure_case *failure,
                      struct tap *tap);
@@ -53,6 +54,12 @@ struct suite {
 err_t suite_begin(const struct test_options *options);
 /* Do the same after options_parse() has refused the command line. Return EXIT_INPUT. */
 int suite_refuse(const struct test_options *options);
+/* Print the error in err_context(), which has kept all tests from running, and write it to the file
+ * of --junit. Call this after suite_begin(). `files` may be NULL. Return EXIT_INPUT. */
+int suite_fail(const char *subcommand, const struct test_options *options,
+               const struct plan_files *files);
+/* Print the command that runs a failed job again, unless the user has just typed it. */
+void suite_print_rerun_command(const struct failure_case *failure, struct tap *tap);
 /* Return the plan of a job as text. The caller frees it. */
 char *suite_plan_text(const struct suite *suite, const struct test *test, uint64_t seed);
 

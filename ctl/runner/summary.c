@@ -242,6 +242,13 @@ const char *test_verdict_name(enum test_verdict verdict)
     return verdicts[verdict].name;
 }
 
+bool summary_skips_the_rest(const struct summary *summary)
+{
+    /* with seeds, each test gets its first one despite the limit */
+    if (summary->stop == STOP_TIME_LIMIT) return !summary->has_seeds;
+    return summary->stop == STOP_FAILURE;
+}
+
 enum verdict_mode summary_mode(const struct summary *summary)
 {
     if (summary->is_graded) return MODE_GRADE;
@@ -261,7 +268,7 @@ static enum test_verdict judge(const struct summary *summary, const struct total
         stop_rows[summary->stop].is_abrupt && (is_total || totals->runs < totals->planned);
     /* Among the course's tests, one may skip itself or have a known failure. */
     bool must_test = !summary->is_foreign || is_total;
-    bool is_due = totals->planned > 0 && !stop_rows[summary->stop].skips_the_rest;
+    bool is_due = totals->planned > 0 && !summary_skips_the_rest(summary);
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
     /* the runs that are missing might have failed (TV2) */

@@ -24,22 +24,21 @@
 #include "ctl/runner/fingerprint.h"
 #include "ctl/runner/job.h"
 
-/* X(NAME, its name in JSON, whether it makes the result incomplete, whether tests that did not
- * start count as skipped, text): why no more jobs were
+/* X(NAME, its name in JSON, whether it makes the result incomplete, text): why no more jobs were
  * started. If there are several reasons, the last of these rows counts. */
 #define STOP_LIST(X)                                                                               \
-    X(NONE, "", false, false, "")                                                                  \
-    X(FAILURE, "failure", false, true, "another test has failed")                                  \
-    X(TIME_LIMIT, "time-limit", false, false, "the --for limit was reached")                       \
-    X(MISSING_SHARD, "missing-shard", true, false, "the results end")                              \
-    X(ERROR, "error", true, false, "an error has occurred")                                        \
-    X(SIGNAL, "signal", true, false, "a signal has arrived")
+    X(NONE, "", false, "")                                                                         \
+    X(FAILURE, "failure", false, "another test has failed")                                        \
+    X(TIME_LIMIT, "time-limit", false, "the --for limit was reached")                              \
+    X(MISSING_SHARD, "missing-shard", true, "the results end")                                     \
+    X(ERROR, "error", true, "an error has occurred")                                               \
+    X(SIGNAL, "signal", true, "a signal has arrived")
 #define STOP_ENUM(name, ...) STOP_##name,
 enum stop_reason { STOP_LIST(STOP_ENUM) STOP_REASON_COUNT };
 #undef STOP_ENUM
 struct stop_row {
     const char *name;
-    bool is_abrupt, skips_the_rest;
+    bool is_abrupt;
     const char *text;
 };
 extern const struct stop_row stop_rows[STOP_REASON_COUNT];
@@ -120,6 +119,8 @@ void totals_delete(struct totals *totals);
 /* Return the number of runs whose failure a caveat excuses. */
 uint64_t totals_inconclusive(const struct totals *totals);
 
+/* Return true if the tests that have not started count as skipped. */
+bool summary_skips_the_rest(const struct summary *summary);
 enum verdict_mode summary_mode(const struct summary *summary);
 /* Return true if a test with such a caveat cannot pass. */
 bool consequence_fails(enum consequence consequence, bool is_strict);

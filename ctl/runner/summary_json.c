@@ -300,7 +300,7 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
     totals->runs = get_number(object, "runs", totals->runs);
     totals->skipped = get_number(object, "skipped", 0);
     totals->has_idle_shard =
-        totals->runs == 0 && totals->planned > 0 && !stop_rows[summary->stop].skips_the_rest;
+        totals->runs == 0 && totals->planned > 0 && !summary_skips_the_rest(summary);
 
     /* before version 1.3, the runs were not among the attempts */
     json_t *attempts = json_object_get(object, "attempts");

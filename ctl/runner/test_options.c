@@ -136,7 +136,7 @@ const struct option_row seed_option_rows[] = {
       .brief = "continue after a failure", SETS_FLAG(test_options, continues_after_failure) },
     { "show", 0, NULL, "print the plans of the seeds without running them",
       SETS_FLAG(test_options, shows_plans) },
-    { "for", 0, "TIME", "after TIME, start no further seeds and stop shrinking plans",
+    { "for", 0, "TIME", "after TIME, start no further seeds or plans, and stop shrinking",
       SETS_TIME(test_options, time_limit_ns) },
     { "shard", 0, "I/N",
       "divide the seeds, or without seeds the plans, into N shards, and run only shard I; with "
@@ -148,8 +148,11 @@ const struct option_row seed_option_rows[] = {
       "occurs; can be repeated",
       PARSES(test_options, shared.ignored, parse_ignore) },
     { .heading = "Output" },
-    { "verbose", 'v', NULL, "also show the plan's steps and the counters in a terminal",
+    { "verbose", 'v', NULL, "also show the plan's steps and the counters",
       SETS_FLAG(test_options, is_verbose) },
+    { "tap", 0, NULL,
+      "print the results as TAP 13; HARNESS_ACTIVE, which prove sets, does the same",
+      SETS_FLAG(test_options, wants_tap) },
     { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
       SETS_OUTPUT(test_options, shared.history_path, HISTORY_SIGNATURE) },
     { 0 },
@@ -164,8 +167,41 @@ void test_options_select_seed(struct test_options *options)
     options->from = options->to = options->seed;
 }
 
-err_t test_options_check(struct test_options *options, size_t tests)
+/* --show needs only the options that decide which plans the seeds have. */
+static err_t check_show(const struct test_options *options, size_t plans)
 {
+    static const char *const useful[] = { "show",    "seeds",  "seed",   "peers", "shard",
+                                          "bug",     "node",   "course", "part",  "go",
+                                          "go-args", "server", NULL };
+    if (!options->has_seeds || plans > 0)
+        return err_set(ERR_INPUT, "--show requires --seeds and takes no plan");
+
+    const char *other = options_given_other_than(useful);
+    if (other == NULL) return ERR_OK;
+    return err_set(ERR_INPUT, "--show runs nothing, so it cannot be combined with --%s", other);
+}
+
+/* Without --seeds, each plan runs once. */
+static err_t check_single_runs(struct test_options *options, const struct plan_files *files)
+{
+    if (options->continues_after_failure)
+        return err_set(ERR_INPUT, "--all requires --seeds; without them, all plans run anyway");
+
+    if (!options_has_given("jobs")) options->workers = 1;
+    if (options->workers == 1) return ERR_OK;
+
+    if (files->count == 1 && !files->has_folder)
+        return err_set(ERR_INPUT, "--jobs requires --seeds or several plans");
+    if (options->shared.log_path != NULL)
+        return err_set(ERR_INPUT, "--log requires --jobs 1, so that the plans' lines do not mix");
+
+    options->workers = (uint32_t)MIN_OF(options->workers, files->count);
+    return ERR_OK;
+}
+
+err_t test_options_check(struct test_options *options, const struct plan_files *files)
+{
+    size_t tests = files->count;
     const char *single = single_plan_option(&options->shared);
     if (single != NULL && tests > 1) return err_set(ERR_INPUT, "%s requires a single plan", single);
     if (options->has_seed && options->has_seeds)
@@ -173,11 +209,20 @@ err_t test_options_check(struct test_options *options, size_t tests)
     if (options->peers != 0 && tests > 0)
         return err_set(ERR_INPUT, "--peers does not work with a plan; set it in the plan's "
                                   "`cluster` line");
-    if (options->shows_plans && (!options->has_seeds || tests > 0))
-        return err_set(ERR_INPUT, "--show requires --seeds and takes no plan");
+    if (options->shared.program.kind == PROGRAM_NODE && options->shared.bug != NULL)
+        return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
+    if (options_has_given("topics") && options->shared.log_path == NULL)
+        return err_set(ERR_INPUT, "--topics requires --log");
 
-    err_t err = export_options_check(&options->shared.exports);
+    err_t err = options->shows_plans ? check_show(options, tests) : ERR_OK;
+    if (err == ERR_OK && !options->has_seeds) err = check_single_runs(options, files);
+    if (err == ERR_OK) err = export_options_check(&options->shared.exports);
     return err == ERR_OK ? find_shard(options, tests) : err;
+}
+
+struct tap test_options_tap(const struct test_options *options)
+{
+    return tap_open(stdout, options->is_verbose, options->wants_tap);
 }
 
 /* ---- jobs ---- */
@@ -190,6 +235,7 @@ struct job_loop test_options_loop(const struct test_options *options, const stru
         .after_failure =
             options->continues_after_failure ? FAILURE_ENDS_NOTHING : FAILURE_ENDS_TEST,
         .workers = options->workers,
+        .starts_each_test = options->has_seeds,
         .until_ns = now_ns + MIN_OF(options->time_limit_ns, TIME_NEVER - now_ns),
     };
 }

@@ -5,6 +5,7 @@
 
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/job_loop.h"
+#include "ctl/runner/plan_files.h"
 #include "host/process/debugger.h"
 
 enum { WORKERS_MAX = 1024 };
@@ -14,7 +15,7 @@ struct test_options {
 
     /* ---- all three subcommands ---- */
     uint32_t workers; /* number of processes */
-    bool is_strict;
+    bool is_strict, is_verbose;
     const char *json_path, *junit_path; /* or NULL */
 
     /* ---- `run` and `sim` ---- */
@@ -25,7 +26,7 @@ struct test_options {
     uint64_t from, to;
     bool has_seed; /* --seed */
     uint64_t seed;
-    bool continues_after_failure, shows_plans, is_verbose;
+    bool continues_after_failure, shows_plans, wants_tap;
     uint32_t peers; /* of each random plan, or 0 if its seed chooses */
 
     /* ---- only `sim` ---- */
@@ -47,8 +48,11 @@ extern const struct option_row seed_option_rows[];
 err_t seed_option_parse(const char *text, void *seed);
 /* Treat --seed S as --seeds S. Call this if there is no plan whose own seed it could replace. */
 void test_options_select_seed(struct test_options *options);
-/* Set the shard. Return ERR_INPUT if the options do not suit each other, or so many tests. */
-err_t test_options_check(struct test_options *options, size_t tests);
+/* Set the shard, and the number of workers for plans that run once. Return ERR_INPUT if an option
+ * cannot apply, because of another option or because of the plans. `files` need not be loaded. */
+err_t test_options_check(struct test_options *options, const struct plan_files *files);
+/* Return the writer of the results, in the notation that the options select. */
+struct tap test_options_tap(const struct test_options *options);
 
 /* Return a loop that starts now, with every member that an option decides. The caller adds the
  * rest. An option that acts here, or through the two functions below, acts in all subcommands. */

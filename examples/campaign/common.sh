@@ -31,7 +31,7 @@ read_arguments() {
         [[ ! $1 =~ ^--(json|junit|node|course|go)= ]] || set -- "${1%%=*}" "${1#*=}" "${@:2}"
         case ${1%%=*} in
         -h | --help) sed -n '2,/^$/s/^# \?//p' "$0"; exit ;;
-        -v | --verbose) merge_options+=("$1") ;;
+        -v | --verbose | --tap) merge_options+=("$1") ;;
         --json | --junit) (($# > 1)) || die "$1 expects a file"; merge_options+=("$1" "$2"); shift ;;
         - | --shard | --merge | --show | --debug | --record | --log | --history | --html | --cast | --lanes | --phases)
             die "'${1%%=*}' works only with ringside sim itself" ;;
@@ -44,10 +44,11 @@ read_arguments() {
 
 # A short run on this machine checks the options, and yields the fingerprint and the speed.
 run_trial() {
-    local time=2s
+    local time=2s all=()
     [[ -z ${SHARDS:-} ]] || time=0s
+    [[ " ${options[*]}" != *" --seeds"* ]] || all=(--all)
     trial=$scratch/trial.json
-    TMPDIR=$scratch ringside sim --json "$trial" "${options[@]}" --for $time --jobs 1 --all --no-shrink --no-blame \
+    TMPDIR=$scratch ringside sim --json "$trial" "${options[@]}" --for $time --jobs 1 "${all[@]}" --no-shrink --no-blame \
         >/dev/null 2>"$scratch/errors" || true
     [[ -s $trial && $(jq '.fingerprint and .stopped_by != "error"' "$trial") == true ]] || die "$(<"$scratch/errors")"
 }

@@ -44,7 +44,7 @@ fi
 sed -i "s|$work/$shard/|$results/$shard/|g" output.txt result.json
 if [[ -v MAX_BYTES ]] && (($(tar -cz . | wc -c) > MAX_BYTES)); then
     rm -f ./*.rec ./*.log
-    echo "# the recordings and logs were too large to send; run the plans to get them" >>output.txt
+    echo "the recordings and logs were too large to send; run the plans to get them" >>output.txt
 fi
 tar -cz -C "$work" "$shard" | base64 | sed 's/^/result: /'
 echo "result ends"

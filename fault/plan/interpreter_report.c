@@ -302,7 +302,6 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     /* without a cause, the symptom and the states of the peers are all that the reader has */
     fail_step(run, step, reason, diagnosis.has_cause ? &words : NULL);
     run->result.blames_handicap = diagnosis.blames_handicap;
-    if (diagnosis.has_cause) run->result.stalled_peer = stalled_peer(&diagnosis);
 
     char *cause = run->result.last_words.cause;
     if (cause[0] == '\0') snprintf(cause, LAST_CAUSE_SIZE, "%s", diagnosis.facts.error.text);

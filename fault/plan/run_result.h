@@ -77,7 +77,6 @@ struct run_result {
      * user's program. */
     struct known_mistake mistake;
     struct last_steps steps;
-    uint32_t stalled_peer; /* the working peer that a diagnosis is about, or 0 */
     struct last_words last_words;
     struct failure_id id;
     char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */

@@ -3,6 +3,7 @@
 
 #include "base/process/process_stat.h"
 
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,6 +24,27 @@ err_t debugger_check(const struct debugger *debugger)
     if (system(query) == 0) return ERR_OK;
     return err_set(ERR_SYSTEM, "--debug needs %s; as root, type: apt-get install %s", package,
                    package);
+}
+
+bool debugger_sees_interpreter(pid_t program)
+{
+    static const char *const interpreters[] = {
+        "bash",  "beam", "bb",     "bun",    "busybox", "dash", "deno", "dotnet", "gawk",
+        "guile", "java", "julia",  "lua",    "luajit",  "mawk", "mono", "nodejs", "perl",
+        "php",   "pypy", "python", "racket", "ruby",    "sbcl", "sh",   "tclsh",  "zsh",
+    };
+    char link[32], path[PATH_MAX] = "";
+    snprintf(link, sizeof(link), "/proc/%d/exe", (int)program);
+    if (readlink(link, path, sizeof(path) - 1) < 0) return false;
+
+    /* a user's own program is often called `node`, but it is not installed */
+    char *name = basename(path);
+    if (strcmp(name, "node") == 0) return strstr(path, "/bin/node") != NULL;
+
+    name[strcspn(name, ".0123456789")] = '\0'; /* as in python3.11 and beam.smp */
+    for (size_t i = 0; i < COUNT(interpreters); i++)
+        if (strcmp(name, interpreters[i]) == 0) return true;
+    return false;
 }
 
 void debugger_allow(void)

@@ -23,6 +23,9 @@ struct debugger {
 
 /* Return ERR_SYSTEM if the debugger is not installed. */
 err_t debugger_check(const struct debugger *debugger);
+/* Return true if the process runs a well-known interpreter or virtual machine, such as Python or
+ * Java. gdb would show only that program's own code, and not the user's. */
+bool debugger_sees_interpreter(pid_t program);
 /* Let Ringside's debugger attach to the calling process, also after exec. */
 void debugger_allow(void);
 /* Start the debugger, and block until it controls all threads of `program`, or has ended. */

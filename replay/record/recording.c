@@ -234,12 +234,6 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
     return &recording->pages[number].page;
 }
 
-void recording_set_shrunk(struct recording *recording, uint64_t seed)
-{
-    recording->header.is_shrunk = true;
-    recording->header.original_seed = seed;
-}
-
 void recording_set_harm_file(struct recording *recording, const char *name)
 {
     snprintf(recording->header.harm_file, sizeof(recording->header.harm_file), "%s", name);

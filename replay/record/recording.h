@@ -39,10 +39,9 @@ struct recording_header {
     uint8_t has_unchecked_events;     /* its safety checker had missed events */
     uint64_t seed;
     struct settings settings;
-    char name[64], bug[32];            /* all strings are NUL-terminated */
-    uint64_t is_shrunk, original_seed; /* see recording_set_shrunk */
-    char harm_file[NAME_MAX + 1];      /* or "" */
-    struct violation violation;        /* why the run failed */
+    char name[64], bug[32];       /* all strings are NUL-terminated */
+    char harm_file[NAME_MAX + 1]; /* or "" */
+    struct violation violation;   /* why the run failed */
 };
 /* Events at which a search stops. FIND_ANY: every event. FIND_EVENT: every event except sent,
  * received and lost messages, because even an idle cluster constantly sends messages. FIND_RARE:
@@ -89,8 +88,6 @@ void recording_set_reproducer(struct recording *recording, enum reproducer_part 
                               const char *text, size_t length);
 /* Copy what is new in a live cluster's command log, which is untrusted. */
 void recording_read_commands(struct recording *recording, const struct command_log *log);
-/* Note that the plan was shrunk from the random plan of this seed. */
-void recording_set_shrunk(struct recording *recording, uint64_t seed);
 /* Note the name of the file that continues to the harm. */
 void recording_set_harm_file(struct recording *recording, const char *name);
 /* Return a part of the reproducer, or "" if the recording has none. */

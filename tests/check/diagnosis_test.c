@@ -483,8 +483,6 @@ static const struct node_row {
       "cluster 1\nwait leader\nfail-disk eio\nput a 1\n", "put a 1: fail: the node refused" },
     { "a failed write is a cause", "sim", PUPPET " full writes",
       "cluster 1\nwait leader\nfail-disk eio\nput a 1\n", "peer 1 cannot write to its disk" },
-    { "the debugger is offered for the peer in the sentence", "sim", NODE,
-      "cluster 3\nkill 1 2\nexpect leader within 5s\n", "--debug 3@2s" },
     { "sim quotes an error", "sim", NODE, "cluster 1\nexpect value a 1 within 1s\n",
       "peer 1 answered error 13: the table?is gone (" },
     { "run quotes an error", "run", NODE, "cluster 1\nput a 1\n",

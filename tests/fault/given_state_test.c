@@ -250,8 +250,8 @@ static void bug_is_found_and_its_plan_shrunk(void **state)
     simulate_plan(&wrong, text, NULL, &result);
     assert_int_equal(result.end, PLAN_UNSAFE);
 
-    char *small =
-        shrink_plan(&wrong, &correct, text, &result, &(struct shrink_budget){ .runs_max = 200 });
+    char *small = shrink_plan(&wrong, &correct, text, &result,
+                              &(struct shrink_budget){ .runs_max = 200 }, NULL);
     assert_contains(small, "log 1 terms 1 1 1 1\n");
     assert_null(strstr(small, "electable"));
     simulate_plan(&wrong, small, NULL, &result);

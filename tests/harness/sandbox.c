@@ -411,6 +411,15 @@ struct output program_run(const char *const *words)
     return program_finish(&program);
 }
 
+struct output program_run_for_people(const char *const *words)
+{
+    struct program program;
+    unsetenv("HARNESS_ACTIVE");
+    program_start(&program, words);
+    setenv("HARNESS_ACTIVE", "1", 1);
+    return program_finish(&program);
+}
+
 const char *unshrunk(const char *subcommand)
 {
     return strcmp(subcommand, "sim") == 0 ? "--no-shrink" : NULL;

@@ -87,6 +87,9 @@ struct output program_finish(struct program *program);
 /* Run `ringside WORDS...`, wait until it exits, and return its output. */
 struct output program_run(const char *const *words);
 #define RUN(...) program_run((const char *const[]){ __VA_ARGS__, NULL })
+/* The same without HARNESS_ACTIVE, so that the output is what a user gets in a pipe. */
+struct output program_run_for_people(const char *const *words);
+#define RUN_FOR_PEOPLE(...) program_run_for_people((const char *const[]){ __VA_ARGS__, NULL })
 /* Return the last argument of RUN for a plan that fails: --no-shrink for `sim`, or else NULL. */
 const char *unshrunk(const char *subcommand);
 /* Count the non-overlapping occurrences of `part` in `text`. */

@@ -9,6 +9,7 @@ work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM
 export LC_ALL=C.UTF-8 TMPDIR="$work"
+export HARNESS_ACTIVE=1 # most tests read the fields of TAP
 SKIPPED=77
 
 fail() { cat "$work/out"; echo "${0##*/}: $1" >&2; exit 1; }

@@ -59,6 +59,7 @@ class Terminal:
         self.environment = dict(
             os.environ, PATH=f"{program.parent}:{os.environ['PATH']}", HOME=self.home, TMPDIR=self.tmp,
             XDG_RUNTIME_DIR=work, GOCACHE=cache, SRC=Path.cwd(), TERM="xterm", NO_COLOR="1", LC_ALL="C.UTF-8")
+        self.environment.pop("HARNESS_ACTIVE", None)
 
     def become_shell(self, command):
         fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("4H", 24, COLUMNS, 0, 0))

@@ -84,9 +84,8 @@ END
     says '^#   .*_test.go:'
     ! grep -q 'nothing from leader' out || fail 'a run without messages was diagnosed'
 
-    attach=$(sed -n 's/^# to debug: .*--debug \([0-9]*\).*/\1/p' out)
-    end=$(sed -n "s/^ *\([0-9]*\).*-- FAIL: .*$cause.*/\1/p" "$(sed -n 's/^# output: //p' out)")
-    [ "$attach" -lt "$end" ] || fail "the debugger attaches at $attach s, and the timeline has the cause at $end s"
+    ! grep -q 'to debug: ' out || fail 'a stall has no step at which the debugger could stop'
+    grep -q -e "-- FAIL: .*$cause" "$(sed -n 's/^# output: //p' out)" || fail 'the timeline lacks the cause'
 
     exits 0 ringside play stall.rec --dump --size 200x40 --keys v
     [ "$(grep -c "P$cause" out)" = 2 ] || fail 'expected the cause in the headline and in the explanation'

@@ -91,15 +91,15 @@ static void broken_rule_replaces_the_stall(void **state)
     json_t *smallest =
         shrink(NODE "forgetful", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
 
-    const char *stall = strstr(output.out, "\n# seed 1: peer 3 does not follow leader");
+    const char *stall = strstr(output.out, "\n# failed: peer 3 does not follow leader");
     const char *unsafe = strstr(output.out, "\n# the smallest plan that breaks a safety rule");
     assert_non_null(stall);
     assert_true(unsafe > stall);
-    assert_contains(unsafe, "\n# failed: commit-durability: ");
+    assert_contains(unsafe, "\n# this plan breaks a safety rule: commit-durability: ");
     assert_null(strstr(output.out, "new processes"));
     assert_null(strstr(unsafe, "ringside play")); /* the recording shows the stall */
 
-    assert_int_equal(exit_code_of(value_after(stall, "# to run it again: ")), EXIT_UNMET);
+    assert_int_equal(exit_code_of(value_after(stall, "; to repeat one: ")), EXIT_UNMET);
     assert_contains(id_of(smallest), "commit-durability/");
     assert_int_equal(exit_code_of(command_of_plan(&output)), EXIT_UNSAFE);
     json_decref(smallest);
@@ -116,8 +116,9 @@ static void terminal_shows_the_lines_that_are_left(void **state)
     assert_contains(terminal.output, "shrinking the plan: 7 lines left");
 }
 
-/* A signal kills Ringside after eight seconds, but one more run of this plan would take 30. */
-static void interrupt_prints_the_plan_of_a_slow_node(void **state)
+/* A signal kills Ringside after eight seconds, but one more run of this plan would take 30.
+ * So there is no time to see a smaller plan stall with its true deadline. */
+static void interrupt_prints_no_unconfirmed_plan(void **state)
 {
     UNUSED(state);
     char node[512];
@@ -134,8 +135,9 @@ static void interrupt_prints_the_plan_of_a_slow_node(void **state)
     struct output output = program_finish(&program);
     assert_int_equal(output.code, EXIT_UNMET);
     assert_contains(output.out, "shrinking stopped by a signal");
-    assert_contains(output.out, "\n# expect logs equal within 40s\n");
-    assert_null(strstr(output.out, "--debug"));
+    assert_contains(output.out, "\n# failed: peer 3 does not follow leader");
+    assert_null(strstr(output.out, "the smallest plan that"));
+    assert_null(strstr(output.out, "deterministic"));
 }
 
 static void livelock_ends_the_wait(void **state)
@@ -170,7 +172,7 @@ int main(void)
         IN_SANDBOX_FAILED(slow_step_is_not_taken_for_the_stall),
         IN_SANDBOX_FAILED(broken_rule_replaces_the_stall),
         IN_SANDBOX_FAILED(terminal_shows_the_lines_that_are_left),
-        IN_SANDBOX_FAILED(interrupt_prints_the_plan_of_a_slow_node),
+        IN_SANDBOX_FAILED(interrupt_prints_no_unconfirmed_plan),
         IN_SANDBOX_FAILED(livelock_ends_the_wait),
         IN_SANDBOX(busy_cluster_gets_its_whole_deadline),
     };

@@ -157,7 +157,7 @@ static void signal_keeps_nothing_of_a_correct_run(void **state)
     WAIT_UNTIL(program_has_printed(program.out, "say: here"));
 
     kill(program.pid, SIGTERM);
-    assert_contains(finish(EXIT_INPUT).err, "interrupted by SIGTERM");
+    assert_contains(finish(-SIGTERM).err, "interrupted by SIGTERM");
 }
 
 static void stuck_step_is_named_and_keeps_its_folder(void **state)
@@ -167,7 +167,7 @@ static void stuck_step_is_named_and_keeps_its_folder(void **state)
     WAIT_UNTIL(program_has_printed(program.err, " s in line 3: wait value k 2"));
 
     kill(program.pid, SIGTERM);
-    const char *err = finish(EXIT_INPUT).err;
+    const char *err = finish(-SIGTERM).err;
     assert_contains(err, "0 failed; seed 7: ");
     const char *folder = value_after(strstr(err, "seed 7: stopped in line 3: "), ", see ");
 

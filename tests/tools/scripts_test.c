@@ -195,13 +195,15 @@ static void run_without_a_terminal_fills_one_screen(void **state)
     UNUSED(state);
     setenv("R", program_path(), 1);
     setenv("D", sandbox_path(""), 1);
-    assert_int_equal(system("scripts/run.sh \"$R\" </dev/null >$D/output"), 0);
+    assert_int_equal(system("env -u HARNESS_ACTIVE scripts/run.sh \"$R\" </dev/null >$D/output"),
+                     0);
     assert_int_not_equal(system("grep -E '.{81}|[^ -~]' $D/output"), 0);
 
     char *output = file_read_text(sandbox_path("output"));
     assert_phrases(output, (const char *[]){ "leader of", "kills", "leader of", "partition",
-                                             "leader of", "heal", "voted for", "\n  5 ", "\nok 1 ",
-                                             "safe: \"yes\"", "dashboard", NULL });
+                                             "leader of", "heal", "voted for", "\n  5 ",
+                                             "\nok   plans/demo.plan: ", " operations", "dashboard",
+                                             NULL });
     size_t extra_elections = count_matches(output, "becomes leader") - 3; /* on a busy machine */
     assert_in_range(count_matches(output, "\n"), 1, 23 + 2 * extra_elections);
     free(output);
@@ -213,9 +215,10 @@ static void run_without_a_terminal_exits_with_the_verdict(void **state)
     setenv("R", program_path(), 1);
     setenv("D", sandbox_path(""), 1);
     sandbox_file("a.plan", "cluster 5\nexpect dead 1\n");
-    int status = system("scripts/run.sh \"$R\" $D/a.plan </dev/null >$D/output");
+    int status =
+        system("env -u HARNESS_ACTIVE scripts/run.sh \"$R\" $D/a.plan </dev/null >$D/output");
     assert_int_equal(WEXITSTATUS(status), 2);
-    assert_int_equal(system("grep -q '^not ok' $D/output"), 0);
+    assert_int_equal(system("grep -q '^FAIL .*line 2: expect dead 1' $D/output"), 0);
 }
 
 static const struct quota {

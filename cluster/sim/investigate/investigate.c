@@ -38,20 +38,30 @@ static char *explain_last_line(char *plan)
     return explained;
 }
 
-/* Shrink a plan under `config`. Then run the result as a user would: with the true deadlines. */
+/* Shrink a plan under `config`. Then run the result as a user would: with new processes and the
+ * true deadlines. */
 static void shrink_and_run(const struct runner_config *config, const struct plan_run *failed,
                            struct shrink_budget *budget, struct plan_run *smallest)
 {
     const struct runner_config correct = { .is_hasty = config->is_hasty,
                                            .stopped = config->stopped };
     bool is_own_bug = config->bug == NULL && config->nodes == NULL;
-    char *text =
-        shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result, budget);
+    struct run_result searched;
+    char *text = shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result,
+                             budget, &searched);
 
     struct runner_config ordinary = *config;
     ordinary.stopped = budget->is_overdue;
     ordinary.is_hasty = false;
+    ordinary.is_fresh = true;
     plan_run_simulate(&ordinary, explain_last_line(text), smallest);
+
+    /* After a signal, a node gets so little time for its turn that it may seem to hang. If this run
+     * was cut short, the search's own run of the plan counts (SH3), unless it was hasty. */
+    bool is_stopped = config->stopped != NULL && config->stopped();
+    bool is_cut_short = smallest->result.end == PLAN_RUNNING ||
+                        (is_stopped && run_result_is_hang(&smallest->result));
+    if (is_cut_short && !config->is_hasty) smallest->result = searched;
 }
 
 /* Each candidate for a stall waits until its deadline, which takes most of its run. So shrink with
@@ -72,7 +82,6 @@ static bool shrink_hastily(const struct runner_config *config, const struct plan
     plan_run_free(&original);
     if (!is_same_stall) return false;
 
-    if (smallest->result.end == PLAN_RUNNING) return true; /* there is no time to confirm it */
     if (failure_id_equals(smallest->result.id, failed->result.id.text)) return true;
     if (shrink_prefers(&smallest->result, &failed->result)) return true;
 

@@ -24,8 +24,9 @@ void plan_run_free(struct plan_run *run);
 
 /* Find and run the smallest plan that fails like `failed` did under `config`. If `failed` is a
  * stall, the result may break a safety rule instead; see shrink_prefers(). The budget and
- * config->stopped end only the search, so there is always a plan. Its run remains PLAN_RUNNING if
- * budget->is_overdue has ended it. */
+ * config->stopped end only the search, so there is always a plan, which may be the original one.
+ * Its result comes from a run of exactly that plan. If that result is neither the same failure nor
+ * a preferred one, two runs of the plan have differed. */
 void investigate_smallest(const struct runner_config *config, const struct plan_run *failed,
                           struct shrink_budget *budget, struct plan_run *smallest);
 

@@ -29,7 +29,7 @@ enum { CORRECT_RUNS = 20 }; /* of Ringside's Raft, to show that a plan allows pr
 
 /* How the run of a plan has ended. */
 struct ending {
-    uint64_t hash;
+    struct run_result result;
     size_t step; /* the index of the step that was running, or the number of steps if none was */
 };
 
@@ -106,7 +106,7 @@ static struct ending ending_of(const struct plan *plan, const struct run_result 
 {
     size_t step = 0;
     while (step < plan->count && plan->steps[step].line != outcome->violation.line) step++;
-    return (struct ending){ outcome->hash, step };
+    return (struct ending){ *outcome, step };
 }
 
 /* ---- does the code have a bug, or is the plan too strict? ---- */
@@ -339,7 +339,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
     }
     /* The run is unchanged, so the removed lines had no effect. But correct Raft may need a repair
      * that this run did not, for example because `kill all before-write` hits it later. */
-    if (outcome->hash == shrink->ending.hash)
+    if (outcome->hash == shrink->ending.result.hash)
         return outcome->end != PLAN_UNMET || !has_lost_repair(shrink, plan, outcome->line);
     /* Correct Raft never violates safety, but it can still fail a plan that never elects a leader.
      * So if the original plan waits for a leader, the candidate plan must either elect one or wait
@@ -433,6 +433,32 @@ static bool try_plan(struct shrink *shrink, char *text)
     shrink->ending = ending;
     if (shrink->budget->show_lines != NULL) shrink->budget->show_lines(text_count_lines(text));
     return true;
+}
+
+/* Replace the smallest plan with `text`, which only lacks something that seems to have no effect.
+ * Even a line that never runs can have one: each later `crash-points on` reserves some crashes. So
+ * run it (SH3), also if the search is over. Takes ownership of `text`. */
+static void tidy_up(struct shrink *shrink, char *text)
+{
+    struct plan plan;
+    if (strcmp(text, shrink->text) == 0 || !parse_plan(text, &plan)) {
+        free(text);
+        return;
+    }
+
+    struct run_result outcome;
+    struct runner_config config = shrink->config;
+    config.stopped = shrink->budget->is_overdue;
+    runner_run(&config, &plan, NULL, &outcome);
+    shrink->budget->turns += outcome.counts[COUNT_TURNS];
+
+    bool is_same = same_failure(&outcome, &shrink->ending.result);
+    free(is_same ? shrink->text : text);
+    if (is_same) {
+        shrink->text = text;
+        shrink->ending = ending_of(&plan, &outcome);
+    }
+    plan_free(&plan);
 }
 
 /* ---- lines ---- */
@@ -847,19 +873,17 @@ static void keep_one_crash(struct shrink *shrink, size_t points_tried)
 
 /* ---- the end of the plan ---- */
 
-/* Return true if `cut`, which is the beginning of `whole`, shows the same failure. */
+/* Return true if `cut`, which is the beginning of `whole`, is as fair a test. */
 static bool can_replace(struct shrink *shrink, const struct plan *whole, const struct plan *cut)
 {
-    /* later lines can decide how many processes the cluster has from its start */
-    bool is_same_run = cut->spares == whole->spares && plan_clients(cut) == plan_clients(whole);
-    if (!is_same_run || plan_is_empty(cut)) return false;
+    if (plan_is_empty(cut)) return false;
     if (shrink->correct == NULL) return true;
 
     /* a plan that ends before the first election fails with any Raft (SH2) */
     return correct_raft_passes(shrink, cut, 1) || !correct_raft_passes(shrink, whole, 1);
 }
 
-/* Remove the lines after the failure. They have never run, so the program need not run again. */
+/* Remove the lines after the failure. */
 static void cut_after_failure(struct shrink *shrink)
 {
     struct plan whole, cut;
@@ -870,12 +894,12 @@ static void cut_after_failure(struct shrink *shrink)
     }
 
     char *text = plan_edit_cut_after(&whole, whole.steps[shrink->ending.step].line);
-    bool is_kept = parse_plan(text, &cut) && can_replace(shrink, &whole, &cut);
+    bool is_fair = parse_plan(text, &cut) && can_replace(shrink, &whole, &cut);
     plan_free(&cut);
     plan_free(&whole);
 
-    free(is_kept ? shrink->text : text);
-    if (is_kept) shrink->text = text;
+    if (is_fair) tidy_up(shrink, text);
+    else free(text);
 }
 
 /* Replace the last line with `line`. Return true if the plan still fails. */
@@ -1047,9 +1071,8 @@ static void remove_leniency(struct shrink *shrink)
     if (!parse_plan(shrink->text, &plan)) return;
 
     if (plan.has_optional_faults) {
-        plan.has_optional_faults = false; /* this never changes a run */
-        free(shrink->text);
-        shrink->text = print_plan(&plan);
+        plan.has_optional_faults = false;
+        tidy_up(shrink, print_plan(&plan));
     }
 
     /* the plan of a stall stays patient, so that a slow but correct program passes it */
@@ -1060,20 +1083,19 @@ static void remove_leniency(struct shrink *shrink)
     plan_free(&plan);
 }
 
-/* The last passes can leave such lines, and so can a search that stops early. No command moves, so
- * the program need not run again. */
+/* The last passes can leave such lines, and so can a search that stops early. */
 static void drop_idle_times(struct shrink *shrink)
 {
     struct plan plan;
     if (!parse_plan(shrink->text, &plan)) return;
 
-    free(shrink->text);
-    shrink->text = plan_edit_drop_idle_times(&plan);
+    tidy_up(shrink, plan_edit_drop_idle_times(&plan));
     plan_free(&plan);
 }
 
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
-                  const char *text, const struct run_result *failed, struct shrink_budget *budget)
+                  const char *text, const struct run_result *failed, struct shrink_budget *budget,
+                  struct run_result *smallest)
 {
     struct shrink shrink = { .config = { .bug = config->bug,
                                          .nodes = config->nodes,
@@ -1086,7 +1108,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                              .seeds = 1,
                              .text = strdup(text) };
     CHECK_ALLOCATED(shrink.text);
-    if (!parse_plan(text, &shrink.original)) return shrink.text;
+    CHECK(parse_plan(text, &shrink.original));
     shrink.ending = ending_of(&shrink.original, failed);
     cut_after_failure(&shrink);
     if (!correct_raft_passes_smallest(&shrink, 1)) shrink.correct = NULL;
@@ -1102,6 +1124,8 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
     remove_leniency(&shrink);
     shrink_all(&shrink);
     drop_idle_times(&shrink);
+    if (smallest != NULL) *smallest = shrink.ending.result;
+
     free(shrink.tried);
     free(shrink.non_faults);
     plan_free(&shrink.original);

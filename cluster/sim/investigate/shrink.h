@@ -21,6 +21,7 @@
  *              candidate also runs on Ringside's own Raft. If the bug is in that Raft, there is
  *              nothing to compare with. The search then makes only changes that cannot make a plan
  *              stricter, such as removing a fault or a line without effect
+ *        (SH3) the result has been run in exactly that form, wherever the search has stopped
  *        -     the search stops when its budget is spent, or soon after config->stopped returns
  *              true. The budget counts work and not time, so every machine gets the same plan. */
 #ifndef CLUSTER_SIM_INVESTIGATE_SHRINK_H
@@ -35,7 +36,8 @@ struct shrink_budget {
     uint64_t turns_max;      /* 0 if there is no limit */
     /* Called with the lines of the smallest plan so far, whenever it changes. May be NULL. */
     void (*show_lines)(size_t lines);
-    /* Ends even the last run of the smallest plan, which follows the search. May be NULL. */
+    /* Ends even the few runs that follow the search, to tidy up and confirm its plan.
+     * May be NULL. */
     bool (*is_overdue)(void);
 };
 bool shrink_budget_is_spent(const struct shrink_budget *budget);
@@ -45,8 +47,9 @@ bool shrink_prefers(const struct run_result *outcome, const struct run_result *f
 
 /* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `correct` is a
  * configuration with a correct Raft, or NULL if Ringside itself has the bug. Return the smallest
- * plan as text; the caller frees it. */
+ * plan as text; the caller frees it. Unless `smallest` is NULL, it gets that plan's outcome. */
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
-                  const char *text, const struct run_result *failed, struct shrink_budget *budget);
+                  const char *text, const struct run_result *failed, struct shrink_budget *budget,
+                  struct run_result *smallest);
 
 #endif

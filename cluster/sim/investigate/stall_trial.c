@@ -104,7 +104,7 @@ static bool try_waits(const struct runner_config *config, const struct plan *pla
         char cause[VIOLATION_TEXT];
         blame_describe(wait, &(struct out){ cause, sizeof(cause), 0 });
         put_first(result, cause, "the stall vanishes if calls to silent peers fail quickly");
-        result->violation.peer = result->stalled_peer = wait->peer;
+        result->violation.peer = wait->peer;
     }
     node_trial_free(&same.trial);
     return is_cause;

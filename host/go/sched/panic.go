@@ -9,6 +9,9 @@ import (
 	"strings"
 )
 
+// HasPanicked is true if Failure is a panic.
+var HasPanicked bool
+
 // HasHarnessPanicked is true if Failure is a panic that has interrupted no code under test.
 var HasHarnessPanicked bool
 
@@ -29,6 +32,7 @@ func failWithPanic(value any) {
 	printStack(value, stack[panics[0]+1:])
 
 	first := userFrames(stack[panics[len(panics)-1]:])
+	HasPanicked = true
 	HasHarnessPanicked = len(first) > 0 && !first[0].isUnderTest
 	place := describe(first)
 	if len(panics) > 1 {

@@ -48,6 +48,7 @@ var result struct {
 	Races       []sched.Race `json:"races"`
 	OnlyElects  bool         `json:"only_elects"` // the test belongs to part A
 	Preemptions [][2]any     `json:"preemptions"` // the place and the time, in a trial without a limit
+	HasPanicked bool         `json:"panicked"`
 }
 
 // Observer gets the calls that build/hooks.go adds.
@@ -161,6 +162,7 @@ func Main(m *M) {
 	m.simulate()
 	m.finish()
 	m.conclude()
+	result.HasPanicked = sched.HasPanicked
 	json.NewEncoder(sched.Stdout).Encode(result)
 }
 

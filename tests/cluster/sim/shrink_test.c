@@ -56,7 +56,7 @@ static char *shrink(const struct bug *bug, bool known, const char *text,
                     const struct run_result *failed)
 {
     return shrink_plan(&(struct runner_config){ .bug = bug }, known ? &correct : NULL, text, failed,
-                       RUNS(RUNS_MAX));
+                       RUNS(RUNS_MAX), NULL);
 }
 
 /* ---- any failure ---- */
@@ -211,15 +211,15 @@ static void named_peers_are_removed(void **state)
     const struct runner_config config = { .bug = bug_find("read-without-quorum") };
     struct run_result failed;
     run_text(plan, config.bug, &failed);
-    char *smallest = shrink_plan(&config, &correct, plan, &failed, RUNS(10 * RUNS_MAX));
+    char *smallest = shrink_plan(&config, &correct, plan, &failed, RUNS(10 * RUNS_MAX), NULL);
     check_shrunk(config.bug, smallest, &failed, true);
     assert_contains(smallest, "cluster 3 ");
     assert_null(strstr(smallest, "dup"));
     free(smallest);
 }
 
-/* A limit of 0 runs leaves only the edits that need none. */
-static void lines_after_the_failure_need_no_run(void **state)
+/* A limit of 0 runs leaves only the runs that tidy up. */
+static void lines_after_the_failure_need_no_search(void **state)
 {
     UNUSED(state);
     static const char plan[] = "cluster 3\nrepeat 1\nrepeat 2\nwait leader\nexpect no leader\n"
@@ -227,7 +227,7 @@ static void lines_after_the_failure_need_no_run(void **state)
     struct run_result failed;
     run_text(plan, NULL, &failed);
 
-    char *cut = shrink_plan(&correct, NULL, plan, &failed, RUNS(0));
+    char *cut = shrink_plan(&correct, NULL, plan, &failed, RUNS(0), NULL);
     assert_contains(cut, "expect no leader\n        wait 1s\n    end\nend\n");
     assert_null(strstr(cut, "wait 3s"));
     free(cut);
@@ -246,7 +246,7 @@ static void stopped_search_leaves_no_line_after_a_broken_rule(void **state)
                               "", &seed, &failed);
 
     for (uint32_t runs = 0; runs < 20; runs++) {
-        char *smallest = shrink_plan(&config, NULL, text, &failed, RUNS(runs));
+        char *smallest = shrink_plan(&config, NULL, text, &failed, RUNS(runs), NULL);
         run_text(smallest, config.bug, &again);
         assert_int_equal(again.end, PLAN_UNSAFE);
         assert_int_equal(again.violation.line, text_count_lines(smallest));
@@ -269,7 +269,7 @@ static void recurring_fault_becomes_single_ones(void **state)
                               "", &seed, &failed);
 
     char *smallest = shrink_plan(&(struct runner_config){ .bug = bug }, &correct, text, &failed,
-                                 RUNS(10 * RUNS_MAX));
+                                 RUNS(10 * RUNS_MAX), NULL);
     check_shrunk(bug, smallest, &failed, true);
     assert_in_range(count_matches(smallest, "isolate"), 1, 2);
     if (strstr(smallest, "every") != NULL) fail_msg("%s", smallest);
@@ -353,7 +353,7 @@ static void stopped_search_returns_the_best_so_far(void **state)
     char *text = failing_plan(bug, NULL, "", &seed, &failed);
     calls = 0;
     const struct runner_config config = { .bug = bug, .stopped = has_called_enough };
-    char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS(RUNS_MAX));
+    char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS(RUNS_MAX), NULL);
     assert_in_range(calls, 500, 700); /* the search stops soon after it has reached the limit */
     run_text(smaller, bug, &again);
     assert_int_equal(violation_kind(&again.violation), violation_kind(&failed.violation));
@@ -377,11 +377,11 @@ static void search_ends_when_its_turns_are_spent(void **state)
     char *text = failing_plan(config.bug, NULL, "", &seed, &failed);
 
     struct shrink_budget ample = { .runs_max = RUNS_MAX, .show_lines = show_lines };
-    char *smallest = shrink_plan(&config, &correct, text, &failed, &ample);
+    char *smallest = shrink_plan(&config, &correct, text, &failed, &ample, NULL);
     assert_int_equal(shown_lines, text_count_lines(smallest));
 
     struct shrink_budget scarce = { .runs_max = RUNS_MAX, .turns_max = ample.turns / 10 };
-    char *smaller = shrink_plan(&config, &correct, text, &failed, &scarce);
+    char *smaller = shrink_plan(&config, &correct, text, &failed, &scarce, NULL);
     assert_in_range(scarce.turns, scarce.turns_max, ample.turns / 2);
     assert_true(text_count_lines(smaller) > text_count_lines(smallest));
     check_shrunk(config.bug, smaller, &failed, false);
@@ -476,7 +476,7 @@ int main(void)
     GROUP_ROWS(declaration_rows, name, reference_passes_the_plans_of_a_node);
     const struct CMUnitTest ends[] = {
         cmocka_unit_test(bare_time_before_another_is_dropped),
-        cmocka_unit_test(lines_after_the_failure_need_no_run),
+        cmocka_unit_test(lines_after_the_failure_need_no_search),
         cmocka_unit_test(stopped_search_leaves_no_line_after_a_broken_rule),
         cmocka_unit_test(recurring_fault_becomes_single_ones),
         cmocka_unit_test(unrolled_commands_keep_their_times),

@@ -18,7 +18,7 @@ static void failed_seed_reports_its_harm(void **state)
     assert_contains(output.out, "\n# harm, if the run continues: state-machine-safety: ");
 }
 
-static void pipe_ends_with_the_verdict_and_its_recording(void **state)
+static void tap_has_the_verdict_and_then_the_smallest_plan(void **state)
 {
     UNUSED(state);
     for (int has_seeds = 0; has_seeds < 2; has_seeds++) {
@@ -31,9 +31,13 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
         assert_contains(out, "\n# commit-quorum requires that a leader directly commits ");
         assert_contains(out, "\n# failed: commit-quorum: ");
         out = strstr(out, "\n# failed: commit-quorum: ");
-        sscanf(out, "\n%*[^\n]\n# recording: ringside play %*s\n# 1 distinct failure:\n%*[^\n]\n%n",
+        sscanf(out,
+               "\n%*[^\n]\n# recording: ringside play %*s\n# shrinking %*[^\n]\n# the smallest "
+               "plan %n",
                &length);
-        assert_int_equal(length, strlen(out));
+        assert_int_not_equal(length, 0);
+        assert_null(strstr(out + length, "# failed: "));
+        assert_contains(out + length, "\n# 1 distinct failure:\n");
     }
 }
 
@@ -92,13 +96,12 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
         "a read sees every write completed before it");
     assert_contains(output.out, "\n# shrunk from seed 66; the plan has its own seed, ");
 
-    /* A plan from a file is recorded as it was written, and a random plan in its smallest form. */
+    /* The recording shows the run of the verdict, both for a written plan and for a random one. */
     assert_contains(RUN("play", path, "--html", "-").out, "<title>Bug read-without-quorum: not ");
 
     output = RUN("sim", "--seeds", "1..200", "--bug", "read-without-quorum", "--record", path);
     char title[80];
-    snprintf(title, sizeof(title), "<title>Bug read-without-quorum, shrunk from seed %s ",
-             value_after(output.out, "first_seed: "));
+    snprintf(title, sizeof(title), " peers · seed %s<", value_after(output.out, "first_seed: "));
     assert_contains(RUN("play", path, "--html", "-").out, title);
 }
 
@@ -120,7 +123,7 @@ static void range_of_seeds_records_its_first_failure(void **state)
     assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
     assert_null(strstr(output.out, "dropped_full: 0"));
     assert_int_not_equal(access(path, F_OK), 0);
-    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n# 1 distinct", path);
+    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
     output =
         RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
     assert_contains(output.out, last_line);
@@ -151,7 +154,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
-        IN_SANDBOX_FAILED(pipe_ends_with_the_verdict_and_its_recording),
+        IN_SANDBOX_FAILED(tap_has_the_verdict_and_then_the_smallest_plan),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
         IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
         IN_SANDBOX_FAILED(deletion_after_a_commit_is_not_an_early_commit),

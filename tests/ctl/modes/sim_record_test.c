@@ -38,8 +38,7 @@ static void files_describe_the_written_plan(void **state)
                                "--history", sandbox_path("a.jsonl"), "--record",
                                sandbox_path("a.rec"), row->options[0], row->options[1]);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, row->is_shrunk ? "\n# before shrinking: line 6: expect value a 2"
-                                               : "\n# failed: line 6: expect value a 2");
+    assert_contains(output.out, "\n# failed: line 6: expect value a 2");
 
     const char *lanes = RUN("play", sandbox_path("a.rec"), "--lanes", "-").out;
     assert_contains(lanes, "pause");

@@ -233,7 +233,8 @@ static void all_outputs_agree(void **state)
     /* in real time, a failed step is tolerated on a busy machine */
     if (ending.code == EXIT_UNMET && strstr(output.err, "no verdict: ") != NULL)
         ending = (struct ending){ .code = EXIT_INPUT, "inconclusive", "<error", "too busy" };
-    if (output.code != ending.code)
+    /* a shell stops its loop only if the command has ended by the signal */
+    if (output.code != (ending.signal_number != 0 ? -ending.signal_number : ending.code))
         fail_msg("exit code %d:\n%s%s", output.code, output.out, output.err);
     if (ending.signal_number != 0) assert_contains(output.err, ending.name);
 

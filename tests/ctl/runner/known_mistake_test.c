@@ -32,7 +32,7 @@ static void each_output_names_the_mistake_once(void **state)
     char *json = file_read_text(json_path), *junit = file_read_text(junit_path);
 
     assert_int_equal(count_matches(tap, "# mistake: "), row->mistake != NULL);
-    assert_int_equal(count_matches(junit, "\nmistake: "), row->mistake != NULL);
+    assert_int_equal(count_matches(junit, " mistake: "), row->mistake != NULL);
     if (row->mistake != NULL) {
         assert_contains(value_after(tap, "# mistake: "), row->mistake);
         assert_contains(value_after(json, "\"mistake\":"), row->mistake);
@@ -42,6 +42,18 @@ static void each_output_names_the_mistake_once(void **state)
     free(junit);
 }
 
+/* Return the command of a CHANGED node, for a copy of Python whose name hides the interpreter. */
+static const char *as_native(const char *node)
+{
+    static char command[1024];
+    skip_without_executable_sandbox();
+    setenv("D", sandbox_path(""), 1);
+    assert_int_equal(system("cp /usr/bin/python3 $D/native"), 0);
+
+    snprintf(command, sizeof(command), "%s%s", sandbox_path("native"), node + strlen("python3"));
+    return command;
+}
+
 static void debugger_stops_at_the_last_step(void **state)
 {
     UNUSED(state);
@@ -49,7 +61,8 @@ static void debugger_stops_at_the_last_step(void **state)
                                "Raft.on_request_vote = lambda s, c, t, **k: old(s, c, t, 99, 99)");
     const char *plan =
         "cluster 3\nisolate 3\nput a 1\nkill 2\nskew -90% on 1\nwait 2s\nheal\nwait 5s\n";
-    const char *tap = RUN("sim", "--no-shrink", "--node", node, sandbox_file("a.plan", plan)).out;
+    const char *tap =
+        RUN("sim", "--no-shrink", "--node", as_native(node), sandbox_file("a.plan", plan)).out;
     assert_contains(tap, "peer 1 votes for peer 3");
     assert_contains(tap, " --debug 1@");
 }
@@ -60,11 +73,22 @@ static void debugger_stops_at_a_wrong_answer(void **state)
     const char *node = CHANGED("old = Raft.send; Raft.send = lambda s, d, type, **k: "
                                "old(s, d, type, **(k | {\"value\": 7} if \"value\" in k else k))");
     const char *plan = sandbox_file("a.plan", "cluster 3\nkill 1\nput a 1\nget a\n");
-    const char *tap = RUN("sim", "--no-shrink", "--node", node, plan).out;
+    const char *tap = RUN("sim", "--no-shrink", "--node", as_native(node), plan).out;
 
     char option[32];
     snprintf(option, sizeof(option), " --debug %c@", value_after(tap, "get a on peer ")[0]);
     assert_contains(tap, option);
+}
+
+static void stall_has_no_step_to_debug(void **state)
+{
+    UNUSED(state);
+    const char *node = as_native(CHANGED("pass"));
+    const char *plan = sandbox_file("a.plan", "cluster 3\nkill 1 2\nexpect leader within 5s\n");
+    const char *tap = RUN("sim", "--no-shrink", "--node", node, plan).out;
+
+    assert_contains(tap, "\n# failed: peers 1 2 are dead");
+    assert_null(strstr(tap, "--debug"));
 }
 
 static void stall_loses_its_idle_waits(void **state)
@@ -78,7 +102,8 @@ static void stall_loses_its_idle_waits(void **state)
     const char *tap = RUN("sim", "--node", node, sandbox_file("a.plan", plan)).out;
     const char *smallest = strstr(tap, "the smallest plan");
     assert_non_null(smallest);
-    assert_contains(smallest, "\n# failed: peer ");
+    assert_contains(tap, "\n# failed: peer ");
+    assert_contains(smallest, "\n# put 1 1\n");
     assert_null(strstr(smallest, "wait "));
 }
 
@@ -101,6 +126,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(debugger_stops_at_the_last_step),
         IN_SANDBOX_FAILED(debugger_stops_at_a_wrong_answer),
+        IN_SANDBOX_FAILED(stall_has_no_step_to_debug),
         IN_SANDBOX_FAILED(stall_loses_its_idle_waits),
         IN_SANDBOX_FAILED(repaired_node_passes_a_plan_that_failed_before_any_election),
     };

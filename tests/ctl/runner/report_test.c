@@ -247,7 +247,7 @@ static void interrupted_search_keeps_its_failures(void **state)
 
     struct output output = program_finish(&program);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "# seed 1: line 6: expect value a 2");
+    assert_contains(output.out, "# failed: line 6: expect value a 2");
     assert_contains(output.out, "\nBail out! interrupted by SIGINT\n");
     assert_contains(RUN("sim", "--merge", sandbox_path("a.json")).out, "first_seed: 1\n");
 }
@@ -290,7 +290,7 @@ int main(void)
         IN_SANDBOX(repair_without_later_operations_is_no_warning),
         IN_SANDBOX_FAILED(shipped_plans_have_no_warning),
         IN_SANDBOX_FAILED(final_outage_is_a_warning_only_with_a_majority),
-        IN_SANDBOX(interrupted_search_keeps_its_failures),
+        IN_SANDBOX_FAILED(interrupted_search_keeps_its_failures),
         IN_SANDBOX(signal_ends_a_probe),
     };
     GROUP_TESTS(tests);

@@ -423,15 +423,15 @@ static void plan_of_a_bug_names_the_option(void **state)
     assert_null(strstr(RUN("sim", "--no-shrink", "--bug", "two-terms", plan).out, "add --bug"));
 }
 
-static void last_line_names_the_recording_of_the_written_plan(void **state)
+static void verdict_ends_with_the_recording_of_the_written_plan(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
-    const char *rest = strstr(RUN("sim", "--bug", "vote-not-stored", plan).out, "the same way");
-    assert_non_null(rest);
+    const char *rest = RUN("sim", "--bug", "vote-not-stored", plan).out;
+    assert_contains(rest, "the same way");
     assert_contains(rest, "\n# failed: store-first: sent before stored: ");
     const char *recording = value_after(rest, "\n# recording: ringside play ");
-    assert_memory_equal(strstr(rest, recording) + strlen(recording), "\n# 1 distinct", 13);
+    assert_memory_equal(strstr(rest, recording) + strlen(recording), "\n# shrinking", 12);
     const char *frame = RUN("play", recording, "--dump").out;
     assert_contains(frame, " The store-first rule is broken.  ");
     assert_contains(frame, "skew"); /* the smallest plan has none */
@@ -445,7 +445,7 @@ static void long_shrunk_plan_is_saved_but_not_printed(void **state)
     for (int i = 0; i < 42; i++) out_add(&plan, "put a %d\n", i);
     out_add(&plan, "expect value a c\n");
     assert_contains(RUN("sim", sandbox_file("a.plan", text)).out,
-                    " lines; see the file)\n# trace: ");
+                    " lines; see the file)\n# 1 distinct");
 }
 
 /* ---- the text of a violation ---- */
@@ -551,7 +551,7 @@ int main(void)
         IN_SANDBOX_FAILED(terminal_gets_no_counters_or_abbreviations_after_a_failure),
         IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),
         IN_SANDBOX_FAILED(plan_of_a_bug_names_the_option),
-        IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_written_plan),
+        IN_SANDBOX_FAILED(verdict_ends_with_the_recording_of_the_written_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(full_disks_are_reported),

@@ -325,7 +325,7 @@ static void interrupted_run_is_reported(void **state)
     UNUSED(state);
     start_long(NULL, NULL);
     assert_int_equal(kill(program.pid, SIGINT), 0);
-    assert_int_equal(finish(), 1);
+    assert_int_equal(finish(), -SIGINT);
     assert_contains(out, "\nBail out! interrupted by SIGINT");
     assert_contains(err, "ringside run: interrupted by SIGINT");
     assert_int_equal(sandbox_children(), 0);

@@ -303,20 +303,16 @@ static void put_source(FILE *file, const struct recording *recording)
     put_escaped(file, name[0] != '\0' ? name : "Raft");
 }
 
-/* The title names the bug or the source, and then the failure or else what happened. A shrunk plan
- * has no name, so the title gives its bug and the seed that found it. */
+/* The title names the bug or the source, and then the failure or else what happened. */
 static void put_title(FILE *file, const struct page *page)
 {
     const struct recording *recording = page->first;
     const struct recording_header *header = recording_get_header(recording);
     char end[128] = "";
     if (header->bug[0] != '\0') fputs("Bug ", file);
-    else if (header->is_shrunk) fputs("Failure", file);
     else put_source(file, recording);
     put_escaped(file, header->bug);
-    if (header->is_shrunk)
-        snprintf(end, sizeof(end), ", shrunk from seed %llu", U(header->original_seed));
-    else if (header->violation.reason != VIOLATION_NONE)
+    if (header->violation.reason != VIOLATION_NONE)
         snprintf(end, sizeof(end), ": %s", failure_title(violation_kind(&header->violation)));
     else put_topics(file, page->topics);
     put_escaped(file, end);
@@ -327,7 +323,7 @@ static void put_summary(FILE *file, const struct recording *recording)
     const struct recording_header *header = recording_get_header(recording);
     fprintf(file, "%s · %u peer%s", header->is_simulated ? "simulated" : "real processes",
             header->slots, header->slots == 1 ? "" : "s");
-    if (!header->is_shrunk) fprintf(file, " · seed %llu", U(header->seed));
+    fprintf(file, " · seed %llu", U(header->seed));
     if (header->program == PROGRAM_COURSE) fputs(" · in your code, " COURSE_NUMBERING, file);
 }
 

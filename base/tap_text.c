@@ -1,5 +1,5 @@
-/* base/tap_terminal.c - the notation for people. Verdicts have colors, prose wraps at words, and
- * commands and plans stay whole. */
+/* base/tap_text.c - the notation for people. In a terminal, verdicts have colors and prose wraps at
+ * words, but commands and plans stay whole. */
 #include "base/tap_output_internal.h"
 
 #include "base/base.h"
@@ -35,7 +35,7 @@ static void put_words(const struct tap *tap, size_t used, const char *text, bool
     int column = (int)(strlen(MARGIN) + used);
     for (bool may_break = used > 0; *text != '\0'; may_break = true) {
         const char *end = is_one_word ? strchr(text, '\0') : text + word_length(text);
-        bool overflows = tap->indent + column + (end - text) > tap->columns;
+        bool overflows = tap->columns > 0 && tap->indent + column + (end - text) > tap->columns;
         if (overflows && may_break) {
             tap_put(tap, "\n%*s" CONTINUATION, tap->indent, "");
             column = strlen(CONTINUATION);
@@ -115,7 +115,7 @@ static void put_tally(const struct tap *tap, enum tap_color color, const char *t
     tap_end_line(tap);
 }
 
-const struct tap_notation tap_terminal_notation = {
+const struct tap_notation tap_text_notation = {
     .subtest_prefix = "",
     .field_margin = MARGIN,
     .marker = omit_marker,

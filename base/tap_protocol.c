@@ -1,4 +1,4 @@
-/* base/tap_pipe.c - the notation for programs: TAP version 13. */
+/* base/tap_protocol.c - the notation for programs: TAP version 13. */
 #include "base/tap_output_internal.h"
 
 #include "base/base.h"
@@ -39,7 +39,7 @@ static void put_comment(const struct tap *tap, struct comment comment, const cha
 
 static void put_progress(struct tap *tap, const char *text)
 {
-    if (text != NULL) tap_comment(tap, "%s", text);
+    if (text != NULL) put_comment(tap, (struct comment){ .kind = COMMENT_PROSE }, text);
 }
 
 /* A program counts the test points itself. */
@@ -50,7 +50,7 @@ static void omit_tally(const struct tap *tap, enum tap_color color, const char *
     UNUSED(text);
 }
 
-const struct tap_notation tap_pipe_notation = {
+const struct tap_notation tap_protocol_notation = {
     .subtest_prefix = "Subtest: ",
     .field_margin = "  ",
     .marker = put_marker,
