@@ -11,7 +11,7 @@
 enum { EXAMPLE_WIDTH = 28, COMMAND_WIDTH = 26, LINE_WIDTH = 79, INDENT = 4 };
 
 /* What may follow an operation or a change in a plan. */
-static const struct ending {
+static const struct form {
     const char *syntax, *help, *summary, *example;
 } endings[] = {
     { "put|get|del|append|cas ... expect no answer [for TIME]",
@@ -21,6 +21,11 @@ static const struct ending {
     { "put|get|del|append|cas ... expect any result",
       "continue when the operation has ended, even if it has failed",
       "continue even if the operation fails", "put x 1 expect any result" },
+    { "put|get|del|append|cas ... expect RESULT",
+      "fail unless the operation ends in this way. RESULT is `refusal` (a peer has said no, so it "
+      "has no effect), `unknown outcome`, for get and del `absent`, and for cas `replaced` or `not "
+      "replaced`",
+      "also: unknown outcome, absent, [not] replaced", "put x 1 on 2 expect refusal" },
     { "put|get|del|append|cas ... nowait", "continue at once, while the client keeps trying",
       "continue at once, while the client keeps trying", "put x 1 nowait" },
     { "add|promote|demote|remove|voters|transfer ... expect refusal [REASON] | failure [REASON] | "
@@ -128,6 +133,9 @@ static void print_placeholders(FILE *file, const char *arguments)
         { "on PEER]", "PEER is a number, leader, follower, candidate or random." },
         { "LINKS", "LINKS is `all` (the default), two sides as in `leader > rest`, or some peers, "
                    "for all links from and to them." },
+        { "KINDS", "KINDS is one or more of RequestVote, AppendEntries, InstallSnapshot, PreVote, "
+                   "TimeoutNow and ReadIndex, joined by +. These are requests. For their replies, "
+                   "add -reply, -granted or -refused. Any other word is a node's own `type`." },
         { "TIME", "TIME has a unit, as in 300ms, 1.5s or 2m." },
     };
     const char *separator = "\n";
@@ -140,6 +148,25 @@ static void print_placeholders(FILE *file, const char *arguments)
     }
 }
 
+static void print_measures(FILE *file)
+{
+    for (const struct field_row *row = field_rows; row < field_rows + FIELD_COUNT; row++)
+        fprintf(file, "%*s%-8s %s\n", INDENT, "", row->word, row->help);
+
+    print_paragraph(file,
+                    "VALUE can also be another field, as in `last > commit` or `match = last of "
+                    "leader`",
+                    INDENT, INDENT);
+    print_words(file, "counts of events", awaited_plurals, AWAITED_COUNT);
+    print_paragraph(file,
+                    "`commits` counts entries, and `requests` the RPCs that have arrived; both "
+                    "count for the whole cluster",
+                    INDENT, INDENT);
+
+    print_entry(file, "expect KINDS", "=|<|> N [from PEERS] [to PEERS]",
+                "so many messages of these kinds were sent (for the kinds: ringside help drop)");
+}
+
 static void print_expectation(FILE *file, enum expectation expect)
 {
     const struct expect_row *row = &expect_rows[expect];
@@ -150,6 +177,7 @@ static void print_expectation(FILE *file, enum expectation expect)
 
     snprintf(arguments, sizeof(arguments), "%s on PEERS", row->argument);
     print_entry(file, words, arguments + strspn(arguments, " "), expect_on_help[expect]);
+    if (expect == EXPECT_COMPARISON) print_measures(file);
 }
 
 static void print_reasons(FILE *file, const char *label, uint32_t outcomes)
@@ -260,7 +288,9 @@ static bool describe_word(const char *word)
         print_expectation(stdout, i);
         return true;
     }
-    return false;
+
+    if (comparison_has_word(word)) print_expectation(stdout, EXPECT_COMPARISON);
+    return comparison_has_word(word);
 }
 
 static void describe_command(const struct subcommand *command)

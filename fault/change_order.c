@@ -40,17 +40,34 @@ static err_t choose_receiver(const struct command *command, const struct cluster
     return err_set(ERR_FULL, "no leader was found in time; the command had no effect");
 }
 
+/* Return the target of a transfer that names none. Ringside's leader chooses one itself, but the
+ * request to a node always has a target. Without a follower, let the node refuse its own ID. */
+static peer_set choose_successor(const struct cluster_view *view, uint32_t leader, struct rng *rng)
+{
+    if (!program_has(view->program, RUNS_PROGRAM)) return 0;
+
+    struct cluster_view running = *view;
+    running.alive &= ~view->paused;
+
+    struct selector follower = { .words = SELECT_BIT(FOLLOWER) };
+    peer_set chosen = selector_resolve(&follower, &running, 0, rng);
+    return chosen != 0 ? chosen : peer_bit(leader);
+}
+
 err_t change_order_prepare(const struct command *command, const struct cluster_view *view,
                            const struct link_table *links, struct rng *rng,
                            struct change_order *order)
 {
-
     err_t err = choose_receiver(command, view, links, rng, &order->peer);
     if (err != ERR_OK) return err;
 
     order->request = (struct change_request){ change_order_kind(command),
                                               selector_resolve(&command->group[0], view, 0, rng),
                                               command->is_forced };
+    if (selector_is_empty(&command->group[0])) {
+        order->request.peers = choose_successor(view, order->peer, rng);
+        return ERR_OK;
+    }
     return order->request.peers != 0 ? ERR_OK : err_set(ERR_DOWN, "no peer matches");
 }
 

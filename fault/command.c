@@ -74,6 +74,16 @@ err_t command_count_new_peers(const struct command *command, uint32_t peers, uin
                    __builtin_ctzll(~all & ~peer_bit(PEER_NONE)));
 }
 
+struct kinds_list rule_kinds(const struct link_rule *rule, bool of_delays)
+{
+    struct kinds_list list = { 0 };
+    for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++) {
+        const struct kind_fault *fault = &rule->of_kinds.at[i];
+        if (fault->is_delay == of_delays) list.at[list.count++] = fault->kinds;
+    }
+    return list;
+}
+
 static bool is_word(const char *text, size_t length, const char *word)
 {
     return length == strlen(word) && memcmp(text, word, length) == 0;

@@ -36,6 +36,7 @@
  *   PEER     one peer: a number, leader, follower, candidate or random
  *   LINKS    `all` (the default), PEERS > PEERS, or PEERS: all links from and to them. The
  *            word `clients` adds the links of clients, which `all` omits, except in `heal`
+ *   KINDS    kinds of messages, joined by + (fault/kinds_syntax.h)
  *   PERCENT  0% to 100%, with up to four decimals (skew: with a sign, -99% to +900%)
  *   TIME     300ms, 1.5s, 20us, 2m
  * One line can combine the link faults, from drop to unreliable, such as "drop 5% delay 1ms..20ms
@@ -69,9 +70,11 @@
       FAULT | ON_PEERS | DISTURBS_CLOCK | NEEDS_LIVE_PEER | HAS_OWN_EVENT, BY_ITSELF, "PEERS",     \
       'T', "timeout %p", "make election timers expire now; several at once can split the vote",    \
       RAFT, "make election timers expire now", "timeout 2")                                        \
-    X(SNAPSHOT, "snapshot", peers, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS", 0,               \
-      "snapshot %p", "take a snapshot, and delete the log entries that it contains", RAFT,         \
-      "take a snapshot, and shorten the log", "snapshot leader")                                   \
+    X(SNAPSHOT, "snapshot", snapshot, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS [nowait]", 0,   \
+      "snapshot %p",                                                                               \
+      "take a snapshot, and delete the log entries that it contains; a plan waits for that, "      \
+      "unless it says nowait",                                                                     \
+      RAFT, "take a snapshot, and shorten the log", "snapshot leader")                             \
     X(CUT, "cut", cut, FAULT | PEER_GROUPS | DISTURBS_NETWORK, BY_HEAL, "PEERS > PEERS", 'X',      \
       "cut %u > %o", "cut links in one direction", NETWORK, "cut links in one direction",          \
       "cut 1 > 2")                                                                                 \
@@ -87,11 +90,12 @@
       "peers' links, and PEERS > PEERS to one direction",                                          \
       NETWORK, "remove cuts and other faults of links", "heal")                                    \
     X(DROP, "drop", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                           \
-      "PERCENT [on LINKS] | PEER > PEER message N", 'D', "drop %h",                                \
-      "drop some messages, or one held message", NETWORK, "drop some messages",                    \
-      "drop 10% on leader")                                                                        \
-    X(DELAY, "delay", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL, "TIME[..TIME] [on LINKS]",   \
-      'L', NULL, "delay messages", NETWORK, "delay messages", "delay 5ms..50ms")                   \
+      "PERCENT [of KINDS] [on LINKS] | PEER > PEER message N", 'D', "drop %h",                     \
+      "drop some messages, or one held message", NETWORK,                                          \
+      "drop some messages, or only some kinds", "drop 10% on leader")                              \
+    X(DELAY, "delay", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                              \
+      "TIME[..TIME] [of KINDS] [on LINKS]", 'L', NULL, "delay messages", NETWORK,                  \
+      "delay messages, or only some kinds", "delay 5ms..50ms")                                     \
     X(DUP, "dup", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                             \
       "PERCENT [old] [on LINKS] | PEER > PEER message N", 'U', "dup %h",                           \
       "deliver some messages twice, or duplicate one held message", NETWORK,                       \
@@ -162,8 +166,8 @@
     X(VOTERS, "voters", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 0, NULL,          \
       "replace the voters with PEERS, through joint consensus", MEMBERS,                           \
       "replace the voters, through joint consensus", "voters 1 2 3")                               \
-    X(TRANSFER, "transfer", change, ONE_PEER, NO_FAULT, "PEER [on PEER] [nowait]", 'G',            \
-      "transfer %u", "hand the leadership to another voter", MEMBERS,                              \
+    X(TRANSFER, "transfer", change, ONE_PEER, NO_FAULT, "[PEER] [on PEER] [nowait]", 'G',          \
+      "transfer %u", "hand the leadership to PEER, or to any other voter", MEMBERS,                \
       "hand the leadership to another voter", "transfer 2")                                        \
     X(PROPOSE, "propose", propose, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "VALUE [on PEERS]", 0,    \
       NULL, "ask leaders to append an entry, without waiting for the result", CLIENTS,             \
@@ -300,6 +304,7 @@ struct command {
     uint32_t groups;
     struct selector group[GROUPS_MAX];
     uint32_t rule_fields; /* RULE_FIELD bits for the `rule` fields that the command sets */
+    /* A `drop` or `delay` with kinds has them in rule.of_kinds, and leaves the general field 0. */
     struct link_rule rule;
     uint64_t sequence; /* for commands on one message: its number on the link; otherwise 0 */
     /* for slow-disk, the delay; for step, the time by which to advance the clock, or 0 to advance
@@ -317,7 +322,7 @@ struct command {
     bool only_cuts;         /* for heal: true to remove only cuts and keep other link faults */
     bool as_learner;        /* for add: true if the peers are not promoted */
     bool is_forced;         /* for changes: true to skip the check that the new voters reply */
-    bool is_nowait;         /* for changes and operations: true to ignore the outcome */
+    bool is_nowait;         /* for changes, operations and snapshots: true to go on at once */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
@@ -353,6 +358,10 @@ struct command_effect {
     /* For commands on links, the number of links whose rule changed, and the number of links that
      * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting. */
     uint32_t changed, cut;
+    /* For commands on links, the senders and the receivers. If the command names only one side, it
+     * is in both, and `is_any_end` says that it suffices for a link to have one end there. */
+    peer_set senders, receivers;
+    bool is_any_end;
     uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */
     /* For commands on links, the peers that words such as `leader` chose: "3 > 1". May be "". */
     char chosen[64];
@@ -396,6 +405,8 @@ bool command_awaits_change(const struct command *command);
 /* Count the peers that `add` or `voters` brings into a cluster that has had `peers` peers so far.
  * Return ERR_INPUT if the command skips an ID. */
 err_t command_count_new_peers(const struct command *command, uint32_t peers, uint32_t *count);
+/* Return the kinds of messages that a rule's losses name, or else its delays. */
+struct kinds_list rule_kinds(const struct link_rule *rule, bool of_delays);
 /* Return the verb with which a line starts, or VERB_COUNT. */
 enum verb verb_of_line(const char *line);
 /* Return the verb with this name or alias (write, set, read), or VERB_COUNT. */
@@ -422,7 +433,11 @@ const struct link_rule *link_table_rule(const void *table, uint32_t from, uint32
  * keep their links. Return the number of links whose rule changed. */
 uint32_t command_apply_links(const struct command *command, const struct cluster_view *view,
                              struct rng *rng, struct link_table *table);
-/* Call `each` with a trace event for every rule between peers that differs in the two tables.
+/* Return ERR_INPUT if a link has no room for the command's faults of kinds. The command must name
+ * its peers by their numbers. */
+err_t command_check_room(const struct command *command, uint32_t slots,
+                         const struct link_table *table);
+/* Call `each` with the trace events for every rule between peers that differs in the two tables.
  * The callback must set the event's time. */
 void link_table_events(const struct link_table *before, const struct link_table *after,
                        uint32_t peers, void (*each)(void *context, struct trace_event *event),

@@ -150,11 +150,21 @@ static bool turns_fault_off(const struct command *command)
     return command->disk_errno == 0;
 }
 
+/* Unlike a link's rule, that of a command can have a rate of 0 for some kinds. */
+static bool has_link_fault(struct link_rule rule)
+{
+    for (uint32_t i = 0; i < KINDS_MAX; i++)
+        if (kind_fault_is_active(&rule.of_kinds.at[i])) return true;
+
+    rule.of_kinds = (struct kind_faults){ 0 };
+    return !link_rule_is_faultless(&rule);
+}
+
 bool command_is_fault(const struct command *command)
 {
     if (!verb_has(command->verb, FAULT)) return false;
     if (command_targets_message(command)) return true;
-    if (verb_is_link_fault(command->verb)) return !link_rule_is_faultless(&command->rule);
+    if (verb_is_link_fault(command->verb)) return has_link_fault(command->rule);
     if (verb_can_be_turned_off(command->verb)) return !turns_fault_off(command);
     return command->crash_point != CRASH_OFF;
 }

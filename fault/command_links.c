@@ -30,10 +30,33 @@ static bool affects_link(const struct link_change *change, uint32_t from, uint32
     return peer_in(change->group[0], from) || peer_in(change->group[0], to);
 }
 
+/* Return true if the command sets the general loss, or else the general delay. */
+static bool sets_for_all_kinds(const struct command *command, enum verb verb)
+{
+    bool has_verb = (command->rule_fields & RULE_FIELD(verb)) != 0;
+    return has_verb && rule_kinds(&command->rule, verb == VERB_DELAY).count == 0;
+}
+
+/* `drop 0%` and `delay 0` also end that fault for single kinds. Return false if out of room. */
+static bool set_kind_faults(const struct command *command, struct kind_faults *faults)
+{
+    const struct link_rule *wanted = &command->rule;
+    if (sets_for_all_kinds(command, VERB_DROP) && wanted->loss_ppm == 0)
+        kind_faults_clear(faults, false);
+    if (sets_for_all_kinds(command, VERB_DELAY) && wanted->delay_max_ns == 0)
+        kind_faults_clear(faults, true);
+
+    for (uint32_t i = 0; i < kind_faults_count(&wanted->of_kinds); i++)
+        if (!kind_faults_set(faults, &wanted->of_kinds.at[i])) return false;
+    return true;
+}
+
 static void set_fields(const struct command *command, struct link_rule *rule)
 {
     const struct link_rule *wanted = &command->rule;
-    if (command->rule_fields & RULE_FIELD(VERB_DROP)) rule->loss_ppm = wanted->loss_ppm;
+    set_kind_faults(command, &rule->of_kinds); /* see command_check_room() */
+
+    if (sets_for_all_kinds(command, VERB_DROP)) rule->loss_ppm = wanted->loss_ppm;
     if (command->rule_fields & RULE_FIELD(VERB_DUP)) {
         rule->dup_ppm = wanted->dup_ppm;
         rule->dups_old = wanted->dups_old;
@@ -42,7 +65,7 @@ static void set_fields(const struct command *command, struct link_rule *rule)
     if (command->rule_fields & RULE_FIELD(VERB_CORRUPT)) rule->corrupt_ppm = wanted->corrupt_ppm;
     if (command->rule_fields & RULE_FIELD(VERB_BANDWIDTH)) rule->bytes_per_s = wanted->bytes_per_s;
     if (command->rule_fields & RULE_FIELD(VERB_UNRELIABLE)) rule->unreliable = wanted->unreliable;
-    if (command->rule_fields & RULE_FIELD(VERB_DELAY)) {
+    if (sets_for_all_kinds(command, VERB_DELAY)) {
         rule->delay_min_ns = wanted->delay_min_ns;
         rule->delay_max_ns = wanted->delay_max_ns;
     }
@@ -95,6 +118,26 @@ uint32_t command_apply_links(const struct command *command, const struct cluster
     return changed;
 }
 
+err_t command_check_room(const struct command *command, uint32_t slots,
+                         const struct link_table *table)
+{
+    if (kind_faults_count(&command->rule.of_kinds) == 0) return ERR_OK;
+
+    struct link_change change = { command,
+                                  { command->group[0].peers, command->group[1].peers },
+                                  command->groups };
+    for (uint32_t from = 1; from <= slots; from++)
+        for (uint32_t to = 1; to <= slots; to++) {
+            if (from == to || !affects_link(&change, from, to)) continue;
+
+            struct kind_faults faults = table->rule[from][to].of_kinds;
+            if (set_kind_faults(command, &faults)) continue;
+            return err_set(ERR_INPUT, "link %u > %u has room for only %d faults with `of`", from,
+                           to, KINDS_MAX);
+        }
+    return ERR_OK;
+}
+
 void link_table_events(const struct link_table *before, const struct link_table *after,
                        uint32_t peers, void (*each)(void *context, struct trace_event *event),
                        void *context)
@@ -106,6 +149,11 @@ void link_table_events(const struct link_table *before, const struct link_table 
             if (from == to || memcmp(rule, &before->rule[from][to], sizeof(*rule)) == 0) continue;
             link_rule_encode(rule, from, to, &event);
             each(context, &event);
+
+            for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++) {
+                kind_fault_encode(&rule->of_kinds.at[i], from, to, &event);
+                each(context, &event);
+            }
         }
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/events/file_crash_point.h"
 #include "base/size.h"
+#include "fault/kinds_syntax.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -121,6 +122,20 @@ static void print_power_cut(struct out *out, const struct command *command)
 {
     print_peers(out, command);
     if (command->leaves_zeros) out_add(out, " zeros");
+}
+
+static void parse_snapshot(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const after[] = { "nowait" };
+    selector_parse(line, peers, true, after, COUNT(after), &command->group[0]);
+    command->groups = 1;
+    command->is_nowait = line_accept(line, "nowait");
+}
+
+static void print_snapshot(struct out *out, const struct command *command)
+{
+    print_peers(out, command);
+    if (command->is_nowait) out_add(out, " nowait");
 }
 
 static void parse_cut(struct line_parser *line, uint32_t peers, struct command *command)
@@ -267,11 +282,50 @@ static uint16_t parse_unreliable(struct line_parser *line)
     return line_accept(line, "long") ? UNRELIABLE_LONG : UNRELIABLE_ON;
 }
 
+/* Parse the kinds after `of`, and let `fault` apply only to them. */
+static void parse_kind_faults(struct line_parser *line, struct kind_fault fault,
+                              struct kind_faults *faults)
+{
+    struct kinds_list list = kinds_parse(line);
+    uint32_t count = kind_faults_count(faults);
+    if (count + list.count > KINDS_MAX)
+        line_error(line, "a line can name at most %d types", KINDS_MAX);
+
+    for (uint32_t i = 0; i < list.count && !line->failed; i++) {
+        fault.kinds = list.at[i];
+        faults->at[count++] = fault;
+    }
+}
+
+static void parse_loss_of_kinds(struct line_parser *line, struct link_rule *rule)
+{
+    parse_kind_faults(line, (struct kind_fault){ .loss_ppm = rule->loss_ppm }, &rule->of_kinds);
+    rule->loss_ppm = 0;
+}
+
+static void parse_delay_of_kinds(struct line_parser *line, struct link_rule *rule)
+{
+    if (rule->delay_max_ns > KIND_DELAY_MAX_NS)
+        line_error(line, "a delay for some kinds can be at most 60m");
+
+    struct kind_fault fault = { .is_delay = true,
+                                .delay_min_us = (uint32_t)(rule->delay_min_ns / NS_PER_US),
+                                .delay_max_us = (uint32_t)(rule->delay_max_ns / NS_PER_US) };
+    parse_kind_faults(line, fault, &rule->of_kinds);
+    rule->delay_min_ns = rule->delay_max_ns = 0;
+}
+
 static void parse_link_fault(struct line_parser *line, enum verb verb, struct link_rule *rule)
 {
     switch (verb) {
-    case VERB_DROP: rule->loss_ppm = parse_probability(line); break;
-    case VERB_DELAY: parse_delay(line, rule); break;
+    case VERB_DROP:
+        rule->loss_ppm = parse_probability(line);
+        if (line_accept(line, "of")) parse_loss_of_kinds(line, rule);
+        break;
+    case VERB_DELAY:
+        parse_delay(line, rule);
+        if (line_accept(line, "of")) parse_delay_of_kinds(line, rule);
+        break;
     case VERB_DUP:
         rule->dup_ppm = parse_probability(line);
         rule->dups_old = line_accept(line, "old") && rule->dup_ppm > 0;
@@ -301,6 +355,11 @@ static void parse_link_faults(struct line_parser *line, uint32_t peers, struct c
         if (verb_is_link_fault(verb) && (command->rule_fields & RULE_FIELD(verb)))
             line_error(line, "'%s' is repeated", verb_rows[verb].word);
     } while (verb_is_link_fault(verb) && line_accept(line, verb_rows[verb].word));
+
+    bool has_kinds = kind_faults_count(&command->rule.of_kinds) > 0;
+    if (line_is(line, "of")) line_error(line, "'of' must follow the amount of `drop` or `delay`");
+    if (has_kinds && !line_is(line, "on") && !line_at_end(line))
+        line_expected(line, "'+' and another kind, or 'on' and links");
     if (!line_is(line, "on") && !line_at_end(line))
         line_expected(line, "'on' and links, another link fault, or the end of the line");
     if (line_accept(line, "on")) parse_links(line, peers, command);
@@ -334,11 +393,31 @@ void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t f
     }
 }
 
+/* Print the `drop` or the `delay` of a command that has kinds for it. */
+static void print_kind_faults(struct out *out, const struct link_rule *rule, bool is_delay)
+{
+    const struct kind_fault *first = rule->of_kinds.at;
+    while (first->is_delay != is_delay) first++;
+
+    struct kinds_list list = rule_kinds(rule, is_delay);
+    kind_fault_print_amount(out, first);
+    out_add(out, " of ");
+    kinds_print(out, &list, false);
+}
+
 /* Print the link faults, including their verbs. Unlike other commands, this line can contain
  * several verbs. */
 static void print_link_faults(struct out *out, const struct command *command)
 {
-    link_faults_print(out, &command->rule, command->rule_fields);
+    for (enum verb verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++) {
+        if (!(command->rule_fields & RULE_FIELD(verb))) continue;
+        if (command->rule_fields & (RULE_FIELD(verb) - 1)) out_add(out, " ");
+
+        bool is_delay = verb == VERB_DELAY, takes_kinds = is_delay || verb == VERB_DROP;
+        if (takes_kinds && rule_kinds(&command->rule, is_delay).count > 0)
+            print_kind_faults(out, &command->rule, is_delay);
+        else link_faults_print(out, &command->rule, RULE_FIELD(verb));
+    }
     print_on_peers(out, command);
 }
 
@@ -552,6 +631,13 @@ static void accept_force(struct line_parser *line, struct command *command)
         command->is_forced = line_accept(line, "force");
 }
 
+/* A transfer needs no target. */
+static void parse_target(struct line_parser *line, uint32_t peers, struct selector *target)
+{
+    bool is_at_option = line_is(line, "on") || line_is(line, "nowait") || line_is(line, "expect");
+    if (!line_at_end(line) && !is_at_option) selector_parse_one(line, peers, target);
+}
+
 static void parse_change(struct line_parser *line, uint32_t peers, struct command *command)
 {
     static const char *const after[] = { "on", "nowait", "force", "expect", "as" };
@@ -568,7 +654,7 @@ static void parse_change(struct line_parser *line, uint32_t peers, struct comman
                    "keys to a new cluster",
                    PEER_MAX);
 
-    if (command->verb == VERB_TRANSFER) selector_parse_one(line, peers, group);
+    if (command->verb == VERB_TRANSFER) parse_target(line, peers, group);
     else
         selector_parse(line, highest, true, after, is_add ? COUNT(after) : COUNT(after) - 1, group);
 
@@ -585,8 +671,7 @@ static void parse_change(struct line_parser *line, uint32_t peers, struct comman
 
 static void print_change(struct out *out, const struct command *command)
 {
-    out_add(out, " ");
-    selector_print(out, &command->group[0]);
+    selector_print_after(out, " ", &command->group[0]);
     if (command->as_learner) out_add(out, " as learner");
     if (command->is_forced) out_add(out, " force");
 
@@ -737,6 +822,9 @@ err_t command_parse_line(char *line, uint32_t peers, struct command *command,
         for (size_t i = 0; i < VERB_COUNT; i++) words[i] = verb_rows[i].word;
         line_one_of_many(&cursor, "a verb", words, VERB_COUNT, "verbs");
     }
+    /* a plan only warns of this, because it may be older than the check */
+    if (cursor.doubt != NULL && line_at_end(&cursor)) line_error(&cursor, "%s", cursor.doubt);
+
     err_t err = line_close(&cursor);
     if (err == ERR_OK) *command = parsed;
     return err;

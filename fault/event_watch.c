@@ -1,11 +1,34 @@
 /* fault/event_watch.c - recognizes the event that a plan awaits. */
 #include "fault/event_watch.h"
 
-#include "base/events/state_member.h"
+#define AWAITED_WORD(kind, word, plural, reads) word,
+#define AWAITED_PLURAL(kind, word, plural, reads) plural,
+#define AWAITED_READS(kind, word, plural, reads) reads,
+const char *const awaited_words[AWAITED_COUNT] = { AWAITED_LIST(AWAITED_WORD) };
+const char *const awaited_plurals[AWAITED_COUNT] = { AWAITED_LIST(AWAITED_PLURAL) };
+const state_set awaited_reads[AWAITED_COUNT] = { AWAITED_LIST(AWAITED_READS) };
 
-#define AWAITED_KIND(kind, word) TRACE_##kind,
-static const enum trace_kind kinds[AWAITED_COUNT] = { AWAITED_LIST(AWAITED_KIND) };
-const char *const awaited_words[AWAITED_COUNT] = { AWAITED_LIST(ROW_VALUE) };
+/* Return AWAITED_COUNT if a plan cannot name the event. */
+static enum awaited awaited_of(const struct trace_event *event)
+{
+    bool is_by_leader =
+        event->extra == CONFIGURATION_PROPOSED || event->extra == CONFIGURATION_ADOPTED;
+    if (event->kind == TRACE_CONFIGURED && !is_by_leader) return AWAITED_COUNT;
+
+#define AWAITED_CASE(kind, ...)                                                                    \
+    case TRACE_##kind: return AWAITED_##kind;
+    switch (event->kind) {
+        AWAITED_LIST(AWAITED_CASE)
+    default: return AWAITED_COUNT;
+    }
+}
+
+uint64_t event_tally_sum(const struct event_tally *events, enum tally tally, peer_set peers)
+{
+    uint64_t sum = 0;
+    for (; peers != 0; peers &= peers - 1) sum += events->of[tally][__builtin_ctzll(peers)];
+    return sum;
+}
 
 static void add_sighting(struct sightings *seen, const struct trace_event *event)
 {
@@ -33,13 +56,19 @@ static void note_members(struct event_watch *watch, const struct trace_event *ev
 void event_watch_tally(struct event_watch *watch, const struct trace_event *event)
 {
     uint32_t id = event->self;
+    enum awaited awaited = awaited_of(event);
+    if (awaited != AWAITED_COUNT) watch->tally.of[awaited][id]++;
+
     switch (event->kind) {
     case TRACE_BECAME_LEADER: watch->won_term[id] = event->term; break;
     case TRACE_SNAPSHOT_TAKEN:
-    case TRACE_SNAPSHOT_INSTALLED: watch->tallies[TALLY_SNAPSHOTS][id]++; break;
-    case TRACE_SNAPSHOT_FAILED: watch->tallies[TALLY_DISK_ERRORS][id]++; break;
+        watch->tally.of[TALLY_SNAPSHOTS][id]++;
+        watch->tally.of[TALLY_UNCLEAR_SNAPSHOTS][id] += event->extra != 0;
+        break;
+    case TRACE_SNAPSHOT_INSTALLED: watch->tally.of[TALLY_SNAPSHOTS][id]++; break;
+    case TRACE_SNAPSHOT_FAILED: watch->tally.of[TALLY_DISK_ERRORS][id]++; break;
     case TRACE_DISK_FAILED:
-        watch->tallies[TALLY_DISK_ERRORS][id]++;
+        watch->tally.of[TALLY_DISK_ERRORS][id]++;
         watch->failing_disks |= peer_bit(id);
         break;
     case TRACE_DISK_RESUMED: watch->failing_disks &= ~peer_bit(id); break;
@@ -60,8 +89,5 @@ void event_watch_see(struct event_watch *watch, const struct trace_event *event)
     event_watch_tally(watch, event);
     if (!watch->is_waiting || watch->actor != PEER_NONE) return;
 
-    bool is_by_leader =
-        event->extra == CONFIGURATION_PROPOSED || event->extra == CONFIGURATION_ADOPTED;
-    bool is_copy = event->kind == TRACE_CONFIGURED && !is_by_leader;
-    if (event->kind == kinds[watch->awaited] && !is_copy) watch->actor = event->self;
+    if (awaited_of(event) == watch->awaited) watch->actor = event->self;
 }

@@ -6,26 +6,29 @@
 #ifndef FAULT_EVENT_WATCH_H
 #define FAULT_EVENT_WATCH_H
 
+#include "base/events/state_member.h"
 #include "base/events/trace_event.h"
 #include "fault/peer_names.h"
 
-/* X(kind of trace event, word) */
+/* X(kind of trace event, word, word for its count, the state that a user's node must report) */
 #define AWAITED_LIST(X)                                                                            \
-    X(BECAME_PRE_CANDIDATE, "pre-candidacy")                                                       \
-    X(BECAME_CANDIDATE, "candidacy")                                                               \
-    X(VOTE_GRANTED, "vote")                                                                        \
-    X(BECAME_LEADER, "election")                                                                   \
-    X(STEPPED_DOWN, "step-down")                                                                   \
-    X(APPENDED, "append")                                                                          \
-    X(COMMITTED, "commit")                                                                         \
-    X(TRUNCATED, "truncation")                                                                     \
-    X(CONFIGURED, "configuration")                                                                 \
-    X(TIMEOUT_NOW_SENT, "timeout-now")                                                             \
-    X(SNAPSHOT_TAKEN, "snapshot") X(SNAPSHOT_INSTALLED, "install")
-#define AWAITED_ENUM(kind, word) AWAITED_##kind,
+    X(BECAME_PRE_CANDIDATE, "pre-candidacy", "pre-candidacies", STATE_BIT(ROLE))                   \
+    X(BECAME_CANDIDATE, "candidacy", "candidacies", STATE_BIT(ROLE))                               \
+    X(VOTE_GRANTED, "vote", "votes", STATE_BIT(VOTED_FOR))                                         \
+    X(BECAME_LEADER, "election", "elections", STATE_BIT(ROLE))                                     \
+    X(STEPPED_DOWN, "step-down", "step-downs", STATE_BIT(ROLE))                                    \
+    X(APPENDED, "append", "appends", STATE_BIT(LOG))                                               \
+    X(COMMITTED, "commit", "commits", STATE_BIT(COMMIT))                                           \
+    X(TRUNCATED, "truncation", "truncations", STATE_BIT(LOG))                                      \
+    X(CONFIGURED, "configuration", "configurations", STATE_BIT(VOTERS))                            \
+    X(TIMEOUT_NOW_SENT, "timeout-now", "timeout-nows", STATE_BIT(TIMEOUT_NOW))                     \
+    X(SNAPSHOT_TAKEN, "snapshot", "snapshots", STATE_BIT(LOG) | STATE_BIT(SNAPSHOT))               \
+    X(SNAPSHOT_INSTALLED, "install", "installs", STATE_BIT(LOG) | STATE_BIT(SNAPSHOT))
+#define AWAITED_ENUM(kind, ...) AWAITED_##kind,
 enum awaited { AWAITED_LIST(AWAITED_ENUM) AWAITED_COUNT };
 #undef AWAITED_ENUM
-extern const char *const awaited_words[AWAITED_COUNT];
+extern const char *const awaited_words[AWAITED_COUNT], *const awaited_plurals[AWAITED_COUNT];
+extern const state_set awaited_reads[AWAITED_COUNT];
 
 /* The roles that peers have taken since the start of a step. */
 struct sightings {
@@ -33,7 +36,17 @@ struct sightings {
     peer_set followed; /* the leaders that have also committed, so a quorum has followed them */
 };
 
-enum tally { TALLY_SNAPSHOTS, TALLY_DISK_ERRORS, TALLY_COUNT };
+/* What is counted for each peer. The first values are those of enum awaited. */
+enum tally {
+    TALLY_SNAPSHOTS = AWAITED_COUNT, /* taken or installed */
+    TALLY_UNCLEAR_SNAPSHOTS, /* counted as taken, although a user's node may have installed them */
+    TALLY_DISK_ERRORS,
+    TALLY_COUNT
+};
+struct event_tally {
+    uint64_t of[TALLY_COUNT][PEER_MAX + 1];
+};
+uint64_t event_tally_sum(const struct event_tally *events, enum tally tally, peer_set peers);
 
 struct event_watch {
     bool is_waiting; /* true until the plan continues */
@@ -48,7 +61,7 @@ struct event_watch {
     struct sightings seen;
 
     /* What each peer has done in the whole run, for the checks that must not miss anything. */
-    uint64_t tallies[TALLY_COUNT][PEER_MAX + 1];
+    struct event_tally tally;
     uint64_t won_term[PEER_MAX + 1]; /* the last one */
     peer_set failing_disks;
     peer_set reporters; /* the nodes that have ever reported their term */

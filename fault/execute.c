@@ -361,10 +361,18 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     static struct link_table before; /* static, because it is too large for the stack */
     struct command resolved = *command;
     struct cluster_view view;
-    before = *target->links;
     target->driver->view(target->state, &view);
+    for (uint32_t from = LINK_CLIENTS; from <= view.slots; from++)
+        memcpy(before.rule[from], target->links->rule[from],
+               (view.slots + 1) * sizeof(struct link_rule));
+
     struct out chosen = { effect->chosen, sizeof(effect->chosen), 0 };
     resolve_words(&resolved, &view, target->rng, &chosen);
+    if (command_check_room(&resolved, view.slots, target->links) != ERR_OK) return ERR_INPUT;
+
+    effect->is_any_end = resolved.groups == 1;
+    effect->senders = resolved.group[0].peers;
+    effect->receivers = resolved.group[effect->is_any_end ? 0 : 1].peers;
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
     if (command->verb == VERB_PARTITION)
         effect->bridges = find_bridges(&resolved, target->links, &view);

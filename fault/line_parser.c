@@ -229,6 +229,16 @@ bool line_split(struct line_parser *line, const char *separator)
     return true;
 }
 
+void line_end_word_at(struct line_parser *line, const char *signs)
+{
+    for (size_t i = 1; line->kind == WORD_BARE && i < line->length; i++) {
+        if (strchr(signs, line->word[i]) == NULL) continue;
+
+        line->length = i;
+        line->next = line->word + i;
+    }
+}
+
 bool line_at_digit(const struct line_parser *line)
 {
     return line->kind == WORD_BARE && line->word[0] >= '0' && line->word[0] <= '9';

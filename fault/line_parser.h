@@ -34,6 +34,9 @@ struct line_parser {
     enum { WORD_NONE, WORD_BARE, WORD_QUOTED } kind;
     /* true if a string was parsed; if an extra word follows, the error suggests quoting */
     bool has_parsed_text;
+    /* If the line is valid, but hardly means what it seems to, this static text says what to write
+     * instead. Otherwise, it is NULL. */
+    const char *doubt;
     bool failed; /* true if an error was reported (N2) */
     struct parse_error *error;
     /* the names that earlier lines of a plan have given to peers, or NULL; see
@@ -48,12 +51,15 @@ bool line_at_end(const struct line_parser *line);
 /* Return true if the current word is unquoted and equal to `word`.
  * line_accept() does the same, and consumes the word if it matches. */
 bool line_is(const struct line_parser *line, const char *word);
-/* Return true if the current word is unquoted and followed by `operator` (one of | > <). */
+/* Return true if the current word is unquoted and followed by `operator` (such as | or >). */
 bool line_is_before(const struct line_parser *line, char operator);
 bool line_accept(struct line_parser *line, const char *word);
 /* If the current unquoted word contains `separator`, split it there and return true. For example,
  * "1ms..20ms" becomes two words. */
 bool line_split(struct line_parser *line, const char *separator);
+/* If the current unquoted word contains one of `signs` after its first byte, end it there. The next
+ * word then begins with that sign, so "term=2" becomes "term" and "=2". */
+void line_end_word_at(struct line_parser *line, const char *signs);
 /* Return true if the current word is unquoted and starts with a digit. */
 bool line_at_digit(const struct line_parser *line);
 void line_next(struct line_parser *line);

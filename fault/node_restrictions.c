@@ -3,6 +3,7 @@
 #include "fault/node_restrictions.h"
 
 #include "base/raft/crash_point.h"
+#include "base/suggestion.h"
 
 #define FEW_OPERATIONS "nodes support only the operations put, get and cas"
 #define OWN_CLOCK "nodes use the machine's clock, except in `ringside sim`"
@@ -10,7 +11,6 @@
 static const char *const reasons[VERB_COUNT] = {
     [VERB_DEL] = FEW_OPERATIONS,
     [VERB_APPEND] = FEW_OPERATIONS,
-    [VERB_TIMEOUT_NOW] = "nodes have their own election timers; `pause leader` causes an election",
     [VERB_HEARTBEAT] = "nodes have their own heartbeat timers",
 };
 
@@ -35,6 +35,8 @@ static bool moves_clock(const struct command *command)
 static const char *clock_reason(const struct command *command, struct coverage coverage)
 {
     if (command->work != WORK_ANY) return "in real time, Ringside can delay only syncs; omit `for`";
+    if (command->verb == VERB_TIMEOUT_NOW)
+        return coverage.follows_clock ? NULL : OWN_CLOCK "; `pause leader` causes an election";
     if (coverage.follows_clock)
         return moves_clock(command)
                    ? "only `rate` changes the nodes' clock, except in `ringside sim`"
@@ -63,6 +65,8 @@ static const char *lasting_reason(const struct command *command, enum program_ki
     if (reasons[command->verb] != NULL) return reason;
     if (command->verb == VERB_KILL && !is_visible && is_polled)
         return "the only crash point that Ringside sees in a server is `before-write`";
+    if (command->verb == VERB_TIMEOUT_NOW && program_has(program, NEEDS_REAL_TIME))
+        return "servers have their own election timers; `pause leader` causes an election";
     if (changes_clock && program_has(program, NEEDS_REAL_TIME))
         return "servers use the machine's clock, which only `rate 0` and `rate 1` affect";
     if (command->verb == VERB_ELECTABLE && is_polled)
@@ -118,6 +122,12 @@ static err_t check_declarations(const struct command *command, struct coverage c
         return err_set(ERR_INPUT, "the nodes do not declare %s in init_ok (docs/node-protocol.md)",
                        names);
 
+    /* only these show when the node has timed out, and whose lease must end */
+    const state_set roles = STATE_BIT(TERM) | STATE_BIT(ROLE);
+    if (command->verb == VERB_TIMEOUT_NOW && !coverage_has(coverage, roles))
+        return err_set(ERR_INPUT, "`timeout` needs nodes that report `term` and `role` "
+                                  "(docs/node-protocol.md)");
+
     /* otherwise, the checker would judge their reports by the wrong quorums */
     bool hides_voters =
         coverage_has(coverage, STATE_BIT(TERM)) && !coverage_has(coverage, STATE_BIT(VOTERS));
@@ -125,9 +135,53 @@ static err_t check_declarations(const struct command *command, struct coverage c
     return err_set(ERR_INPUT, "the nodes have not reported `voters` (docs/node-protocol.md)");
 }
 
+static err_t refuse_type(const struct message_kinds *kinds)
+{
+    char type[MESSAGE_TYPE_SIZE], names[128];
+    message_kinds_print(&(struct out){ type, sizeof(type), 0 }, kinds);
+
+    struct out out = { names, sizeof(names), 0 };
+    struct suggestion suggestion = suggestion_for(type);
+    for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++) {
+        out_add(&out, "%s%s", rpc == 0 ? "" : ", ", rpc_words[rpc]);
+        suggestion_consider(&suggestion, rpc_words[rpc]);
+    }
+
+    return err_set(ERR_INPUT,
+                   "unknown kind of message '%s'%s (expected %s, or one of these with -reply, "
+                   "-granted or -refused)",
+                   type, suggestion.text, names);
+}
+
+err_t node_restrictions_check_kinds(const struct kinds_list *list, enum program_kind program)
+{
+    if (list->count > 0 && program_has(program, SENDS_PACKETS))
+        return err_set(ERR_INPUT, "Ringside cannot read the messages of servers, so it knows no "
+                                  "kinds of them");
+
+    for (uint32_t i = 0; i < list->count; i++)
+        if (list->at[i].rpcs == 0 && !program_has(program, RUNS_PROGRAM))
+            return refuse_type(&list->at[i]);
+    return ERR_OK;
+}
+
+static err_t check_kind_faults(const struct command *command, enum program_kind program)
+{
+    struct kinds_list lost = rule_kinds(&command->rule, false);
+    struct kinds_list delayed = rule_kinds(&command->rule, true);
+    bool has_clients = command->group[0].has_clients || command->group[1].has_clients;
+    if (has_clients && lost.count + delayed.count > 0)
+        return err_set(ERR_INPUT, "only messages between peers have kinds; omit `clients`");
+
+    err_t err = node_restrictions_check_kinds(&lost, program);
+    return err != ERR_OK ? err : node_restrictions_check_kinds(&delayed, program);
+}
+
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual)
 {
+    if (check_kind_faults(command, coverage.program) != ERR_OK) return ERR_INPUT;
+
     if (program_has(coverage.program, USES_STORE) && command->work != WORK_ANY)
         return err_set(
             ERR_INPUT,

@@ -13,6 +13,8 @@
  * virtual or real time. The context says why, and what to do instead. */
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual);
+/* Return ERR_INPUT if no message of this kind of program can have one of these kinds. */
+err_t node_restrictions_check_kinds(const struct kinds_list *list, enum program_kind program);
 /* Return ERR_INPUT for settings that only Ringside's own peers would obey. */
 err_t node_restrictions_check_settings(const struct settings *settings, enum program_kind program);
 

@@ -79,6 +79,46 @@ static bool accept_name(struct line_parser *line, uint32_t peers, bool first,
     return name != 0;
 }
 
+static const char not_a_count[] =
+    "a number before a word such as `followers` is a peer, and not a count; for several "
+    "followers, write their numbers, or name them in a plan: `name follower as a`";
+static const char repeated[] =
+    "a repeated word adds no peer; for several followers, write their numbers, or name them in a "
+    "plan: `name follower as a`";
+static const char overlapping[] =
+    "these peers overlap; write only the wider word, or else only numbers and names";
+
+/* Return what is doubtful about adding one name to the earlier ones of its group, or NULL. */
+static const char *find_doubt(const struct selector *earlier, const struct selector *name)
+{
+    const uint32_t countable = SELECT_BIT(FOLLOWER) | SELECT_BIT(FOLLOWERS) | SELECT_BIT(RANDOM);
+    if (earlier->peers != 0 && (name->words & countable) != 0) return not_a_count;
+
+    bool repeats_word = (earlier->words & name->words & ~SELECT_BIT(NAMES)) != 0;
+    bool repeats_peer = (earlier->peers & name->peers) != 0 || (earlier->names & name->names) != 0;
+    if (repeats_word || repeats_peer) return repeated;
+
+    uint32_t words = earlier->words | name->words;
+    bool has_two = earlier->words != 0 || earlier->peers != 0;
+    bool has_one_follower = (words & SELECT_BIT(FOLLOWER)) || (earlier->peers | name->peers) != 0;
+    if (has_two && (words & SELECT_BIT(ALL))) return overlapping;
+    return has_one_follower && (words & SELECT_BIT(FOLLOWERS)) ? overlapping : NULL;
+}
+
+/* Like accept_name, for a group that may have earlier names. */
+static bool add_name(struct line_parser *line, uint32_t peers, bool first,
+                     struct selector *selector)
+{
+    struct selector name = { 0 };
+    if (!accept_name(line, peers, first, &name)) return false;
+    if (line->doubt == NULL) line->doubt = find_doubt(selector, &name);
+
+    selector->words |= name.words;
+    selector->peers |= name.peers;
+    selector_add_names(selector, name.name_table, name.names);
+    return true;
+}
+
 static bool is_end_of_group(const struct line_parser *line)
 {
     return line_at_end(line) || line_is(line, "|") || line_is(line, ">");
@@ -95,7 +135,7 @@ void selector_parse(struct line_parser *line, uint32_t peers, bool first, const 
     while (!is_end_of_group(line)) {
         for (size_t i = 0; i < after_count; i++)
             if (line_is(line, after[i])) return;
-        if (!accept_name(line, peers, first, selector)) {
+        if (!add_name(line, peers, first, selector)) {
             report_expected_peer(line, peers, after, after_count);
             return;
         }
@@ -109,7 +149,7 @@ void selector_parse_link_end(struct line_parser *line, uint32_t peers, bool firs
     do {
         if (line_accept(line, clients_word)) {
             selector->has_clients = true;
-        } else if (!accept_name(line, peers, first, selector)) {
+        } else if (!add_name(line, peers, first, selector)) {
             report_expected_peer(line, peers, NULL, 0);
             return;
         }
@@ -146,6 +186,14 @@ void selector_print(struct out *out, const struct selector *selector)
     }
     if (selector->peers != 0) out_add(out, "%s", separator);
     out_peers(out, selector->peers);
+}
+
+void selector_print_after(struct out *out, const char *before, const struct selector *selector)
+{
+    if (selector_is_empty(selector)) return;
+
+    out_add(out, "%s", before);
+    selector_print(out, selector);
 }
 
 /* Return a random member of `set`, or the empty set if `set` is empty. */

@@ -55,6 +55,11 @@ struct selector {
     const struct peer_names *name_table;
 };
 
+static inline bool selector_is_empty(const struct selector *selector)
+{
+    return selector->words == 0 && selector->peers == 0 && !selector->has_clients;
+}
+
 /* The state of a cluster that selectors and commands depend on. */
 struct cluster_view {
     uint32_t slots;
@@ -87,7 +92,8 @@ void selector_resolve_groups(const struct selector *groups, uint32_t count,
 
 /* Parse one or more names. `peers` has the same meaning as in command_parse_line. `first` is true
  * for a command's first group, which may contain `rest` only if ">" follows. Parsing stops at the
- * end of the line, at "|" or ">", or before any word in `after`. */
+ * end of the line, at "|" or ">", or before any word in `after`. Names that repeat or overlap, as
+ * in `2 followers`, set line->doubt. */
 void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
                     size_t after_count, struct selector *selector);
 /* Parse one end of links: like selector_parse, but also accept `clients`. */
@@ -100,5 +106,7 @@ bool selector_is_at_word(const struct line_parser *line);
 /* Add names from `table` to the selector. */
 void selector_add_names(struct selector *selector, const struct peer_names *table, name_set names);
 void selector_print(struct out *out, const struct selector *selector);
+/* Print `before` and the selector, unless that is empty. */
+void selector_print_after(struct out *out, const char *before, const struct selector *selector);
 
 #endif

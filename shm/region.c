@@ -37,8 +37,9 @@ struct area {
     uint64_t start, end;
     uint64_t producers,
         consumers; /* offsets of the producer and consumer ring state that this endpoint owns */
-    uint64_t link_counts;                              /* the counters of the incoming links */
-    uint64_t status_page, preview_page, held_messages; /* only peers have these pages */
+    uint64_t link_counts; /* the counters of the incoming links */
+    uint64_t status_page, preview_page, message_tally,
+        held_messages; /* only peers have these pages */
     /* only the supervisor and the peers have a trace */
     uint64_t trace;
     uint64_t message_trace; /* only peers have a message trace */
@@ -115,6 +116,7 @@ static void reserve_area(const struct region_config *config, struct layout *layo
     if (is_peer(config, endpoint)) {
         area->status_page = reserve(cursor, latch_stride(STATUS_PAGE_WORDS), CACHE_LINE);
         area->preview_page = reserve(cursor, latch_stride(PREVIEW_PAGE_WORDS), CACHE_LINE);
+        area->message_tally = reserve(cursor, sizeof(struct message_tally), CACHE_LINE);
         area->held_messages =
             reserve(cursor, HELD_SLOTS * latch_stride(HELD_MESSAGE_WORDS), CACHE_LINE);
     }
@@ -149,6 +151,7 @@ static uint64_t layout_hash(const struct layout *layout)
         sizeof(struct doorbell),
         sizeof(struct trace),
         sizeof(struct link_counts),
+        sizeof(struct message_tally),
         sizeof(struct status_page),
         offsetof(struct status_page, term_runs),
         offsetof(struct status_page, followers),
@@ -432,6 +435,11 @@ struct latch *region_held_message(const struct region *region, uint32_t peer, ui
     CHECK(slot < HELD_SLOTS);
     return address(region, peer_area(region, peer)->held_messages +
                                slot * latch_stride(HELD_MESSAGE_WORDS));
+}
+
+struct message_tally *region_message_tally(const struct region *region, uint32_t peer)
+{
+    return address(region, peer_area(region, peer)->message_tally);
 }
 
 struct link_counts *region_link_counts(const struct region *region, uint32_t from, uint32_t to)

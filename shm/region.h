@@ -14,6 +14,7 @@
 #define SHM_REGION_H
 
 #include "base/err.h"
+#include "base/events/message_tally.h"
 #include "base/raft/program.h"
 #include "base/raft/settings.h"
 #include "shm/clock.h"
@@ -33,7 +34,7 @@
 #define ENDPOINT_MAX (1 + PEER_MAX + CLIENT_MAX)
 #define SUPERVISOR 0
 #define RING_BYTES (4u << 20) /* size of a ring, which has room for two messages of 1 MiB */
-#define LINK_RULE_WORDS 5     /* size of struct link_rule in words (base/events/link_rule.h) */
+#define LINK_RULE_WORDS 29    /* size of struct link_rule in words (base/events/link_rule.h) */
 
 struct region_config {
     uint32_t slots;      /* number of peers, including those that are not members: 1 .. PEER_MAX */
@@ -87,6 +88,7 @@ struct latch *region_status_page(const struct region *region, uint32_t peer);
 struct latch *region_preview_page(const struct region *region, uint32_t peer);
 struct latch *region_held_message(const struct region *region, uint32_t peer, uint32_t slot);
 struct link_counts *region_link_counts(const struct region *region, uint32_t from, uint32_t to);
+struct message_tally *region_message_tally(const struct region *region, uint32_t peer);
 struct latch *region_clock(const struct region *region);
 /* each end is a peer, or 0 for all clients */
 struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to);

@@ -42,6 +42,8 @@ enum caveat_trait {
       "Ringside could not read the lab's state for this step")                                     \
     X(UNKNOWN_ROLE, "unknown-role", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE, EXCUSES_FAILURE,     \
       "a step failed after the plan had relied on roles that the nodes do not report")             \
+    X(UNKNOWN_MEASURE, "unknown-measure", INCONCLUSIVE, INCONCLUSIVE, INCONCLUSIVE,                \
+      EXCUSES_FAILURE, "a comparison needs a field or a count that Ringside cannot see")           \
     X(UNREPORTED_STATE, "unreported-state", NOTE, NOTE, INCONCLUSIVE, ONLY_IN_JSON,                \
       "the nodes do not report, or have withdrawn, state that a safety rule needs")                \
     X(UNCHECKED_RULES, "unchecked-rules", NOTE, NOTE, NOTE, ONLY_IN_JSON,                          \
@@ -70,6 +72,8 @@ enum caveat_trait {
       "a failed step relied on a disk fault, which may not have reached the node")                 \
     X(NO_EFFECT, "no-effect", WARNING, WARNING, WARNING, 0,                                        \
       "a line of the plan, or a kind of fault, request or operation, never worked")                \
+    X(DOUBTFUL_LINE, "doubtful-line", WARNING, WARNING, WARNING, 0,                                \
+      "a line names a peer twice, or counts a type of message that never occurs")                  \
     X(NEEDLESS_LINE, "needless-line", NOTE, NOTE, NOTE, ONLY_IN_JSON,                              \
       "a line had no effect and needed none, such as `heal` without a fault")                      \
     X(FEW_ATTEMPTS, "few-attempts", NOTE, NOTE, NOTE, ONLY_IN_JSON,                                \

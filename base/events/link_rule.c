@@ -1,12 +1,14 @@
 /* base/events/link_rule.c - checks link rules, and converts them to and from trace events. */
 #include "base/events/link_rule.h"
 
+#include <string.h>
+
 bool link_rule_is_faultless(const struct link_rule *rule)
 {
     bool drops = rule->cut != 0 || rule->loss_ppm != 0 || rule->unreliable != UNRELIABLE_OFF;
     bool garbles = rule->dup_ppm != 0 || rule->corrupt_ppm != 0 || rule->reorder_ppm != 0;
     bool slows = rule->delay_min_ns != 0 || rule->delay_max_ns != 0 || rule->bytes_per_s != 0;
-    return !drops && !garbles && !slows;
+    return !drops && !garbles && !slows && kind_faults_count(&rule->of_kinds) == 0;
 }
 
 bool link_rule_blocks(const struct link_rule *rule)
@@ -24,6 +26,9 @@ bool link_rule_is_valid(const struct link_rule *rule)
                                      rule->reorder_ppm };
     for (size_t i = 0; i < COUNT(chances_ppm); i++)
         if (chances_ppm[i] > PPM) return false;
+
+    for (size_t i = 0; i < KINDS_MAX; i++)
+        if (!kind_fault_is_valid(&rule->of_kinds.at[i])) return false;
     return true;
 }
 
@@ -37,6 +42,26 @@ struct link_rule link_rule_with_latency(const struct link_rule *rule,
     return result;
 }
 
+struct link_rule link_rule_for_message(const struct link_rule *rule, struct message_label label)
+{
+    struct link_rule result = *rule;
+    result.of_kinds = (struct kind_faults){ 0 };
+
+    for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++) {
+        const struct kind_fault *fault = &rule->of_kinds.at[i];
+        if (!message_kinds_match(&fault->kinds, label)) continue;
+
+        if (fault->is_delay) {
+            result.delay_min_ns = fault->delay_min_us * NS_PER_US;
+            result.delay_max_ns = fault->delay_max_us * NS_PER_US;
+        } else {
+            uint64_t kept_ppm = (uint64_t)(PPM - result.loss_ppm) * (PPM - fault->loss_ppm) / PPM;
+            result.loss_ppm = PPM - (uint32_t)kept_ppm;
+        }
+    }
+    return result;
+}
+
 uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
 {
     static const uint32_t longest_ms[UNRELIABLE_COUNT] = {
@@ -45,6 +70,9 @@ uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
     uint64_t extra_ns =
         rule->unreliable < UNRELIABLE_COUNT ? longest_ms[rule->unreliable] * NS_PER_MS : 0;
     uint64_t delay_ns = MAX_OF(rule->delay_max_ns, rule->delay_min_ns);
+    for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++)
+        delay_ns = MAX_OF(delay_ns, rule->of_kinds.at[i].delay_max_us * NS_PER_US);
+
     return delay_ns < TIME_NEVER - extra_ns ? delay_ns + extra_ns : TIME_NEVER;
 }
 
@@ -96,4 +124,46 @@ bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t 
     *to = (uint32_t)event->to;
     *rule = decoded;
     return true;
+}
+
+/* The event's `extra` has the loss and the receiver. Its bytes have the rest. */
+enum { RECEIVER_SHIFT = 24 };
+struct packed_kind_fault {
+    struct message_kinds kinds;
+    uint32_t delay_min_us, delay_max_us;
+};
+_Static_assert(sizeof(struct packed_kind_fault) == TRACE_COMMAND_MAX, "it fills an event");
+
+void kind_fault_encode(const struct kind_fault *fault, uint32_t from, uint32_t to,
+                       struct trace_event *event)
+{
+    CHECK(from <= PEER_MAX); /* kind_fault_decode() rejects all of these */
+    CHECK(to <= PEER_MAX);
+    CHECK(kind_fault_is_valid(fault));
+    CHECK(kind_fault_is_active(fault));
+
+    struct packed_kind_fault packed = { fault->kinds, fault->delay_min_us, fault->delay_max_us };
+    *event = (struct trace_event){ .kind = TRACE_KIND_FAULT,
+                                   .other = (uint8_t)from,
+                                   .extra = fault->loss_ppm | to << RECEIVER_SHIFT };
+    memcpy(event->command, &packed, sizeof(packed));
+}
+
+bool kind_fault_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
+                       struct kind_fault *fault)
+{
+    if (event->kind != TRACE_KIND_FAULT) return false;
+
+    struct packed_kind_fault packed;
+    memcpy(&packed, event->command, sizeof(packed));
+    *from = event->other;
+    *to = event->extra >> RECEIVER_SHIFT;
+    *fault = (struct kind_fault){ .kinds = packed.kinds,
+                                  .is_delay = packed.delay_max_us != 0,
+                                  .loss_ppm = event->extra & PPM_MASK,
+                                  .delay_min_us = packed.delay_min_us,
+                                  .delay_max_us = packed.delay_max_us };
+
+    bool has_link = *from <= PEER_MAX && *to <= PEER_MAX;
+    return has_link && kind_fault_is_valid(fault) && !message_kinds_is_empty(&fault->kinds);
 }

@@ -4,6 +4,7 @@
 #ifndef BASE_EVENTS_LINK_RULE_H
 #define BASE_EVENTS_LINK_RULE_H
 
+#include "base/events/kind_fault.h"
 #include "base/events/trace_event.h"
 
 /* The simulated network of the MIT 6.824 labs (labrpc), from which some tests are taken. These
@@ -37,6 +38,7 @@ struct link_rule {
     uint8_t cut;          /* 1 if the link drops every message, otherwise 0 */
     uint8_t dups_old;     /* 1 if dup_ppm copies old messages (cluster/sim/old_messages.h), or 0 */
     uint16_t unreliable;  /* enum unreliable_mode */
+    struct kind_faults of_kinds; /* the fields above apply to all messages */
 };
 
 /* The normal latency of a link, which applies if no rule sets a delay. It does not count as a
@@ -47,8 +49,12 @@ struct link_latency {
 /* Return a copy of the rule, with `latency` as its delay if it does not specify one. */
 struct link_rule link_rule_with_latency(const struct link_rule *rule,
                                         const struct link_latency *latency);
+/* Return the rule as it applies to one message. A loss for its kind adds to the general one, and
+ * a delay for its kind replaces the general one. The result has no faults of kinds. */
+struct link_rule link_rule_for_message(const struct link_rule *rule, struct message_label label);
 bool link_rule_is_faultless(const struct link_rule *rule);
-/* Return true if no message gets through, because the link is cut, or drops or corrupts 100%. */
+/* Return true if no message gets through, because the link is cut, or drops or corrupts 100%.
+ * A link that drops only some kinds does not block. */
 bool link_rule_blocks(const struct link_rule *rule);
 /* Return true if all rates are at most PPM, delay_min <= delay_max, flags are 0 or 1, and
  * unreliable is valid. */
@@ -56,11 +62,16 @@ bool link_rule_is_valid(const struct link_rule *rule);
 /* Return the longest possible delay of a message, not counting reordering and bandwidth. */
 uint64_t link_rule_max_delay_ns(const struct link_rule *rule);
 
-/* Encode a rule as a trace event (TRACE_RULE), for recordings. One end can be LINK_CLIENTS. */
+/* Encode a rule as a trace event (TRACE_RULE), for recordings. One end can be LINK_CLIENTS. The
+ * event has no room for the faults of kinds, so each of them follows as a TRACE_KIND_FAULT. */
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event);
-/* Decode a rule from a trace event. Return false if the event is not a valid TRACE_RULE. */
+void kind_fault_encode(const struct kind_fault *fault, uint32_t from, uint32_t to,
+                       struct trace_event *event);
+/* Decode such an event. Return false if it has another kind, or is invalid. */
 bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
                       struct link_rule *rule);
+bool kind_fault_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
+                       struct kind_fault *fault);
 
 #endif

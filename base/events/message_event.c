@@ -124,7 +124,7 @@ bool message_is_same_kind(const struct message_event *a, const struct message_ev
     if (a->kind != b->kind) return false;
     if (a->kind != MESSAGE_NODE) return a->granted == b->granted;
 
-    return a->is_reply == b->is_reply && strncmp(a->type, b->type, TRACE_TYPE_MAX) == 0;
+    return a->is_reply == b->is_reply && memcmp(a->type, b->type, TRACE_TYPE_MAX) == 0;
 }
 
 uint64_t message_event_last_index(const struct message_event *append)

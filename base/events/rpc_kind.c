@@ -64,10 +64,17 @@ bool message_kinds_is_empty(const struct message_kinds *kinds)
     return kinds->rpcs == 0 && kinds->type[0] == '\0';
 }
 
-bool message_kinds_match(const struct message_kinds *kinds, struct message_name name)
+bool message_kinds_match(const struct message_kinds *kinds, struct message_label label)
 {
-    if (kinds->type[0] != '\0') return strncmp(kinds->type, name.type, MESSAGE_TYPE_SIZE - 1) == 0;
-    return name.rpc_kind < RPC_UNRECOGNIZED && (kinds->rpcs >> name.rpc_kind & 1) != 0;
+    if (kinds->type[0] != '\0') return strncmp(kinds->type, label.type, MESSAGE_TYPE_SIZE - 1) == 0;
+    return label.rpc_kind < RPC_UNRECOGNIZED && (kinds->rpcs >> label.rpc_kind & 1) != 0;
+}
+
+bool kinds_list_matches(const struct kinds_list *list, struct message_label label)
+{
+    for (uint32_t i = 0; i < list->count; i++)
+        if (message_kinds_match(&list->at[i], label)) return true;
+    return false;
 }
 
 void message_kinds_print(struct out *out, const struct message_kinds *kinds)

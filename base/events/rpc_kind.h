@@ -43,7 +43,7 @@ typedef uint32_t rpc_set; /* one bit for each kind, except RPC_UNRECOGNIZED */
 enum { MESSAGE_TYPE_SIZE = 28 };
 
 /* What a message is. */
-struct message_name {
+struct message_label {
     uint8_t rpc_kind;
     const char *type; /* of a user's node, with at most MESSAGE_TYPE_SIZE - 1 bytes; or "" */
 };
@@ -54,13 +54,20 @@ struct message_kinds {
     char type[MESSAGE_TYPE_SIZE]; /* padded with null bytes, and empty unless `rpcs` is 0 */
 };
 
-/* Return the kind of a message of Ringside's Raft. `kind` is an enum message_kind, or any number. */
+enum { KINDS_MAX = 4 };
+struct kinds_list { /* what one line of a plan names */
+    uint32_t count;
+    struct message_kinds at[KINDS_MAX];
+};
+
+/* Return the kind of a message of Ringside's Raft. `kind` is an enum message_kind, or damaged. */
 uint8_t rpc_kind_of(uint32_t kind, bool granted);
 /* Return the kinds that a word such as "PreVote" or "RequestVote-reply" names, or 0. */
 rpc_set rpc_set_find(const char *word, size_t length);
 
 bool message_kinds_is_empty(const struct message_kinds *kinds);
-bool message_kinds_match(const struct message_kinds *kinds, struct message_name name);
+bool message_kinds_match(const struct message_kinds *kinds, struct message_label label);
+bool kinds_list_matches(const struct kinds_list *list, struct message_label label);
 /* Append the names, joined by "+", as in "RequestVote+AppendEntries-refused". */
 void message_kinds_print(struct out *out, const struct message_kinds *kinds);
 

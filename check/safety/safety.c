@@ -311,8 +311,10 @@ static void remember_clock(struct safety *safety, const struct trace_event *even
     const uint64_t bound_ppm = LEASE_DRIFT_PERCENT * (PPM / 100);
     if (event->kind == TRACE_TIMEOUT_NOW_SENT) safety->transfer_term = event->term;
 
-    /* a peer in term 0 has no promise that a jump could end */
-    bool is_jump = event->kind == TRACE_TIMEOUT_FORCED && event->term > 0;
+    /* A peer in term 0 has no promise that a jump could end. If a user's node jumps, so does its
+     * leader (host/shared/clock_jumps.h). */
+    bool is_jump = event->kind == TRACE_TIMEOUT_FORCED && event->term > 0 &&
+                   !program_has(safety->program, RUNS_PROGRAM);
     if (is_jump && safety->clock.state != CLOCK_SKEWED)
         safety->clock = (struct clock_finding){ .state = CLOCK_JUMPED, .peer = event->self };
     if (trace_disturbs_clock(event) && safety->clock.state != CLOCK_SKEWED)

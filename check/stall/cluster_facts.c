@@ -232,6 +232,85 @@ static enum finding_kind blockage_of(const struct link_rule *out, const struct l
     return link_rule_blocks(back) ? FINDING_CUT_OFF : FINDING_UNREACHED;
 }
 
+/* The kinds of messages with which one peer asks another, and those of the answers. */
+struct needed_kinds {
+    rpc_set vital;   /* without any one of these, the peer cannot support the asker */
+    rpc_set helpful; /* these include the vital ones */
+};
+
+static rpc_set request_and_consent(enum rpc rpc)
+{
+    return RPC_BIT(rpc, PART_REQUEST) | RPC_BIT(rpc, PART_GRANTED);
+}
+
+/* A leader needs no more votes, so a link that drops only those does not hinder it. */
+static struct needed_kinds kinds_needed_by(const struct cluster_facts *facts, uint32_t asker,
+                                           uint32_t id)
+{
+    const struct peer_facts *own = &facts->peer[asker];
+    struct needed_kinds needed = { request_and_consent(RPC_APPEND_ENTRIES),
+                                   RPC_ALL_PARTS(RPC_APPEND_ENTRIES) |
+                                       RPC_ALL_PARTS(RPC_READ_INDEX) };
+
+    if (facts->peer[id].last_index + 1 < own->first_index)
+        needed.vital |= RPC_BIT(RPC_INSTALL_SNAPSHOT, PART_REQUEST);
+    if (own->first_index > 1) needed.helpful |= RPC_ALL_PARTS(RPC_INSTALL_SNAPSHOT);
+    if (own->transfer_target == id) needed.helpful |= RPC_ALL_PARTS(RPC_TIMEOUT_NOW);
+    if (own->role == LEADER) return needed;
+
+    needed.vital |= request_and_consent(RPC_REQUEST_VOTE);
+    if (own->role == PRE_CANDIDATE) needed.vital |= request_and_consent(RPC_PRE_VOTE);
+    needed.helpful |= RPC_ALL_PARTS(RPC_REQUEST_VOTE) | RPC_ALL_PARTS(RPC_PRE_VOTE);
+    return needed;
+}
+
+/* Return the worst fault of kinds on the link from `asker` to `id`, or else on the way back. A
+ * node's own type can be of any use, so its fault always counts, but never proves a blockage. */
+static struct finding find_kind_fault(const struct cluster_facts *facts, uint32_t asker,
+                                      uint32_t id, bool is_way_back)
+{
+    const struct link_rule *rule =
+        is_way_back ? facts->rule(facts->links, id, asker) : facts->rule(facts->links, asker, id);
+    struct finding found = FINDING(NONE, id);
+
+    rpc_set requests = 0;
+    for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++) requests |= RPC_BIT(rpc, PART_REQUEST);
+    rpc_set on_this_way = is_way_back ? ~requests : requests;
+    struct needed_kinds needed = kinds_needed_by(facts, asker, id);
+
+    for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++) {
+        const struct kind_fault *fault = &rule->of_kinds.at[i];
+        rpc_set hit = fault->kinds.rpcs & on_this_way;
+        if (fault->loss_ppm == PPM && (hit & needed.vital) != 0)
+            return (struct finding){ is_way_back ? FINDING_KIND_UNSENT : FINDING_KIND_UNRECEIVED,
+                                     peer_bit(id), .other = asker, .kind_fault = *fault };
+
+        if (fault->kinds.rpcs == 0 || (hit & needed.helpful) != 0)
+            found = FINDING(KIND_FAULT, id, .other = asker, .kind_fault = *fault);
+    }
+    return found;
+}
+
+static struct finding kind_fault_between(const struct cluster_facts *facts, uint32_t asker,
+                                         uint32_t id)
+{
+    struct finding out = find_kind_fault(facts, asker, id, false);
+    struct finding back = find_kind_fault(facts, asker, id, true);
+
+    bool is_back_worse = finding_blocks(back.kind) && !finding_blocks(out.kind);
+    return out.kind == FINDING_NONE || is_back_worse ? back : out;
+}
+
+/* Return the longest delay of the messages that have no delay of their own. */
+static uint64_t general_delay_ns(const struct link_rule *rule)
+{
+    if (kind_faults_count(&rule->of_kinds) == 0) return link_rule_max_delay_ns(rule);
+
+    struct link_rule general = *rule;
+    general.of_kinds = (struct kind_faults){ 0 };
+    return link_rule_max_delay_ns(&general);
+}
+
 struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
 {
     struct finding own = own_fault(facts, id);
@@ -244,6 +323,12 @@ struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, ui
     if (link_rule_blocks(back)) return only(FINDING(UNHEARD, id, .other = asker));
 
     struct faults faults = { 0 };
+    if (kind_faults_count(&out->of_kinds) + kind_faults_count(&back->of_kinds) > 0) {
+        struct finding of_kind = kind_fault_between(facts, asker, id);
+        if (finding_blocks(of_kind.kind)) return only(of_kind);
+        if (of_kind.kind != FINDING_NONE) faults.fault[faults.count++] = of_kind;
+    }
+
     bool has_backlog = facts->peer[id].last_index < facts->peer[asker].last_index;
     uint32_t bytes_per_s = bandwidth_of(out, back, has_backlog);
     uint32_t loss_ppm = MAX_OF(facts_loss_ppm(facts, asker, id), facts_loss_ppm(facts, id, asker));
@@ -254,7 +339,7 @@ struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, ui
         faults.fault[faults.count++] = FINDING(NARROW, id, .other = asker, .count = bytes_per_s);
 
     /* of a delay and a slow disk, name the one that takes longer */
-    uint64_t delay_ns = link_rule_max_delay_ns(out) + link_rule_max_delay_ns(back);
+    uint64_t delay_ns = general_delay_ns(out) + general_delay_ns(back);
     bool is_prompt = delay_ns == 0 && own.kind == FINDING_NONE;
     struct finding *wait = &faults.fault[faults.count++];
     if (is_prompt && out->reorder_ppm != 0) *wait = FINDING(REORDERED, id, .other = asker);

@@ -23,7 +23,8 @@ struct peer_facts {
 
     /* Raft's state, which may be empty if the peer is dead or starting */
     enum role role;
-    uint32_t leader; /* the leader that the peer follows, which can be itself, or 0 */
+    uint32_t leader;    /* the leader that the peer follows, which can be itself, or 0 */
+    uint32_t voted_for; /* in its current term, or 0 */
     uint64_t term, first_index, last_index, last_term, durable_index, commit_index, last_applied;
     uint64_t state_hash; /* 0 if unknown */
     uint64_t claimed_ns; /* when a server began to lead, which orders equal terms; otherwise 0 */
@@ -50,7 +51,7 @@ struct cluster_facts {
 
 struct faults { /* the last one can be FINDING_NONE */
     uint32_t count;
-    struct finding fault[3];
+    struct finding fault[4];
 };
 
 /* Keep the newest of a log's runs, which come oldest first. */

@@ -55,10 +55,14 @@ bool finding_is_in_transit(enum finding_kind kind)
 
 bool finding_equals(const struct finding *a, const struct finding *b)
 {
-    return a->kind == b->kind && a->other == b->other && a->count == b->count &&
-           a->duration_ns == b->duration_ns && a->counted == b->counted &&
-           a->request.prev_index == b->request.prev_index &&
-           strcmp(a->request.type, b->request.type) == 0;
+    bool has_same_numbers =
+        a->count == b->count && a->duration_ns == b->duration_ns && a->counted == b->counted;
+    bool has_same_request = a->request.prev_index == b->request.prev_index &&
+                            strcmp(a->request.type, b->request.type) == 0;
+    bool has_same_fault = memcmp(&a->kind_fault, &b->kind_fault, sizeof(a->kind_fault)) == 0;
+
+    bool is_about_same = a->kind == b->kind && a->other == b->other;
+    return is_about_same && has_same_numbers && has_same_request && has_same_fault;
 }
 
 void finding_add_subject(struct out *out, peer_set peers)
@@ -100,6 +104,8 @@ static void put_member(struct out *out, const void *context, struct template_nam
     if (name_is(name, "other")) out_add(out, "%u", finding->other);
     else if (name_is(name, "count")) out_add(out, "%llu", U(finding->count));
     else if (name_is(name, "duration")) out_time(out, finding->duration_ns);
+    else if (name_is(name, "kinds")) message_kinds_print(out, &finding->kind_fault.kinds);
+    else if (name_is(name, "kind_fault")) kind_fault_print(out, &finding->kind_fault);
     else if (name_is(name, "quorum")) add_quorum(out, finding);
     else if (name_is(name, "prev_term")) out_add(out, "%llu", U(finding->request.prev_term));
     else if (name_is(name, "prev"))

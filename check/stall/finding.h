@@ -6,6 +6,7 @@
 #ifndef CHECK_STALL_FINDING_H
 #define CHECK_STALL_FINDING_H
 
+#include "base/events/kind_fault.h"
 #include "base/events/message_event.h"
 #include "base/raft/configuration.h"
 #include "check/stall/finding_kind.h"
@@ -24,6 +25,7 @@ struct finding {
     uint64_t count, duration_ns;
     struct time_limit limit;
     struct message_event request; /* also for {prev} */
+    struct kind_fault kind_fault; /* also for {kinds} */
 
     /* for {quorum} */
     struct configuration configuration;

@@ -17,6 +17,8 @@
     X(UNREACHED, "cut-off", BLOCKS | IS_CUT)                                                       \
     X(GARBLED, "cut-off", BLOCKS | IS_CUT)                                                         \
     X(UNHEARD, "unheard", BLOCKS | IS_CUT)                                                         \
+    X(KIND_UNRECEIVED, "dropped-kind", BLOCKS)                                                     \
+    X(KIND_UNSENT, "dropped-kind", BLOCKS)                                                         \
     X(LATE_DISK, "late-disk", BLOCKS)                                                              \
     X(LATE_REPLY, "late-reply", BLOCKS)                                                            \
     X(LATE_VOTE, "late-vote", BLOCKS)                                                              \
@@ -29,6 +31,7 @@
     X(BACKS_UP, "slow-catch-up", 0)                                                                \
     X(CATCHES_UP, "slow-catch-up", 0)                                                              \
     X(LOSSY, "lossy-link", 0)                                                                      \
+    X(KIND_FAULT, "faulty-kind", 0)                                                                \
     X(NARROW, "narrow-link", 0)                                                                    \
     X(DELAYED, "slow-link", 0)                                                                     \
     X(REORDERED, "reordering-link", 0)                                                             \

@@ -19,6 +19,12 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_UNREACHED] = { .predicate = "[one?gets|get] no messages from peer {other}" },
     [FINDING_GARBLED] = { .predicate = "[one?gets|get] only corrupt messages from peer {other}" },
     [FINDING_UNHEARD] = { .predicate = "cannot reply to peer {other}" },
+    [FINDING_KIND_UNRECEIVED] = { .predicate = "[one?gets|get] no {kinds} from peer {other}" },
+    [FINDING_KIND_UNSENT] = { .predicate = "cannot send {kinds} to peer {other}" },
+    [FINDING_KIND_FAULT] = {
+        .predicate = "[one?has a link|have links] with peer {other} that [one?has|have] the fault "
+                     "`{kind_fault}`",
+    },
     [FINDING_LATE_DISK] = {
         .predicate = "[one?waits|wait] {duration} for [one?its disk|their disks]",
         .details = ", longer than {limit}",

@@ -237,11 +237,15 @@ static uint64_t tolerance_ns(const struct diagnosis *diagnosis, uint32_t asker)
 }
 
 /* A loss is severe if it takes more than two attempts to get a reply. */
+static uint64_t severity_of_replies(uint64_t replies_ppm)
+{
+    return SEVERE * (PPM - replies_ppm) / MAX_OF(replies_ppm, 1u);
+}
+
 static uint64_t loss_severity(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
 {
-    uint64_t replies_ppm = (uint64_t)(PPM - facts_loss_ppm(facts, asker, id)) *
-                           (PPM - facts_loss_ppm(facts, id, asker)) / PPM;
-    return SEVERE * (PPM - replies_ppm) / MAX_OF(replies_ppm, 1u);
+    return severity_of_replies((uint64_t)(PPM - facts_loss_ppm(facts, asker, id)) *
+                               (PPM - facts_loss_ppm(facts, id, asker)) / PPM);
 }
 
 /* A link is too narrow if even heartbeats queue up, or if entries do and a batch takes long. */
@@ -266,6 +270,11 @@ static uint64_t severity_of(const struct diagnosis *diagnosis, uint32_t asker, u
     uint64_t reply_ns = facts_reply_ns(&diagnosis->facts, asker, id);
     switch (fault->kind) {
     case FINDING_LOSSY: return loss_severity(&diagnosis->facts, asker, id);
+    case FINDING_KIND_FAULT:
+        if (!fault->kind_fault.is_delay)
+            return severity_of_replies(PPM - fault->kind_fault.loss_ppm);
+        reply_ns += fault->kind_fault.delay_max_us * NS_PER_US;
+        break;
     case FINDING_NARROW: return narrowness_severity(diagnosis, asker, id, fault->count);
     case FINDING_DELAYED: reply_ns = MAX_OF(reply_ns, fault->duration_ns / 4); break;
     case FINDING_SLOW_WORK:

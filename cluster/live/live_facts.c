@@ -56,6 +56,7 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
                                 .clock_rate_ppm = faults->skew_ppm,
                                 .role = (enum role)page.role,
                                 .leader = (uint32_t)page.leader,
+                                .voted_for = (uint32_t)page.voted_for,
                                 .term = page.term,
                                 .first_index = page.first_index,
                                 .last_index = page.last_index,

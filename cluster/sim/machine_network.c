@@ -163,6 +163,9 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
                                      .to = (uint8_t)encoded->to };
     struct frame sent = *frame; /* network_send() can change or free the packet */
     trace_message(world, &sent, message);
+    if (network_rule_index(&world->network, sent.to) != LINK_CLIENTS)
+        message_tally_add(&machine->sent, frame_label(&sent), sent.to);
+
     struct link_outcome outcome = network_send(&world->network, encoded, world->now_ns);
     if (outcome.copies == 0) {
         message.event = outcome.cause == LINK_CUT ? TRACE_LOST_CUT : TRACE_LOST_LOSS;

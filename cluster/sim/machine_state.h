@@ -4,6 +4,7 @@
 #ifndef CLUSTER_SIM_MACHINE_STATE_H
 #define CLUSTER_SIM_MACHINE_STATE_H
 
+#include "base/events/message_tally.h"
 #include "cluster/sim/network.h"
 #include "cluster/sim/real_journal.h"
 #include "cluster/sim/snapshot_memory.h"
@@ -91,6 +92,7 @@ struct machine {
     struct encoded_packet *last_received;
     uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* bytes sent and read during the current turn */
     struct wire_scratch *scratch;
+    struct message_tally sent; /* in all its incarnations */
 };
 
 /* Convert the world's time, which is not before the last change of rate, to the peer's. */

@@ -56,7 +56,11 @@ static void deliver_old(struct network *network, const struct encoded_packet *ol
                         uint32_t chance_ppm, uint64_t now_ns)
 {
     struct network_link *link = network_link(network, old->from, old->to);
-    if (!link->rule.dups_old || link_rule_blocks(&link->rule)) return;
+    if (!link->rule.dups_old) return;
+
+    struct link_rule rule =
+        link_rule_for_message(&link->rule, frame_label((const void *)old->bytes));
+    if (link_rule_blocks(&rule)) return;
     if (!rng_chance(&network->rng, chance_ppm)) return;
 
     network->counts[COUNT_DUPLICATED]++;
@@ -96,8 +100,8 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
 {
     struct network_link *link = network_link(network, encoded->from, encoded->to);
     struct link_outcome outcome;
-    struct link_rule rule = link->rule;
     const struct frame *frame = (const void *)encoded->bytes;
+    struct link_rule rule = link_rule_for_message(&link->rule, frame_label(frame));
     bool is_between_peers = is_peer(network, encoded->from) && is_peer(network, encoded->to);
     if (is_between_peers) rule = link_rule_with_latency(&rule, &network->latency);
     else if (!link_affects_client_message(frame->kind)) rule = (struct link_rule){ 0 };

@@ -99,14 +99,14 @@ void real_journal_release(struct real_journal *journal, uint64_t index)
 
 /* ---- reading ---- */
 
-struct comparison {
+struct journal_comparison {
     const struct disk_contents *expected;
     uint64_t next; /* all entries before this index were equal */
 };
 
 static bool compare_entry(void *context, uint64_t index, const struct entry *entry)
 {
-    struct comparison *comparison = context;
+    struct journal_comparison *comparison = context;
     const struct entry *expected = &comparison->expected->log[comparison->next - 1].entry;
     bool is_next = index == comparison->next;
     bool has_same_header =
@@ -121,7 +121,7 @@ void real_journal_read(struct real_journal *journal, uint64_t first, uint64_t la
 {
     if (!is_open(journal)) return;
 
-    struct comparison comparison = { expected_of(journal), first };
+    struct journal_comparison comparison = { expected_of(journal), first };
     err_t err = journal->disk.read(journal->disk.state, first, last, compare_entry, &comparison);
     if (err == ERR_OK && comparison.next <= last)
         err = err_set(ERR_CORRUPT, "entry %llu differs from what was written", U(comparison.next));

@@ -327,6 +327,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
     bool get = operation->op == OPERATION_GET;
     *answer = (struct answer){ .status = operation->status,
                                .unanswered = client->unanswered,
+                               .is_refused = client->is_refused,
                                .found = operation->done,
                                .output = get && operation->done ? operation->output : NULL,
                                .reason = client->failure_reason,
@@ -418,6 +419,7 @@ void sim_backend_copy_status(struct peer_facts *peer, const struct peer_status *
     peer->role = status->role;
     peer->leader = status->leader;
     peer->term = status->term;
+    peer->voted_for = status->voted_for;
     peer->first_index = status->log.first_index;
     peer->last_index = status->log.last_index;
     peer->last_term = log_last(&status->log).term;
@@ -453,6 +455,16 @@ static struct peer_facts machine_facts(const struct machine *machine)
     return facts;
 }
 
+static void observe_followers(const struct world *world, struct expect_view *view)
+{
+    uint32_t leader = expect_view_leader(view, view->live);
+    if (leader == PEER_NONE) return;
+
+    struct peer_status status = machine_status(&world->machines[leader]);
+    for (uint32_t id = 1; id <= view->slots; id++)
+        view->match_index[id] = peer_status_match_index(&status, id);
+}
+
 static void observe(void *state, struct expect_view *view)
 {
     struct sim_backend *backend = state;
@@ -464,9 +476,8 @@ static void observe(void *state, struct expect_view *view)
                                            .elections = world->counts[COUNT_ELECTIONS],
                                            .turns = world->counts[COUNT_TURNS],
                                            .term = world->oracle.newest_term,
-                                           .commits = world->oracle.committed.count,
-                                           .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +
-                                                        world->counts[COUNT_SNAPSHOTS_INSTALLED] };
+                                           .commits = world->oracle.committed.count };
+    view->events = &world->watch.tally;
     if (world->crash_search != NULL) {
         view->counts.crashes = world->crash_search->crashes.count;
         view->counts.lacks_crashes = world->crash_search->has_skipped;
@@ -474,8 +485,10 @@ static void observe(void *state, struct expect_view *view)
     for (uint32_t id = 1; id <= view->slots; id++) {
         struct peer_facts peer = machine_facts(&world->machines[id]);
         expect_view_add(view, id, &peer);
+        view->sent[id] = &world->machines[id].sent;
         if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
     }
+    observe_followers(world, view);
     expect_view_infer(view);
     expect_view_connect(view, &backend->table);
 }
@@ -558,6 +571,10 @@ static err_t execute(void *state, const struct command *command, struct command_
         err = err_set(ERR_INPUT, "the nodes declare `volatile`, so they have no crash points");
     if (crashes && err == ERR_OK) world->crash_search->lines_begun++;
     if (err == ERR_OK) err = execute_command(&target, command, effect);
+    if (err == ERR_OK && command->verb == VERB_SNAPSHOT && !command->is_nowait)
+        for (uint32_t id = 1; id <= PEER_MAX; id++)
+            if (peer_in(effect->peers, id)) snapshot_memory_hurry(world->machines[id].snapshots);
+
     if (command->verb == VERB_LOAD) return err;
     world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;
     return err;
@@ -569,6 +586,14 @@ static uint32_t choose_peer(void *state, const struct selector *selector, uint32
     struct cluster_view cluster;
     view(backend, &cluster);
     return selector_choose_for_name(selector, name, &cluster, &backend->rng);
+}
+
+static peer_set select_peers(void *state, const struct selector *selector, peer_set named)
+{
+    struct sim_backend *backend = state;
+    struct cluster_view cluster;
+    view(backend, &cluster);
+    return selector_resolve(selector, &cluster, named, &backend->rng);
 }
 
 static err_t submit_change(struct sim_backend *backend, const struct command *command,
@@ -613,6 +638,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .now = now,
                                          .execute = execute,
                                          .choose_peer = choose_peer,
+                                         .select_peers = select_peers,
                                          .submit = submit,
                                          .get_answer = get_answer,
                                          .observe = observe,

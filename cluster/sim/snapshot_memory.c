@@ -30,6 +30,7 @@ struct snapshot_memory {
     const bool *has_crashed;
     uint64_t delay_ns;
     uint32_t chunks;
+    bool is_hurried;             /* the next snapshot is written as quickly as a chunk */
     int error;                   /* errno value with which new work fails, or 0 if it succeeds */
     struct pending_work work[2]; /* the work in progress: at most one snapshot and one chunk */
     uint32_t work_count;
@@ -204,7 +205,10 @@ static void work_add(struct snapshot_memory *memory, const struct snapshot_resul
 {
     CHECK(memory->work_count < COUNT(memory->work));
     struct pending_work *work = &memory->work[memory->work_count++];
-    uint64_t length_ns = memory->delay_ns * (result->job == SNAPSHOT_WRITTEN ? 10 : 1);
+    bool is_slow = result->job == SNAPSHOT_WRITTEN && !memory->is_hurried;
+    if (result->job == SNAPSHOT_WRITTEN) memory->is_hurried = false;
+
+    uint64_t length_ns = memory->delay_ns * (is_slow ? 10 : 1);
     *work = (struct pending_work){ *result, next, *memory->now_ns + length_ns };
     if (memory->error != 0) work->result.error = memory->error;
 }
@@ -335,6 +339,11 @@ struct snapshots snapshot_memory_open(struct snapshot_memory *memory, const uint
 uint64_t snapshot_memory_due_ns(const struct snapshot_memory *memory)
 {
     return memory->work_count > 0 ? memory->work[0].due_ns : TIME_NEVER;
+}
+
+void snapshot_memory_hurry(struct snapshot_memory *memory)
+{
+    memory->is_hurried = true;
 }
 
 void snapshot_memory_set_error(struct snapshot_memory *memory, int error)

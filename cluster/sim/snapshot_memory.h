@@ -21,6 +21,9 @@ struct snapshots snapshot_memory_open(struct snapshot_memory *memory, const uint
 /* Return the time at which the next result will be ready, or TIME_NEVER if no work is in
  * progress. */
 uint64_t snapshot_memory_due_ns(const struct snapshot_memory *memory);
+/* Let the next snapshot take only `delay_ns`. Snapshots are slow so that faults can hit them. While
+ * a plan waits for one, that would only let the election timer of an isolated peer expire. */
+void snapshot_memory_hurry(struct snapshot_memory *memory);
 /* Make the work in progress and all later work fail with this errno value. Pass 0 to let later work
  * succeed. */
 void snapshot_memory_set_error(struct snapshot_memory *memory, int error);

@@ -373,6 +373,7 @@ static void handle_result(struct workload *workload, const struct client_result 
 
     client->operation.gave_up = client_gave_up(result);
     client->unanswered = result->unanswered;
+    client->is_refused = client_result_is_refusal(result);
     client->lone_receiver = result->lone_receiver;
     client->failure_reason = client_result_reason(result);
     bool can_expire = workload->sessions > KV_SESSIONS;

@@ -236,10 +236,10 @@ static bool may_be_lateness(const struct run_result *result)
 static bool keeps_leader(const struct step *step)
 {
     if (step->kind != STEP_EXPECT) return false;
-    if (step->expect == EXPECT_ELECTIONS) return true;
+    if (step_limits_elections(step)) return true;
 
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
-                           step->expect == EXPECT_TERM;
+                           step->expect == EXPECT_TERM || step->comparison.field == FIELD_TERM;
     return is_about_leader && step->for_ns > 0;
 }
 

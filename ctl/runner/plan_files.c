@@ -18,7 +18,7 @@ static bool suits_servers(const struct step *step)
 {
     if (step->kind != STEP_EXPECT) return true;
     return step->expect == EXPECT_VALUE || step->expect == EXPECT_LINEARIZABLE ||
-           step->expect == EXPECT_DEAD || step->expect == EXPECT_ELECTIONS;
+           step->expect == EXPECT_DEAD || step_limits_elections(step);
 }
 
 /* Return true if the step names a peer that Ringside would first have to start. */
@@ -60,6 +60,11 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
                 "%s:%u: with --server, `expect` accepts only value, linearizable, dead and "
                 "elections, because the status is polled; `wait leader` works",
                 path, step->line);
+        if (!program_has(coverage.program, RUNS_PROGRAM) &&
+            comparison_refuse_types(&step->comparison) != ERR_OK)
+            return err_prefix(ERR_INPUT, "%s:%u", path, step->line);
+        if (node_restrictions_check_kinds(&step->comparison.kinds, coverage.program) != ERR_OK)
+            return err_prefix(ERR_INPUT, "%s:%u", path, step->line);
         if (step->command != NULL &&
             node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)
             return err_prefix(ERR_INPUT, "%s:%u: %s", path, step->line,

@@ -28,6 +28,7 @@ struct answer {
     bool found;         /* true if a get or del found the key, or if a cas replaced the value */
     const char *output; /* the value that a get found; valid until the backend is closed */
     bool unanswered;    /* true if the operation failed because no leader answered */
+    bool is_refused;    /* true if a peer has refused the operation, and it has had no effect */
     /* why the operation did not succeed, such as "no answer in time"; only set if status is not
      * OK */
     const char *reason;
@@ -60,6 +61,8 @@ struct backend {
     err_t (*execute)(void *state, const struct command *command, struct command_effect *effect);
     /* Return the result of selector_choose_for_name() for the cluster as it is now. */
     uint32_t (*choose_peer)(void *state, const struct selector *selector, uint32_t name);
+    /* Return the result of selector_resolve() for the cluster as it is now. */
+    peer_set (*select_peers)(void *state, const struct selector *selector, peer_set named);
     /* Start a change, or start a put, get, del, append or cas and add it to the history. The
      * command is copied, but its strings are not. ERR_FULL means that the caller should try again
      * later. */

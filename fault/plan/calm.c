@@ -9,12 +9,12 @@ static bool is_pause(const struct step *step)
 static bool expects_progress(const struct step *step)
 {
     bool is_expectation = step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && !is_pause(step));
-    return is_expectation && (expect_rows[step->expect].traits & NEEDS_PROGRESS) != 0;
+    return is_expectation && step_has(step, NEEDS_PROGRESS);
 }
 
 static bool must_succeed(const struct step *step)
 {
-    if (step->kind != STEP_COMMAND || step->no_answer || step->any_result) return false;
+    if (step->kind != STEP_COMMAND || step_may_fail(step)) return false;
 
     const struct command *command = step->command;
     return !command->is_nowait &&
@@ -34,8 +34,7 @@ static bool has_counted_elections(const struct plan *plan, const struct step *st
 {
     for (; step < plan->steps + plan->count; step++) {
         if (step->kind == STEP_REPEAT) step = &plan->steps[step->match];
-        if (step->kind == STEP_EXPECT && step->expect == EXPECT_ELECTIONS && step->for_ns == 0)
-            return true;
+        if (step_limits_elections(step) && step->for_ns == 0) return true;
     }
     return false;
 }

@@ -2,128 +2,10 @@
 #include "fault/plan/expect.h"
 
 #include "check/stall/support.h"
+#include "fault/plan/comparison_check.h"
 
 #include <stdarg.h>
 #include <stdio.h>
-
-static bool is_leader(const struct expect_view *view, uint32_t id)
-{
-    return peer_in(view->live, id) && view->peer[id].role == LEADER;
-}
-
-void expect_view_add(struct expect_view *view, uint32_t id, const struct peer_facts *peer)
-{
-    if (peer->is_dead) view->dead |= peer_bit(id);
-    if (peer->is_dead || peer->is_paused) return;
-    if (peer->is_starting) {
-        view->starting |= peer_bit(id);
-        return;
-    }
-
-    view->live |= peer_bit(id);
-    if (peer->awaits_disk) view->failed_disks |= peer_bit(id);
-    view->peer[id] = *peer;
-}
-
-void expect_view_connect(struct expect_view *view, const struct link_table *links)
-{
-    view->links = links;
-    for (uint32_t a = 1; a <= view->slots; a++) {
-        view->reaches[a] = 0;
-        for (uint32_t b = 1; b <= view->slots; b++) {
-            if (!peer_in(view->live, a) || !peer_in(view->live, b)) continue;
-
-            bool sends = a == b || !link_rule_blocks(&links->rule[a][b]);
-            bool receives = a == b || !link_rule_blocks(&links->rule[b][a]);
-            if (sends && receives) view->reaches[a] |= peer_bit(b);
-        }
-    }
-}
-
-void expect_view_get_facts(const struct expect_view *view, struct cluster_facts *facts)
-{
-    facts->slots = view->slots;
-    facts->coverage = view->coverage;
-    facts->rule = link_table_rule;
-    facts->links = view->links;
-
-    for (uint32_t id = 1; id <= view->slots; id++) {
-        if (peer_in(view->live, id)) facts->peer[id] = view->peer[id];
-        else facts->peer[id].is_dead = true;
-    }
-}
-
-/* Return the live leader with the highest term and then the latest claim, or 0 if there is none. */
-static uint32_t newest_leader(const struct expect_view *view, peer_set among)
-{
-    uint32_t newest = 0;
-    for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct peer_facts *peer = &view->peer[id], *best = &view->peer[newest];
-        bool is_newer = peer->term != best->term ? peer->term > best->term
-                                                 : peer->claimed_ns > best->claimed_ns;
-        if (peer_in(among, id) && is_leader(view, id) && (newest == 0 || is_newer)) newest = id;
-    }
-    return newest;
-}
-
-static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
-{
-    peer_set in_term = 0;
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (view->peer[id].term == term) in_term |= peer_bit(id);
-    return newest_leader(view, in_term);
-}
-
-/* Return true for a lab whose progress shows only on applyCh, as it does to the course's tester. */
-static bool shows_only_applies(const struct expect_view *view)
-{
-    return program_has(view->coverage.program, IS_INSPECTED) &&
-           !coverage_has(view->coverage, STATE_BIT(LOG) | STATE_BIT(COMMIT));
-}
-
-static void infer_from_applies(struct expect_view *view, struct peer_facts *peer)
-{
-    peer->commit_index = peer->last_applied;
-    view->counts.commits = MAX_OF(view->counts.commits, peer->last_applied);
-    if (coverage_has(view->coverage, STATE_BIT(LOG))) return;
-
-    peer->last_index = peer->last_applied;
-    peer->last_term = peer->state_hash = 0;
-}
-
-void expect_view_infer(struct expect_view *view)
-{
-    bool has_role = coverage_has(view->coverage, STATE_BIT(ROLE));
-    bool has_leader = coverage_has(view->coverage, STATE_BIT(LEADER));
-    bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
-    bool is_polled = !program_has(view->coverage.program, REPORTS_EACH_CHANGE);
-    for (uint32_t id = 1; id <= view->slots; id++) {
-        struct peer_facts *peer = &view->peer[id];
-        if (!peer_in(view->live, id)) continue;
-
-        if (is_polled && peer->role == FOLLOWER && peer->term == 0)
-            peer->term = view->peer[newest_leader(view, view->live)].term;
-        if (!has_leader && peer->role == FOLLOWER) peer->leader = leader_of_term(view, peer->term);
-        if (!has_applied) {
-            peer->last_applied = peer->commit_index;
-            peer->state_hash = 0;
-        }
-        if (shows_only_applies(view)) infer_from_applies(view, peer);
-        if (!has_role) view->counts.elections = MAX_OF(view->counts.elections, peer->term);
-    }
-}
-
-struct configuration expect_view_configuration(const struct expect_view *view)
-{
-    uint32_t leader = newest_leader(view, view->live);
-    if (leader != PEER_NONE) return view->peer[leader].configuration;
-
-    struct configuration newest = { 0 };
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->live, id))
-            configuration_keep_newer(&newest, &view->peer[id].configuration);
-    return newest.voters != 0 ? newest : configuration_initial(view->slots);
-}
 
 static peer_set cluster_members(const struct expect_view *view)
 {
@@ -156,7 +38,7 @@ __attribute__((format(printf, 3, 4))) static void describe(char *observed, size_
 
 void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 {
-    uint32_t id = newest_leader(view, view->live), copies = 0;
+    uint32_t id = expect_view_leader(view, view->live), copies = 0;
     peer_set voters = id != PEER_NONE ? configuration_voters(&view->peer[id].configuration) : 0;
     const struct peer_facts *leader = &view->peer[id];
     if (!coverage_has(view->coverage, STATE_BIT(COMMIT))) return;
@@ -204,7 +86,7 @@ static bool has_overstayed(const struct expect_view *view, uint32_t id, char *ob
 static bool has_followed_leader(const struct expect_view *view, uint32_t wanted, char *observed,
                                 size_t size)
 {
-    uint32_t leader = newest_leader(view, view->live);
+    uint32_t leader = expect_view_leader(view, view->live);
     if (leader == 0) {
         describe(observed, size, "no leader");
         return false;
@@ -246,14 +128,15 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
 {
     uint64_t highest = 0;
     peer_set among = connected_peers(view), members = cluster_members(view);
-    uint32_t leader = newest_leader(view, among);
+    uint32_t leader = expect_view_leader(view, among);
 
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(among, id)) continue;
         /* the members ignore the term of a removed peer */
         if (peer_in(members, id)) highest = MAX_OF(highest, view->peer[id].term);
-        for (uint32_t other = id + 1; is_leader(view, id) && other <= view->slots; other++) {
-            if (!peer_in(among, other) || !is_leader(view, other)) continue;
+        for (uint32_t other = id + 1; expect_view_leads(view, id) && other <= view->slots;
+             other++) {
+            if (!peer_in(among, other) || !expect_view_leads(view, other)) continue;
             if (view->peer[other].term != view->peer[id].term) continue;
             describe(observed, size, "two leaders in term %llu: %u and %u", U(view->peer[id].term),
                      id, other);
@@ -270,7 +153,7 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
 
 static bool has_no_leader(const struct expect_view *view, char *observed, size_t size)
 {
-    uint32_t leader = newest_leader(view, connected_peers(view));
+    uint32_t leader = expect_view_leader(view, connected_peers(view));
     if (leader == 0) return true;
     describe(observed, size, "peer %u can reach a majority and thinks it leads term %llu", leader,
              U(view->peer[leader].term));
@@ -477,7 +360,8 @@ static bool has_caught_up(const struct expect_view *view, uint64_t index, char *
         return false;
     }
 
-    peer_set reachable = view->reaches[newest_leader(view, view->live)] & cluster_members(view);
+    peer_set reachable =
+        view->reaches[expect_view_leader(view, view->live)] & cluster_members(view);
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(reachable, id) || view->peer[id].last_applied >= index) continue;
         describe(observed, size, "peer %u has %s only %llu of %llu entries", id,
@@ -498,59 +382,11 @@ static bool has_committed(const struct expect_view *view, uint64_t wanted, char 
     return highest >= wanted;
 }
 
-static bool has_enough_snapshots(uint64_t count, uint64_t wanted, char *observed, size_t size)
-{
-    describe(observed, size, "%llu snapshots were taken or installed", U(count));
-    return count >= wanted;
-}
-
-static bool has_short_logs(const struct expect_view *view, uint64_t limit, char *observed,
-                           size_t size)
-{
-    uint64_t max_entries = 0;
-    uint32_t longest = 0;
-    for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct peer_facts *peer = &view->peer[id];
-        if (!peer_in(view->live, id)) continue;
-        uint64_t entries = peer->last_index + 1 - peer->first_index;
-        if (longest == 0 || entries > max_entries) {
-            max_entries = entries;
-            longest = id;
-        }
-    }
-    if (longest == 0) describe(observed, size, "no peer is live");
-    else describe(observed, size, "the log of peer %u has %llu entries", longest, U(max_entries));
-    return longest != 0 && max_entries < limit;
-}
-
 static bool is_newest_term(uint64_t term, uint64_t wanted, char *observed, size_t size)
 {
     if (term == 0) describe(observed, size, "no leader was ever elected");
     else describe(observed, size, "the newest leader was elected in term %llu", U(term));
     return term == wanted;
-}
-
-static bool is_below_limit(uint64_t count, uint64_t limit, const char *singular, const char *plural,
-                           char *observed, size_t size)
-{
-    describe(observed, size, "%llu %s", U(count), count == 1 ? singular : plural);
-    return count < limit;
-}
-
-/* If events were missed or roles are unknown, count terms. Each has at most one leader. */
-static bool has_few_elections(const struct expect_view *view, const struct expect_counts *since,
-                              uint64_t limit, char *observed, size_t size)
-{
-    const struct expect_counts *now = &view->counts;
-    uint64_t count = now->elections - MIN_OF(since->elections, now->elections);
-    if (!coverage_has(view->coverage, STATE_BIT(ROLE)))
-        return is_below_limit(count, limit, "term has begun", "terms have begun", observed, size);
-    if (now->missed != since->missed)
-        return is_below_limit(now->term - since->term, limit, "leader may have been elected",
-                              "leaders may have been elected", observed, size);
-
-    return is_below_limit(count, limit, "leader was elected", "leaders were elected", observed,
-                          size);
 }
 
 /* Check an expectation with `on` against one peer, and append what the peer really does. */
@@ -561,13 +397,8 @@ static bool holds_on_peer(const struct peer_facts *peer, const struct step *step
         configuration_print(out, &peer->configuration);
         return configuration_voters(&peer->configuration) == step->peers;
     }
-    if (step->expect == EXPECT_COMMIT) {
-        out_add(out, "has commit index %llu", U(peer->commit_index));
-        return peer->commit_index >= step->number;
-    }
 
     out_add(out, "is a %s in term %llu", role_name((uint32_t)peer->role), U(peer->term));
-    if (step->expect == EXPECT_TERM) return peer->term == step->number;
 
     bool has_leader = peer->leader != PEER_NONE;
     if (!has_leader) out_add(out, ", and knows no leader");
@@ -580,7 +411,7 @@ static bool holds_on_peers(const struct expect_view *view, const struct step *st
                            size_t size)
 {
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
-        if (!peer_in(step->on, id)) continue;
+        if (!peer_in(step->on.peers, id)) continue;
         if (!peer_in(view->live, id)) {
             describe(observed, size, "peer %u is not running", id);
             return false;
@@ -591,7 +422,7 @@ static bool holds_on_peers(const struct expect_view *view, const struct step *st
         if (!holds_on_peer(&view->peer[id], step, &out)) return false;
 
         uint32_t leader = view->peer[id].leader;
-        bool follows_leader = step->expect == EXPECT_LEADER && is_leader(view, leader);
+        bool follows_leader = step->expect == EXPECT_LEADER && expect_view_leads(view, leader);
         if (follows_leader && has_overstayed(view, leader, observed, size)) return false;
     }
     return true;
@@ -599,7 +430,7 @@ static bool holds_on_peers(const struct expect_view *view, const struct step *st
 
 bool expects_absence(const struct step *step)
 {
-    return step->kind == STEP_EXPECT ? expectation_has(step->expect, IS_ABSENCE) : step->no_answer;
+    return step->kind == STEP_EXPECT ? step_has(step, IS_ABSENCE) : step->no_answer;
 }
 
 bool expect_lacks_majority(const struct expect_view *view)
@@ -623,33 +454,40 @@ static bool shows_each_snapshot(const struct expect_view *view)
 
 /* Return the members that an expectation can do without, because others stand in for them. See
  * expect_view_infer(). */
-static state_set inferred_members(const struct expect_view *view, enum expectation expect)
+static state_set inferred_members(const struct expect_view *view, const struct step *step)
 {
     struct coverage coverage = view->coverage;
+    const struct comparison *comparison = &step->comparison;
+    enum expectation expect = step->expect;
+
     bool is_polled = !program_has(coverage.program, REPORTS_EACH_CHANGE);
     bool has_applied = coverage_has(coverage, STATE_BIT(APPLIED));
-    bool is_about_progress =
-        expect == EXPECT_LOGS_EQUAL || expect == EXPECT_CAUGHT_UP || expect == EXPECT_COMMIT;
+    bool is_term = expect == EXPECT_TERM || comparison->field == FIELD_TERM;
+    bool is_commit =
+        expect == EXPECT_COMMIT || (comparison->is_old_form && comparison->field == FIELD_COMMIT);
+    bool is_about_progress = expect == EXPECT_LOGS_EQUAL || expect == EXPECT_CAUGHT_UP || is_commit;
+    bool may_count_terms = comparison->is_old_form && comparison_limits_elections(comparison);
 
     state_set inferred = 0;
-    if (is_polled && expect != EXPECT_TERM) inferred |= STATE_BIT(TERM);
+    if (is_polled && !is_term) inferred |= STATE_BIT(TERM);
     if (is_polled && expect == EXPECT_VOTERS) inferred |= STATE_BIT(COMMIT);
-    if (expect == EXPECT_ELECTIONS && coverage_has(coverage, STATE_BIT(TERM)))
-        inferred |= STATE_BIT(ROLE);
+    if (may_count_terms && coverage_has(coverage, STATE_BIT(TERM))) inferred |= STATE_BIT(ROLE);
     if (expect == EXPECT_LOGS_EQUAL && has_applied) inferred |= STATE_BIT(COMMIT);
-    if (is_about_progress && has_applied && shows_only_applies(view))
+    if (is_about_progress && has_applied && expect_view_shows_only_applies(view))
         inferred |= STATE_BIT(LOG) | STATE_BIT(COMMIT);
 
+    if (coverage_has(coverage, STATE_BIT(LOG))) inferred |= STATE_BIT(LAST);
     if (shows_each_snapshot(view)) inferred |= STATE_BIT(SNAPSHOT);
     return inferred;
 }
 
-static state_set missing_members(const struct expect_view *view, const struct step *step)
+state_set expect_reads(const struct step *step)
 {
-    state_set reads = expect_rows[step->expect].reads & ~inferred_members(view, step->expect);
+    if (step->expect == EXPECT_COMPARISON) return comparison_reads(&step->comparison);
+
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
-    if (is_about_leader && step->on != 0) reads |= STATE_BIT(LEADER);
-    return coverage_missing(view->coverage, reads);
+    bool needs_leader = is_about_leader && !selector_is_empty(&step->on);
+    return expect_rows[step->expect].reads | (needs_leader ? STATE_BIT(LEADER) : 0);
 }
 
 static bool holds(const struct expect_view *view, const struct step *step,
@@ -657,7 +495,7 @@ static bool holds(const struct expect_view *view, const struct step *step,
 {
     const struct expect_counts *now = &view->counts;
     uint64_t number = step->number;
-    if (step->on != 0) return holds_on_peers(view, step, observed, size);
+    if (step->on.peers != 0) return holds_on_peers(view, step, observed, size);
 
     switch (step->expect) {
     case EXPECT_LEADER: return has_followed_leader(view, (uint32_t)number, observed, size);
@@ -673,20 +511,20 @@ static bool holds(const struct expect_view *view, const struct step *step,
     case EXPECT_CAUGHT_UP: return has_caught_up(view, since->commits, observed, size);
     case EXPECT_TERM: return is_newest_term(now->term, number, observed, size);
     case EXPECT_COMMIT: return has_committed(view, number, observed, size);
-    case EXPECT_SNAPSHOTS:
-        return has_enough_snapshots(now->snapshots - since->snapshots, number, observed, size);
-    case EXPECT_LOG: return has_short_logs(view, number, observed, size);
-    case EXPECT_COMMITS:
-        return is_below_limit(now->commits - since->commits, number, "entry was committed",
-                              "entries were committed", observed, size);
-    case EXPECT_ELECTIONS: return has_few_elections(view, since, number, observed, size);
-    case EXPECT_RPCS:
-        return is_below_limit(now->rpcs - since->rpcs, number, "RPC", "RPCs", observed, size);
+    case EXPECT_COMPARISON:
     case EXPECT_VALUE:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;
     }
-    check_failed(__FILE__, __LINE__, "the interpreter checks `value` and `linearizable`");
+    check_failed(__FILE__, __LINE__, "other modules check these expectations");
+}
+
+static enum truth check(const struct expect_view *view, const struct step *step,
+                        const struct expect_counts *since, char *observed, size_t size)
+{
+    if (step->expect == EXPECT_COMPARISON)
+        return comparison_check(view, step, since, &(struct out){ observed, size, 0 });
+    return holds(view, step, since, observed, size) ? TRUTH_MET : TRUTH_UNMET;
 }
 
 enum truth expect_evaluate(const struct expect_view *view, const struct step *step,
@@ -698,11 +536,15 @@ enum truth expect_evaluate(const struct expect_view *view, const struct step *st
         return TRUTH_UNMET;
     }
 
-    state_set missing = missing_members(view, step);
-    if (missing == 0 && holds(view, step, since, observed, size)) return TRUTH_MET;
+    state_set needs = expect_reads(step) & ~inferred_members(view, step);
+    state_set missing = coverage_missing(view->coverage, needs);
+    if (missing == 0) {
+        enum truth truth = check(view, step, since, observed, size);
+        if (truth != TRUTH_UNMET) return truth;
+    }
 
     /* without roles, terms count as elections, but an isolated candidate begins them in vain */
-    if (step->expect == EXPECT_ELECTIONS && (view->live & ~connected_peers(view)) != 0)
+    if (step_limits_elections(step) && (view->live & ~connected_peers(view)) != 0)
         missing |= coverage_missing(view->coverage, STATE_BIT(ROLE));
     if (missing == 0) return TRUTH_UNMET;
 

@@ -94,9 +94,23 @@ uint64_t interpreter_watch_leader(struct interpreter *run)
 
 /* ---- repeats ---- */
 
+/* Return the totals from which comparisons count. They refer to `tallies`. */
+static struct expect_counts begin_period(const struct interpreter *run, struct tallies *tallies)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    tallies_copy(tallies, &view, run->counts_messages);
+    view.counts.tallies = tallies;
+    return view.counts;
+}
+
 static void begin_round(struct interpreter *run, uint64_t number)
 {
-    run->rounds[run->depth] = (struct round){ number, run->now_ns, interpreter_counts_now(run) };
+    struct round *round = &run->rounds[run->depth];
+    round->number = number;
+    round->start_ns = run->now_ns;
+    round->counts = begin_period(run, &round->tallies);
 }
 
 static void run_repeat(struct interpreter *run)
@@ -158,6 +172,7 @@ static bool run_await(struct interpreter *run, const struct step *step)
 
     char outcome[32] = "no such event";
     if (watch->actor != PEER_NONE) snprintf(outcome, sizeof(outcome), "peer %u", watch->actor);
+    interpreter_record_lack(run, step, watch->actor == PEER_NONE ? "no such event in time" : NULL);
     interpreter_comment_step(run, step, outcome);
     watch->is_waiting = false;
     return true;
@@ -181,7 +196,8 @@ static void run_name(struct interpreter *run, const struct step *step)
 static bool chooses_by_role(const struct step *step)
 {
     const struct command *command = step->command;
-    if (command == NULL) return (step->chosen.words & SELECT_BY_ROLE) != 0;
+    uint32_t words = step->chosen.words | step->on.words | step->comparison.other.words;
+    if (command == NULL) return (words & SELECT_BY_ROLE) != 0;
 
     for (uint32_t i = 0; i < command->groups; i++)
         if (command->group[i].words & SELECT_BY_ROLE) return true;
@@ -203,11 +219,13 @@ static void begin_step(struct interpreter *run, const struct step *step)
     run->pending = NULL;
     run->next_call_ns = run->report_due_ns = 0;
     run->failed_attempts = 0;
-    run->has_read_value = false;
+    run->has_read_value = run->has_expectation = false;
     run->observed[0] = run->unknown[0] = '\0';
 
-    if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP || step->expect == EXPECT_LOGS_EQUAL)
-        run->step_start_counts = interpreter_counts_now(run);
+    bool compares_logs = step->expect == EXPECT_CAUGHT_UP || step->expect == EXPECT_LOGS_EQUAL;
+    bool awaits_snapshot = step->command != NULL && step->command->verb == VERB_SNAPSHOT;
+    if (step->for_ns > 0 || compares_logs || awaits_snapshot)
+        run->step_start_counts = begin_period(run, &run->step_start_tallies);
     if (run->step_by_role == NULL && chooses_by_role(step)) run->step_by_role = step;
 }
 
@@ -270,9 +288,17 @@ static bool run_step(struct interpreter *run, const struct step *step)
 static bool expects_answers(const struct plan *plan)
 {
     for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
-        if (step->command == NULL || step->no_answer || step->command->is_nowait) continue;
+        if (step->command == NULL || step->command->is_nowait) continue;
+        if (step_may_fail(step) && !step->any_result) continue;
         if (step->command->verb == VERB_LOAD || verb_is_operation(step->command->verb)) return true;
     }
+    return false;
+}
+
+static bool counts_messages(const struct plan *plan)
+{
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++)
+        if (step->comparison.measure == MEASURE_MESSAGES) return true;
     return false;
 }
 
@@ -284,6 +310,7 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     run->plan = plan;
     run->tap = tap;
     run->result.expects_answers = expects_answers(plan);
+    run->counts_messages = counts_messages(plan);
     if (tap != NULL) run->effects = calloc(plan->count + 1, sizeof(*run->effects));
     run->now_ns = run->wake_ns = run->next_watch_ns = backend->now(backend->state);
     run->cluster_start_ns = backend->cluster_now(backend->state);
@@ -366,6 +393,10 @@ static void note_unknown_roles(struct interpreter *run)
 static void note_unknown_state(struct interpreter *run)
 {
     if (run->step_by_role != NULL) note_unknown_roles(run);
+
+    /* a violation that the last checks have found replaces the failed step, and has no excuse */
+    if (run->has_unknown_measure && run->result.violation.reason == VIOLATION_STEP_FAILED)
+        caveat_add(&run->result.caveats, CAVEAT_UNKNOWN_MEASURE, NULL, run->result.failure);
 
     char text[CAVEAT_TEXT_SIZE];
     if (run->result.end == PLAN_DONE && interpreter_find_silent_peer(run, text, sizeof(text)))
@@ -484,6 +515,9 @@ void interpreter_close(struct interpreter *run)
     free(run->backgrounds);
     fault_log_free(&run->faults);
     request_watch_free(&run->requests);
+    kind_watch_free(&run->kinds);
+    tallies_free(&run->step_start_tallies);
+    for (size_t i = 0; i < COUNT(run->rounds); i++) tallies_free(&run->rounds[i].tallies);
     conditions_free(&run->conditions);
     free(run);
 }

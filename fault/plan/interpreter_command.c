@@ -84,6 +84,22 @@ static void count_attempt(struct interpreter *run, const struct step *step,
     attempt_list_add(&run->result.attempts, &attempt);
 }
 
+static bool awaits_snapshots(const struct step *step)
+{
+    const struct command *command = step->command;
+    return step->kind == STEP_COMMAND && command->verb == VERB_SNAPSHOT && !command->is_nowait;
+}
+
+/* Only these peers have anything to put into a snapshot. */
+static peer_set peers_with_applied_entries(const struct expect_view *view)
+{
+    peer_set peers = 0;
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id) && view->peer[id].last_applied >= view->peer[id].first_index)
+            peers |= peer_bit(id);
+    return peers;
+}
+
 err_t interpreter_execute(struct interpreter *run, const struct step *step,
                           char outcome[MESSAGE_SIZE])
 {
@@ -93,7 +109,15 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
 
     struct expect_view before;
     interpreter_observe(run, &before);
-    err_t err = run->backend->execute(run->backend->state, command, &effect);
+    kind_watch_update(&run->kinds, &before);
+
+    struct command sent = *command;
+    sent.is_nowait |= command->verb == VERB_SNAPSHOT && step->kind == STEP_EVERY;
+
+    err_t err = run->backend->execute(run->backend->state, &sent, &effect);
+    if (err == ERR_OK) kind_watch_add(&run->kinds, step, &effect, &before);
+    if (err == ERR_OK && awaits_snapshots(step))
+        run->compacting = effect.peers & peers_with_applied_entries(&before);
     if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
         follow_command(run, step, &effect, &before);
     if (err == ERR_OK && command->verb == VERB_LOAD)
@@ -128,6 +152,29 @@ static bool all_have_started(struct interpreter *run)
     return run->restarting == 0;
 }
 
+/* Return true once each peer in run->compacting has taken its snapshot, or cannot. Otherwise, the
+ * next line could bring back a follower before the entries that it lacks are gone. */
+static bool all_have_snapshots(struct interpreter *run)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    run->compacting &= view.live;
+
+    for (uint32_t id = 1; id <= view.slots; id++) {
+        const struct tallies *before = &run->step_start_tallies;
+        bool has_ended = tallies_count_events(before, &view, TALLY_SNAPSHOTS, peer_bit(id)) > 0 ||
+                         tallies_count_events(before, &view, TALLY_DISK_ERRORS, peer_bit(id)) > 0;
+        if (has_ended || peer_in(view.failed_disks, id)) run->compacting &= ~peer_bit(id);
+    }
+
+    /* a node may ignore the request; the line then gets a warning (fault/plan/request_watch.h) */
+    if (run->now_ns >= run->step_start_ns + request_watch_snapshot_ns(&view, run->compacting))
+        run->compacting = 0;
+
+    if (run->compacting != 0) interpreter_poll_again_soon(run);
+    return run->compacting == 0;
+}
+
 /* Return true when a burst has ended. It may take any time, as long as operations succeed. */
 static bool run_burst(struct interpreter *run, const struct step *step)
 {
@@ -160,6 +207,7 @@ bool interpreter_run_command(struct interpreter *run, const struct step *step)
     if (command_awaits_change(step->command)) return interpreter_run_change(run, step);
     if (run->burst_left > 0) return run_burst(run, step);
     if (run->restarting != 0) return all_have_started(run);
+    if (run->compacting != 0) return all_have_snapshots(run);
     if (command_is_fault(step->command)) run->latest_counts = interpreter_counts_now(run);
     /* trace the step before its effects, which cause events of their own */
     interpreter_trace_step(run, step, NULL);
@@ -169,6 +217,7 @@ bool interpreter_run_command(struct interpreter *run, const struct step *step)
     }
     interpreter_comment_step(run, step, outcome);
     if (step->command->load.burst > 0) return run_burst(run, step);
+    if (run->compacting != 0) return all_have_snapshots(run);
 
     if (step->command->verb != VERB_RESTART) return true;
 

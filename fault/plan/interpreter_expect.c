@@ -95,6 +95,9 @@ static enum truth check(struct interpreter *run, const struct step *step, bool d
     run->backend->observe(run->backend->state, &view);
     run->must_catch_up = false;
 
+    run->step_start_counts.is_period_open =
+        run->backend->now(run->backend->state) < run->step_start_ns + step->for_ns;
+
     const struct expect_counts *since = &run->rounds[run->depth].counts;
     if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
@@ -133,7 +136,7 @@ static struct question question_of_failure(struct interpreter *run, const struct
     bool has_own_period = step->for_ns > 0 || step->expect == EXPECT_VALUE;
     uint64_t since_ns = has_own_period ? run->step_start_ns : run->rounds[run->depth].start_ns;
     struct question question = {
-        .peers = step->on,
+        .peers = step->on.peers,
         .since_ns = run->cluster_start_ns + since_ns,
         .leader = PEER_NONE,
         .has_failed = true,
@@ -152,7 +155,15 @@ static struct question question_of_failure(struct interpreter *run, const struct
         question.needs_no_commit = true;
         question.keeps_leader = step->for_ns > 0 || view.counts.term > step->number;
         break;
-    case EXPECT_ELECTIONS: question.needs_no_commit = question.keeps_leader = true; break;
+    case EXPECT_COMPARISON:
+        if (comparison_needs_growth(&step->comparison)) {
+            question.needs_load = run->has_load;
+            break;
+        }
+        question.needs_no_commit = true;
+        question.keeps_leader = step_limits_elections(step) || step->for_ns > 0 ||
+                                view.counts.term > step->comparison.number;
+        break;
     case EXPECT_CANDIDATE: question.needs_no_commit = true; break;
     case EXPECT_VOTERS:
         question.peers |= step->peers;
@@ -160,14 +171,10 @@ static struct question question_of_failure(struct interpreter *run, const struct
         break;
     case EXPECT_LOGS_EQUAL: question.needs_all = true; break;
     case EXPECT_CAUGHT_UP: question.needs_all = question.skips_unreachable = true; break;
-    case EXPECT_COMMIT:
-    case EXPECT_SNAPSHOTS: question.needs_load = run->has_load; break;
+    case EXPECT_COMMIT: question.needs_load = run->has_load; break;
     case EXPECT_VALUE: question.wait.kind = LIMIT_CLIENT; break;
     case EXPECT_NO_LEADER:
     case EXPECT_DEAD:
-    case EXPECT_LOG:
-    case EXPECT_COMMITS:
-    case EXPECT_RPCS:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;
     }
@@ -182,7 +189,7 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         interpreter_fail_stalled(run, step, question, seen);
         return;
     }
-    if (!expectation_has(step->expect, NEEDS_PROGRESS) || run->has_read_value) {
+    if (!step_has(step, NEEDS_PROGRESS) || run->has_read_value) {
         interpreter_fail_step(run, step, seen);
         return;
     }
@@ -209,7 +216,7 @@ bool interpreter_find_silent_peer(const struct interpreter *run, char *text, siz
 static void pass_expectation(struct interpreter *run, const struct step *step)
 {
     char reason[MESSAGE_SIZE];
-    bool can_be_hidden = expect_rows[step->expect].reads != 0 && expects_absence(step);
+    bool can_be_hidden = expect_reads(step) != 0 && expects_absence(step);
     if (can_be_hidden && interpreter_find_silent_peer(run, reason, sizeof(reason)))
         interpreter_skip_step(run, step, reason);
     else interpreter_pass_step(run, step);
@@ -247,8 +254,9 @@ static bool has_held(const struct interpreter *run, const struct step *step)
     if (step->expect != EXPECT_LEADER && step->expect != EXPECT_ONE_LEADER) return false;
 
     peer_set wanted = step->number == 0 ? ~(peer_set)0 : peer_bit((uint32_t)step->number);
-    if (step->on == 0) return (watch->seen.followed & wanted) != 0;
-    return peer_count(step->on) == 1 && (watch->seen.leaders & wanted & step->on) != 0;
+    peer_set on = step->on.peers;
+    if (on == 0) return (watch->seen.followed & wanted) != 0;
+    return peer_count(on) == 1 && (watch->seen.leaders & wanted & on) != 0;
 }
 
 /* Return true if events show that the expectation has failed, and set run->observed. */
@@ -257,7 +265,8 @@ static bool has_lapsed(struct interpreter *run, const struct step *step)
     const struct event_watch *watch = run->backend->watch;
     if (watch->after_turn == NULL) return false;
 
-    peer_set leaders = step->on == 0 ? watch->seen.followed : watch->seen.leaders & step->on;
+    peer_set on = step->on.peers,
+             leaders = on == 0 ? watch->seen.followed : watch->seen.leaders & on;
     if (step->expect != EXPECT_NO_LEADER || leaders == 0) return false;
 
     snprintf(run->observed, sizeof(run->observed), "peer %d led briefly", __builtin_ctzll(leaders));
@@ -299,7 +308,9 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
 
 static bool expects_stall(const struct step *step)
 {
-    bool expects_no_commit = step->expect == EXPECT_COMMITS && step->number <= 1;
+    const struct comparison *comparison = &step->comparison;
+    bool expects_no_commit = comparison->measure == MEASURE_COMMITS &&
+                             comparison_is_absence(comparison) && comparison->number <= 1;
     return step->kind == STEP_EXPECT && (step->expect == EXPECT_NO_LEADER || expects_no_commit);
 }
 
@@ -315,11 +326,13 @@ void interpreter_end_expectation(struct interpreter *run, const struct step *ste
     conditions_end_stall(&run->conditions, interpreter_history_now(run));
 }
 
-/* Set run->expectation. If one of the step's names has no peer, fail the step and return false. */
-static bool resolve_names(struct interpreter *run, const struct step *step)
+/* Return false, after failing the step, if one of its names has no peer. */
+static bool has_named_peers(struct interpreter *run, const struct step *step)
 {
     const struct named_peers *named = &run->backend->watch->named;
-    name_set used = step->names.number | step->names.peers | step->names.on;
+    name_set used = step->names.number | step->names.peers;
+    used |= step->on.names | step->comparison.other.names;
+
     for (; used != 0; used &= used - 1) {
         int index = __builtin_ctzll(used);
         if (named->peer[index] != PEER_NONE) continue;
@@ -330,33 +343,88 @@ static bool resolve_names(struct interpreter *run, const struct step *step)
         interpreter_fail_step(run, step, reason);
         return false;
     }
+    return true;
+}
 
+/* Replace the words of a selector with the peers that they name now. As in verbs, a word such as
+ * `all` skips the peers outside `usable`, but a number or a name does not. If no peer is left,
+ * say so in run->observed, and return false. */
+static bool select_peers(struct interpreter *run, struct selector *selector, peer_set earlier,
+                         peer_set usable)
+{
+    const struct backend *backend = run->backend;
+    if (selector_is_empty(selector)) return true;
+
+    peer_set peers = backend->select_peers(backend->state, selector, earlier) & usable;
+    peers |= selector->peers | named_peers_resolve(&backend->watch->named, selector->names);
+    if (peers != 0) {
+        *selector = (struct selector){ .peers = peers };
+        return true;
+    }
+
+    struct out out = { run->observed, sizeof(run->observed), 0 };
+    selector_print_after(&out, "no running peer matches '", selector);
+    out_add(&out, "'");
+    return false;
+}
+
+/* Set run->expectation, unless a word such as `leader` selects nobody yet. The peers then stay the
+ * same for the whole step, so that a leader that steps down is still the one that is checked. */
+static bool choose_peers(struct interpreter *run, const struct step *step)
+{
+    const struct named_peers *named = &run->backend->watch->named;
     struct step *resolved = &run->expectation;
     *resolved = *step;
     resolved->peers |= named_peers_resolve(named, step->names.peers);
-    resolved->on |= named_peers_resolve(named, step->names.on);
     if (step->names.number != 0)
         resolved->number = named->peer[__builtin_ctzll(step->names.number)];
+    if (selector_is_empty(&step->on) && selector_is_empty(&step->comparison.other)) return true;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    peer_set all = peers_up_to(view.slots);
+    peer_set usable = comparison_is_count(&step->comparison) ? all : view.live | view.starting;
+
+    if (!select_peers(run, &resolved->on, 0, usable)) return false;
+    return select_peers(run, &resolved->comparison.other, resolved->on.peers, all);
+}
+
+static uint64_t time_limit_ns(const struct interpreter *run, const struct step *step)
+{
+    if (step->within_ns != WITHIN_DEFAULT) return step->within_ns;
+    return interpreter_patience_ns(run, WAIT_WITHIN_NS);
+}
+
+/* Wait until the step's words select some peers. Return true if it has failed instead. */
+static bool await_peers(struct interpreter *run, const struct step *step)
+{
+    if (!interpreter_has_reached(run, run->step_start_ns + time_limit_ns(run, step))) {
+        interpreter_poll_again_soon(run);
+        return false;
+    }
+
+    interpreter_fail_step(run, step, run->observed);
     return true;
 }
 
 bool interpreter_run_expect(struct interpreter *run, const struct step *step)
 {
-    if (!resolve_names(run, step)) return true;
+    if (!run->has_expectation) {
+        if (!has_named_peers(run, step)) return true;
+        if (!choose_peers(run, step)) return await_peers(run, step);
+        run->has_expectation = true;
+    }
     if (step->expect == EXPECT_LINEARIZABLE) return interpreter_run_check(run, step);
 
     if (expects_stall(step)) interpreter_expect_stall(run);
     if (step->expect == EXPECT_LOGS_EQUAL && !run->allows_lag) allow_for_own_entries(run);
     if (step->for_ns > 0) return run_expect_for(run, step);
 
-    uint64_t within_ns = step->within_ns == WITHIN_DEFAULT
-                             ? interpreter_patience_ns(run, WAIT_WITHIN_NS)
-                             : step->within_ns;
+    uint64_t within_ns = time_limit_ns(run, step);
     if (within_ns == 0 && run->allows_lag) within_ns = interpreter_patience_ns(run, LAG_NS);
 
     uint64_t until_ns = run->step_start_ns + within_ns;
-    bool gives_up =
-        expectation_has(step->expect, NEEDS_PROGRESS) && interpreter_gives_up_early(run, within_ns);
+    bool gives_up = step_has(step, NEEDS_PROGRESS) && interpreter_gives_up_early(run, within_ns);
     enum truth truth = check(run, step, gives_up || run->now_ns >= until_ns);
     if (truth == TRUTH_MET || has_held(run, &run->expectation)) {
         pass_expectation(run, step);

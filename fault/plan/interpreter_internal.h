@@ -8,6 +8,7 @@
 #include "fault/plan/catch_up.h"
 #include "fault/plan/fault_log.h"
 #include "fault/plan/interpreter.h"
+#include "fault/plan/kind_watch.h"
 #include "fault/plan/leader_gaps.h"
 #include "fault/plan/request_watch.h"
 
@@ -20,6 +21,7 @@ static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 struct round { /* a round of `repeat`, or the whole plan */
     uint64_t number, start_ns;
     struct expect_counts counts; /* totals of the cluster at the start of the round */
+    struct tallies tallies;
 };
 struct background { /* a command that `every` repeats */
     const struct step *step;
@@ -62,6 +64,8 @@ struct interpreter {
     bool has_step_begun;
     uint64_t step_start_ns;
     struct step expectation; /* the step, with the numbers of the peers in place of their names */
+    bool has_expectation;    /* it has been set */
+    struct tallies step_start_tallies;
     /* totals at the start of `for` or of an expectation about all logs; see keeps_up() */
     struct expect_counts step_start_counts;
     bool allows_lag;       /* the step is `logs equal`, and the logs are growing */
@@ -73,7 +77,9 @@ struct interpreter {
     bool is_decided;
     char unknown[MESSAGE_SIZE]; /* why an expectation with `for` was unknown at some time, or "" */
     peer_set restarting;        /* the peers that a `restart` is still waiting for */
-    uint64_t report_due_ns;     /* a change is done, and the voters must show it by then; or 0 */
+    /* the peers that a `snapshot` is still waiting for, since step_start_tallies */
+    peer_set compacting;
+    uint64_t report_due_ns; /* a change is done, and the voters must show it by then; or 0 */
     struct expect_view before_change; /* the cluster when the change was sent */
     uint64_t burst_left;  /* its operations that had not succeeded at the last poll, or 0 */
     uint64_t progress_ns; /* when the step last made progress, or else its start */
@@ -100,9 +106,12 @@ struct interpreter {
     bool has_load; /* true from `load` until `load off` or a check of the history */
     uint64_t command_ns, command_commits; /* the time and the commits at the last command's end */
     const struct step
-        *step_by_role; /* the first one that has chosen peers by their roles, or NULL */
+        *step_by_role;        /* the first one that has chosen peers by their roles, or NULL */
+    bool has_unknown_measure; /* a comparison has failed because Ringside cannot see its value */
     struct fault_log faults;
     struct request_watch requests;
+    struct kind_watch kinds;
+    bool counts_messages; /* a comparison of the plan does */
     struct conditions conditions;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
@@ -228,7 +237,8 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
                             const char *result);
 void interpreter_pass_step(struct interpreter *run, const struct step *step);
-/* Report that it is unknown whether an expectation is met. The plan goes on. */
+/* Report that it is unknown whether an expectation is met. That ends the plan if the step is a
+ * comparison. Other expectations only get a warning. */
 void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason);
 /* Record a caveat about a step. Its text names the step, and then gives the reason. */
 void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, const struct step *step,
@@ -237,6 +247,9 @@ void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, cons
  * `outcome` describes the result. */
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
                                const struct command_effect *effect, const char *outcome);
+/* The same for a step that has no command_effect, such as an `await`. `lack` says why it has had
+ * no effect, or is NULL if it has had one. */
+void interpreter_record_lack(struct interpreter *run, const struct step *step, const char *lack);
 /* Add the lines that never had an effect to the result. */
 void interpreter_list_ineffective(struct interpreter *run);
 /* Write a comment with the result of a command. */

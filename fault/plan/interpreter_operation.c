@@ -41,6 +41,55 @@ static void check_no_answer(struct interpreter *run, const struct step *step,
     else interpreter_fail_step(run, step, text);
 }
 
+static bool has_ending(const struct answer *answer, enum answer_ending ending)
+{
+    switch (ending) {
+    case ENDING_REFUSAL: return answer->is_refused;
+    case ENDING_UNKNOWN: return answer->status == HISTORY_UNKNOWN;
+    case ENDING_REPLACED: return answer->status == HISTORY_OK && answer->found;
+    case ENDING_ABSENT:
+    case ENDING_NOT_REPLACED: return answer->status == HISTORY_OK && !answer->found;
+    case ENDING_USUAL:
+    case ENDING_COUNT: break;
+    }
+    check_failed(__FILE__, __LINE__, "the step names its ending");
+}
+
+static void check_ending(struct interpreter *run, const struct step *step,
+                         const struct answer *answer)
+{
+    char text[MESSAGE_SIZE] = "the result is ";
+    size_t used = strlen(text);
+    interpreter_answer_text(step->command, answer, text + used, sizeof(text) - used);
+
+    if (has_ending(answer, step->ending)) interpreter_pass_step(run, step);
+    else interpreter_fail_step(run, step, text);
+}
+
+/* Report an operation that has succeeded, or that needs no particular result. */
+static void report_answer(struct interpreter *run, const struct step *step,
+                          const struct answer *answer)
+{
+    char text[MESSAGE_SIZE];
+    interpreter_answer_text(step->command, answer, text, sizeof(text));
+    if (run->failed_attempts > 0) {
+        out_add(&(struct out){ text, sizeof(text), strlen(text) },
+                " in attempt %u; an earlier one may still take effect", run->failed_attempts + 1);
+        interpreter_add_caveat(run, CAVEAT_REPEATED_OPERATION, step, text);
+    }
+
+    if (step->command->verb == VERB_CAS && !step->any_result)
+        interpreter_record_lack(run, step,
+                                answer->found ? NULL
+                                              : "the key had another value; if you intend that, "
+                                                "add `expect not replaced`");
+    if (run->tap != NULL && step->command->verb == VERB_GET)
+        interpreter_keep_answer(&run->result, step, text);
+
+    interpreter_trace_step(run, step, text);
+    interpreter_comment_step(run, step, text);
+}
+
 static struct question question_of(const struct interpreter *run, const struct step *step,
                                    bool has_timed_out)
 {
@@ -108,7 +157,7 @@ static bool may_try_again(struct interpreter *run, const struct step *step,
 /* Return true if the step should fail, although its client is still trying. */
 static bool gives_up_early(struct interpreter *run, const struct step *step)
 {
-    if (step->no_answer || step->any_result) return false;
+    if (step_may_fail(step)) return false;
     return interpreter_gives_up_early(run, interpreter_patience_ns(run, COMMAND_GIVE_UP_NS));
 }
 
@@ -139,7 +188,6 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         return true;
     }
 
-    char text[MESSAGE_SIZE];
     struct answer answer;
     if (run->pending == NULL) {
         if (!interpreter_has_reached(run, run->next_call_ns)) return false;
@@ -165,11 +213,17 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         if (step->for_ns == 0 || !interpreter_has_reached(run, run->step_start_ns + step->for_ns))
             return false;
     }
-    if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
+    if (answer.status != HISTORY_OK && step_may_fail(step)) {
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
+        run->result.comeback.expected_failures += !step->any_result;
+    }
     if (step->no_answer) {
         interpreter_expect_stall(run);
         check_no_answer(run, step, &answer);
+        return true;
+    }
+    if (step_may_fail(step) && step->ending != ENDING_USUAL) {
+        check_ending(run, step, &answer);
         return true;
     }
     if (answer.status != HISTORY_OK && !step->any_result && may_try_again(run, step, &answer)) {
@@ -188,15 +242,7 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         return true;
     }
 
-    interpreter_answer_text(step->command, &answer, text, sizeof(text));
-    if (run->failed_attempts > 0) {
-        out_add(&(struct out){ text, sizeof(text), strlen(text) },
-                " in attempt %u; an earlier one may still take effect", run->failed_attempts + 1);
-        interpreter_add_caveat(run, CAVEAT_REPEATED_OPERATION, step, text);
-    }
-    if (run->tap != NULL && step->command->verb == VERB_GET)
-        interpreter_keep_answer(&run->result, step, text);
-    interpreter_trace_step(run, step, text);
-    interpreter_comment_step(run, step, text);
+    if (step->ending != ENDING_USUAL) check_ending(run, step, &answer);
+    else report_answer(run, step, &answer);
     return true;
 }

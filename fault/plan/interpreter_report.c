@@ -261,7 +261,7 @@ static bool lacks_majority(const struct interpreter *run, const struct step *ste
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
 
-    bool needs_majority = step->command != NULL || expectation_has(step->expect, NEEDS_MAJORITY);
+    bool needs_majority = step->command != NULL || step_has(step, NEEDS_MAJORITY);
     return needs_majority && !run->conditions.has_unknown_voters && expect_lacks_majority(&view);
 }
 
@@ -325,7 +325,8 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step)
 
     /* Without faults, a limit such as `elections < 2` is meant for a cluster that works. */
     bool is_hindered = run->result.tolerance.is_disturbed && run->conditions.is_harsh;
-    bool is_mere_limit = step->kind == STEP_EXPECT && step->number > 1 && !is_hindered;
+    uint64_t limit = MAX_OF(step->number, step->comparison.number);
+    bool is_mere_limit = step->kind == STEP_EXPECT && limit > 1 && !is_hindered;
     if (expects_absence(step) && !is_mere_limit && could_elect(run))
         run->expects_no_election = true;
 
@@ -345,13 +346,19 @@ void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, cons
 
 void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason)
 {
+    if (step->expect == EXPECT_COMPARISON && !step->comparison.is_old_form) {
+        run->has_unknown_measure = true;
+        interpreter_fail_step(run, step, reason);
+        return;
+    }
+
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     bool is_inspected = program_has(view.coverage.program, IS_INSPECTED);
 
     /* the key is not the line, so that a range of random plans gets few warnings */
     char name[160], key[16];
-    const char *words = expect_rows[step->expect].words;
+    const char *words = step_expectation_words(step);
     snprintf(key, sizeof(key), "%.*s", (int)strcspn(words, " "), words);
     interpreter_name_step(run, step, name, sizeof(name));
     caveat_add_formatted(&run->result.caveats,
@@ -413,6 +420,15 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
                                   : xstrdup(outcome);
 }
 
+void interpreter_record_lack(struct interpreter *run, const struct step *step, const char *lack)
+{
+    if (run->effects == NULL) return;
+
+    struct step_effect *summary = &run->effects[step - run->plan->steps];
+    summary->has_effect |= lack == NULL;
+    if (lack != NULL && summary->no_effect_text == NULL) summary->no_effect_text = xstrdup(lack);
+}
+
 /* Return why a step had no effect, or NULL if it had one or was not reached. */
 static const char *ineffective_reason(const struct step_effect *effect, peer_set kill_pending)
 {
@@ -426,8 +442,10 @@ static const char *ineffective_reason(const struct step_effect *effect, peer_set
  * ask for a state, and lose nothing if the cluster is already in it. */
 static bool should_act(const struct command *command, const struct step_effect *effect)
 {
+    if (command == NULL) return true; /* an `await` */
+
     enum verb verb = command->verb;
-    if (effect->left_behind != 0) return true;
+    if (effect->left_behind != 0 || (verb == VERB_CAS && !command->is_nowait)) return true;
     if (verb == VERB_SKEW) return command->rate_ppm != PPM;
     if (verb == VERB_SNAPSHOT || verb == VERB_HEARTBEAT) return true;
 
@@ -454,22 +472,69 @@ static void add_idle_line(struct run_result *result, size_t count, const struct 
     else out_add(&out, "and %zu more", count - IDLE_LINES_MAX + 1);
 }
 
+/* Return why a command that has been executed has had no effect after all, or NULL. The result may
+ * be in `text`. */
+static const char *find_late_lack(const struct interpreter *run, const struct step *step,
+                                  const struct expect_view *view, struct out *text)
+{
+    const struct command *command = step->command;
+    if (command == NULL) return NULL;
+    if (kind_watch_explain(&run->kinds, step, view, text)) return text->text;
+
+    bool has_run = run->effects[step - run->plan->steps].has_effect;
+    bool arms_crashes = has_run && command->verb == VERB_CRASH_POINTS && command->is_on;
+    if (arms_crashes && view->counts.crashes == 0)
+        return command->key != NULL
+                   ? "no node has reached this point"
+                   : "no node was seen between two operations on files in its directory";
+    return request_watch_lack(&run->requests, step);
+}
+
+/* Return true if a count of messages has passed only because a node never sends such a type. */
+static bool counts_unknown_type(const struct step *step, const struct expect_view *view)
+{
+    const struct kinds_list *kinds = &step->comparison.kinds;
+    for (uint32_t i = 0; i < kinds->count; i++) {
+        struct kinds_list single = { 1, { kinds->at[i] } };
+        if (kinds->at[i].rpcs == 0 && !tallies_have_seen(view, &single)) return true;
+    }
+    return false;
+}
+
+/* Warn of the lines that probably do not say what their author means. */
+static void list_doubtful(struct interpreter *run, const struct expect_view *view)
+{
+    if (run->plan->has_optional_faults) return;
+
+    for (const struct step *step = run->plan->steps; step < run->plan->steps + run->plan->count;
+         step++) {
+        if (step->doubt != NULL)
+            caveat_add_formatted(&run->result.caveats, CAVEAT_DOUBTFUL_LINE, NULL, "line %u: %s",
+                                 step->line, step->doubt);
+        if (run->result.end != PLAN_DONE || !counts_unknown_type(step, view)) continue;
+
+        char seen[CAVEAT_TEXT_SIZE];
+        tallies_list_seen(&(struct out){ seen, sizeof(seen), 0 }, view, true);
+        caveat_add_formatted(&run->result.caveats, CAVEAT_DOUBTFUL_LINE, NULL,
+                             "line %u counts a type that has never occurred; %s", step->line, seen);
+    }
+}
+
 void interpreter_list_ineffective(struct interpreter *run)
 {
     if (run->effects == NULL) return;
 
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
+    kind_watch_update(&run->kinds, &view);
+    list_doubtful(run, &view);
+
     for (size_t i = 0, count = 0; i < run->plan->count; i++) {
         const struct step *step = &run->plan->steps[i];
+        char text[MESSAGE_SIZE];
         const char *reason = ineffective_reason(&run->effects[i], view.kill_pending);
-        bool crashes_nobody = run->effects[i].has_effect && view.counts.crashes == 0 &&
-                              step->command->verb == VERB_CRASH_POINTS && step->command->is_on;
-        if (crashes_nobody)
-            reason = step->command->key != NULL
-                         ? "no node has reached this point"
-                         : "no node was seen between two operations on files in its directory";
-        if (reason == NULL) reason = request_watch_lack(&run->requests, step);
+        if (reason == NULL)
+            reason = find_late_lack(run, step, &view, &(struct out){ text, sizeof(text), 0 });
         if (reason == NULL) continue;
 
         bool is_warning =

@@ -32,8 +32,13 @@ const char *const expect_on_help[EXPECT_COUNT] = {
     [EXPECT_NO_LEADER] = "none of these peers leads or follows a leader",
     [EXPECT_VOTERS] = ("each of these peers uses these voters, committed or not; if its "
                        "configuration is joint, name both sets"),
-    [EXPECT_TERM] = "the current term of each of these peers is N",
-    [EXPECT_COMMIT] = "the commit index of each of these peers is at least N",
+    [EXPECT_COMPARISON] =
+        "the field of each of these peers has this value, or their events are counted",
+};
+const struct ending_row ending_rows[ENDING_COUNT] = {
+#define ENDING_ROW(name, ...) [ENDING_##name] = { __VA_ARGS__ },
+    ENDING_LIST(ENDING_ROW)
+#undef ENDING_ROW
 };
 const char *const pane_titles[PANE_COUNT] = { PANE_LIST(ROW_VALUE) };
 
@@ -46,8 +51,9 @@ struct parser {
     /* for each depth, the time of the last `at` in the round */
     uint64_t last_at[REPEAT_DEPTH_MAX + 1];
     bool has_statement, out_of_memory;
-    bool has_begun;  /* true after the first step that takes effect while the peers run */
-    uint32_t number; /* number of the current line */
+    bool has_begun;        /* true after the first step that takes effect while the peers run */
+    bool is_in_comparison; /* the current line has one, so its = is no habit of another language */
+    uint32_t number;       /* number of the current line */
     struct line_parser line;
 };
 
@@ -85,6 +91,7 @@ static void add_step(struct parser *parser, struct step step)
     if (parser->line.failed) return;
     step.line = parser->number;
     step.name_table = plan->names;
+    step.doubt = parser->line.doubt;
     plan->steps[plan->count++] = step;
 }
 
@@ -258,7 +265,7 @@ static bool accept_words(struct line_parser *line, const char *words)
 /* Parse the optional [within TIME | for TIME] after an expectation. */
 static void parse_within_or_for(struct line_parser *line, struct step *step)
 {
-    bool waits = expectation_has(step->expect, IS_WAITABLE), allows_for = step->kind == STEP_EXPECT;
+    bool waits = step_has(step, IS_WAITABLE), allows_for = step->kind == STEP_EXPECT;
     if (step->expect == EXPECT_LINEARIZABLE) return;
     if (step->expect == EXPECT_VALUE)
         allows_for = false; /* a get takes time, so the value cannot be checked continuously */
@@ -313,7 +320,8 @@ static enum expectation parse_expectation_name(struct line_parser *line, bool wa
     const char *words[EXPECT_COUNT];
     size_t count = 0;
     for (enum expectation i = 0; i < EXPECT_COUNT; i++) {
-        if (waits && !expectation_has(i, IS_WAITABLE)) continue;
+        if (i == EXPECT_COMPARISON) continue;
+        if (waits && !(expect_rows[i].traits & IS_WAITABLE)) continue;
         if (accept_words(line, expect_rows[i].words)) return i;
         words[count++] = expect_rows[i].words;
     }
@@ -323,12 +331,50 @@ static enum expectation parse_expectation_name(struct line_parser *line, bool wa
     return EXPECT_COUNT;
 }
 
+/* Return true for a line such as `expect leader = 1`, which is a mistake and not a comparison. */
+static bool is_at_other_expectation(struct line_parser line)
+{
+    line_end_word_at(&line, "=");
+    for (enum expectation i = 0; i < EXPECT_COUNT; i++) {
+        const char *words = expect_rows[i].words;
+        bool is_field = i == EXPECT_TERM || i == EXPECT_COMMIT;
+        bool is_same =
+            line.length == strcspn(words, " ") && memcmp(line.word, words, line.length) == 0;
+        if (line.kind == WORD_BARE && is_same && !is_field) return true;
+    }
+    return false;
+}
+
+/* Return false, and consume nothing, if the expectation is not a comparison. */
+static bool accept_comparison(struct parser *parser, struct step *step)
+{
+    struct line_parser *line = &parser->line, start = *line;
+    uint32_t peers = known_peers(parser);
+
+    if (!comparison_parse_old(line, peers, &step->comparison, &step->on)) {
+        if (!comparison_is_next(line) || is_at_other_expectation(*line)) return false;
+
+        parser->is_in_comparison = true;
+        step->comparison = comparison_parse(line, peers, &step->on);
+    }
+    step->expect = EXPECT_COMPARISON;
+
+    if (step->kind == STEP_WAIT && !line->failed && !step_has(step, IS_WAITABLE)) {
+        *line = start;
+        line_error(line, "a count only grows, so a plan cannot wait for a limit; write `expect`");
+    }
+    parse_within_or_for(line, step);
+    return true;
+}
+
 /* Parse EXPECTATION [within TIME | for TIME]. If `waits` is true, accept only expectations that a
  * plan can wait for. */
 static void parse_expectation(struct parser *parser, bool waits, struct step *step)
 {
     struct line_parser *line = &parser->line;
     uint32_t peers = known_peers(parser);
+    if (accept_comparison(parser, step)) return;
+
     enum expectation i = parse_expectation_name(line, waits);
     if (i == EXPECT_COUNT) return;
 
@@ -337,10 +383,6 @@ static void parse_expectation(struct parser *parser, bool waits, struct step *st
     if (i == EXPECT_VOTERS) step->peers = parse_fixed_peers(line, peers, &step->names.peers);
     if (i == EXPECT_COMMIT) step->number = line_number(line, "a commit index", 1, INT64_MAX);
     if (i == EXPECT_TERM) step->number = line_number(line, "a term", 0, INT64_MAX);
-    if (i == EXPECT_SNAPSHOTS || i == EXPECT_LOG)
-        step->number = line_number(line, "a number", 1, INT64_MAX);
-    if (i == EXPECT_COMMITS || i == EXPECT_ELECTIONS || i == EXPECT_RPCS)
-        step->number = line_number(line, "a number", i == EXPECT_RPCS ? 0 : 1, INT64_MAX);
     if (i == EXPECT_VALUE) {
         if (line_omits_text(line, 1) && !is_at_written_key(parser)) line_split_assignment(line);
         step->key = line_text(line, "a key", 1, TEXT_MAX);
@@ -348,8 +390,9 @@ static void parse_expectation(struct parser *parser, bool waits, struct step *st
         if (!accepts_any) step->value = line_text(line, "a value", 0, TEXT_MAX);
     }
 
+    static const char *const after[] = { "within", "for" };
     if (expect_on_help[i] != NULL && line_accept(line, "on"))
-        step->on = parse_fixed_peers(line, peers, &step->names.on);
+        selector_parse(line, peers, true, after, COUNT(after), &step->on);
     parse_within_or_for(line, step);
 }
 
@@ -442,12 +485,27 @@ static void parse_no_answer(struct line_parser *line, struct step *step)
 }
 
 /* Parse what follows an operation and `expect`. */
-static void parse_result(struct line_parser *line, struct step *step)
+static void parse_result(struct line_parser *line, enum verb verb, struct step *step)
 {
-    step->any_result = line_accept(line, "any");
-    if (!step->any_result && line_is(line, "no")) parse_no_answer(line, step);
-    else if (!step->any_result || !line_accept(line, "result"))
-        line_expected(line, "'no answer' or 'any result'");
+    if (line_is(line, "no")) {
+        parse_no_answer(line, step);
+        return;
+    }
+    step->any_result = accept_words(line, "any result");
+    if (step->any_result) return;
+
+    char choices[128] = "";
+    struct out out = { choices, sizeof(choices), 0 };
+    for (enum answer_ending ending = ENDING_USUAL + 1; ending < ENDING_COUNT; ending++) {
+        if (!(ending_rows[ending].operations >> verb_operation(verb) & 1)) continue;
+
+        out_add(&out, "'%s', ", ending_rows[ending].words);
+        if (!accept_words(line, ending_rows[ending].words)) continue;
+
+        step->ending = ending;
+        return;
+    }
+    line_expected(line, "%s'no answer' or 'any result'", choices);
 }
 
 /* Parse what follows a change and `expect`. */
@@ -473,7 +531,7 @@ static void parse_command(struct parser *parser, struct step *step)
         report_expected_statement(&parser->line, "a verb or statement", STEP_CLUSTER);
     else if (verb_is_operation(command.verb) && !command.is_nowait &&
              line_accept(&parser->line, "expect"))
-        parse_result(&parser->line, step);
+        parse_result(&parser->line, command.verb, step);
     else if (command_awaits_change(&command) && line_accept(&parser->line, "expect"))
         parse_outcomes(&parser->line, step);
     add_command(parser, &command);
@@ -525,9 +583,11 @@ static err_t parse_lines(struct parser *parser, const char *source, size_t lengt
         if (line_end == NULL) line_end = end;
         line_open(&parser->line, text, line_end, ++parser->number, error);
         parser->line.names = parser->plan.names;
+        parser->is_in_comparison = false;
         if (!line_at_end(&parser->line)) parse_statement(parser, false);
         if (line_close(&parser->line) != ERR_OK) {
-            habits_explain(&parser->line, source + (text - parser->plan.text));
+            if (!parser->is_in_comparison)
+                habits_explain(&parser->line, source + (text - parser->plan.text));
             return ERR_INPUT;
         }
         text = line_end + 1;
@@ -665,6 +725,42 @@ err_t plan_load(const char *path, struct plan *plan, struct parse_error *error)
 }
 
 /* ---- the contents of a plan ---- */
+
+static unsigned traits_of_comparison(const struct comparison *comparison)
+{
+    bool is_limit = comparison_is_count(comparison) && comparison->relation == RELATION_LESS;
+    bool is_about_term = comparison->is_old_form && comparison->field == FIELD_TERM;
+    bool needs_stability = comparison_limits_elections(comparison) || is_about_term;
+
+    unsigned traits = is_limit ? 0 : IS_WAITABLE;
+    if (comparison_is_absence(comparison)) traits |= IS_ABSENCE;
+    if (needs_stability || comparison_needs_growth(comparison)) traits |= NEEDS_PROGRESS;
+    return traits;
+}
+
+bool step_has(const struct step *step, enum expect_trait trait)
+{
+    if (step->expect == EXPECT_COMPARISON)
+        return (traits_of_comparison(&step->comparison) & trait) != 0;
+    return (expect_rows[step->expect].traits & trait) != 0;
+}
+
+bool step_may_fail(const struct step *step)
+{
+    bool must_fail = step->ending == ENDING_REFUSAL || step->ending == ENDING_UNKNOWN;
+    return must_fail || step->no_answer || step->any_result;
+}
+
+bool step_limits_elections(const struct step *step)
+{
+    return step->kind == STEP_EXPECT && comparison_limits_elections(&step->comparison);
+}
+
+const char *step_expectation_words(const struct step *step)
+{
+    if (step->expect == EXPECT_COMPARISON) return comparison_word(&step->comparison);
+    return expect_rows[step->expect].words;
+}
 
 bool plan_is_empty(const struct plan *plan)
 {

@@ -19,11 +19,13 @@
  *   say "text" [on log]                    shows a text to the user and opens a pane;
  *                                          `backquotes` mark text that is visible on the screen
  *   expect leader [1] [within 2s]          a majority follows the leader (peer 1)
- *   expect term 1 on 2 3                   the state of these peers, instead of the cluster's
- *   expect elections < 2 for 2s            must be true throughout the next 2 s
+ *   expect leader on 2 3                   the state of these peers, instead of the cluster's
+ *   expect term = 1 on 2 3 for 2s          a comparison (fault/plan/comparison.h), which must be
+ *                                          true throughout the next 2 s
  *   put x 1 expect no answer [for 2s]      an operation that must not succeed within 2 s, or before
  *                                          its client gives up
- *   put x 1 expect any result              an operation that may fail
+ *   put x 1 expect any result              an operation that may fail; also: expect refusal, and
+ *                                          the other words of ENDING_LIST
  *   add 4 expect refusal [busy]            also: expect failure [REASON], expect no answer */
 #ifndef FAULT_PLAN_PLAN_H
 #define FAULT_PLAN_PLAN_H
@@ -33,6 +35,7 @@
 #include "base/raft/settings.h"
 #include "fault/command.h"
 #include "fault/event_watch.h"
+#include "fault/plan/comparison.h"
 #include "fault/plan/given_state.h"
 #include "fault/plan/pane.h"
 
@@ -144,21 +147,10 @@ enum expect_trait {
       "the newest leader was elected in term N")                                                   \
     X(COMMIT, "commit", "N", STATE_BIT(TERM) | STATE_BIT(COMMIT), IS_WAITABLE | NEEDS_PROGRESS,    \
       "the highest commit index of all live peers is at least N", "a commit index is at least N")  \
-    X(SNAPSHOTS, "snapshots", "N", READS_LOGS | STATE_BIT(SNAPSHOT), IS_WAITABLE | NEEDS_PROGRESS, \
-      "peers have taken or installed N snapshots since the plan or round started",                 \
-      "peers have taken or installed N snapshots")                                                 \
-    X(LOG, "log <", "N", READS_LOGS, IS_WAITABLE,                                                  \
-      "the log of each live peer has fewer than N entries",                                        \
-      "each live peer has fewer than N entries")                                                   \
-    X(COMMITS, "commits <", "N", READS_LOGS | STATE_BIT(COMMIT), IS_ABSENCE,                       \
-      "fewer than N entries were committed since the plan or round started, or during TIME",       \
-      "fewer than N entries were committed")                                                       \
-    X(ELECTIONS, "elections <", "N", READS_ROLES, IS_ABSENCE | NEEDS_PROGRESS,                     \
-      "fewer than N leaders were elected since the plan or round started, or during TIME",         \
-      "fewer than N leaders were elected")                                                         \
-    X(RPCS, "rpcs <", "N", 0, IS_ABSENCE,                                                          \
-      "peers sent each other fewer than N RPCs since the plan or round started, or during TIME",   \
-      "peers have sent fewer than N RPCs")                                                         \
+    X(COMPARISON, "MEASURE", "=|<|> VALUE", 0, IS_WAITABLE,                                        \
+      "a field of each running peer has this value, or a count has it since the plan or round "    \
+      "started, or during TIME",                                                                   \
+      "compare a peer's field, or a count")                                                        \
     X(LINEARIZABLE, "linearizable", "", 0, 0,                                                      \
       "all operations so far are linearizable, and at least one succeeded",                        \
       "all operations so far are linearizable")
@@ -172,10 +164,6 @@ struct expect_row {
     const char *help, *summary;
 };
 extern const struct expect_row expect_rows[EXPECT_COUNT];
-static inline bool expectation_has(enum expectation expect, enum expect_trait trait)
-{
-    return (expect_rows[expect].traits & trait) != 0;
-}
 /* What each expectation means if `on PEERS` follows it, or NULL if that is not allowed. */
 extern const char *const expect_on_help[EXPECT_COUNT];
 
@@ -210,6 +198,23 @@ extern const struct direction_row direction_rows[DIRECTION_COUNT];
 #define OUTCOMES_REFUSAL ((2u << CHANGE_DECLINED) - (1u << CHANGE_NOT_LEADER))
 #define OUTCOMES_FAILURE ((1u << CHANGE_NOT_LEADER) - (1u << CHANGE_LEADERSHIP_LOST))
 
+/* X(name, words, the operations that can end so): what an operation can expect after its
+ * arguments, besides `no answer` and `any result`. After a refusal, it has had no effect. */
+#define ENDING_LIST(X)                                                                             \
+    X(REFUSAL, "refusal", ~0u)                                                                     \
+    X(UNKNOWN, "unknown outcome", ~0u)                                                             \
+    X(ABSENT, "absent", LOAD_GET | LOAD_DEL)                                                       \
+    X(REPLACED, "replaced", LOAD_CAS)                                                              \
+    X(NOT_REPLACED, "not replaced", LOAD_CAS)
+#define ENDING_ENUM(name, ...) ENDING_##name,
+enum answer_ending { ENDING_USUAL, ENDING_LIST(ENDING_ENUM) ENDING_COUNT };
+#undef ENDING_ENUM
+struct ending_row {
+    const char *words;
+    unsigned operations; /* bits of enum load_op */
+};
+extern const struct ending_row ending_rows[ENDING_COUNT]; /* the first row is empty */
+
 #define WITHIN_DEFAULT TIME_NEVER /* the interpreter chooses the time limit */
 #define EVERY_MIN_NS NS_PER_MS
 #define REPEAT_DEPTH_MAX 16       /* maximum nesting depth of repeats */
@@ -237,10 +242,12 @@ struct step {
      * EXPECT_LEADER, 0 means any peer. For NAME, the index of the name. */
     uint64_t number;
     peer_set peers; /* the argument of EXPECT_VOTERS */
-    peer_set on;    /* the peers whose own state an expectation is about, or 0 for the cluster */
-    /* The names that an expectation has in place of `number`, and beside `peers` and `on`. */
+    /* the peers whose own state an expectation is about; empty for the cluster */
+    struct selector on;
+    struct comparison comparison; /* for EXPECT_COMPARISON */
+    /* The names that an expectation has in place of `number`, and beside `peers`. */
     struct {
-        name_set number, peers, on;
+        name_set number, peers;
     } names;
     const struct peer_names *name_table; /* the plan's, for `names` and for NAME */
     struct selector chosen;              /* for NAME: the peer that gets the name */
@@ -249,12 +256,23 @@ struct step {
     const struct command *command; /* the command of a COMMAND or EVERY; otherwise NULL */
     bool no_answer;                /* for COMMAND: true if the operation must not succeed */
     bool any_result;               /* for COMMAND: true if the operation need not succeed */
+    enum answer_ending ending;     /* for COMMAND: the result that the operation must have */
+    const char *doubt;             /* as in struct line_parser */
     /* the arguments of EXPECT_VALUE (`value` may be NULL), or the text of SAY (in `value`) */
     const char *key, *value;
     enum pane pane;                  /* for SAY: the pane to open */
     enum lesson_direction direction; /* for WITH; its argument is `value` or `number` */
     const struct given_peer *given; /* for LOG: the state of peer `number`, in the plan's `given` */
 };
+/* Return true if the step's expectation has the trait. */
+bool step_has(const struct step *step, enum expect_trait trait);
+/* Return true if the step is an operation that may end without success. */
+bool step_may_fail(const struct step *step);
+/* Return true if the step is an `expect` that limits the number of elections. */
+bool step_limits_elections(const struct step *step);
+/* Return a static word for the step's expectation, such as "logs equal" or "applied". */
+const char *step_expectation_words(const struct step *step);
+
 /* A parsed plan. A line can become more than one step: "at 2s kill leader" is an AT and a COMMAND.
  * The times of AT steps never decrease within a round. */
 struct plan {

@@ -17,7 +17,7 @@ static void out_fixed_peers(struct out *out, const struct step *step, name_set n
     selector_print(out, &selector);
 }
 
-static void out_expectation(struct out *out, const struct step *step)
+static void out_named_expectation(struct out *out, const struct step *step)
 {
     const struct expect_row *row = &expect_rows[step->expect];
     out_add(out, "%s", row->words);
@@ -37,12 +37,16 @@ static void out_expectation(struct out *out, const struct step *step)
         out_add(out, " ");
         out_word(out, step->value);
     }
-    if (step->on != 0 || step->names.on != 0) {
-        out_add(out, " on");
-        out_fixed_peers(out, step, step->names.on, step->on);
-    }
-    if ((row->traits & IS_WAITABLE) &&
-        step->within_ns != (step->kind == STEP_WAIT ? WITHIN_DEFAULT : 0)) {
+    selector_print_after(out, " on ", &step->on);
+}
+
+static void out_expectation(struct out *out, const struct step *step)
+{
+    if (step->expect == EXPECT_COMPARISON) comparison_print(out, &step->comparison, &step->on);
+    else out_named_expectation(out, step);
+
+    uint64_t usual_ns = step->kind == STEP_WAIT ? WITHIN_DEFAULT : 0;
+    if (step_has(step, IS_WAITABLE) && step->within_ns != usual_ns) {
         out_add(out, " within ");
         out_time(out, step->within_ns);
     }
@@ -76,6 +80,8 @@ static void out_step(struct out *out, const struct step *step)
         out_command(out, step->command);
         if (step->no_answer) out_add(out, " expect no answer");
         if (step->any_result) out_add(out, " expect any result");
+        if (step->ending != ENDING_USUAL)
+            out_add(out, " expect %s", ending_rows[step->ending].words);
         if (step->outcomes != 0) out_outcomes(out, step->outcomes);
         out_for(out, step);
         break;

@@ -17,11 +17,22 @@ static void scale_rate(uint32_t *per_second, uint32_t max, uint32_t from_ms, uin
     *per_second = (uint32_t)MIN_OF(scaled, max);
 }
 
+static void scale_us(uint32_t *us, uint32_t from_ms, uint32_t to_ms)
+{
+    uint64_t ns = *us * NS_PER_US;
+    scale(&ns, from_ms, to_ms);
+    *us = (uint32_t)(MIN_OF(ns, KIND_DELAY_MAX_NS) / NS_PER_US);
+}
+
 static void scale_command(struct command *command, uint32_t from_ms, uint32_t to_ms)
 {
     scale(&command->time_ns, from_ms, to_ms);
     scale(&command->rule.delay_min_ns, from_ms, to_ms);
     scale(&command->rule.delay_max_ns, from_ms, to_ms);
+    for (uint32_t i = 0; i < KINDS_MAX; i++) {
+        scale_us(&command->rule.of_kinds.at[i].delay_min_us, from_ms, to_ms);
+        scale_us(&command->rule.of_kinds.at[i].delay_max_us, from_ms, to_ms);
+    }
 
     scale_rate(&command->load.per_second, UINT32_MAX, from_ms, to_ms);
     scale_rate(&command->rule.bytes_per_s, LINK_BYTES_PER_S_MAX, from_ms, to_ms);

@@ -36,18 +36,10 @@ struct watched_request {
     uint64_t tallies[TALLY_COUNT]; /* of its peers, before it */
 };
 
-static uint64_t sum_tallies(const struct request_watch *watch, enum tally tally, peer_set peers)
-{
-    uint64_t sum = 0;
-    for (uint32_t id = 1; id <= PEER_MAX; id++)
-        if (peer_in(peers, id)) sum += watch->events->tallies[tally][id];
-    return sum;
-}
-
 static bool has_grown(const struct request_watch *watch, const struct watched_request *request,
                       enum tally tally)
 {
-    return sum_tallies(watch, tally, request->peers) > request->tallies[tally];
+    return event_tally_sum(&watch->events->tally, tally, request->peers) > request->tallies[tally];
 }
 
 /* ---- transfers ---- */
@@ -146,6 +138,20 @@ static bool hides_snapshots(const struct expect_view *view)
 {
     if (view->counts.missed > 0) return true;
     return !coverage_has(view->coverage, STATE_BIT(SNAPSHOT)) && expect_has_compacted_log(view);
+}
+
+uint64_t request_watch_snapshot_ns(const struct expect_view *view, peer_set peers)
+{
+    enum { WRITES_MAX = 8 }; /* for the snapshot, the shorter log, and the work before them */
+    bool shows_logs = program_has(view->coverage.program, REPORTS_EACH_CHANGE) &&
+                      coverage_has(view->coverage, STATE_BIT(LOG));
+    if (!shows_logs || hides_snapshots(view)) return 0;
+
+    uint64_t write_ns = 0;
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(peers, id))
+            write_ns = MAX_OF(write_ns, view->peer[id].slow_disk_ns + view->peer[id].slow_work_ns);
+    return time_scale_wait(SNAPSHOT_NS, view->coverage.election_ms) + WRITES_MAX * write_ns;
 }
 
 static enum request_outcome look_for_snapshot(const struct request_watch *watch,
@@ -334,7 +340,7 @@ static void open_request(struct request_watch *watch, const struct sent_command 
         request->term = view->counts.term;
         request->witnesses = view->live | view->starting;
         for (enum tally tally = 0; tally < TALLY_COUNT; tally++)
-            request->tallies[tally] = sum_tallies(watch, tally, sent->peers);
+            request->tallies[tally] = event_tally_sum(&watch->events->tally, tally, sent->peers);
         request->due_ns = sent->now_ns + time_scale_wait(REACTION_NS, view->coverage.election_ms);
         request->is_overdue = false;
         request->is_healthy = request->kind == EFFECT_TRANSFER && is_healthy(watch, sent);

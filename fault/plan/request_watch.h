@@ -60,6 +60,9 @@ void request_watch_observe(struct request_watch *watch, const struct expect_view
                            uint64_t now_ns);
 /* Return true if the outcome of one of the step's requests is not known yet. */
 bool request_watch_is_open(const struct request_watch *watch, const struct step *step);
+/* Return for how long a plan should wait for the snapshots of these live peers. That is 0 if their
+ * reports would not show a snapshot. */
+uint64_t request_watch_snapshot_ns(const struct expect_view *view, peer_set peers);
 /* End all requests of a run that has passed, and add their attempts and caveats to its result. */
 void request_watch_finish(struct request_watch *watch, const struct expect_view *view,
                           uint64_t now_ns, struct run_result *result);

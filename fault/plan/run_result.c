@@ -136,8 +136,8 @@ void run_result_check_comeback(struct run_result *result, const struct history *
         result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
     if (!is_complete || history->count == 0) return;
 
-    uint64_t started = 0;
-    bool has_tried = false, has_succeeded = false;
+    uint64_t started = 0, tried = 0;
+    bool has_succeeded = false;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         bool is_new = operation->call_ns >= comeback->time_ns;
@@ -145,9 +145,10 @@ void run_result_check_comeback(struct run_result *result, const struct history *
         bool is_later = is_new || (is_answered && operation->return_ns > comeback->time_ns);
 
         started += is_new;
-        has_tried |= is_later;
+        tried += is_later;
         has_succeeded |= is_later && operation->status == HISTORY_OK;
     }
+    bool has_tried = tried > comeback->expected_failures;
     comeback->lacks_success = comeback->line != 0 && has_tried && !has_succeeded;
 
     uint64_t outage_ns = conditions_final_outage_ns(conditions, history);
@@ -199,7 +200,7 @@ struct failure_id failure_id_of_step(const struct step *step)
 {
     if (step->no_answer) return unmet_id("no answer");
     return unmet_id(step->command != NULL ? verb_rows[step->command->verb].word
-                                          : expect_rows[step->expect].words);
+                                          : step_expectation_words(step));
 }
 
 static bool is_id_of_step(const char *name)
@@ -208,7 +209,10 @@ static bool is_id_of_step(const char *name)
         if (failure_id_equals(unmet_id(verb_rows[verb].word), name)) return true;
     for (enum expectation expect = 0; expect < EXPECT_COUNT; expect++)
         if (failure_id_equals(unmet_id(expect_rows[expect].words), name)) return true;
-    return failure_id_equals(unmet_id("no answer"), name);
+
+    const char *slash = strchr(name, '/');
+    bool has_measure = slash != NULL && comparison_has_word(slash + 1);
+    return failure_id_equals(unmet_id(has_measure ? slash + 1 : "no answer"), name);
 }
 
 err_t failure_id_check(const char *name)
@@ -255,19 +259,26 @@ static bool disturbs_writes(const struct command *command)
     return verb_disturbs_writes(command->verb) || command->crash_point != CRASH_NOWHERE;
 }
 
+static bool comparison_expects_harm(const struct comparison *comparison)
+{
+    bool limits_work = comparison_limits_elections(comparison) ||
+                       comparison->measure == MEASURE_REQUESTS || comparison->field == FIELD_LENGTH;
+    return !limits_work && !comparison_needs_growth(comparison);
+}
+
 /* Return true if a cluster can fail this step by working well. */
 static bool expects_harm(const struct step *step)
 {
     bool has_expectation =
         step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
-    if (!has_expectation) return step->no_answer;
+    if (!has_expectation) return step_may_fail(step);
 
     switch (step->expect) {
     case EXPECT_DEAD:
     case EXPECT_NO_LEADER:
     case EXPECT_CANDIDATE:
-    case EXPECT_TERM:
-    case EXPECT_COMMITS: return true;
+    case EXPECT_TERM: return true;
+    case EXPECT_COMPARISON: return comparison_expects_harm(&step->comparison);
     case EXPECT_LEADER: return step->number != PEER_NONE || step->names.number != 0;
     case EXPECT_ONE_LEADER:
     case EXPECT_VOTERS:
@@ -275,10 +286,6 @@ static bool expects_harm(const struct step *step)
     case EXPECT_CAUGHT_UP:
     case EXPECT_VALUE:
     case EXPECT_COMMIT:
-    case EXPECT_SNAPSHOTS:
-    case EXPECT_LOG:
-    case EXPECT_ELECTIONS:
-    case EXPECT_RPCS:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;
     }

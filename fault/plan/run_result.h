@@ -30,9 +30,11 @@ static inline int interpreter_exit_code(enum interpreter_end end)
 
 /* The last time that all peers were back after a kill, a pause or a cut. */
 struct comeback {
-    uint32_t line;      /* of the plan, or 0 if this has not happened */
-    uint64_t time_ns;   /* on the history's clock */
-    bool lacks_success; /* the run has passed, but each operation since then was in vain */
+    uint32_t line;    /* of the plan, or 0 if this has not happened */
+    uint64_t time_ns; /* on the history's clock */
+    uint64_t
+        expected_failures; /* the operations since then that have failed as their lines allow */
+    bool lacks_success;    /* the run has passed, but each operation since then was in vain */
 };
 
 /* A line of the plan that has never had an effect. */

@@ -206,7 +206,7 @@ static const struct move actions[] = {
     { 3, SLOW_SNAPSHOTS, .lines = "slow-disk {1..1500}ms for snapshots on {@,#,all}" },
     { 2, DISK_ERRORS, .lines = "fail-disk {eio,enospc} on {@,#}" },
     { 4, RESTARTS, .print = print_brief_disk_error },
-    { 3, SNAPSHOTS, .lines = "snapshot {@,all}" },
+    { 3, SNAPSHOTS, .lines = "snapshot {@,all} nowait" },
 
     { 8, RESTARTS, "restart all", .is_in_every_swarm = true },
     { 5, 0, "resume all", .is_in_every_swarm = true },

@@ -27,7 +27,7 @@ static void print_conflict(struct plan_generator *plan, bool needs_snapshot)
         /* a node that takes no requests for snapshots may take one after enough writes */
         emit_writes(plan, has(plan, ROLES) ? "leader" : "random", 10,
                     has(plan, SNAPSHOTS) ? random_between(plan, 10, 60) : 600);
-        if (has(plan, SNAPSHOTS)) emit(plan, "snapshot all\nwait 100ms");
+        if (has(plan, SNAPSHOTS)) emit(plan, "snapshot all nowait\nwait 100ms");
     }
     print_crashes_during(plan, "heal\nwait 1500ms");
 }

@@ -115,7 +115,7 @@ static void print_departure(struct plan_generator *plan)
     emit(plan, "repeat 1\nevery 300ms %s %u", is_demoted ? "demote" : "remove", id);
     emit(plan, "every 700ms put %u 1", generator_new_key(plan));
     emit_peers(plan, "expect voters", plan->voters, " within 20s\nend");
-    if (has(plan, SNAPSHOTS) && chance(plan, 50)) emit(plan, "wait 200ms\nsnapshot all");
+    if (has(plan, SNAPSHOTS) && chance(plan, 50)) emit(plan, "wait 200ms\nsnapshot all nowait");
 
     emit(plan, "wait {200..600}ms\nheal\nwait {300..900}ms");
     if (is_demoted) plan->learners |= peer_bit(id);
@@ -263,7 +263,7 @@ static void print_diverged_logs(struct plan_generator *plan)
         generator_expect_progress(plan);
         /* a voter must then take its last term from its snapshot */
         if (has(plan, SNAPSHOTS) && chance(plan, 50))
-            emit(plan, "wait 150ms\nsnapshot all\nwait 30ms");
+            emit(plan, "wait 150ms\nsnapshot all nowait\nwait 30ms");
         emit(plan, "pause leader\nheal");
     }
     generator_expect_progress(plan);
@@ -295,7 +295,7 @@ static void print_narrow_miss(struct plan_generator *plan)
 
     emit(plan, "kill follower");
     emit(plan, "repeat {1,2}\nevery 1s put %u 1\nwait 100ms\nend", generator_new_key(plan));
-    emit(plan, "snapshot all\nwait 300ms\nrestart all");
+    emit(plan, "snapshot all nowait\nwait 300ms\nrestart all");
     expect_logs(plan, "caught up");
 }
 
@@ -308,7 +308,7 @@ static void print_needless_snapshot(struct plan_generator *plan)
     emit_writes(plan, "leader", random_between(plan, 3, 20), 100);
 
     /* some programs take the snapshot when they apply the next entry */
-    emit(plan, "snapshot leader");
+    emit(plan, "snapshot leader nowait");
     emit_writes(plan, "leader", 1000, 50);
     emit(plan, "isolate actor");
     emit_writes(plan, "leader", 1000, 50);
@@ -420,7 +420,7 @@ static void print_joint_snapshot(struct plan_generator *plan)
     emit_peers(plan, "voters", target, " nowait\nawait configuration within 500ms");
     if (has(plan, THESIS_MEMBERSHIP)) emit(plan, "await commit within 200ms");
 
-    emit_peers(plan, "pause", plan->voters & ~healthy, "\nsnapshot all\nwait 50ms\nheal");
+    emit_peers(plan, "pause", plan->voters & ~healthy, "\nsnapshot all nowait\nwait 50ms\nheal");
     generator_expect_progress(plan);
     print_settling(plan, target);
 }
@@ -470,7 +470,7 @@ static void print_installed_state(struct plan_generator *plan)
     uint32_t id = generator_choose_peer(plan, plan->voters);
     emit(plan, "isolate %u", id);
     generator_expect_progress(plan);
-    emit(plan, "wait 150ms\nsnapshot all\nwait 50ms\nheal");
+    emit(plan, "wait 150ms\nsnapshot all nowait\nwait 50ms\nheal");
     expect_logs(plan, "caught up");
 
     emit(plan, "skew +200%% on %u\nisolate leader\nawait election within 1s", id);
@@ -481,7 +481,7 @@ static void print_installed_state(struct plan_generator *plan)
 /* Peers restore their state from a snapshot. */
 static void print_recovered_state(struct plan_generator *plan)
 {
-    emit(plan, "snapshot all\nwait 100ms\n{kill random,power-cut all}");
+    emit(plan, "snapshot all nowait\nwait 100ms\n{kill random,power-cut all}");
     print_repair(plan);
 }
 

@@ -310,7 +310,7 @@ static void print_overtaken_entries(struct plan_generator *plan)
     print_write_during(plan, "wait 5ms\npause followers\nresume actor");
     print_write_during(plan, "wait 5ms\ndelay 0ms on leader > actor");
     print_write_during(plan, "wait 15ms\ndelay 160ms on leader > actor");
-    emit(plan, "snapshot leader\nwait 320ms\nresume all\nheal\nwait 100ms");
+    emit(plan, "snapshot leader nowait\nwait 320ms\nresume all\nheal\nwait 100ms");
 }
 
 /* Snapshots arrive after the entries that they contain, some of which still look uncommitted. */

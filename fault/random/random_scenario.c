@@ -118,7 +118,7 @@ static const struct move strikes[] = {
     { 2, 0, .lines = "slow-disk {1..200}ms on @" },
     { 2, SLOW_WRITES, .lines = "slow-disk {50..800}ms for writes on @" },
     { 2, SLOW_APPLIES, .lines = "slow-disk {50..1500}ms for applies on {@,followers}" },
-    { 2, SNAPSHOTS, .lines = "snapshot all" },
+    { 2, SNAPSHOTS, .lines = "snapshot all nowait" },
     { 2, 0, .print = generator_print_requests, .is_in_every_swarm = true },
 };
 
@@ -208,7 +208,7 @@ static void provoke_truncation(struct plan_generator *plan)
 static void provoke_install(struct plan_generator *plan)
 {
     emit_busy_wait(plan, 1, 700);
-    if (has(plan, SNAPSHOTS)) emit(plan, "snapshot all\nwait 30ms");
+    if (has(plan, SNAPSHOTS)) emit(plan, "snapshot all nowait\nwait 30ms");
     if (has(plan, SLOW_SNAPSHOTS) && chance(plan, 70))
         emit(plan, "slow-disk {50..1200}ms for snapshots");
 
@@ -221,7 +221,7 @@ static const struct move events[] = {
     { 1, LOGS, .print = await_commit },
     { 1, LOGS, .print = provoke_truncation },
     { 1, INSTALLS, .print = provoke_install },
-    { 1, INSTALLS | SNAPSHOTS, "snapshot all", .print = await_snapshot },
+    { 1, INSTALLS | SNAPSHOTS, "snapshot all nowait", .print = await_snapshot },
     { 7, CHANGES, .print = provoke_change },
     { 2, TRANSFERS, "transfer follower nowait", .print = await_transfer },
 };
@@ -277,7 +277,7 @@ static void print_snapshot_of_change(struct plan_generator *plan)
     if (chance(plan, 50)) await_commit(plan);
 
     /* the leader must have discarded the entries before the follower can ask for them */
-    emit(plan, "snapshot all\nwait 30ms\nheal cuts");
+    emit(plan, "snapshot all nowait\nwait 30ms\nheal cuts");
     print_strike(plan, chance(plan, 50) ? "leader" : "follower");
     emit_wait(plan, 100, 600);
 }
@@ -463,7 +463,7 @@ static void print_figure_8_with_snapshot(struct plan_generator *plan)
 
     if (chance(plan, 50)) emit(plan, "cut leader > follower");
     emit_busy_wait(plan, 20, 80);
-    emit(plan, "snapshot {leader,all}\nwait 30ms");
+    emit(plan, "snapshot {leader,all} nowait\nwait 30ms");
     print_figure_8(plan);
 }
 

@@ -64,7 +64,7 @@ static void print_missed_burst(struct plan_generator *plan, uint32_t writes, uin
 
     plan->burst_keys = writes;
     emit(plan, "load put burst %u bytes %u", writes, bytes);
-    if (has(plan, SNAPSHOTS) && chance(plan, 50)) emit(plan, "snapshot all\nwait 200ms");
+    if (has(plan, SNAPSHOTS) && chance(plan, 50)) emit(plan, "snapshot all nowait\nwait 200ms");
 
     emit(plan, "heal\nrestart all");
     interrupt(plan, id, 400);

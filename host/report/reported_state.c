@@ -29,6 +29,8 @@ struct peer_status reported_state_status(const struct reported_state *reported)
     status.role = (enum role)now->role;
     status.leader = now->leader;
     status.term = now->term;
+    status.voted_for = now->voted_for;
+    status.reported_followers = reporter->followers.settled;
     status.durable_index = now->durable;
     status.commit_index = now->commit;
     status.last_applied = now->applied;

@@ -261,6 +261,11 @@ static void emit_start(struct reporter *reporter, bool is_reported)
         emit_configuration(reporter, (struct trace_event){ .kind = TRACE_CONFIGURATION_LOADED });
 }
 
+void reporter_trace_timeout(struct reporter *reporter)
+{
+    emit(reporter, (struct trace_event){ .kind = TRACE_TIMEOUT_FORCED });
+}
+
 void reporter_start(struct reporter *reporter)
 {
     if (reporter->has_started) return;

@@ -100,6 +100,8 @@ void reporter_close(struct reporter *reporter);
 err_t reporter_declare(struct reporter *reporter, state_set declarations);
 /* Emit STARTED with what the node has reported so far, unless that was already done. */
 void reporter_start(struct reporter *reporter);
+/* Emit that the verb `timeout` has reached the node. */
+void reporter_trace_timeout(struct reporter *reporter);
 /* Process a report. `cause` is the sender of the last message the node read, or 0. */
 struct report_effect reporter_process(struct reporter *reporter, const struct state_report *report,
                                       uint32_t cause);

@@ -4,6 +4,7 @@
 
 #include "base/base.h"
 #include "host/report/log_hashes.h"
+#include "host/shared/clock_jumps.h"
 #include "host/shared/node_warnings.h"
 #include "host/shared/request_set.h"
 
@@ -178,6 +179,7 @@ static err_t open_root(const char *data, const char *default_temporary, struct n
     if (files->root == NULL) return err_set(ERR_STORAGE, "%s: %s", path, strerror(errno));
     files->hashes = log_hashes_new();
     files->requests = request_set_new();
+    files->jumps = clock_jumps_new();
     files->warnings = node_warnings_new();
     if (strlen(files->root) > ROOT_BYTES_MAX)
         return err_set(ERR_STORAGE, "%.64s...: %s", files->root, strerror(ENAMETOOLONG));
@@ -289,6 +291,7 @@ void node_files_close(struct node_files *files)
     if (files->janitor.pid == 0 && files->is_temporary) node_files_delete(files->root);
     janitor_wait(&files->janitor, CLOSE_TIMEOUT_NS);
     log_hashes_free(files->hashes);
+    clock_jumps_free(files->jumps);
     request_set_free(files->requests);
     node_warnings_free(files->warnings);
     files->warnings = NULL;

@@ -25,6 +25,7 @@ struct node_files {
     struct janitor janitor;         /* every reaper keeps its pipe open (NF1) */
     struct log_hashes *hashes;      /* host/report/log_hashes.h */
     struct request_set *requests;   /* host/shared/request_set.h */
+    struct clock_jumps *jumps;      /* host/shared/clock_jumps.h */
     struct node_warnings *warnings; /* host/shared/node_warnings.h */
 };
 struct node_paths {

@@ -813,6 +813,11 @@ uint32_t client_outstanding(const struct client *client)
     return client->outstanding;
 }
 
+bool client_result_is_refusal(const struct client_result *result)
+{
+    return result->status == RESULT_FAIL && result->reply != REPLY_OK;
+}
+
 const char *client_result_reason(const struct client_result *result)
 {
     bool is_unknown = result->status == RESULT_UNKNOWN;

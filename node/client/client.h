@@ -167,6 +167,8 @@ uint64_t client_deadline(const struct client *client);
 uint32_t client_outstanding(const struct client *client);
 /* Return a description of why a result is not OK. */
 const char *client_result_reason(const struct client_result *result);
+/* Return true if the operation has had no effect, and the last answer to it was a refusal. */
+bool client_result_is_refusal(const struct client_result *result);
 /* Return the last error, unless it is old or a request of its kind has succeeded since. */
 struct peer_error client_last_error(const struct client *client, uint64_t now_ns);
 /* The same for the operations that peer `id`, 1 .. PEER_MAX, has answered. Ringside's own peers

@@ -234,9 +234,9 @@ static enum change_outcome begin_change(struct raft *raft, const struct change_r
 
 static enum change_outcome begin_request(struct raft *raft, const struct change_request *request)
 {
-    bool has_peers =
-        request->peers != 0 && (request->peers & ~peers_up_to(raft->config.slots)) == 0;
-    if (request->kind >= CHANGE_KIND_COUNT || !has_peers) return CHANGE_INVALID;
+    bool lacks_peers = request->peers == 0 && request->kind != CHANGE_TRANSFER;
+    bool has_strangers = (request->peers & ~peers_up_to(raft->config.slots)) != 0;
+    if (request->kind >= CHANGE_KIND_COUNT || lacks_peers || has_strangers) return CHANGE_INVALID;
     if (raft->role != LEADER) return CHANGE_NOT_LEADER;
     if (is_preparing(raft) || !raft_accepts_proposals(raft)) return CHANGE_BUSY;
 

@@ -4,6 +4,22 @@
  * the leader accepts writes again. */
 #include "node/core/internal.h"
 
+/* Return the voter that has the least to catch up on, or no peer if there is none. Among equals,
+ * prefer the one that has replied last, because a dead peer also keeps its match index. */
+static peer_set choose_successor(const struct raft *raft, peer_set voters)
+{
+    const struct follower *best = NULL;
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
+        const struct follower *follower = &raft->followers[id];
+        if (!peer_in(voters, id)) continue;
+
+        if (best == NULL || follower->match_index > best->match_index) best = follower;
+        if (follower->match_index == best->match_index && follower->replied_ns > best->replied_ns)
+            best = follower;
+    }
+    return best != NULL ? peer_bit((uint32_t)(best - raft->followers)) : 0;
+}
+
 enum change_outcome begin_transfer(struct raft *raft, peer_set target)
 {
     const struct configuration *configuration = &raft->configuration;
@@ -12,6 +28,7 @@ enum change_outcome begin_transfer(struct raft *raft, peer_set target)
         return has_own_commit(raft) ? CHANGE_BUSY : CHANGE_NO_OWN_COMMIT;
 
     peer_set others = configuration->voters & raft->recipients;
+    if (target == 0) target = choose_successor(raft, others);
     if (peer_count(target) != 1 || (target & others) == 0) return CHANGE_BAD_TARGET;
 
     raft->transfer = (struct leadership_transfer){

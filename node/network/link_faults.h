@@ -6,8 +6,8 @@
  *        and holding messages to node/network/held_messages.h.
  * Always (F1) a rule without faults delivers a message exactly once, immediately and unchanged, and
  *             uses no random numbers
- *        (F2) while a link's rule does not change, and neither `reorder` nor `unreliable` is set,
- *             messages arrive in the order in which they were sent
+ *        (F2) while all messages get the same rule, and neither `reorder` nor `unreliable` is set,
+ *             they arrive in the order in which they were sent
  *        (F3) the same seed, rules and times lead to the same outcomes
  *        (F4) no message is delayed longer than its own rule allows (link_rule_max_delay_ns). So
  *             after a heal, new messages do not wait for old ones, and can overtake them.

@@ -208,7 +208,8 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
     advance_past(net, frame.sent_ns);
     uint64_t now_ns = net->traffic.now_ns;
     bool is_request = is_between_peers ? frame_is_request(&frame) : is_peer(net, net->self);
-    link_decide(&link->state, &link->rule, is_request, length, now_ns, &outcome);
+    struct link_rule rule = link_rule_for_message(&link->rule, frame_label(&frame));
+    link_decide(&link->state, &rule, is_request, length, now_ns, &outcome);
     if (outcome.copies == 0) {
         traffic_lost(&net->traffic, from, &frame,
                      outcome.cause == LINK_CUT ? TRACE_LOST_CUT : TRACE_LOST_LOSS);

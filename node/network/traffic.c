@@ -62,8 +62,17 @@ static void write_arrival(const struct traffic *traffic, uint32_t from, const st
 
 /* ---- sender ---- */
 
+static void count_sent(const struct traffic *traffic, const struct frame *frame)
+{
+    if (!traffic_is_between_peers(traffic, frame->to)) return;
+
+    struct message_tally *tally = region_message_tally(traffic->region, traffic->self);
+    message_tally_add(tally, frame_label(frame), frame->to);
+}
+
 void traffic_sent(const struct traffic *traffic, const struct frame *frame)
 {
+    count_sent(traffic, frame);
     write_message(traffic, frame,
                   (struct message_event){
                       .event = TRACE_SENT, .from = (uint8_t)traffic->self, .to = frame->to });
@@ -71,6 +80,7 @@ void traffic_sent(const struct traffic *traffic, const struct frame *frame)
 
 void traffic_ring_full(const struct traffic *traffic, const struct frame *frame)
 {
+    count_sent(traffic, frame);
     write_event(traffic, TRACE_DROPPED_FULL, frame->to, frame->term);
     write_message(traffic, frame,
                   (struct message_event){ .event = TRACE_LOST_FULL,

@@ -193,11 +193,11 @@ bool frame_is_request(const struct frame *frame)
     return message_is_request(frame->kind, frame->kind == MESSAGE_NODE && frame->node.is_reply);
 }
 
-struct message_name frame_name(const struct frame *frame)
+struct message_label frame_label(const struct frame *frame)
 {
     if (frame->kind == MESSAGE_NODE)
-        return (struct message_name){ frame->node.rpc_kind, frame->node.type };
-    return (struct message_name){ rpc_kind_of(frame->kind, frame->flag != 0), "" };
+        return (struct message_label){ frame->node.rpc_kind, frame->node.type };
+    return (struct message_label){ rpc_kind_of(frame->kind, frame->flag != 0), "" };
 }
 
 static void set_node_rpc(struct message_event *message_event, const struct node_rpc *rpc)

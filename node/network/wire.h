@@ -77,7 +77,7 @@ struct frame {
                     struct entry_id prev, conflict;
                     uint64_t commit_index, match_index;
                 } raft;
-                /* for InstallSnapshot: `last` and match_index overlap raft.prev and raft.match_index */
+                /* for InstallSnapshot: `last` overlaps raft.prev, and match_index its namesake */
                 struct {
                     struct entry_id last;
                     uint64_t hash; /* hash of the log up to the entry `last` */
@@ -85,10 +85,11 @@ struct frame {
                 } snapshot;
                 struct {              /* for requests from clients and the supervisor */
                     uint64_t request; /* request number, echoed in the reply */
-                    /* reply to `start`: index of the new entry; reply to `applied`: index of the first
-             * entry; reply to a read that is not in the log: the last applied index; reply to a
-             * change, whose body is a struct change_request: enum change_outcome; a node's error,
-             * which has `flag` set and its text as the body: the code */
+                    /* reply to `start`: index of the new entry; reply to `applied`: index of the
+                     * first entry; reply to a read that is not in the log: the last applied index;
+                     * reply to a change, whose body is a struct change_request: enum
+                     * change_outcome; a node's error, which has `flag` set and its text as the
+                     * body: the code */
                     uint64_t index;
                     uint32_t status; /* enum reply_status */
                     uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
@@ -138,7 +139,7 @@ void packet_from_message(const struct message *message, struct packet *packet);
 /* The next two accept a damaged frame. Return true if it is the request of an RPC. */
 bool frame_is_request(const struct frame *frame);
 /* Return what a message between peers is. The result points into the frame. */
-struct message_name frame_name(const struct frame *frame);
+struct message_label frame_label(const struct frame *frame);
 /* Fill in a message event from a frame, which may be damaged. The caller sets `event`, `from`, `to`
  * and, unless the event is TRACE_SENT, `detail`. */
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame);

@@ -396,6 +396,12 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
             to <= state->slots)
             state->link[from][to].rule = rule;
         break;
+    case TRACE_KIND_FAULT: {
+        struct kind_fault fault;
+        if (kind_fault_decode(event, &from, &to, &fault) && MAX_OF(from, to) <= state->slots)
+            kind_faults_set(&state->link[from][to].rule.of_kinds, &fault);
+        break;
+    }
     default: break;
     }
 }

@@ -105,7 +105,7 @@ static void documents_describe_the_plan_language(void **state)
 {
     UNUSED(state);
     char *text = help_text(print_statements);
-    assert_generated("docs/plans.md", &markdown, "ringside help STATEMENT", text);
+    assert_generated("docs/plan-reference.md", &markdown, "ringside help STATEMENT", text);
     assert_generated("docs/ringside.1", &man_page, "ringside help STATEMENT", text);
     free(text);
 }

@@ -38,7 +38,7 @@ static const struct good_row {
     { "kill leader 1 2",
       NULL,
       { .verb = VERB_KILL, .groups = 1, .group = { { SELECT_BIT(LEADER), .peers = 6 } } } },
-    { "kill 2 leader 1 2 leader # repeated",
+    { "kill 2 leader 1 # in any order",
       "kill leader 1 2",
       { .verb = VERB_KILL, .groups = 1, .group = { { SELECT_BIT(LEADER), .peers = 6 } } } },
     { "kill all before-send",

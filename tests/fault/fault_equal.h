@@ -11,6 +11,19 @@ static inline bool text_equal(const char *a, const char *b)
     return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
 }
 
+static inline bool selector_equal(const struct selector *a, const struct selector *b)
+{
+    return a->words == b->words && a->peers == b->peers;
+}
+
+static inline bool comparison_equal(const struct comparison *a, const struct comparison *b)
+{
+    return a->measure == b->measure && a->field == b->field && a->events == b->events &&
+           memcmp(&a->kinds, &b->kinds, sizeof(a->kinds)) == 0 && a->relation == b->relation &&
+           a->number == b->number && memcmp(&a->terms, &b->terms, sizeof(a->terms)) == 0 &&
+           a->other_field == b->other_field && selector_equal(&a->other, &b->other);
+}
+
 static inline bool command_equal(const struct command *a, const struct command *b)
 {
     bool same = a->verb == b->verb && a->groups == b->groups && a->rule_fields == b->rule_fields &&
@@ -25,8 +38,7 @@ static inline bool command_equal(const struct command *a, const struct command *
                 text_equal(a->key, b->key) && text_equal(a->value, b->value) &&
                 text_equal(a->expected, b->expected);
     for (size_t i = 0; i < GROUPS_MAX; i++)
-        same = same && a->group[i].words == b->group[i].words &&
-               a->group[i].peers == b->group[i].peers;
+        same = same && selector_equal(&a->group[i], &b->group[i]);
     return same;
 }
 
@@ -37,9 +49,10 @@ static inline bool step_equal(const struct step *a, const struct step *b)
     return a->kind == b->kind && a->time_ns == b->time_ns && a->until_ns == b->until_ns &&
            a->within_ns == b->within_ns && a->for_ns == b->for_ns && a->no_answer == b->no_answer &&
            a->any_result == b->any_result && a->expect == b->expect && a->match == b->match &&
-           a->on == b->on && a->peers == b->peers && a->outcomes == b->outcomes &&
-           a->number == b->number && text_equal(a->key, b->key) && text_equal(a->value, b->value) &&
-           a->pane == b->pane;
+           selector_equal(&a->on, &b->on) && a->ending == b->ending &&
+           comparison_equal(&a->comparison, &b->comparison) && a->peers == b->peers &&
+           a->outcomes == b->outcomes && a->number == b->number && text_equal(a->key, b->key) &&
+           text_equal(a->value, b->value) && a->pane == b->pane;
 }
 
 static inline bool settings_equal(const struct settings *a, const struct settings *b)

@@ -55,6 +55,10 @@ static struct selector selector(struct rng *rng, uint32_t peers, peer_set but, b
         if (first) s.words &= ~SELECT_BIT(REST);
         if (below(rng, 2)) s.words = 0;
         else if (below(rng, 2)) s.peers = 0;
+
+        /* a typed command is refused if its peers overlap */
+        if (s.words & SELECT_BIT(ALL)) s = (struct selector){ .words = SELECT_BIT(ALL) };
+        if (s.peers != 0 || (s.words & SELECT_BIT(FOLLOWER))) s.words &= ~SELECT_BIT(FOLLOWERS);
     } while (s.words == 0 && s.peers == 0);
     return s;
 }
@@ -67,6 +71,24 @@ static void groups(struct rng *rng, uint32_t peers, uint32_t count, struct comma
         command->group[i] = selector(rng, peers, named, i == 0);
         if (command->verb == VERB_PARTITION) named |= command->group[i].peers;
     }
+}
+
+/* Choose kinds of the paper, or a type that is also a word of the language. */
+static struct message_kinds random_kinds(struct rng *rng)
+{
+    enum rpc rpc = (enum rpc)below(rng, RPC_COUNT);
+    const struct message_kinds choices[] = {
+        { .rpcs = RPC_BIT(rpc, PART_REQUEST) },
+        { .rpcs = RPC_REPLIES(rpc) | RPC_BIT(RPC_PRE_VOTE, PART_REQUEST) },
+        { .rpcs = RPC_BIT(rpc, PART_GRANTED) },
+        { .rpcs = RPC_BIT(rpc, PART_REFUSED) },
+        { .type = "vote" },
+        { .type = "leader" },
+        { .type = "on" },
+        { .type = "a + b" },
+        { .type = "7" },
+    };
+    return choices[below(rng, COUNT(choices))];
 }
 
 static void link_faults(struct rng *rng, uint32_t peers, struct command *command)
@@ -89,6 +111,10 @@ static void link_faults(struct rng *rng, uint32_t peers, struct command *command
         rule->delay_min_ns = number(rng, 0, TIME_MAX_NS);
         rule->delay_max_ns = number(rng, rule->delay_min_ns, TIME_MAX_NS);
     }
+
+    if (command->verb != VERB_DROP || below(rng, 2)) return;
+    rule->of_kinds.at[0] = (struct kind_fault){ random_kinds(rng), .loss_ppm = rule->loss_ppm };
+    rule->loss_ppm = 0;
 }
 
 static void change(struct rng *rng, uint32_t peers, struct command *command)
@@ -96,6 +122,7 @@ static void change(struct rng *rng, uint32_t peers, struct command *command)
     command->groups = (uint32_t)rng_range(rng, 1, 2);
     for (uint32_t i = command->verb == VERB_TRANSFER ? 0 : 1; i < command->groups; i++)
         command->group[i] = (struct selector){ .peers = peer_bit((uint32_t)number(rng, 1, peers)) };
+    if (command->verb == VERB_TRANSFER && below(rng, 2)) command->group[0].peers = 0;
     command->is_forced = command->verb != VERB_TRANSFER && below(rng, 2);
     command->as_learner = command->verb == VERB_ADD && below(rng, 2);
     command->is_nowait = below(rng, 2);
@@ -158,6 +185,7 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
     default: groups(rng, peers, 1, &command); break;
     }
     if (verb_is_change(command.verb)) change(rng, peers, &command);
+    if (command.verb == VERB_SNAPSHOT) command.is_nowait = below(rng, 2);
     if (command.verb == VERB_KILL) command.crash_point = (uint32_t)below(rng, CRASH_OFF + 1);
     if (command.verb == VERB_SLOW_DISK) command.time_ns = number(rng, 0, TIME_MAX_NS);
     if (command.verb == VERB_FAIL_DISK)
@@ -188,18 +216,68 @@ static void random_commands_can_be_printed_and_parsed(void **unused)
     UNUSED(unused);
 }
 
+static void random_field_value(struct rng *rng, struct comparison *comparison)
+{
+    struct selector peer = { .peers = peer_bit((uint32_t)number(rng, 1, GROUPS_MAX)) };
+    if (comparison->field < FIELD_TERM) comparison->relation = RELATION_EQUAL;
+
+    if (comparison->field == FIELD_ROLE) {
+        comparison->number = below(rng, ROLE_COUNT);
+    } else if (comparison->field == FIELD_VOTE) {
+        if (below(rng, 2)) comparison->other = peer;
+    } else if (comparison->field == FIELD_TERMS) {
+        comparison->terms.count = (uint32_t)below(rng, COMPARED_RUNS_MAX + 1);
+        for (uint32_t run = 0; run < comparison->terms.count; run++) {
+            comparison->terms.runs[run].term = run + 1;
+            comparison->terms.runs[run].entries = (uint32_t)number(rng, 1, 3);
+        }
+    } else if (below(rng, 2)) {
+        comparison->number = number(rng, 0, INT64_MAX);
+    } else {
+        comparison->other_field = (enum field)number(rng, FIELD_TERM, FIELD_COUNT - 1);
+        if (below(rng, 2)) comparison->other = peer;
+    }
+}
+
+static void random_comparison(struct rng *rng, struct step *step)
+{
+    struct comparison *comparison = &step->comparison;
+    comparison->measure = (enum measure)below(rng, MEASURE_REQUESTS + 1);
+    comparison->relation = (enum relation)below(rng, RELATION_GREATER + 1);
+    comparison->other_field = FIELD_COUNT;
+    if (comparison_is_count(comparison)) comparison->number = number(rng, 1, INT64_MAX);
+    if (comparison->measure <= MEASURE_MESSAGES && below(rng, 2))
+        step->on = selector(rng, GROUPS_MAX, 0, true);
+
+    if (comparison->measure == MEASURE_FIELD) {
+        comparison->field = (enum field)below(rng, FIELD_COUNT);
+        random_field_value(rng, comparison);
+    } else if (comparison->measure == MEASURE_EVENTS) {
+        /* `commits` counts entries, and not these events */
+        do comparison->events = 1u << below(rng, AWAITED_COUNT);
+        while (comparison->events == 1u << AWAITED_COMMITTED);
+    } else if (comparison->measure == MEASURE_MESSAGES) {
+        comparison->kinds = (struct kinds_list){ 1, { random_kinds(rng) } };
+        if (below(rng, 2)) comparison->other = selector(rng, GROUPS_MAX, 0, false);
+    }
+}
+
 static void random_expectation(struct rng *rng, char (*space)[TEXT], struct step *step)
 {
     bool waits = step->kind == STEP_WAIT;
-    step->expect = (enum expectation)below(rng, waits ? EXPECT_COMMITS : EXPECT_COUNT);
+    step->expect = (enum expectation)below(rng, waits ? EXPECT_LINEARIZABLE : EXPECT_COUNT);
     const struct expect_row *row = &expect_rows[step->expect];
+    if (step->expect == EXPECT_COMPARISON) random_comparison(rng, step);
+    else if (expect_on_help[step->expect] != NULL && below(rng, 2))
+        step->on = selector(rng, GROUPS_MAX, 0, true);
+
+    if (waits && !step_has(step, IS_WAITABLE)) step->comparison.relation = RELATION_GREATER;
     if (waits) step->within_ns = WITHIN_DEFAULT;
-    if ((row->traits & IS_WAITABLE) && below(rng, 2)) step->within_ns = number(rng, 0, TIME_MAX_NS);
+    if (step_has(step, IS_WAITABLE) && below(rng, 2)) step->within_ns = number(rng, 0, TIME_MAX_NS);
     else if (!waits && step->expect != EXPECT_VALUE && step->expect != EXPECT_LINEARIZABLE)
         step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
     if (strcmp(row->argument, "N") == 0) step->number = number(rng, 1, INT64_MAX);
     if (step->expect == EXPECT_VOTERS) step->peers = number(rng, 1, 255) << 1;
-    if (expect_on_help[step->expect] != NULL && below(rng, 2)) step->on = number(rng, 1, 255) << 1;
     if (step->expect == EXPECT_DEAD) step->number = 1 + below(rng, GROUPS_MAX);
     if (step->expect != EXPECT_VALUE) return;
     step->key = text(rng, 1, space[0]);
@@ -225,6 +303,8 @@ static void random_outcome(struct rng *rng, struct step *step)
 
     step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
     step->any_result = verb_is_operation(step->command->verb) && !step->no_answer && below(rng, 2);
+    if (verb_is_operation(step->command->verb) && !step->no_answer && !step->any_result)
+        step->ending = (enum answer_ending)below(rng, ENDING_UNKNOWN + 1);
     if (command_awaits_change(step->command))
         step->outcomes =
             (uint32_t[]){ 0, OUTCOMES_REFUSAL, OUTCOMES_FAILURE, 1u << CHANGE_BUSY }[below(rng, 4)];
@@ -316,6 +396,9 @@ static void random_plans_can_be_printed_and_parsed(void **unused)
         char *printed = plan_print(&plan);
         if (plan_parse(printed, strlen(printed), &again, &error) != ERR_OK)
             fail_msg("%u:%u: %s\n%s", error.line, error.column, error.text, printed);
+        for (size_t step = 0; step < MIN_OF(plan.count, again.count); step++)
+            if (!step_equal(&plan.steps[step], &again.steps[step]))
+                fail_msg("line %u is different:\n%s", again.steps[step].line, printed);
         if (!plan_equal(&plan, &again)) fail_msg("the parsed plan is different:\n%s", printed);
         plan_free(&again);
         free(printed);

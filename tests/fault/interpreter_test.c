@@ -93,12 +93,15 @@ static bool fake_answer(void *state, const struct pending_operation *pending, st
 }
 
 static const struct link_table faultless_links;
+static const struct event_tally no_events;
+static const struct message_tally no_messages;
 
 static void fake_observe(void *state, struct expect_view *view)
 {
     UNUSED(state);
     fake.observed++;
-    *view = (struct expect_view){ .slots = 1, .live = peer_bit(1) };
+    *view = (struct expect_view){ .slots = 1, .live = peer_bit(1), .events = &no_events };
+    view->sent[1] = &no_messages;
     view->counts = (struct expect_counts){ .rpcs = fake.now_ns, .term = 1 };
     expect_view_connect(view, &faultless_links);
     if (fake.now_ns < fake.started_ns) view->starting = peer_bit(1);

@@ -1,6 +1,8 @@
 /* viz/model/shared_faults.c - compares the rules of links, fault by fault. */
 #include "viz/model/shared_faults.h"
 
+#include <string.h>
+
 static void keep_equal_faults(struct link_rule *shared, const struct link_rule *rule)
 {
     if (shared->delay_min_ns != rule->delay_min_ns || shared->delay_max_ns != rule->delay_max_ns)
@@ -11,6 +13,8 @@ static void keep_equal_faults(struct link_rule *shared, const struct link_rule *
     if (shared->reorder_ppm != rule->reorder_ppm) shared->reorder_ppm = 0;
     if (shared->bytes_per_s != rule->bytes_per_s) shared->bytes_per_s = 0;
     if (shared->unreliable != rule->unreliable) shared->unreliable = UNRELIABLE_OFF;
+    if (memcmp(&shared->of_kinds, &rule->of_kinds, sizeof(rule->of_kinds)) != 0)
+        shared->of_kinds = (struct kind_faults){ 0 };
 }
 
 struct link_rule shared_faults_find(const struct cluster_state *state, uint32_t peer)
@@ -36,5 +40,6 @@ struct link_rule shared_faults_remove(struct link_rule rule, const struct link_r
     if (shared->reorder_ppm > 0) rule.reorder_ppm = 0;
     if (shared->bytes_per_s > 0) rule.bytes_per_s = 0;
     if (shared->unreliable != UNRELIABLE_OFF) rule.unreliable = UNRELIABLE_OFF;
+    if (kind_faults_count(&shared->of_kinds) > 0) rule.of_kinds = (struct kind_faults){ 0 };
     return rule;
 }

@@ -340,6 +340,22 @@ void text_failure(struct out *out, const struct violation *violation)
     else out_add(out, "%s: %s", violation_banner(violation), violation_describe(violation).text);
 }
 
+/* `earlier` has the details of the rule's other faults. */
+static void add_kind_faults(struct spans *spans, const struct kind_faults *faults,
+                            detail_set earlier)
+{
+    char text[256];
+    struct out out = { text, sizeof(text), 0 };
+    for (uint32_t i = 0; i < kind_faults_count(faults); i++) {
+        out_add(&out, "%s", i > 0 ? ", " : "");
+        kind_fault_print(&out, &faults->at[i]);
+    }
+
+    detail_set own = earlier + 1;
+    if (earlier == 0) spans_either(spans, own, text, faults->at[0].is_delay ? "delay" : "drop");
+    else spans_add(spans, earlier | own, ", %s", text);
+}
+
 void spans_add_rule(struct spans *spans, const struct link_rule *rule)
 {
     const bool has_fault[VERB_COUNT] = {
@@ -364,6 +380,8 @@ void spans_add_rule(struct spans *spans, const struct link_rule *rule)
         else spans_add(spans, earlier | own, " %s", fault);
         earlier |= own;
     }
+
+    if (kind_faults_count(&rule->of_kinds) > 0) add_kind_faults(spans, &rule->of_kinds, earlier);
 }
 
 const char *text_rule(const struct link_rule *rule, char *text, size_t size)

@@ -95,6 +95,14 @@ static uint32_t choose_peer(void *state, const struct selector *selector, uint32
     return selector_choose_for_name(selector, name, &view, &cluster->rng);
 }
 
+static peer_set select_peers(void *state, const struct selector *selector, peer_set named)
+{
+    struct cluster *cluster = ((struct live_backend *)state)->supervisor->cluster;
+    struct cluster_view view;
+    cluster_get_view(cluster, &view);
+    return selector_resolve(selector, &view, named, &cluster->rng);
+}
+
 /* ---- the plan's own operations ---- */
 
 struct pending_operation {
@@ -102,7 +110,7 @@ struct pending_operation {
     struct command command;
     struct supervisor *supervisor;
     size_t history_number; /* the operation's number in supervisor->history */
-    bool has_result, unanswered;
+    bool has_result, unanswered, is_refused;
     uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
     const char *failure_reason; /* why the operation did not succeed */
     uint32_t lone_receiver;
@@ -116,6 +124,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     live_record_result(pending->supervisor, peer_request, pending->history_number, result);
     pending->has_result = true;
     pending->unanswered = result->unanswered;
+    pending->is_refused = client_result_is_refusal(result);
     pending->lone_receiver = result->lone_receiver;
     pending->failure_reason = client_result_reason(result);
     if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
@@ -170,6 +179,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
     *answer = (struct answer){ .status = operation->status,
                                .found = operation->done,
                                .unanswered = pending->unanswered,
+                               .is_refused = pending->is_refused,
                                .output = operation->output,
                                .reason = pending->failure_reason,
                                .lone_receiver = pending->lone_receiver };
@@ -190,10 +200,21 @@ static void observe_peer(const struct cluster *cluster, uint32_t id, struct expe
 {
     struct peer_facts peer = live_peer_facts(cluster, id);
     expect_view_add(view, id, &peer);
+    view->sent[id] = region_message_tally(cluster->region, id);
 
     uint64_t point = cluster->control_page[id].crash_point;
     bool has_crash_point = point != CRASH_NOWHERE && point != CRASH_OFF;
     if (has_crash_point && !peer.is_dead) view->kill_pending |= peer_bit(id);
+}
+
+static void observe_followers(const struct cluster *cluster, struct expect_view *view)
+{
+    struct status_page page;
+    uint32_t leader = expect_view_leader(view, view->live);
+    if (leader == PEER_NONE || !cluster_read_status(cluster, leader, &page)) return;
+
+    for (uint32_t id = 1; id <= view->slots; id++)
+        view->match_index[id] = page.followers[id].match_index;
 }
 
 static void observe(void *state, struct expect_view *view)
@@ -215,8 +236,6 @@ static void observe(void *state, struct expect_view *view)
     }
     const struct trace_monitor *monitor = live->supervisor->monitor;
     live->counts.elections = trace_monitor_count(monitor, TRACE_BECAME_LEADER);
-    live->counts.snapshots = trace_monitor_count(monitor, TRACE_SNAPSHOT_TAKEN) +
-                             trace_monitor_count(monitor, TRACE_SNAPSHOT_INSTALLED);
     live->counts.missed = cluster->page.missed;
     view->counts = live->counts;
     if (live->supervisor->load != NULL)
@@ -226,6 +245,8 @@ static void observe(void *state, struct expect_view *view)
             if (a != b)
                 view->counts.rpcs +=
                     counter_read(&region_link_counts(cluster->region, a, b)->requests);
+    view->events = &cluster->watch.tally;
+    observe_followers(cluster, view);
     expect_view_infer(view);
     expect_view_connect(view, &cluster->links);
 }
@@ -409,6 +430,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .now = now,
                      .execute = execute,
                      .choose_peer = choose_peer,
+                     .select_peers = select_peers,
                      .submit = submit,
                      .get_answer = get_answer,
                      .observe = observe,

@@ -158,6 +158,22 @@ static uint64_t count_queued(const struct cluster *cluster, uint32_t from, uint3
     return held + (sent > taken ? sent - taken : 1);
 }
 
+static json_t *kind_faults_json(const struct kind_faults *faults)
+{
+    json_t *array = json_array();
+    for (uint32_t i = 0; i < kind_faults_count(faults); i++) {
+        const struct kind_fault *fault = &faults->at[i];
+        char kinds[512];
+        message_kinds_print(&(struct out){ kinds, sizeof(kinds), 0 }, &fault->kinds);
+
+        json_array_append_new(array,
+                              json_pack("{s:s, s:f, s:[f,f]}", "of", kinds, "loss",
+                                        (double)fault->loss_ppm / PPM, "delay_ms",
+                                        fault->delay_min_us / 1e3, fault->delay_max_us / 1e3));
+    }
+    return array;
+}
+
 static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t to)
 {
     static const char *const modes[UNRELIABLE_COUNT] = { "off", "on", "long" };
@@ -180,6 +196,7 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
     json_object_set_new(link, "unreliable",
                         json_string(modes[rule->unreliable % UNRELIABLE_COUNT]));
     json_object_set_new(link, "cut", json_boolean(rule->cut != 0));
+    json_object_set_new(link, "kinds", kind_faults_json(&rule->of_kinds));
 
     json_object_set_new(link, "sent", number(counter_read(&ring.producer->sent)));
     json_object_set_new(link, "sent_bytes", number(counter_read(&ring.producer->bytes)));

@@ -173,6 +173,18 @@ static void receive_from_node(struct machine *machine, const struct frame *frame
     if (may_ask && traits_of(machine)->checks_quorum) note_request_to_node(machine, frame, &status);
 }
 
+/* With `timeout`, the clock of a user's leader jumps too (host/shared/clock_jumps.h). To that
+ * leader, no reply is recent any longer. */
+static void age_replies(struct world *world)
+{
+    for (uint32_t id = 1; id <= world->slots; id++) {
+        struct machine *machine = &world->machines[id];
+        uint64_t old_ns = local_now_ns(machine) - shortest_timeout_ns(machine);
+        for (uint32_t other = 1; other <= world->slots; other++)
+            machine->contacts.replied_ns[other] = old_ns;
+    }
+}
+
 void leader_checks_receive(struct machine *machine, const struct frame *frame)
 {
     struct contacts *contacts = &machine->contacts;
@@ -196,6 +208,7 @@ void leader_checks_receive(struct machine *machine, const struct frame *frame)
         break;
     case MESSAGE_TIMEOUT_NOW: /* the verb `timeout` acts like a jump of the clock */
         if (frame->from == PEER_NONE) contacts->leader = PEER_NONE;
+        if (program_has(machine->world->program, RUNS_PROGRAM)) age_replies(machine->world);
         break;
     case MESSAGE_VOTE_REQUEST:
     case MESSAGE_PRE_VOTE_REQUEST:

@@ -163,7 +163,7 @@ static char *print_non_faults(const struct plan *plan, uint32_t end)
 static bool needs_progress(const struct step *step)
 {
     if (step == NULL) return true;
-    if (step->no_answer || step->for_ns > 0) return false;
+    if (step->no_answer || step->ending != ENDING_USUAL || step->for_ns > 0) return false;
     if (step->kind == STEP_COMMAND) return verb_is_operation(step->command->verb);
 
     switch (step->expect) {
@@ -172,18 +172,14 @@ static bool needs_progress(const struct step *step)
     case EXPECT_ONE_LEADER:
     case EXPECT_COMMIT:
     case EXPECT_VALUE:
-    case EXPECT_SNAPSHOTS:
     case EXPECT_VOTERS:
     case EXPECT_LOGS_EQUAL:
     case EXPECT_CAUGHT_UP: return true;
+    case EXPECT_COMPARISON: return comparison_needs_growth(&step->comparison);
     case EXPECT_NO_LEADER:
     case EXPECT_CANDIDATE:
     case EXPECT_DEAD:
     case EXPECT_TERM:
-    case EXPECT_LOG:
-    case EXPECT_COMMITS:
-    case EXPECT_ELECTIONS:
-    case EXPECT_RPCS:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;
     }
@@ -751,7 +747,9 @@ static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
     for (size_t i = 0; i < plan->count; i++) {
         struct command *command = command_of(&plan->steps[i]);
         plan->steps[i].peers = set_without(plan->steps[i].peers, first, count);
-        plan->steps[i].on = set_without(plan->steps[i].on, first, count);
+        struct selector *other = &plan->steps[i].comparison.other;
+        other->peers = set_without(other->peers, first, count);
+        plan->steps[i].on.peers = set_without(plan->steps[i].on.peers, first, count);
         plan->steps[i].chosen.peers = set_without(plan->steps[i].chosen.peers, first, count);
         for (uint32_t group = 0; command != NULL && group < command->groups; group++)
             command->group[group].peers = set_without(command->group[group].peers, first, count);

@@ -353,10 +353,27 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
         describe(summary, by_cut[cut], cut_texts[cut][0], cut_texts[cut][1]);
 }
 
+/* Write a rule whose only fault is for some kinds, as in "100% loss of RequestVote". Return false
+ * for any other rule. */
+static bool name_kind_fault(struct out *out, const struct link_rule *rule)
+{
+    struct link_rule general = *rule;
+    general.of_kinds = (struct kind_faults){ 0 };
+    if (kind_faults_count(&rule->of_kinds) != 1 || !link_rule_is_faultless(&general)) return false;
+
+    const struct kind_fault *fault = &rule->of_kinds.at[0];
+    if (fault->is_delay) out_add(out, "Delays of ");
+    else out_add(out, "%g%% loss of ", 100.0 * fault->loss_ppm / PPM);
+    message_kinds_print(out, &fault->kinds);
+    return true;
+}
+
 /* If a rule has exactly one rate, and at most a delay besides, write it as in "30% loss" or "30%
  * loss and delays" and return true. */
 static bool name_rate(struct out *out, const struct link_rule *rule)
 {
+    if (kind_faults_count(&rule->of_kinds) > 0) return name_kind_fault(out, rule);
+
     static const char *const names[] = { "loss", "duplication", "corruption", "reordering" };
     const uint32_t ppm[] = { rule->loss_ppm, rule->dup_ppm, rule->corrupt_ppm, rule->reorder_ppm };
     uint32_t sum = ppm[0] + ppm[1] + ppm[2] + ppm[3];

@@ -1,5 +1,5 @@
-/* tests/cluster/live/thesis_live_test.c - runs the scenarios in plans/thesis on real processes. The
- * clock runs slowly, so that a busy machine cannot change their schedules. They mostly wait, so
+/* tests/cluster/live/thesis_live_test.c - runs plans/thesis and plans/scenarios on real processes.
+ * The clock runs slowly, so that a busy machine cannot change their schedules. They mostly wait, so
  * many run at the same time. */
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { AT_ONCE = 16, RUNS_MAX = 64 };
+enum { AT_ONCE = 16, RUNS_MAX = 128 };
 
 /* These plans check a deadline to within milliseconds. */
 static const char *const only_simulated[] = { "06-deaf-leader.plan", "33-lease-and-restart.plan",
@@ -71,7 +71,9 @@ static bool needs_virtual_time(const char *path)
 int main(void)
 {
     glob_t plans;
-    const char *pattern = SHORT_OR_LONG("plans/thesis/{10,26,27,31,34}-*", "plans/thesis/*.plan");
+    const char *pattern =
+        SHORT_OR_LONG("plans/{thesis/{10,26,27,31,34},scenarios/{figure,write}}-*",
+                      "plans/{thesis,scenarios}/*.plan");
     CHECK(glob(pattern, GLOB_BRACE, NULL, &plans) == 0);
     CHECK(plans.gl_pathc <= RUNS_MAX);
 

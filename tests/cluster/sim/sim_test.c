@@ -150,7 +150,7 @@ static const struct verdict_row {
       PLAN_DONE, "" },
     { "`expect log` fails if a log is too long",
       "cluster 3\nwait leader\nload put 200/s\nwait 1s\nload off\nexpect log < 20\n", PLAN_UNMET,
-      "expect log < 20: the log of peer " },
+      "expect log < 20: peer 1 has length 20" },
     { "`expect snapshots` fails if there is no snapshot",
       "cluster 1\nwait leader\nexpect snapshots 1\n", PLAN_UNMET, "0 snapshots" },
     { "no operation is answered without a majority",

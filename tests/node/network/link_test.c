@@ -230,7 +230,7 @@ static void recorded_rule_keeps_every_field(void **unused)
 {
     UNUSED(unused);
     struct link_rule rule = {
-        1, 2, 3, 4, PPM, PPM - 1, LINK_BYTES_PER_S_MAX, 1, 1, UNRELIABLE_LONG
+        1, 2, 3, 4, PPM, PPM - 1, LINK_BYTES_PER_S_MAX, 1, 1, .unreliable = UNRELIABLE_LONG
     };
     struct trace_event event;
     link_rule_encode(&rule, 1, 2, &event);

@@ -197,7 +197,7 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
     }
 }
 
-struct message_label {
+struct arrow_label {
     char brief[LABEL_MAX]; /* replaces `text` if that does not fit; may be empty */
     const struct drawn_message *message;
     char text[LABEL_MAX];
@@ -225,11 +225,11 @@ static uint32_t count_backlog(const struct diagram *diagram, const struct transi
     return appends > 0 ? 1 + appends : 0;
 }
 
-static struct message_label label_of(const struct diagram *diagram,
-                                     const struct drawn_message *message, bool several,
-                                     bool is_crowded)
+static struct arrow_label label_of(const struct diagram *diagram,
+                                   const struct drawn_message *message, bool several,
+                                   bool is_crowded)
 {
-    struct message_label label = { .message = message };
+    struct arrow_label label = { .message = message };
     transit_text(message->transit, several, label.text);
     if (space_time_is_probe(&diagram->model->space_time, &message->transit->sent))
         snprintf(label.text, sizeof(label.text), "probe");
@@ -244,7 +244,7 @@ static struct message_label label_of(const struct diagram *diagram,
     return label;
 }
 
-static void paint_message_label(const struct diagram *diagram, struct message_label *label)
+static void paint_message_label(const struct diagram *diagram, struct arrow_label *label)
 {
     const struct drawn_message *message = label->message;
     const struct transit *transit = message->transit;
@@ -264,10 +264,10 @@ static void paint_message_label(const struct diagram *diagram, struct message_la
 /* Draw the labels that cover no wire first. Then draw the others, unless they only repeat a label
  * of the same sender. Held messages and the messages of an explanation always get their labels,
  * because the user has to tell them apart. */
-static void paint_labels(const struct diagram *diagram, struct message_label *labels, size_t count)
+static void paint_labels(const struct diagram *diagram, struct arrow_label *labels, size_t count)
 {
     bool may_omit = diagram->is_still && diagram->view->playback.explanation.count == 0;
-    for (struct message_label *label = labels; label < labels + count; label++) {
+    for (struct arrow_label *label = labels; label < labels + count; label++) {
         const struct drawn_message *message = label->message;
         struct point at = route_cell(&message->wire, message->step);
         if (!may_omit || message->transit->deliver_at_ns == TIME_NEVER ||
@@ -275,9 +275,9 @@ static void paint_labels(const struct diagram *diagram, struct message_label *la
             paint_message_label(diagram, label);
     }
 
-    for (struct message_label *label = labels; label < labels + count; label++) {
+    for (struct arrow_label *label = labels; label < labels + count; label++) {
         bool is_needed = !label->is_drawn;
-        for (const struct message_label *other = labels; other < labels + count; other++)
+        for (const struct arrow_label *other = labels; other < labels + count; other++)
             if (other->is_drawn && strcmp(other->text, label->text) == 0 &&
                 other->message->transit->sent.from == label->message->transit->sent.from)
                 is_needed = false;
@@ -328,7 +328,7 @@ void diagram_paint_message_labels(const struct diagram *diagram)
 
     const struct message_event *previous = NULL;
     bool is_crowded = used > 2 * diagram->model->cluster.slots;
-    struct message_label labels[COUNT(links) * COUNT(links[0])];
+    struct arrow_label labels[COUNT(links) * COUNT(links[0])];
     size_t count = 0, limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.slots - 1;
 
     for (size_t i = 0; i < COUNT(labels) && count < limit; i++) {

@@ -124,8 +124,8 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
     if (verb == VERB_HEAL && lesson_owns_faults(bar->view)) return;
-    /* Ringside cannot force a timeout on a user's node */
-    if (verb == VERB_TIMEOUT_NOW && !program_has(model_live_program(bar->model), OBEYS_SETTINGS))
+    /* Ringside cannot force a timeout on a server */
+    if (verb == VERB_TIMEOUT_NOW && program_has(model_live_program(bar->model), NEEDS_REAL_TIME))
         return;
     bool has_target =
         (verb == VERB_CUT || verb == VERB_PARTITION) &&

@@ -34,6 +34,17 @@ static void add_loss_forms(struct spans *phrases, struct spans *words, const str
     out_add(spans_next_form(words), "drop");
 }
 
+static void add_kind_forms(struct spans *words, const struct kind_faults *faults)
+{
+    const struct kind_fault *first = &faults->at[0];
+    if (kind_faults_count(faults) == 1) {
+        struct out *out = spans_next_form(words);
+        out_add(out, first->is_delay ? "+" : "-");
+        message_kinds_print(out, &first->kinds);
+    }
+    out_add(spans_next_form(words), "by kind");
+}
+
 /* Write a link's faults in at most `width` >= 7 columns: in full, or as "drop 5% slow", "-5%",
  * "10-20ms" or a fault's name. */
 static void fit_faults(const struct link_rule *rule, int width, char *text, size_t size)
@@ -42,6 +53,7 @@ static void fit_faults(const struct link_rule *rule, int width, char *text, size
     out_add(spans_next_form(&phrases), "%s", text_rule(rule, text, size));
 
     if (rule->cut) out_add(spans_next_form(&words), "cut");
+    if (kind_faults_count(&rule->of_kinds) > 0) add_kind_forms(&words, &rule->of_kinds);
     if (rule->loss_ppm > 0 && !rule->cut) add_loss_forms(&phrases, &words, rule);
     if (rule->delay_max_ns > 0) add_delay_words(&words, rule);
     if (rule->dup_ppm > 0) out_add(spans_next_form(&words), "dup");

@@ -1,0 +1,388 @@
+/* fault/plan/comparison.c - parses and prints comparisons, and says what they demand. */
+#include "fault/plan/comparison.h"
+
+#include "base/suggestion.h"
+#include "fault/kinds_syntax.h"
+
+#include <string.h>
+
+#define FIELD_ROW(name, word, member, help) { word, STATE_BIT(member), help },
+const struct field_row field_rows[FIELD_COUNT] = { FIELD_LIST(FIELD_ROW) };
+
+static const char relation_signs[] = "=<>";
+static const char *const after_peers[] = { "within", "for", "to" };
+enum { SNAPSHOT_EVENTS = 1 << AWAITED_SNAPSHOT_TAKEN | 1 << AWAITED_SNAPSHOT_INSTALLED };
+
+/* ---- the measure ---- */
+
+static bool is_word(const char *text, size_t length, const char *word)
+{
+    return length == strlen(word) && memcmp(text, word, length) == 0;
+}
+
+/* Return false if the word names no field or count. A field comes before an event of its name. */
+static bool find_measure(const char *word, size_t length, struct comparison *comparison)
+{
+    for (enum field field = 0; field < FIELD_COUNT; field++) {
+        if (!is_word(word, length, field_rows[field].word)) continue;
+
+        comparison->measure = MEASURE_FIELD;
+        comparison->field = field;
+        return true;
+    }
+
+    bool is_commits = is_word(word, length, "commits");
+    if (is_commits || is_word(word, length, "requests")) {
+        comparison->measure = is_commits ? MEASURE_COMMITS : MEASURE_REQUESTS;
+        return true;
+    }
+
+    for (enum awaited event = 0; event < AWAITED_COUNT; event++) {
+        bool is_singular = is_word(word, length, awaited_words[event]);
+        if (!is_singular && !is_word(word, length, awaited_plurals[event])) continue;
+
+        comparison->measure = MEASURE_EVENTS;
+        comparison->events = 1u << event;
+        return true;
+    }
+    return false;
+}
+
+const char *comparison_word(const struct comparison *comparison)
+{
+    switch (comparison->measure) {
+    case MEASURE_FIELD: return field_rows[comparison->field].word;
+    case MEASURE_EVENTS: return awaited_plurals[__builtin_ctz(comparison->events)];
+    case MEASURE_COMMITS: return "commits";
+    case MEASURE_REQUESTS: return "requests";
+    case MEASURE_MESSAGES: break;
+    }
+    return "messages";
+}
+
+bool comparison_has_word(const char *word)
+{
+    struct comparison comparison = { .measure = MEASURE_MESSAGES };
+    find_measure(word, strlen(word), &comparison);
+    return strcmp(comparison_word(&comparison), word) == 0;
+}
+
+err_t comparison_refuse_types(const struct comparison *comparison)
+{
+    for (uint32_t i = 0; i < comparison->kinds.count; i++) {
+        const struct message_kinds *kinds = &comparison->kinds.at[i];
+        if (kinds->rpcs != 0) continue;
+
+        char word[MESSAGE_TYPE_SIZE];
+        message_kinds_print(&(struct out){ word, sizeof(word), 0 }, kinds);
+
+        struct suggestion suggestion = suggestion_for(word);
+        for (enum field field = 0; field < FIELD_COUNT; field++)
+            suggestion_consider(&suggestion, field_rows[field].word);
+        for (enum awaited event = 0; event < AWAITED_COUNT; event++)
+            suggestion_consider(&suggestion, awaited_plurals[event]);
+        for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++)
+            suggestion_consider(&suggestion, rpc_words[rpc]);
+
+        return err_set(ERR_INPUT,
+                       "'%s' is no field, event or kind of message%s (for a list: ringside help "
+                       "plans)",
+                       word, suggestion.text);
+    }
+    return ERR_OK;
+}
+
+bool comparison_is_next(const struct line_parser *line)
+{
+    if (line_at_end(line) || line_at_digit(line)) return false;
+    if (line->kind == WORD_QUOTED) return true;
+
+    bool has_equals = memchr(line->word, '=', line->length) != NULL;
+    for (const char *sign = "=<>!+"; *sign != '\0'; sign++)
+        if (line_is_before(line, *sign)) return true;
+    return has_equals;
+}
+
+static void parse_measure(struct line_parser *line, struct comparison *comparison)
+{
+    line_end_word_at(line, "=!");
+    if (line->kind == WORD_BARE && find_measure(line->word, line->length, comparison)) {
+        line_next(line);
+        return;
+    }
+
+    comparison->measure = MEASURE_MESSAGES;
+    comparison->kinds = kinds_parse(line);
+}
+
+/* ---- the relation and the value ---- */
+
+static bool is_number(enum field field)
+{
+    return field >= FIELD_TERM;
+}
+
+static void parse_relation(struct line_parser *line, struct comparison *comparison)
+{
+    bool has_order = comparison_is_count(comparison) || is_number(comparison->field);
+    bool has_second_sign = line->next < line->end && *line->next == '=';
+    const char *sign = line->kind == WORD_BARE ? strchr(relation_signs, line->word[0]) : NULL;
+
+    if (sign == NULL) line_expected(line, has_order ? "=, < or >" : "'='");
+    else if (*sign != '=' && !has_order) line_expected(line, "'='");
+    else if (*sign != '=' && has_second_sign)
+        line_error(line, "expected =, < or >, found '%c='; for 3 or more, write `> 2`", *sign);
+    if (line->failed || sign == NULL) return;
+
+    comparison->relation = (enum relation)(sign - relation_signs);
+    line->next = line->word + 1;
+    line_next(line);
+}
+
+static void parse_terms(struct line_parser *line, struct compared_terms *terms)
+{
+    if (line_accept(line, "none")) return;
+    if (!line_at_digit(line)) line_expected(line, "the term of each entry, or 'none'");
+
+    while (line_at_digit(line)) {
+        uint32_t term = (uint32_t)line_number(line, "a term", 1, UINT32_MAX);
+        bool continues_run = terms->count > 0 && terms->runs[terms->count - 1].term == term;
+        if (!continues_run && terms->count == COMPARED_RUNS_MAX) {
+            line_error(line, "a comparison can have at most %d different terms", COMPARED_RUNS_MAX);
+            return;
+        }
+
+        if (!continues_run) terms->runs[terms->count++].term = term;
+        terms->runs[terms->count - 1].entries++;
+    }
+}
+
+static void parse_role(struct line_parser *line, struct comparison *comparison)
+{
+    const char *words[ROLE_COUNT];
+    for (enum role role = 0; role < ROLE_COUNT; role++) words[role] = role_name(role);
+    comparison->number = line_one_of(line, "a role", words, ROLE_COUNT);
+}
+
+static void parse_other_field(struct line_parser *line, uint32_t peers,
+                              struct comparison *comparison)
+{
+    const char *words[FIELD_COUNT];
+    for (enum field field = 0; field < FIELD_COUNT; field++) words[field] = field_rows[field].word;
+
+    size_t found =
+        line_one_of(line, "a number or a field", words + FIELD_TERM, FIELD_COUNT - FIELD_TERM);
+    comparison->other_field = (enum field)(FIELD_TERM + found);
+    if (line_accept(line, "of")) selector_parse_one(line, peers, &comparison->other);
+}
+
+static void parse_value(struct line_parser *line, uint32_t peers, struct comparison *comparison)
+{
+    if (comparison_is_count(comparison)) {
+        uint64_t low = comparison->relation == RELATION_LESS ? 1 : 0;
+        comparison->number = line_number(line, "a number", low, INT64_MAX);
+    } else if (comparison->field == FIELD_ROLE) {
+        parse_role(line, comparison);
+    } else if (comparison->field == FIELD_TERMS) {
+        parse_terms(line, &comparison->terms);
+    } else if (comparison->field == FIELD_VOTE) {
+        if (!line_accept(line, "none")) selector_parse_one(line, peers, &comparison->other);
+    } else if (line_at_digit(line)) {
+        comparison->number = line_number(line, "a number", 0, INT64_MAX);
+    } else {
+        parse_other_field(line, peers, comparison);
+    }
+}
+
+/* ---- the peers ---- */
+
+static void parse_peers(struct line_parser *line, uint32_t peers, bool is_first,
+                        struct selector *selector)
+{
+    selector_parse(line, peers, is_first, after_peers, COUNT(after_peers), selector);
+}
+
+/* Messages have `from` and `to`, because the > of a link would look like the relation. */
+static void parse_subject(struct line_parser *line, uint32_t peers, struct comparison *comparison,
+                          struct selector *on)
+{
+    if (comparison->measure == MEASURE_MESSAGES) {
+        if (line_is(line, "on"))
+            line_error(line, "name the links of messages with `from PEERS` and `to PEERS`");
+        if (line_accept(line, "from")) parse_peers(line, peers, true, on);
+        if (line_accept(line, "to")) parse_peers(line, peers, false, &comparison->other);
+        return;
+    }
+
+    bool is_of_peers =
+        comparison->measure == MEASURE_FIELD || comparison->measure == MEASURE_EVENTS;
+    if (!is_of_peers && line_is(line, "on"))
+        line_error(line, "'%s' counts for the whole cluster; omit `on`",
+                   comparison_word(comparison));
+    if (line_accept(line, "on")) parse_peers(line, peers, true, on);
+}
+
+struct comparison comparison_parse(struct line_parser *line, uint32_t peers, struct selector *on)
+{
+    struct comparison comparison = { .other_field = FIELD_COUNT };
+    parse_measure(line, &comparison);
+    parse_relation(line, &comparison);
+    parse_value(line, peers, &comparison);
+    parse_subject(line, peers, &comparison, on);
+
+    /* these two limits have not changed their spelling */
+    bool is_old_count =
+        comparison.measure == MEASURE_COMMITS || comparison_limits_elections(&comparison);
+    comparison.is_old_form =
+        is_old_count && comparison.relation == RELATION_LESS && selector_is_empty(on);
+    return comparison;
+}
+
+static void print_value(struct out *out, const struct comparison *comparison)
+{
+    bool is_field = comparison->measure == MEASURE_FIELD;
+    bool has_peer = is_field && !selector_is_empty(&comparison->other);
+
+    if (comparison->other_field != FIELD_COUNT) {
+        out_add(out, " %s%s", field_rows[comparison->other_field].word, has_peer ? " of" : "");
+    } else if (!is_field || is_number(comparison->field)) {
+        out_add(out, " %llu", U(comparison->number));
+    } else if (comparison->field == FIELD_ROLE) {
+        out_add(out, " %s", role_name((uint32_t)comparison->number));
+    } else if (!has_peer && comparison->terms.count == 0) {
+        out_add(out, " none");
+    }
+
+    for (uint32_t run = 0; run < comparison->terms.count; run++)
+        for (uint32_t i = 0; i < comparison->terms.runs[run].entries; i++)
+            out_add(out, " %u", comparison->terms.runs[run].term);
+
+    if (has_peer) selector_print_after(out, " ", &comparison->other);
+}
+
+static void print_measure(struct out *out, const struct comparison *comparison)
+{
+    if (comparison->measure != MEASURE_MESSAGES) {
+        out_add(out, "%s", comparison_word(comparison));
+        return;
+    }
+
+    /* a type gets quotes, because it may be a word such as `vote` or `leader` */
+    kinds_print(out, &comparison->kinds, true);
+}
+
+/* ---- the forms of version 2.0 ---- */
+
+static const struct old_form {
+    const char *word;
+    bool has_less_sign, needs_on;
+    uint64_t low;
+    struct comparison meaning; /* with RELATION_GREATER, the old number is the lowest that passes */
+} old_forms[] = {
+    { "term", .needs_on = true, .meaning = { .field = FIELD_TERM, .relation = RELATION_EQUAL } },
+    { "commit", .needs_on = true, .low = 1,
+      .meaning = { .field = FIELD_COMMIT, .relation = RELATION_GREATER } },
+    { "snapshots", .low = 1,
+      .meaning = { MEASURE_EVENTS, .events = SNAPSHOT_EVENTS, .relation = RELATION_GREATER } },
+    { "log", true, .low = 1, .meaning = { .field = FIELD_LENGTH, .relation = RELATION_LESS } },
+    { "rpcs", true, .meaning = { MEASURE_REQUESTS, .relation = RELATION_LESS } },
+};
+
+/* Look ahead in a copy of the parser. It must not reach a quoted word, which it would change. */
+static bool is_at_old_form(struct line_parser line, const struct old_form *form)
+{
+    if (!line_is(&line, form->word)) return false;
+    if (form->has_less_sign) return true;
+    if (comparison_is_next(&line)) return false;
+    if (!form->needs_on) return true;
+    if (memchr(line.next, '"', strcspn(line.next, "#\n")) != NULL) return false;
+
+    line_next(&line);
+    line_next(&line);
+    return line_is(&line, "on");
+}
+
+bool comparison_parse_old(struct line_parser *line, uint32_t peers, struct comparison *comparison,
+                          struct selector *on)
+{
+    const struct old_form *form = old_forms, *end = old_forms + COUNT(old_forms);
+    while (form < end && !is_at_old_form(*line, form)) form++;
+    if (form == end) return false;
+
+    line_next(line);
+    if (form->has_less_sign && !line_accept(line, "<")) line_expected(line, "'<'");
+    uint64_t number = line_number(line, "a number", form->low, INT64_MAX);
+    if (form->needs_on && line_accept(line, "on")) parse_peers(line, peers, true, on);
+
+    *comparison = form->meaning;
+    comparison->number = form->meaning.relation == RELATION_GREATER ? number - 1 : number;
+    comparison->other_field = FIELD_COUNT;
+    comparison->is_old_form = true;
+    return true;
+}
+
+/* Return NULL unless the comparison has an old spelling. */
+static const struct old_form *old_form_of(const struct comparison *comparison)
+{
+    for (const struct old_form *form = old_forms; form < old_forms + COUNT(old_forms); form++) {
+        bool is_same = form->meaning.measure == comparison->measure &&
+                       form->meaning.field == comparison->field &&
+                       form->meaning.events == comparison->events;
+        if (is_same && comparison->is_old_form) return form;
+    }
+    return NULL;
+}
+
+void comparison_print(struct out *out, const struct comparison *comparison,
+                      const struct selector *on)
+{
+    const struct old_form *old = old_form_of(comparison);
+    if (old != NULL) {
+        uint64_t number = comparison->number + (comparison->relation == RELATION_GREATER);
+        out_add(out, "%s %s%llu", old->word, old->has_less_sign ? "< " : "", U(number));
+    } else {
+        print_measure(out, comparison);
+        out_add(out, " %c", relation_signs[comparison->relation]);
+        print_value(out, comparison);
+    }
+
+    bool has_links = comparison->measure == MEASURE_MESSAGES;
+    selector_print_after(out, has_links ? " from " : " on ", on);
+    if (has_links) selector_print_after(out, " to ", &comparison->other);
+}
+
+/* ---- what it demands ---- */
+
+static bool is_upper_limit(const struct comparison *comparison)
+{
+    bool is_zero = comparison->relation == RELATION_EQUAL && comparison->number == 0;
+    return comparison_is_count(comparison) && (is_zero || comparison->relation == RELATION_LESS);
+}
+
+bool comparison_limits_elections(const struct comparison *comparison)
+{
+    return comparison->events == 1u << AWAITED_BECAME_LEADER && is_upper_limit(comparison);
+}
+
+bool comparison_is_absence(const struct comparison *comparison)
+{
+    if (comparison_is_count(comparison)) return is_upper_limit(comparison);
+    if (comparison->field == FIELD_ROLE) return comparison->number != LEADER;
+
+    return comparison->field == FIELD_TERM && comparison->relation != RELATION_GREATER;
+}
+
+bool comparison_needs_growth(const struct comparison *comparison)
+{
+    if (comparison->relation != RELATION_GREATER || comparison->other_field != FIELD_COUNT)
+        return false;
+
+    switch (comparison->measure) {
+    case MEASURE_FIELD: return comparison->field >= FIELD_LAST;
+    case MEASURE_EVENTS: return (comparison->events & SNAPSHOT_EVENTS) != 0;
+    case MEASURE_COMMITS: return true;
+    case MEASURE_MESSAGES:
+    case MEASURE_REQUESTS: break;
+    }
+    return false;
+}

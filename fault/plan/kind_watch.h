@@ -1,0 +1,33 @@
+/* fault/plan/kind_watch.h - finds the kinds of a `drop` or a `delay` that never match a message.
+ *
+ * `drop 100% of heartbeat` changes a link's rule even if no node calls its messages so. A plan
+ * would then pass without its fault. So we count the messages of each kind that were sent on the
+ * line's links while these had the fault.
+ *
+ * Owns   for each such line, the kinds that have matched.
+ * Leaves the warning to fault/plan/interpreter.h. */
+#ifndef FAULT_PLAN_KIND_WATCH_H
+#define FAULT_PLAN_KIND_WATCH_H
+
+#include "fault/plan/plan.h"
+#include "fault/plan/tallies.h"
+
+struct watched_line;
+/* A zeroed struct watches nothing. */
+struct kind_watch {
+    struct watched_line *lines;
+    size_t count;
+    struct tallies last; /* at the last update */
+};
+
+/* Call this before each command, and at the end of the run. */
+void kind_watch_update(struct kind_watch *watch, const struct expect_view *view);
+/* Call this after a command, with the view of the update before it. `step` must outlive `watch`. */
+void kind_watch_add(struct kind_watch *watch, const struct step *step,
+                    const struct command_effect *effect, const struct expect_view *view);
+/* If a kind of the step has never matched, say so in `out`, and return true. */
+bool kind_watch_explain(const struct kind_watch *watch, const struct step *step,
+                        const struct expect_view *view, struct out *out);
+void kind_watch_free(struct kind_watch *watch);
+
+#endif
