@@ -124,23 +124,24 @@ static err_t check_options(struct test_options *options, const struct plan_files
     return test_options_check(options, files);
 }
 
-/* Start the nodes for each plan that needs a declaration, and refuse it if they do not make it. */
-static err_t check_declarations(const struct plan_files *files, struct virtual_nodes *nodes)
+/* Start the nodes for each plan that needs a declaration, and see whether they make it. */
+static err_t check_declarations(struct plan_files *files, struct virtual_nodes *nodes)
 {
     for (size_t i = 0; i < files->count; i++) {
         const struct plan *plan = &files->plans[i];
         struct coverage coverage = { .program = PROGRAM_NODE };
-        if (plan_check_support(files->paths[i], plan, coverage, true) == ERR_OK) continue;
+        if (files->lacks[i] != NULL) continue;
+        if (plan_check_support(NULL, plan, coverage, true) == ERR_OK) continue;
         if (!runner_probe_start(nodes, plan, &coverage)) continue; /* the run will say why */
 
-        err_t err = plan_check_support(files->paths[i], plan, coverage, true);
+        err_t err = plan_files_check(files, i, coverage);
         if (err != ERR_OK) return err;
     }
     return ERR_OK;
 }
 
 /* Leave *nodes at NULL for Ringside's own Raft, whose peers are not separate programs. */
-static err_t open_nodes(const struct shared_options *options, const struct plan_files *files,
+static err_t open_nodes(const struct shared_options *options, struct plan_files *files,
                         struct virtual_nodes **nodes)
 {
     const struct program_under_test *program = &options->program;

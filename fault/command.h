@@ -322,6 +322,7 @@ struct command {
     bool only_cuts;         /* for heal: true to remove only cuts and keep other link faults */
     bool as_learner;        /* for add: true if the peers are not promoted */
     bool is_forced;         /* for changes: true to skip the check that the new voters reply */
+    bool accepts_refusal;   /* for an operation: true if its line in a plan expects one */
     bool is_nowait;         /* for changes, operations and snapshots: true to go on at once */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */

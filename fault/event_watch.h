@@ -59,6 +59,7 @@ struct event_watch {
     void (*after_turn)(void *context);
     void *context;
     struct sightings seen;
+    bool is_decided; /* `after_turn` wants the plan to continue before anything else happens */
 
     /* What each peer has done in the whole run, for the checks that must not miss anything. */
     struct event_tally tally;
@@ -75,7 +76,7 @@ void event_watch_tally(struct event_watch *watch, const struct trace_event *even
 /* Return true if the event has occurred, and the plan has not continued yet. */
 static inline bool event_watch_has_fired(const struct event_watch *watch)
 {
-    return watch->is_waiting && watch->actor != PEER_NONE;
+    return watch->is_decided || (watch->is_waiting && watch->actor != PEER_NONE);
 }
 
 #endif

@@ -122,8 +122,8 @@ enum caveat_trait {
       "`--ignore` names a failure that occurred")                                                  \
     X(BROKEN_RULE, "broken-rule", WARNING, NEVER, NEVER, 0,                                        \
       "one of the course's tests passed, but a safety rule was broken")                            \
-    X(SKIPPED, "skipped", NOTE, NEVER, INCONCLUSIVE, ONLY_IN_JSON,                                 \
-      "one of the course's tests skipped itself, or graded seeds lack virtual time")               \
+    X(SKIPPED, "skipped", NOTE, NOTE, INCONCLUSIVE, ONLY_IN_JSON,                                  \
+      "a test needs something that the program lacks, or has skipped itself")                      \
     X(PROGRAM_WARNING, "program", WARNING, WARNING, WARNING, NEEDS_LOGS,                           \
       "a node, adapter or script sent a warning, or did something doubtful")                       \
     X(PROGRAM_NOTE, "program-note", NOTE, NOTE, NOTE, ONLY_IF_VERBOSE,                             \

@@ -198,16 +198,10 @@ static uint64_t prepare_request(struct live_client *live)
     return live->now_ns;
 }
 
-bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
-                        void *tag)
+bool live_client_submit(struct live_client *live, struct client_request request)
 {
     uint64_t now_ns = prepare_request(live);
-    struct client_request request = {
-        .command = command,
-        .peer = peer,
-        .give_up_ns = now_ns + client_patience_ns(live->client, live->timeouts.give_up_ns),
-        .tag = tag
-    };
+    request.give_up_ns = now_ns + client_patience_ns(live->client, live->timeouts.give_up_ns);
     return client_submit(live->client, &request, now_ns);
 }
 

@@ -26,11 +26,10 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
                                      const struct client_timeouts *timeouts);
 void live_client_close(struct live_client *live);
 
-/* Send a command to the leader, or only to `peer` if `peer` is nonzero. Its session and sequence
- * number are set automatically. Return false if too many operations are pending; the caller must
+/* Send a command. Its session, its sequence number and the request's give_up_ns are set
+ * automatically. Return false if too many operations are pending; the caller must
  * then poll and try again. */
-bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
-                        void *tag);
+bool live_client_submit(struct live_client *live, struct client_request request);
 /* Return the identity of the newest command in log entries. */
 struct request_id live_client_last_request(const struct live_client *live);
 /* Set the peer that new commands try first; see client_set_leader. For servers, only a change

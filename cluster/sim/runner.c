@@ -345,6 +345,7 @@ bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
     struct plan start = *plan;
     start.steps = &wait;
     start.count = 1;
+    start.settings.voters = 0; /* nodes that cannot change their members would not start */
 
     struct run_result result;
     runner_run(&(struct runner_config){ .nodes = nodes, .is_probe = true }, &start, NULL, &result);

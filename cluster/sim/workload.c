@@ -167,7 +167,7 @@ static bool submit(struct sim_client *client, const char *value, const char *exp
     const struct operation *operation = &client->operation;
     struct kv_command command = kv_command_of(operation->op, operation->key, value, expect);
     command.is_load = operation->is_load;
-    struct client_request request = { &command, peer, give_up_ns, client };
+    struct client_request request = { &command, peer, give_up_ns, client, client->accepts_refusal };
     client->start = leader_checks_begin_read(client->endpoint->workload->world);
     report_losses(client->endpoint);
     client->is_pending = client_submit(client->endpoint->client, &request, operation->call_ns);
@@ -525,6 +525,7 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
     *client = (struct sim_client){
         .endpoint = &workload->endpoints[0],
         .due_ns = TIME_NEVER,
+        .accepts_refusal = command->accepts_refusal,
         .operation = { .call_ns = now_ns,
                        .op = verb_operation(command->verb),
                        .key = history_intern(&workload->history, command->key),

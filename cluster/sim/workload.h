@@ -34,8 +34,9 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     uint64_t operations;
     bool is_pending; /* true if the operation has no result yet */
     bool unanswered;
-    bool is_refused; /* see client_result_is_refusal() */
-    bool is_change;  /* true if it asks for a change, which is not part of the history */
+    bool accepts_refusal; /* as in struct client_request */
+    bool is_refused;      /* see client_result_is_refusal() */
+    bool is_change;       /* true if it asks for a change, which is not part of the history */
     enum change_outcome outcome;
     peer_set changed_peers;     /* the peers that its change names */
     uint32_t lone_receiver;     /* see struct client_result */

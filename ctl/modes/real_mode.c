@@ -28,7 +28,8 @@ static void name_evidence(const struct suite *suite, const struct job *job,
 {
     struct caveat_list *list = &outcome->result.caveats;
     const struct caveat *excuse = caveat_list_with(list, EXCUSES_FAILURE);
-    if (excuse == NULL) return;
+    bool has_files = outcome->folder[0] != '\0' || outcome->artifacts.recording[0] != '\0';
+    if (excuse == NULL || !has_files) return;
 
     struct out out = { list->items[excuse - list->items].text, CAVEAT_TEXT_SIZE,
                        strlen(excuse->text) };

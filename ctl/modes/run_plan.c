@@ -346,6 +346,10 @@ int run_plan_exit_code(const struct run_config *config, const struct run_result 
 static bool keeps_files(const struct run_config *config, const struct job_outcome *run)
 {
     const struct run_result *result = &run->result;
+    bool may_skip = config->job != NULL && config->job->test->may_skip;
+    if (may_skip && caveat_list_find(&result->caveats, CAVEAT_UNKNOWN_MEASURE) != NULL)
+        return false;
+
     if (config->keeps == KEEPS_EVIDENCE) return run_result_has_failed(result);
     return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
 }
@@ -461,6 +465,27 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
     };
 }
 
+/* Nodes that cannot change their members refuse to start unless all of them vote. Return true if
+ * they start that way and lack something that the plan needs. Otherwise, keep err_context(). */
+static bool lacks_changes(struct supervisor_config config, const struct plan *plan)
+{
+    if (config.cluster.settings.voters == 0) return false;
+    config.cluster.settings.voters = 0;
+
+    char *first_error = xstrdup(err_context());
+    struct supervisor supervisor;
+    bool lacks = false;
+    if (supervisor_open(&config, &supervisor) == ERR_OK) {
+        struct coverage coverage = status_coverage(supervisor.cluster);
+        supervisor_close(&supervisor);
+        lacks = plan_check_support(NULL, plan, coverage, false) != ERR_OK;
+    }
+
+    if (!lacks) err_set(ERR_INPUT, "%s", first_error);
+    free(first_error);
+    return lacks;
+}
+
 /* Start a cluster, run the plan, and stop the cluster. */
 static err_t supervise(const struct run_config *config, const char *path, const struct plan *plan,
                        FILE *trace, struct recorder *recorder, struct tap *steps,
@@ -474,9 +499,15 @@ static err_t supervise(const struct run_config *config, const char *path, const 
     struct supervisor supervisor;
     progress_begin_wait(config->job, "the start of the peers");
     err_t err = supervisor_open(&supervisor_config, &supervisor);
-    if (err != ERR_OK) return err;
+    bool may_skip = config->job != NULL && config->job->test->may_skip;
+    if (err != ERR_OK) {
+        run->is_unsupported = may_skip && lacks_changes(supervisor_config, plan);
+        return err;
+    }
 
-    err = plan_check_support(path, plan, status_coverage(supervisor.cluster), false);
+    err = plan_check_support(may_skip ? NULL : path, plan, status_coverage(supervisor.cluster),
+                             false);
+    run->is_unsupported = err != ERR_OK;
     if (err == ERR_OK)
         err = recorder_open_live(recorder, &supervisor, &config->shared.exports, false);
     if (err != ERR_OK) {

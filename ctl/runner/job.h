@@ -14,6 +14,8 @@ struct test {
     uint64_t first_seed, seed_step;
     uint64_t job_count; /* 0 if the test belongs to another shard */
     bool only_elects;   /* the program need not have a log, as in part A of the course */
+    bool may_skip;      /* as in struct plan_files */
+    const char *lack;   /* why its jobs are skipped without a run, or NULL */
 };
 
 /* What a running job is waiting for. The job writes it, and the progress line shows it. */
@@ -39,6 +41,7 @@ struct job_outcome {
     struct race_list races;           /* without the ignored ones */
     struct ignore_list ignored_races; /* unlike result.ignored, these never cut a run short */
     bool is_interrupted;              /* by a signal or `down`, but it has a result all the same */
+    bool is_unsupported; /* the job has returned an error because the nodes cannot run its plan */
     struct artifacts artifacts;
     char folder[ARTIFACT_PATH_MAX]; /* with the evidence of a run in real time, or "" */
     char file_error[1024]; /* why a file that the user has named is missing, or ""; ends the loop */

@@ -28,50 +28,73 @@ static bool starts_spare(const struct plan *plan, const struct step *step)
            (step->command->group[0].peers & ~peers_up_to(plan->peers)) != 0;
 }
 
-static err_t refuse_spare(const char *path, const struct plan *plan, const struct step *step,
-                          enum program_kind program)
+static err_t refuse_spare(const struct plan *plan, enum program_kind program)
 {
     uint32_t voters = plan->settings.voters != 0 ? plan->settings.voters : plan->peers;
     return err_set(ERR_INPUT,
-                   "%s:%u: with --%s, all peers start with the cluster; write `cluster %u voters "
-                   "%u`, so that new peers wait outside the configuration",
-                   path, step->line, program_rows[program].option, plan->peers + plan->spares,
-                   voters);
+                   "with --%s, all peers start with the cluster; write `cluster %u voters %u`, so "
+                   "that new peers wait outside the configuration",
+                   program_rows[program].option, plan->peers + plan->spares, voters);
+}
+
+static err_t check_header(const struct plan *plan, struct coverage coverage)
+{
+    uint32_t voters = plan->settings.voters;
+    bool has_outsiders = voters != 0 && voters < plan->peers;
+    if (has_outsiders && (coverage.reported & STATE_ANY_CHANGES) == 0)
+        return err_set(ERR_INPUT, "`voters %u` needs a program that declares membership changes",
+                       voters);
+
+    return node_restrictions_check_settings(&plan->settings, coverage.program);
+}
+
+static err_t check_step(const struct plan *plan, const struct step *step, struct coverage coverage,
+                        bool is_virtual)
+{
+    enum program_kind program = coverage.program;
+    if (step->kind == STEP_LOG && !program_has(program, USES_STORE))
+        return err_set(ERR_INPUT, "`log` works only with Ringside's own Raft, because Ringside "
+                                  "cannot write another program's files");
+    if (!program_has(program, REPORTS_EACH_CHANGE) && !suits_servers(step))
+        return err_set(ERR_INPUT,
+                       "with --server, `expect` accepts only value, linearizable, dead "
+                       "and elections, because the status is polled; `wait leader` works");
+
+    if (!program_has(program, RUNS_PROGRAM) && comparison_refuse_types(&step->comparison) != ERR_OK)
+        return ERR_INPUT;
+    if (node_restrictions_check_kinds(&step->comparison.kinds, program) != ERR_OK) return ERR_INPUT;
+
+    if (step->command == NULL) return ERR_OK;
+    if (node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)
+        return err_prefix(ERR_INPUT, "%s", verb_rows[step->command->verb].word);
+    if (!program_has(program, STARTS_SPARES) && starts_spare(plan, step))
+        return refuse_spare(plan, program);
+    return ERR_OK;
 }
 
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual)
 {
-    if (!program_has(coverage.program, OBEYS_SETTINGS) &&
-        node_restrictions_check_settings(&plan->settings, coverage.program) != ERR_OK)
-        return err_prefix(ERR_INPUT, "%s", path);
+    if (!program_has(coverage.program, OBEYS_SETTINGS) && check_header(plan, coverage) != ERR_OK)
+        return path != NULL ? err_prefix(ERR_INPUT, "%s", path) : ERR_INPUT;
 
     coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
-    for (size_t i = 0; i < plan->count; i++) {
-        const struct step *step = &plan->steps[i];
-        if (step->kind == STEP_LOG && !program_has(coverage.program, USES_STORE))
-            return err_set(ERR_INPUT,
-                           "%s:%u: `log` works only with Ringside's own Raft, because Ringside "
-                           "cannot write another program's files",
-                           path, step->line);
-        if (!program_has(coverage.program, REPORTS_EACH_CHANGE) && !suits_servers(step))
-            return err_set(
-                ERR_INPUT,
-                "%s:%u: with --server, `expect` accepts only value, linearizable, dead and "
-                "elections, because the status is polled; `wait leader` works",
-                path, step->line);
-        if (!program_has(coverage.program, RUNS_PROGRAM) &&
-            comparison_refuse_types(&step->comparison) != ERR_OK)
-            return err_prefix(ERR_INPUT, "%s:%u", path, step->line);
-        if (node_restrictions_check_kinds(&step->comparison.kinds, coverage.program) != ERR_OK)
-            return err_prefix(ERR_INPUT, "%s:%u", path, step->line);
-        if (step->command != NULL &&
-            node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)
-            return err_prefix(ERR_INPUT, "%s:%u: %s", path, step->line,
-                              verb_rows[step->command->verb].word);
-        if (!program_has(coverage.program, STARTS_SPARES) && starts_spare(plan, step))
-            return refuse_spare(path, plan, step, coverage.program);
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        if (check_step(plan, step, coverage, is_virtual) == ERR_OK) continue;
+
+        if (path == NULL) return err_prefix(ERR_INPUT, "line %u", step->line);
+        return err_prefix(ERR_INPUT, "%s:%u", path, step->line);
     }
+    return ERR_OK;
+}
+
+err_t plan_files_check(struct plan_files *files, size_t i, struct coverage coverage)
+{
+    const char *path = files->may_skip ? NULL : files->paths[i];
+    err_t err = plan_check_support(path, &files->plans[i], coverage, files->is_virtual);
+    if (err == ERR_OK || !files->may_skip) return err;
+
+    if (files->lacks[i] == NULL) files->lacks[i] = xstrdup(err_context());
     return ERR_OK;
 }
 
@@ -128,20 +151,24 @@ err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t co
 }
 
 /* What only a server cannot do is refused when its plan starts. */
-static err_t check_early(const struct plan_files *files, size_t i)
+static err_t check_early(struct plan_files *files, size_t i)
 {
     struct coverage best = { MIN_OF(files->program, PROGRAM_NODE), .reported = STATE_DECLARATIONS };
     if (plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual) == ERR_OK)
         return ERR_OK;
 
     best.program = files->program; /* the advice depends on it */
-    return plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual);
+    return plan_files_check(files, i, best);
 }
 
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
     files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
     files->errors = xcalloc(files->count + 1, sizeof(*files->errors));
+    files->lacks = xcalloc(files->count + 1, sizeof(*files->lacks));
+
+    /* with Ringside's own Raft, a plan that cannot work has a mistake, such as a misspelled kind */
+    files->may_skip = files->has_folder && program_has(files->program, RUNS_PROGRAM);
 
     err_t first_err = ERR_OK;
     const char *first_text = NULL;
@@ -166,6 +193,8 @@ void plan_files_free(struct plan_files *files)
     for (size_t i = 0; files->plans != NULL && i < files->count; i++) plan_free(&files->plans[i]);
     for (size_t i = 0; i < files->count; i++) free(files->paths[i]);
     for (size_t i = 0; files->errors != NULL && i < files->count; i++) free(files->errors[i].text);
+    for (size_t i = 0; files->lacks != NULL && i < files->count; i++) free(files->lacks[i]);
+    free(files->lacks);
     free(files->errors);
     free(files->plans);
     free(files->paths);

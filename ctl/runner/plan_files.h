@@ -21,10 +21,14 @@ struct plan_files {
     bool is_virtual;
     struct plan *plans;
     struct plan_error *errors; /* one for each plan; NULL before plan_files_load() */
+
+    /* In a folder, a plan that needs something which the user's program lacks is skipped. */
+    bool may_skip;
+    char **lacks; /* for each plan, why it is skipped, or NULL */
 };
 
 /* Return ERR_INPUT, and name the line, if the plan has a setting or a verb that cannot work. Of the
- * members in `coverage`, only the declarations count. */
+ * members in `coverage`, only the declarations count. `path`, for the message, can be NULL. */
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual);
 
@@ -35,6 +39,8 @@ err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t co
  * If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
  * ERR_INPUT or ERR_SYSTEM, with the first of `errors` in err_context(). */
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
+/* Call plan_check_support() for plan `i`, and return its error, unless the plan can be skipped. */
+err_t plan_files_check(struct plan_files *files, size_t i, struct coverage coverage);
 void plan_files_free(struct plan_files *files);
 /* After a plan has passed, say that its bug is off, or that the bug was on and broke no rule.
  * `is_real` is true for a run on real processes. */

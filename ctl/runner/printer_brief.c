@@ -107,8 +107,9 @@ static void print_end(const char *subcommand, const struct test_point *total, co
         report_distinct_failures(&total->totals->failures, summary->is_merged, tap);
     if (error != NULL) report_error(subcommand, error, tap);
 
-    bool has_many_points = summary->test_count > 1 && !summary->is_foreign;
-    if (has_many_points) report_tally(summary, total->totals, error != NULL, tap);
+    bool needs_total = summary->test_count > 1 || total->totals->skipped > 0;
+    if (needs_total && !summary->is_foreign)
+        report_tally(summary, total->totals, error != NULL, tap);
 }
 
 static const enum failure_section sections[] = {

@@ -84,7 +84,8 @@ bool report_skip(const struct test_point *point, const char *reason, struct tap 
 {
     enum test_verdict verdict = summary_verdict(point->summary, point->totals);
     if (verdict == TEST_NOT_RUN) tap_skip(tap, point->title, reason);
-    return point->totals->runs == 0 && verdict != TEST_UNTESTED;
+    bool is_skipped_plan = verdict == TEST_NOT_RUN && !point->summary->is_foreign;
+    return is_skipped_plan || (point->totals->runs == 0 && verdict != TEST_UNTESTED);
 }
 
 /* ---- fields ---- */
@@ -363,7 +364,10 @@ void report_tally(const struct summary *summary, const struct totals *total, boo
     add_count(&out, tests[TEST_INCOMPLETE], "incomplete");
     add_count(&out, tests[TEST_NOT_RUN], "skipped");
     add_count(&out, warnings, warnings == 1 ? "warning" : "warnings");
-    if (summary->has_seeds) out_add(&out, " (%llu run%s)", U(total->runs), plural(total->runs));
+
+    uint64_t runs = total->runs - total->skipped;
+    if (runs == 0 && total->skipped > 0) out_add(&out, ", so nothing was tested");
+    else if (summary->has_seeds) out_add(&out, " (%llu run%s)", U(runs), plural(runs));
 
     bool has_passed = !has_error && summary_verdict(summary, total) == TEST_PASSED;
     tap_tally(tap, !has_passed ? TAP_RED : warnings > 0 ? TAP_YELLOW : TAP_GREEN, text);

@@ -311,8 +311,29 @@ static bool shows_steps(const struct suite_run *run)
     return !run->suite->options->has_seeds && printer_of(&run->tap)->shows_steps;
 }
 
+/* Return why a job's plan needs more than the program offers, or NULL. `err` is the job's. */
+static const char *find_lack(const struct job_outcome *outcome, err_t err)
+{
+    if (err != ERR_OK) return outcome->is_unsupported ? err_context() : NULL;
+
+    const struct caveat *unseen =
+        caveat_list_find(&outcome->result.caveats, CAVEAT_UNKNOWN_MEASURE);
+    return unseen != NULL ? unseen->text : NULL;
+}
+
+static err_t skip_job(struct job_outcome *outcome, const char *reason)
+{
+    char *copy = xstrdup(reason); /* it may be part of the result */
+    outcome->result = (struct run_result){ .end = PLAN_DONE };
+    caveat_add(&outcome->result.caveats, CAVEAT_SKIPPED, NULL, copy);
+    free(copy);
+    return ERR_OK;
+}
+
 static err_t run_job(void *context, const struct job *job, struct job_outcome *outcome)
 {
+    if (job->test->lack != NULL) return skip_job(outcome, job->test->lack);
+
     struct suite_run *run = context;
     struct tap steps = { 0 };
     if (job->output != NULL) {
@@ -322,6 +343,9 @@ static err_t run_job(void *context, const struct job *job, struct job_outcome *o
     }
 
     err_t err = run->suite->mode->run(run->suite, job, &steps, outcome);
+    const char *lack = job->test->may_skip ? find_lack(outcome, err) : NULL;
+    if (lack != NULL) err = skip_job(outcome, lack);
+
     if (err == ERR_OK) tap_plan(&steps);
     return err;
 }
@@ -438,7 +462,8 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files)
 
     struct test *tests = xcalloc(files->count, sizeof(*tests));
     for (size_t i = 0; i < files->count; i++)
-        tests[i] = (struct test){ files->paths[i], .plan = &files->plans[i] };
+        tests[i] = (struct test){ files->paths[i], .plan = &files->plans[i],
+                                  .may_skip = files->may_skip, .lack = files->lacks[i] };
 
     int code = suite_run(suite, tests, files->count);
     free(tests);

@@ -266,8 +266,8 @@ static enum test_verdict judge(const struct summary *summary, const struct total
     bool is_total = totals->name == NULL;
     bool is_cut_short =
         stop_rows[summary->stop].is_abrupt && (is_total || totals->runs < totals->planned);
-    /* Among the course's tests, one may skip itself or have a known failure. */
-    bool must_test = !summary->is_foreign || is_total;
+    /* A test may be skipped, and one of the course's may also have a known failure. */
+    bool must_test = is_total || (!summary->is_foreign && totals->skipped < totals->runs);
     bool is_due = totals->planned > 0 && !summary_skips_the_rest(summary);
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
@@ -343,6 +343,12 @@ static void add_untested_reason(struct out *out, const struct totals *totals)
     else out_add(out, "one of the shards has no run that counts");
 }
 
+static void add_skip_reason(struct out *out, const struct totals *totals)
+{
+    const struct caveat *skip = caveat_list_find(&totals->caveats, CAVEAT_SKIPPED);
+    out_add(out, "%s", skip != NULL ? skip->text : "every run was skipped");
+}
+
 void summary_add_reason(struct out *out, const struct summary *summary, const struct totals *totals)
 {
     totals = deciding_totals(summary, totals);
@@ -357,6 +363,7 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
         break;
     case TEST_NOT_RUN:
         if (totals->planned == 0) out_add(out, "it belongs to another shard");
+        else if (totals->skipped > 0 && !summary->is_foreign) add_skip_reason(out, totals);
         else if (totals->runs > 0) add_untested_reason(out, totals);
         else out_add(out, "%s before its turn", stop_rows[summary->stop].text);
         break;

@@ -248,6 +248,7 @@ void test_options_select_jobs(const struct test_options *options, struct test *t
             test->first_seed = options->from + options->shard - 1;
             test->seed_step = options->shards;
             test->job_count = (options->to - test->first_seed) / options->shards + 1;
+            if (test->lack != NULL) test->job_count = 1;
         } else if (i % options->shards != options->shard - 1) {
             test->job_count = 0;
         } else if (test->job_count == 0) {

@@ -278,6 +278,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
     }
 
     run->backend->watch->after_turn = NULL;
+    run->backend->watch->is_decided = false;
     run->has_step_begun = run->is_decided = false;
     run->pc = next;
     return true;

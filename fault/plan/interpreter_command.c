@@ -90,14 +90,16 @@ static bool awaits_snapshots(const struct step *step)
     return step->kind == STEP_COMMAND && command->verb == VERB_SNAPSHOT && !command->is_nowait;
 }
 
-/* Only these peers have anything to put into a snapshot. */
-static peer_set peers_with_applied_entries(const struct expect_view *view)
+/* Wait only for the peers that have anything to put into a snapshot. */
+static void await_snapshots(struct interpreter *run, peer_set peers, const struct expect_view *view)
 {
-    peer_set peers = 0;
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->live, id) && view->peer[id].last_applied >= view->peer[id].first_index)
-            peers |= peer_bit(id);
-    return peers;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        if (!peer_in(peers & view->live, id) || peer->last_applied < peer->first_index) continue;
+
+        run->compacting |= peer_bit(id);
+        run->old_first_index[id] = peer->first_index;
+    }
 }
 
 err_t interpreter_execute(struct interpreter *run, const struct step *step,
@@ -116,8 +118,7 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
 
     err_t err = run->backend->execute(run->backend->state, &sent, &effect);
     if (err == ERR_OK) kind_watch_add(&run->kinds, step, &effect, &before);
-    if (err == ERR_OK && awaits_snapshots(step))
-        run->compacting = effect.peers & peers_with_applied_entries(&before);
+    if (err == ERR_OK && awaits_snapshots(step)) await_snapshots(run, effect.peers, &before);
     if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
         follow_command(run, step, &effect, &before);
     if (err == ERR_OK && command->verb == VERB_LOAD)
@@ -162,9 +163,14 @@ static bool all_have_snapshots(struct interpreter *run)
 
     for (uint32_t id = 1; id <= view.slots; id++) {
         const struct tallies *before = &run->step_start_tallies;
-        bool has_ended = tallies_count_events(before, &view, TALLY_SNAPSHOTS, peer_bit(id)) > 0 ||
-                         tallies_count_events(before, &view, TALLY_DISK_ERRORS, peer_bit(id)) > 0;
-        if (has_ended || peer_in(view.failed_disks, id)) run->compacting &= ~peer_bit(id);
+        bool is_taken = tallies_count_events(before, &view, TALLY_SNAPSHOTS, peer_bit(id)) > 0;
+        bool has_failed = peer_in(view.failed_disks, id) ||
+                          tallies_count_events(before, &view, TALLY_DISK_ERRORS, peer_bit(id)) > 0;
+
+        /* In real time, a peer's status lags behind its events. A user's node may keep entries. */
+        bool may_lag = view.counts.turns == 0 && !program_has(view.coverage.program, RUNS_PROGRAM);
+        bool is_shown = !may_lag || view.peer[id].first_index > run->old_first_index[id];
+        if ((is_taken && is_shown) || has_failed) run->compacting &= ~peer_bit(id);
     }
 
     /* a node may ignore the request; the line then gets a warning (fault/plan/request_watch.h) */

@@ -222,7 +222,7 @@ static void pass_expectation(struct interpreter *run, const struct step *step)
     else interpreter_pass_step(run, step);
 }
 
-/* Check the current expectation between two polls. The plan goes on at the next poll. */
+/* Check the current expectation between two polls. */
 static void check_after_turn(void *context)
 {
     struct interpreter *run = context;
@@ -231,6 +231,11 @@ static void check_after_turn(void *context)
 
     bool must_last = step->for_ns > 0;
     run->is_decided = check(run, step, must_last) == (must_last ? TRUTH_UNMET : TRUTH_MET);
+
+    /* The line after a comparison sees the state that has met it. Other expectations keep the
+     * timing that existing plans rely on. */
+    bool is_comparison = step->expect == EXPECT_COMPARISON && !step->comparison.is_old_form;
+    run->backend->watch->is_decided = run->is_decided && is_comparison && !must_last;
 }
 
 /* Poll again soon, and watch for states that do not last until then. */

@@ -79,6 +79,7 @@ struct interpreter {
     peer_set restarting;        /* the peers that a `restart` is still waiting for */
     /* the peers that a `snapshot` is still waiting for, since step_start_tallies */
     peer_set compacting;
+    uint64_t old_first_index[PEER_MAX + 1]; /* of their logs */
     uint64_t report_due_ns; /* a change is done, and the voters must show it by then; or 0 */
     struct expect_view before_change; /* the cluster when the change was sent */
     uint64_t burst_left;  /* its operations that had not succeeded at the last poll, or 0 */

@@ -534,6 +534,8 @@ static void parse_command(struct parser *parser, struct step *step)
         parse_result(&parser->line, command.verb, step);
     else if (command_awaits_change(&command) && line_accept(&parser->line, "expect"))
         parse_outcomes(&parser->line, step);
+
+    command.accepts_refusal = step->ending == ENDING_REFUSAL;
     add_command(parser, &command);
 }
 

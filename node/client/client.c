@@ -24,8 +24,9 @@ struct slot {
      * (CL6) */
     bool send_once;
     uint32_t last_receiver;
-    bool is_spread;     /* true for a read that did not start at the presumed leader (CL9) */
-    uint32_t only_peer; /* the peer the operation is pinned to, or 0 for any peer */
+    bool is_spread;       /* true for a read that did not start at the presumed leader (CL9) */
+    uint32_t only_peer;   /* the peer the operation is pinned to, or 0 for any peer */
+    bool accepts_refusal; /* as in struct client_request */
     /* changes whenever the slot is reused, so that late replies do not match */
     uint32_t generation;
     uint32_t next_free;
@@ -352,6 +353,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
     slot->send_once = !program_has(client->config.program, SERVES_SESSIONS) &&
                       !client->config.can_repeat && slot->is_write;
     slot->only_peer = request->peer;
+    slot->accepts_refusal = request->accepts_refusal;
     slot->session = numbered.client;
     slot->sequence = numbered.sequence;
     slot->started_ns = now_ns;
@@ -496,7 +498,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
     /* a server's script rejects a read after any error, which may pass */
     bool may_pass = program_has(client->config.program, USES_SCRIPT) && !slot->is_write;
     bool follows_other = frame->client.status == REPLY_NOT_LEADER && leader != 0 && !may_pass;
-    if (slot->only_peer != 0) return follows_other;
+    if (slot->only_peer != 0) return follows_other || (slot->accepts_refusal && had_no_effect);
     if (leader == 0 || was_tried || (slot->send_once && slot->uncertain_sends > 0)) return false;
     client->leader = leader;
     send_command(client, slot, leader, now_ns, client->config.retry_ns);

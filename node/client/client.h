@@ -98,6 +98,8 @@ struct client_request {
     uint32_t peer;       /* the peer that must receive the command, or 0 to send it to the leader */
     uint64_t give_up_ns; /* time at which the operation times out */
     void *tag;
+    /* End at the first refusal by `peer`. Otherwise, a peer that knows no leader is asked again. */
+    bool accepts_refusal;
 };
 /* Send a command. Return false if too many operations are outstanding, in which case call
  * client_poll and retry. */

@@ -38,7 +38,8 @@ static int run_load(void *context)
                                                 : kv_command_of(OPERATION_PUT, key, value, NULL);
             uint64_t slot = slots[free_slots - 1];
             sent_ns[slot] = round_ns;
-            if (!live_client_submit(client, &command, 0, (void *)(uintptr_t)(slot + 1))) break;
+            struct client_request request = { &command, .tag = (void *)(uintptr_t)(slot + 1) };
+            if (!live_client_submit(client, request)) break;
             free_slots--;
         }
         while (live_client_poll(client, &result)) {

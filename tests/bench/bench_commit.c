@@ -168,7 +168,7 @@ err_t bench_many_peers(const struct bench *bench, struct figures *figures)
     struct client_timeouts timeouts = { .retry_ns = NS_PER_S, .give_up_ns = 20 * NS_PER_S };
     struct live_client *client =
         live_client_open(cluster->region, cluster_client_endpoint(cluster, 0), 1, &timeouts);
-    live_client_submit(client, &command, 0, NULL);
+    live_client_submit(client, (struct client_request){ .command = &command });
     while (!live_client_poll(client, &result)) live_client_sleep(client, real_now_ns() + NS_PER_MS);
     if (result.status != RESULT_OK) err = err_set(ERR_TIMEOUT, "no commit");
     live_client_close(client);

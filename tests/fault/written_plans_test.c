@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define TEMPLATE "examples/raft.py"
 #define FLAWED "tests/host/programs/variant.py flawed "
@@ -111,6 +112,12 @@ static const struct row own_rows[] = {
       .text = "`from PEERS` and `to PEERS`" },
 
     { "a refusal", STILL "put x 2 on 2 expect refusal\n", .code = EXIT_OK },
+    { "a peer without a leader refuses at once",
+      "cluster 2\nput x 1 on 1 expect refusal\nexpect role = follower\nput x 2\n",
+      .code = EXIT_OK },
+    { "the next line sees the state that a wait has found",
+      "cluster 3\ndelay 1ms\ntimeout 1\nwait role = leader on 1\nexpect commit = 0\nput x 1\n",
+      .code = EXIT_OK },
     { "no refusal", STILL "put x 2 on 1 expect refusal\n", EXIT_UNMET, .text = "the result is ok" },
     { "an unknown outcome", STILL "isolate 1\nput x 2 on 1 expect unknown outcome\n",
       .code = EXIT_OK },
@@ -221,6 +228,37 @@ static void every_seed_installs_the_snapshot(void **state)
     assert_int_equal(RUN("sim", plan, "--seeds=1..100", "--strict").code, EXIT_OK);
 }
 
+static struct output run_folder(const char *subcommand)
+{
+    return RUN_FOR_PEOPLE(subcommand, "--node=" FLAWED "voted_for", sandbox_path("plans"));
+}
+
+static void folder_skips_what_a_node_lacks(void **state)
+{
+    const char *subcommand = *state;
+    assert_int_equal(mkdir(sandbox_path("plans"), 0700), 0);
+    sandbox_file("plans/declared.plan", "cluster 3\nput x 1\ntransfer\n");
+    sandbox_file("plans/outsider.plan", "cluster 3 voters 2\nput x 1\n");
+    sandbox_file("plans/reported.plan", "cluster 3\nput x 1\nexpect vote = none\n");
+    sandbox_file("plans/settings.plan", "cluster 3 pre-vote on\nput x 1\n");
+
+    struct output output = run_folder(subcommand);
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "declared.plan: line 3: transfer: the nodes do not declare");
+    assert_contains(output.out, "outsider.plan: `voters 2` needs");
+    assert_contains(output.out, "reported.plan: line 3: expect vote = none: the nodes have not");
+    assert_contains(output.out, "4 skipped, so nothing was tested");
+
+    sandbox_file("plans/works.plan", "cluster 3\nput x 1\n");
+    output = run_folder(subcommand);
+    assert_int_equal(output.code, EXIT_OK);
+    assert_contains(output.out, "1 passed, 4 skipped");
+
+    /* a mistake is never skipped */
+    sandbox_file("plans/works.plan", "cluster 3\npu x 1\n");
+    assert_int_equal(run_folder(subcommand).code, EXIT_INPUT);
+}
+
 static void scenarios_pass(void **state)
 {
     UNUSED(state);
@@ -234,6 +272,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(every_seed_installs_the_snapshot),
         IN_SANDBOX(scenarios_pass),
+        { "a folder in sim", folder_skips_what_a_node_lacks, sandbox_setup, sandbox_teardown_failed,
+          (char[]){ "sim" } },
+        { "a folder in real time", folder_skips_what_a_node_lacks, sandbox_setup, sandbox_teardown,
+          (char[]){ "run" } },
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(comparison_rows, unmet, comparison_can_hold_and_fail, sandbox_setup,
@@ -243,6 +285,7 @@ int main(void)
     GROUP_ROWS_WITH(real_rows, name, in_real_time, sandbox_setup, sandbox_teardown_failed);
 
     TESTS_IN(SHORT_RUN | LONG_RUN, "scenarios_pass");
+    TESTS_IN(MEDIUM_RUN, "a folder in real time");
     ROWS_IN(MEDIUM_RUN, real_rows, name);
     TESTS_IN(SHORT_RUN, "*");
     return group_run("written_plans");

@@ -87,16 +87,15 @@ static bool ask(struct peer_request *peer_request, enum message_kind kind)
     return true;
 }
 
-bool live_client_submit(struct live_client *client, const struct kv_command *command, uint32_t peer,
-                        void *tag)
+bool live_client_submit(struct live_client *client, struct client_request request)
 {
-    CHECK(peer <= FAKE_PEERS);
+    CHECK(request.peer <= FAKE_PEERS);
     static uint8_t encoded[4 << 20];
     UNUSED(client);
-    size_t bytes = kv_encoded_bytes(command);
+    size_t bytes = kv_encoded_bytes(request.command);
     CHECK(bytes <= sizeof(encoded));
-    CHECK(kv_encode(command, encoded, sizeof(encoded)) == bytes);
-    return ask(tag, MESSAGE_CLIENT_REQUEST);
+    CHECK(kv_encode(request.command, encoded, sizeof(encoded)) == bytes);
+    return ask(request.tag, MESSAGE_CLIENT_REQUEST);
 }
 
 struct request_id live_client_last_request(const struct live_client *client)

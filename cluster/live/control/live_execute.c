@@ -171,7 +171,8 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t peer, co
         kind == MESSAGE_START_REQUEST) {
         /* users' nodes don't support start requests: send a write, and ignore the reply */
         struct kv_command write = kv_command_of(OPERATION_PUT, "proposed", value, NULL);
-        sent = live_client_submit(supervisor->client, &write, peer, NULL);
+        sent = live_client_submit(supervisor->client,
+                                  (struct client_request){ &write, peer, .tag = NULL });
         if (sent) note_unanswered_put(supervisor, "proposed", value);
     } else if (!cluster_peer_has_started(supervisor->cluster,
                                          peer)) { /* a starting peer would lose the message */
@@ -423,7 +424,8 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
     /* the peer may append the entry before this function returns */
     uint64_t called_ns = cluster_now_ns(supervisor->cluster);
     if (leader != 0) live_client_set_leader(supervisor->client, leader);
-    if (!live_client_submit(supervisor->client, &kv, peer, peer_request))
+    struct client_request request = { &kv, peer, .tag = peer_request, command->accepts_refusal };
+    if (!live_client_submit(supervisor->client, request))
         return err_set(ERR_FULL, "too many operations are outstanding; wait for some replies");
 
     command_logger_add(&supervisor->logger, supervisor->cluster, moment, command, 0);

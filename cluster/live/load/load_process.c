@@ -117,7 +117,8 @@ static bool start_operation(struct load_process *process, struct load_client *cl
     if (!write_record(process, &record, (const char *)command.value,
                       (const char *)command.expected))
         return false;
-    bool sent = live_client_submit(process->connection, &command, 0, client);
+    bool sent = live_client_submit(process->connection,
+                                   (struct client_request){ &command, 0, .tag = client });
     CHECK(sent); /* a live client's capacity exceeds LOAD_CLIENTS_MAX */
     client->is_pending = true;
     client->call_ns = clock_now(&process->clock, record.time_ns);
