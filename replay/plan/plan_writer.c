@@ -43,7 +43,10 @@ struct writer {
 
 bool plan_writer_keeps(const struct command *command)
 {
-    return node_restrictions_check(command, (struct coverage){ 0 }, true) == ERR_OK;
+    /* the simulator can repeat any kind that the recorded program has accepted */
+    struct command without_kinds = *command;
+    without_kinds.rule.of_kinds = (struct kind_faults){ 0 };
+    return node_restrictions_check(&without_kinds, (struct coverage){ 0 }, true) == ERR_OK;
 }
 
 bool plan_writer_has_failed(const struct recording *recording)

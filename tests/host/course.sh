@@ -360,6 +360,23 @@ failed_calibration() {
     passes sim --part C --seeds 1..3 --twice --no-shrink plan
 }
 
+written_plans() {
+    variant ''
+    cat >plan <<END
+cluster 3
+put x 1
+name leader as old
+name follower as next
+wait applied = applied of old on all
+drop 100% of AppendEntries on old > next
+put x 2
+expect last < last of old on next
+timeout next
+expect RequestVote-refused = 2 to next within 100ms
+END
+    passes sim plan --seeds 1..3 --strict
+}
+
 held_locks() {
     printf 'cluster 3\nput a 1\nexpect no leader\n' >plan
     flaw lock-during-call
@@ -737,8 +754,8 @@ retried_commands() {
 
 [ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
-    hidden_vote slow_service failed_calibration held_locks dated_votes no_declarations matching_snapshot small_letters \
-    decoded_snapshot files_with_other_names errors bugs stale_term rewritten_terms second_vote lost_vote styles saves \
+    hidden_vote slow_service failed_calibration written_plans held_locks dated_votes no_declarations matching_snapshot \
+    small_letters decoded_snapshot files_with_other_names errors bugs stale_term rewritten_terms second_vote lost_vote styles saves \
     late_append late_saves races hidden_no_op entry_without_term retried_commands pane_in_part_a ignored_term \
     stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits
 run_tests needs_go "$@"

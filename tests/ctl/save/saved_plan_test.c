@@ -231,8 +231,10 @@ static void plan_of_a_node_names_roles(void **state)
     act("rate 1");
     snprintf(line, sizeof(line), "restart %u", id);
     act(line);
+    act("delay 1ms of appended");
 
     struct output saved = stop_and_save(0);
+    assert_contains(saved.out, "s delay 1ms of appended on all\n");
     assert_contains(saved.out, "#   ringside sim --node examples/raft.py ");
     assert_contains(saved.out, "s name leader as leader-a\n");
     assert_contains(saved.out, "s kill leader-a\n");
