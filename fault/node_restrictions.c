@@ -114,6 +114,8 @@ static err_t check_declarations(const struct command *command, struct coverage c
     state_set missing = coverage_missing(coverage, needed_declarations(command));
     if (missing != 0 && program_has(coverage.program, USES_SCRIPT))
         return err_set(ERR_INPUT, "%s (docs/server-scripts.md)", serve_reason(missing));
+    if (missing == STATE_BIT(SNAPSHOTS) && program_has(coverage.program, HAS_FIXED_FEATURES))
+        return err_set(ERR_INPUT, "in part D, the lab's service decides when to take a snapshot");
     if (missing != 0 && program_has(coverage.program, HAS_FIXED_FEATURES))
         return err_set(ERR_INPUT, "the course's Raft does not have this feature");
 

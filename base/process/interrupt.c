@@ -29,6 +29,7 @@ static void on_signal(int number)
     if (first_signal != 0) return;
 
     first_signal = number;
+    signal(SIGPIPE, SIG_IGN); /* Ctrl-C has also ended the reader of a pipe, such as `tee` */
     signal(SIGALRM, on_alarm);
     alarm(OVERDUE_S);
 }

@@ -254,7 +254,12 @@ static struct needed_kinds kinds_needed_by(const struct cluster_facts *facts, ui
 
     if (facts->peer[id].last_index + 1 < own->first_index)
         needed.vital |= RPC_BIT(RPC_INSTALL_SNAPSHOT, PART_REQUEST);
-    if (own->first_index > 1) needed.helpful |= RPC_ALL_PARTS(RPC_INSTALL_SNAPSHOT);
+
+    /* a user's node need not report where its log begins */
+    bool may_lack_entries = program_has(facts->coverage.program, RUNS_PROGRAM) &&
+                            facts->peer[id].last_index < own->last_index;
+    if (own->first_index > 1 || may_lack_entries)
+        needed.helpful |= RPC_ALL_PARTS(RPC_INSTALL_SNAPSHOT);
     if (own->transfer_target == id) needed.helpful |= RPC_ALL_PARTS(RPC_TIMEOUT_NOW);
     if (own->role == LEADER) return needed;
 

@@ -9,6 +9,8 @@
 #define FIELD_ROW(name, word, member, help) { word, STATE_BIT(member), help },
 const struct field_row field_rows[FIELD_COUNT] = { FIELD_LIST(FIELD_ROW) };
 
+#define SEE_HELP "(for a list: ringside help expect)"
+
 static const char relation_signs[] = "=<>";
 static const char *const after_peers[] = { "within", "for", "to" };
 enum { SNAPSHOT_EVENTS = 1 << AWAITED_SNAPSHOT_TAKEN | 1 << AWAITED_SNAPSHOT_INSTALLED };
@@ -77,17 +79,10 @@ err_t comparison_refuse_types(const struct comparison *comparison)
         message_kinds_print(&(struct out){ word, sizeof(word), 0 }, kinds);
 
         struct suggestion suggestion = suggestion_for(word);
-        for (enum field field = 0; field < FIELD_COUNT; field++)
-            suggestion_consider(&suggestion, field_rows[field].word);
-        for (enum awaited event = 0; event < AWAITED_COUNT; event++)
-            suggestion_consider(&suggestion, awaited_plurals[event]);
         for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++)
             suggestion_consider(&suggestion, rpc_words[rpc]);
-
-        return err_set(ERR_INPUT,
-                       "'%s' is no field, event or kind of message%s (for a list: ringside help "
-                       "plans)",
-                       word, suggestion.text);
+        return err_set(ERR_INPUT, "'%s' is no field, event or kind of message%s " SEE_HELP, word,
+                       suggestion.text);
     }
     return ERR_OK;
 }
@@ -103,6 +98,22 @@ bool comparison_is_next(const struct line_parser *line)
     return has_equals;
 }
 
+/* Any other word is a node's type, so `trem < 1` would count no messages, and pass. */
+static void refuse_misspelled_measure(struct line_parser *line)
+{
+    if (rpc_set_find(line->word, line->length) != 0) return;
+
+    struct suggestion suggestion = { .typed = line->word, .length = line->length };
+    for (enum field field = 0; field < FIELD_COUNT; field++)
+        suggestion_consider(&suggestion, field_rows[field].word);
+    for (enum awaited event = 0; event < AWAITED_COUNT; event++)
+        suggestion_consider(&suggestion, awaited_plurals[event]);
+
+    if (suggestion.word != NULL)
+        line_error(line, "unknown measure%s A node's own type of this name needs quotes",
+                   suggestion.text);
+}
+
 static void parse_measure(struct line_parser *line, struct comparison *comparison)
 {
     line_end_word_at(line, "=!");
@@ -111,6 +122,7 @@ static void parse_measure(struct line_parser *line, struct comparison *compariso
         return;
     }
 
+    if (line->kind == WORD_BARE) refuse_misspelled_measure(line);
     comparison->measure = MEASURE_MESSAGES;
     comparison->kinds = kinds_parse(line);
 }
@@ -207,7 +219,10 @@ static void parse_subject(struct line_parser *line, uint32_t peers, struct compa
                           struct selector *on)
 {
     if (comparison->measure == MEASURE_MESSAGES) {
-        if (line_is(line, "on"))
+        if (line_is(line, "on") && comparison->kinds.at[0].rpcs == 0)
+            line_error(line, "`on` needs a field or an event " SEE_HELP
+                             "; messages have `from PEERS` and `to PEERS`");
+        else if (line_is(line, "on"))
             line_error(line, "name the links of messages with `from PEERS` and `to PEERS`");
         if (line_accept(line, "from")) parse_peers(line, peers, true, on);
         if (line_accept(line, "to")) parse_peers(line, peers, false, &comparison->other);

@@ -230,6 +230,13 @@ static uint64_t count_terms(const struct expect_view *view, const struct expect_
     return now->elections - MIN_OF(since->elections, now->elections); /* see expect_view_infer() */
 }
 
+static bool has_pre_candidate(const struct expect_view *view, peer_set peers)
+{
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(peers & view->live, id) && view->peer[id].role == PRE_CANDIDATE) return true;
+    return false;
+}
+
 static struct count count_events(const struct expect_view *view, const struct step *step,
                                  const struct expect_counts *since)
 {
@@ -243,6 +250,13 @@ static struct count count_events(const struct expect_view *view, const struct st
             seen += tallies_count_events(since->tallies, view, (enum tally)event, peers);
     if (view->counts.missed != since->missed)
         return (struct count){ seen, UINT64_MAX, "Ringside has missed some events" };
+
+    bool may_repeat = events == 1u << AWAITED_BECAME_PRE_CANDIDATE &&
+                      program_has(view->coverage.program, RUNS_PROGRAM);
+    if (may_repeat && (seen > 0 || has_pre_candidate(view, peers)))
+        return (struct count){ seen, UINT64_MAX,
+                               "a node's reports do not show when a pre-candidate starts over; "
+                               "count its PreVote requests" };
 
     static const char doubt[] = "the reports do not show whether a snapshot was taken or installed";
     uint64_t unclear = tallies_count_events(since->tallies, view, TALLY_UNCLEAR_SNAPSHOTS, peers);

@@ -84,10 +84,16 @@ static void count_attempt(struct interpreter *run, const struct step *step,
     attempt_list_add(&run->result.attempts, &attempt);
 }
 
-static bool awaits_snapshots(const struct step *step)
+static bool awaits_snapshots(const struct plan *plan, const struct step *step)
 {
     const struct command *command = step->command;
-    return step->kind == STEP_COMMAND && command->verb == VERB_SNAPSHOT && !command->is_nowait;
+    if (step->kind != STEP_COMMAND || command->verb != VERB_SNAPSHOT) return false;
+
+    /* if the next line waits for this very event, it must not find it over */
+    const struct step *next = step + 1;
+    bool has_await = next < plan->steps + plan->count && next->kind == STEP_AWAIT &&
+                     next->awaited == AWAITED_SNAPSHOT_TAKEN;
+    return !command->is_nowait && !has_await;
 }
 
 /* Wait only for the peers that have anything to put into a snapshot. */
@@ -114,11 +120,12 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     kind_watch_update(&run->kinds, &before);
 
     struct command sent = *command;
-    sent.is_nowait |= command->verb == VERB_SNAPSHOT && step->kind == STEP_EVERY;
+    bool awaits = awaits_snapshots(run->plan, step);
+    if (command->verb == VERB_SNAPSHOT) sent.is_nowait = !awaits;
 
     err_t err = run->backend->execute(run->backend->state, &sent, &effect);
     if (err == ERR_OK) kind_watch_add(&run->kinds, step, &effect, &before);
-    if (err == ERR_OK && awaits_snapshots(step)) await_snapshots(run, effect.peers, &before);
+    if (err == ERR_OK && awaits) await_snapshots(run, effect.peers, &before);
     if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
         follow_command(run, step, &effect, &before);
     if (err == ERR_OK && command->verb == VERB_LOAD)

@@ -73,7 +73,9 @@ static struct seen_kinds find_seen(const struct expect_view *view, bool with_all
             bool is_recognized = label.rpc_kind != RPC_UNRECOGNIZED;
 
             if (is_recognized) seen.rpcs |= (rpc_set)1 << label.rpc_kind;
-            if (!is_recognized || with_all_types) add_type(&seen, label);
+            bool has_own_name =
+                rpc_set_find(label.type, strnlen(label.type, MESSAGE_TYPE_SIZE)) == 0;
+            if (!is_recognized || (with_all_types && has_own_name)) add_type(&seen, label);
         }
     return seen;
 }

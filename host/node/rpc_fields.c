@@ -138,7 +138,7 @@ static enum rpc_part find_part(json_t *body, const char *type, bool has_in_reply
         return reply.granted ? PART_GRANTED : PART_REFUSED;
 
     bool names_reply =
-        fnmatch("*@(reply|response|resp|result|res|ack|ok)", type, FNM_EXTMATCH) == 0;
+        fnmatch("*@(reply|response|resp|result|res|ack|ok|done)", type, FNM_EXTMATCH) == 0;
     return has_in_reply_to || names_reply ? PART_REPLY : PART_REQUEST;
 }
 

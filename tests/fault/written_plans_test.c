@@ -146,6 +146,8 @@ static const struct row own_rows[] = {
       .text = "`name follower as a`" },
     { "a snapshot is taken before the next line", STILL "snapshot 1\nexpect first = 3 on 1\n",
       .code = EXIT_OK },
+    { "or before an await for it", STILL "snapshot 1\nawait snapshot within 1s\nkill actor\n",
+      .code = EXIT_OK },
     { "unless it says nowait", STILL "snapshot 1 nowait\nexpect first = 3 on 1\n",
       .code = EXIT_UNMET },
 
@@ -177,6 +179,8 @@ static const struct row node_rows[] = {
       .node = TEMPLATE },
     { "an unreported field is not 0", NAMED "expect vote = none\n", EXIT_INPUT,
       "the nodes have not reported `voted_for`", FLAWED "voted_for" },
+    { "a misspelled field is no type", NAMED "expect trem < 1\n", EXIT_INPUT, "mean 'term'?",
+      TEMPLATE },
     { "a node's appends are lost",
       NAMED "drop 100% of AppendEntries on old > a\nput x 2\nexpect last < last of old on a\n",
       EXIT_OK, .node = TEMPLATE },

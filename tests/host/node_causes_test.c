@@ -48,7 +48,7 @@ static const struct row {
       EXIT_OK, NULL, "no effect" },
     { "a snapshot waits for a slow disk", COMPACTS("3s"), EARLY_SNAPSHOT("slow-disk 3s on 1", ""),
       EXIT_OK, NULL, "no effect" },
-    { "a last snapshot needs time", DEAF, "cluster 3\nput x 1\nsnapshot all\n", EXIT_UNMET,
+    { "a last snapshot needs time", DEAF, "cluster 3\nput x 1\nsnapshot all nowait\n", EXIT_UNMET,
       "add a `wait`", "no peer has reported" },
     { "a transfer that is only claimed fails", VARIANT "flawed claims-transfers transfers=true",
       TRANSFER, EXIT_UNMET, "the target has not taken over", NULL },

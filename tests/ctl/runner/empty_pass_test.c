@@ -122,7 +122,7 @@ static const struct row {
       EXIT_OK,
       "" },
     { "a cas need not replace anything",
-      "cluster 1\ncas a 1 2\nget a\nexpect linearizable\n",
+      "cluster 1\ncas a 1 2 expect not replaced\nget a\nexpect linearizable\n",
       { "--strict" },
       EXIT_OK,
       "" },

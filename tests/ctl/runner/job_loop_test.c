@@ -50,10 +50,10 @@ static err_t run_job(void *context, const struct job *job, struct job_outcome *o
 static void loop_ends_with_the_right_verdict(void **state)
 {
     struct row row = *(const struct row *)*state;
-    const struct test tests[] = { { "a", NULL, 1, 1, SEEDS, false },
-                                  { "b", NULL, 1, 1, SEEDS, false },
-                                  { "c", NULL, 1, 1, SEEDS, false },
-                                  { "d", NULL, 1, 1, SEEDS, false } };
+    const struct test tests[] = { { "a", NULL, 1, 1, .job_count = SEEDS },
+                                  { "b", NULL, 1, 1, .job_count = SEEDS },
+                                  { "c", NULL, 1, 1, .job_count = SEEDS },
+                                  { "d", NULL, 1, 1, .job_count = SEEDS } };
     const uint64_t all_seeds = (2ull << SEEDS) - 2;
 
     for (enum job_order order = ORDER_BY_TEST; order <= ORDER_SIDE_BY_SIDE; order++) {
@@ -116,7 +116,7 @@ static void later_jobs_end_first(void **state)
 {
     const struct overtaking_row *row = *state;
     void *flag = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    const struct test test = { "a", NULL, 1, 1, SEEDS, false };
+    const struct test test = { "a", NULL, 1, 1, .job_count = SEEDS };
     const struct job_loop loop = { .tests = &test,
                                    .after_failure = row->after_failure,
                                    .workers = WORKERS,
@@ -150,7 +150,7 @@ static err_t run_uneven_job(void *context, const struct job *job, struct job_out
 static void slow_job_loses_no_later_outcome(void **state)
 {
     UNUSED(state);
-    const struct test test = { "a", NULL, 1, 1, 400, false };
+    const struct test test = { "a", NULL, 1, 1, .job_count = 400 };
     const struct job_loop loop = { .tests = &test,
                                    .workers = 2,
                                    .until_ns = TIME_NEVER,
