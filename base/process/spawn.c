@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -33,6 +34,18 @@ pid_t process_fork(void)
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     return 0;
+}
+
+bool process_find_program(const char *name, char path[PATH_MAX])
+{
+    for (const char *folder = getenv("PATH"); folder != NULL && *folder != '\0';) {
+        size_t length = strcspn(folder, ":");
+        snprintf(path, PATH_MAX, "%.*s/%s", (int)length, folder, name);
+        if (access(path, X_OK) == 0) return true;
+
+        folder += length + (folder[length] == ':');
+    }
+    return false;
 }
 
 void process_close_other_fds(const int *keep, size_t count)

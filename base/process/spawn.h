@@ -4,6 +4,8 @@
 #define BASE_PROCESS_SPAWN_H
 
 #include "base/err.h"
+#include <limits.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -12,6 +14,8 @@
  * terminal is meant only for its parent. Return 0 in the child, and the child's pid in the parent.
  * If fork() fails, return -1 and set errno. */
 pid_t process_fork(void);
+/* Look for a program in the PATH, as a shell does. Return false if there is none. */
+bool process_find_program(const char *name, char path[PATH_MAX]);
 /* Close all inherited descriptors except stdio and those in `keep`. */
 void process_close_other_fds(const int *keep, size_t count);
 /* Start a process that calls run(context) and exits with its result. `name` is the process name

@@ -1,6 +1,7 @@
 /* ctl/runner/fingerprint.c - hashes the files that a command names. */
 #include "ctl/runner/fingerprint.h"
 
+#include "base/process/spawn.h"
 #include "ctl/options/shell_command.h"
 #include "ctl/options/usage.h"
 #include "ctl/runner/failure_list.h"
@@ -82,17 +83,9 @@ static void add_word(void *fingerprint, const char *word, bool is_redirection)
 
 static void add_program_in_path(struct fingerprint *fingerprint, const char *command)
 {
-    for (const char *folder = getenv("PATH"); folder != NULL && *folder != '\0';) {
-        char path[PATH_MAX];
-        size_t length = strcspn(folder, ":");
-        snprintf(path, sizeof(path), "%.*s/%.*s", (int)length, folder, (int)strcspn(command, " \t"),
-                 command);
-        if (access(path, X_OK) == 0) {
-            fingerprint_add_file(fingerprint, path);
-            return;
-        }
-        folder += length + (folder[length] == ':');
-    }
+    char name[NAME_MAX + 1], path[PATH_MAX];
+    snprintf(name, sizeof(name), "%.*s", (int)strcspn(command, " \t"), command);
+    if (process_find_program(name, path)) fingerprint_add_file(fingerprint, path);
 }
 
 /* An adapter's library is usually outside its folder. If `word` is the built program, its stamp

@@ -164,7 +164,7 @@ static char *search(const struct recording *recording, const struct plan *comman
                    better != NULL ? OTHER_SEED
                                   : "the failure did not come back in sim; try ringside run");
     } else if (better == NULL) {
-        add_caveat(saved, outcome != TRIAL_SAME, outcomes[outcome]);
+        add_caveat(saved, outcome != TRIAL_SAME && outcome != TRIAL_SIMILAR, outcomes[outcome]);
     }
     saved->repeats_failure = is_unsafe && (better != NULL || outcome == TRIAL_SAME);
     if (better == NULL) return loose;

@@ -11,6 +11,9 @@
 struct outline {
     uint64_t from_ns, until_ns; /* other events are ignored */
     uint64_t leaders_hash;
+    uint64_t last_command_ns;
+    uint64_t early_leaders_hash,
+        early_entries;     /* the leaders, and the clients' entries, before it */
     uint64_t entries_hash; /* of the index and the term of each entry that a leader has appended */
     struct log_end {
         uint64_t term, index;
@@ -48,6 +51,12 @@ static void add_event(void *context, const struct trace_event *event)
     if (event->kind == TRACE_STORED)
         outline->last[event->self] =
             (struct log_end){ .term = event->last_term, .index = event->last_index };
+
+    if (event->time_ns > outline->last_command_ns) return;
+    if (event->kind == TRACE_BECAME_LEADER)
+        outline->early_leaders_hash = hash_entry_id(outline->early_leaders_hash, event->self);
+    if (event->kind == TRACE_PROPOSED && event->extra == PROPOSAL_CLIENTS)
+        outline->early_entries += event->last_index + 1 - event->first_index;
 }
 
 static void compare_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
@@ -58,10 +67,11 @@ static void compare_entry(void *context, uint32_t peer, uint64_t index, const st
         outline->has_other_command = true;
 }
 
-static bool is_same_run(const struct recording *recording, const struct outline *simulated,
-                        bool has_load)
+static enum trial_outcome compare_runs(const struct recording *recording,
+                                       const struct outline *simulated, bool has_load)
 {
-    struct outline recorded = { .until_ns = TIME_NEVER };
+    struct outline recorded = { .until_ns = TIME_NEVER,
+                                .last_command_ns = simulated->last_command_ns };
     struct trace_event event;
     for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++)
         add_event(&recorded, &event);
@@ -70,7 +80,15 @@ static bool is_same_run(const struct recording *recording, const struct outline 
     bool has_same_logs = memcmp(recorded.last, simulated->last, sizeof(recorded.last)) == 0 &&
                          recorded.entries_hash == simulated->entries_hash &&
                          !simulated->has_other_command;
-    return recorded.leaders_hash == simulated->leaders_hash && (has_same_logs || has_load);
+    if (recorded.leaders_hash == simulated->leaders_hash && (has_same_logs || has_load))
+        return TRIAL_SAME;
+
+    /* Real messages and timers are a little late. So another peer may win the election that follows
+     * a heal, or a read that was still waiting may get an entry. The user has caused neither. */
+    bool meets_same_leaders = recorded.early_leaders_hash == simulated->early_leaders_hash;
+    bool has_same_entries = (recorded.early_entries == simulated->early_entries || has_load) &&
+                            !simulated->has_other_command;
+    return meets_same_leaders && has_same_entries ? TRIAL_SIMILAR : TRIAL_DIFFERS;
 }
 
 enum trial_outcome trial_run(const struct recording *recording, const char *text,
@@ -83,8 +101,11 @@ enum trial_outcome trial_run(const struct recording *recording, const char *text
     /* compare up to the last `at`, because the expectations after it add reads to the logs */
     struct outline simulated = { .from_ns = recording_missing_ns(recording),
                                  .recorded_texts = recording_texts(recording) };
-    for (size_t i = 0; i < plan.count; i++)
-        if (plan.steps[i].kind == STEP_AT) simulated.until_ns = plan.steps[i].time_ns;
+    for (const struct step *step = plan.steps; step < plan.steps + plan.count; step++) {
+        if (step->kind == STEP_AT) simulated.until_ns = step->time_ns;
+        if (step->kind == STEP_COMMAND && step > plan.steps && step[-1].kind == STEP_AT)
+            simulated.last_command_ns = simulated.until_ns;
+    }
 
     const char *bug = recording_get_header(recording)->bug;
     struct runner_config config = {
@@ -105,8 +126,7 @@ enum trial_outcome trial_run(const struct recording *recording, const char *text
         return violation_kind(&result.violation) == failure ? TRIAL_SAME : TRIAL_UNSAFE;
     if (result.end != PLAN_DONE) return TRIAL_UNMET;
 
-    bool is_same = !failure_is_rule(failure) && is_same_run(recording, &simulated, has_load);
-    return is_same ? TRIAL_SAME : TRIAL_DIFFERS;
+    return failure_is_rule(failure) ? TRIAL_DIFFERS : compare_runs(recording, &simulated, has_load);
 }
 
 /* Return true if the entry's text may be truncated, and an earlier entry of its term has it too. */

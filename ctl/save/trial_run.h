@@ -10,6 +10,7 @@
 
 enum trial_outcome {
     TRIAL_SAME,
+    TRIAL_SIMILAR,   /* it passes, and each command has met the same leader */
     TRIAL_DIFFERS,   /* the plan passes, but it is not the same run */
     TRIAL_UNMET,     /* one of its lines fails */
     TRIAL_UNSAFE,    /* it breaks a rule that the recorded run has not broken */

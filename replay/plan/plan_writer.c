@@ -301,8 +301,8 @@ static void print_action(const struct writer *writer, size_t index)
 static void print_expectation(const struct writer *writer, struct step step)
 {
     step.kind = STEP_EXPECT;
-    step.within_ns =
-        writer->style.is_exact && step.expect != EXPECT_VALUE ? NS_PER_S : 10 * NS_PER_S;
+    bool is_due = writer->style.is_exact && step.expect != EXPECT_VALUE;
+    if (step.within_ns == 0) step.within_ns = is_due ? NS_PER_S : 10 * NS_PER_S;
     print_step(writer, step, "\n");
 }
 
@@ -417,6 +417,16 @@ static bool has_reachable_leader(const struct cluster_state *state)
     return false;
 }
 
+/* Return true if no fault keeps the running peers from electing a leader by themselves. */
+static bool is_healed(const struct cluster_state *state)
+{
+    peer_set working = state_running(state);
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (state_has_failed_disk(&state->peer[id])) working &= ~peer_bit(id);
+
+    return state_is_faultless(state) && state_has_quorum(state, PEER_NONE, working);
+}
+
 static void print_expectations(const struct writer *writer, const struct cluster_state *state)
 {
     if (state_running(state) == 0) return; /* an expectation fails if there is nothing to check */
@@ -424,14 +434,23 @@ static void print_expectations(const struct writer *writer, const struct cluster
 
     /* a server's role is only polled, so its plans may not expect a leader */
     if (!state_knows(state, STATE_ROLE) || !program_has(state->program, REPORTS_EACH_CHANGE)) {
-        bool is_healthy =
-            state_is_faultless(state) && state_has_quorum(state, PEER_NONE, state_running(state));
-        if (is_healthy) print_values(writer);
+        if (is_healed(state)) print_values(writer);
         return;
     }
 
     bool is_exact = writer->style.is_exact;
-    if (!state_has_quorum(state, state->leader, find_supporters(state))) {
+    bool has_leader = state_has_quorum(state, state->leader, find_supporters(state));
+
+    /* an election that happens to be under way is nothing that a test should demand */
+    if (!has_leader && is_healed(state) && state_has_timers(state) && writer->count > 0) {
+        enum { ELECTIONS_S = 30 }; /* the preset `watch` needs 3 s for each attempt */
+        print_expectation(
+            writer, (struct step){ .expect = EXPECT_LEADER, .within_ns = ELECTIONS_S * NS_PER_S });
+        print_values(writer);
+        return;
+    }
+
+    if (!has_leader) {
         /* in a run with other timeouts, an election that was still due may be over */
         bool can_elect = state_has_quorum(state, PEER_NONE, state_running(state));
         bool may_spare_peers = writer->drift.lacks_roles;

@@ -1,8 +1,10 @@
 /* viz/input/save.c - chooses the names of the files, and says what was saved. */
 #include "viz/input/save.h"
 
+#include "base/process/spawn.h"
 #include "replay/plan/plan_writer.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -19,6 +21,18 @@ static bool has_suffix(const char *path, const char *suffix)
     return dot != NULL && strcmp(dot, suffix) == 0;
 }
 
+/* Return what the user must type to start Ringside: its name if that is in the PATH, and otherwise
+ * the path by which it was started, such as build/release/ringside after `make run`. */
+static const char *own_name(void)
+{
+    char found[PATH_MAX];
+    struct stat own, other;
+    bool is_in_path = process_find_program("ringside", found) && stat(found, &other) == 0 &&
+                      stat("/proc/self/exe", &own) == 0 && own.st_dev == other.st_dev &&
+                      own.st_ino == other.st_ino;
+    return is_in_path ? "ringside" : program_invocation_name;
+}
+
 static err_t save_plan(struct view *view, const struct viz_options *options,
                        const struct recording *recording, const char *path, struct out *message)
 {
@@ -26,15 +40,16 @@ static err_t save_plan(struct view *view, const struct viz_options *options,
     err_t err = options->write_plan(recording, options->live_directory, path, &saved);
     if (err != ERR_OK) return err;
 
-    snprintf(view->plan_command, sizeof(view->plan_command), "%s", saved.command);
-    if (saved.repeats_failure) {
-        out_add(message, "saved %s; the failure came back in sim", path);
-    } else if (saved.caveat_count == 0) {
-        out_add(message, "saved; repeat it with: %s", saved.command);
-    } else {
-        out_add(message, "saved %s, but %s", path, saved.caveats[0]);
-        if (saved.caveat_count > 1) out_add(message, "; it has more notes");
-    }
+    struct out command = { view->plan_command, sizeof(view->plan_command), 0 };
+    out_shell_word(&command, own_name());
+    out_add(&command, "%s", saved.command + strcspn(saved.command, " "));
+
+    out_add(message, "saved");
+    if (saved.repeats_failure) out_add(message, ", and the failure came back in sim");
+    else if (saved.caveat_count > 0) out_add(message, ", but %s", saved.caveats[0]);
+    if (!saved.repeats_failure && saved.caveat_count > 1) out_add(message, " (more notes inside)");
+
+    out_add(message, "; repeat it with: %s", view->plan_command);
     return ERR_OK;
 }
 

@@ -365,8 +365,13 @@ static const struct log_row {
     { "long commands that look alike are admitted",
       WATCH "at 3s put x " LONG_VALUE "\nat 4s put x " LONG_VALUE "\nat 5s\n", NULL,
       "# Note: some entries were not compared", "in sim" },
-    { "another course is admitted", WATCH "at 3s kill 2\nat 8s\n", WATCH "at 3s kill 1\n",
-      "# Note: in sim, the leaders", "expect term" },
+    { "another course is admitted", WATCH "at 3s kill 2\nat 8s restart 2\nat 9s\n",
+      WATCH "at 3s kill 1\nat 8s restart 1\n", "# Note: in sim, the leaders", "expect term" },
+    { "an election after the last command may differ",
+      WATCH "at 3s put x 1\nat 4s timeout 1\nat 8s\n", WATCH "at 3s put x 1\nat 4s timeout 3\n",
+      "\nexpect value x 1 ", "Note" },
+    { "an election at the end is awaited", WATCH "at 3s put x 1\nat 4s kill 2\nat 4.3s\n", NULL,
+      "\nexpect leader within 30s\nexpect value x 1 ", "no leader" },
 };
 
 #define FAST "cluster 5 preset fast\ntimeout 1\nwait leader 1\n"
