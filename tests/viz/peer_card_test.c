@@ -36,7 +36,7 @@ static void large_card_has_every_field(void **state)
     free(model);
 }
 
-static void votes_matter_less_as_a_leader_ages(void **state)
+static void votes_disappear_soon_after_the_election(void **state)
 {
     UNUSED(state);
     struct model *model = scene_candidate();
@@ -44,21 +44,19 @@ static void votes_matter_less_as_a_leader_ages(void **state)
     uint32_t id = 1;
     while (cluster->peer[id].page.role != CANDIDATE) id++;
     struct model_peer *peer = &cluster->peer[id];
-    assert_int_equal(peer_card_votes(model, id), VOTES_COUNTED);
+    assert_true(peer_card_has_votes(model, id));
 
     peer->page.role = LEADER;
     peer->page.timer_started_ns = cluster->time_ns;
     state_derive(cluster);
-    assert_int_equal(peer_card_votes(model, id), VOTES_COUNTED);
-
-    cluster->time_ns += 5 * NS_PER_S;
-    assert_int_equal(peer_card_votes(model, id), VOTES_CURRENT);
+    assert_true(peer_card_has_votes(model, id));
 
     peer->process.paused = 1;
-    assert_int_equal(peer_card_votes(model, id), VOTES_OLD);
+    assert_false(peer_card_has_votes(model, id));
 
-    peer->process.alive = 0;
-    assert_int_equal(peer_card_votes(model, id), VOTES_NONE);
+    peer->process.paused = 0;
+    cluster->time_ns += 5 * NS_PER_S;
+    assert_false(peer_card_has_votes(model, id));
     free(model);
 }
 
@@ -82,7 +80,7 @@ int main(void)
 {
     frames_open();
     GROUP_TEST(large_card_has_every_field);
-    GROUP_TEST(votes_matter_less_as_a_leader_ages);
+    GROUP_TEST(votes_disappear_soon_after_the_election);
     GROUP_TEST(variables_have_the_names_of_figure_2);
     int result = group_run("peer card");
     frames_close();

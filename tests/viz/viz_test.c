@@ -390,7 +390,7 @@ static void filter_is_visible(void **state)
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, " /becomes candidate  hidden: routine events (f detail)"));
     assert_non_null(strstr(text, "detail off: "));
-    assert_non_null(strstr(text, " lanes  numbers  log  faults"));
+    assert_non_null(strstr(text, " links  log  (Tab: 5 more)"));
     free(text);
     free(view);
     free(model);

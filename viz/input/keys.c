@@ -327,6 +327,17 @@ static void show_pane_of_key(struct view *view, wint_t key)
     if (shown != PANE_COUNT) view_show_pane(view, shown);
 }
 
+/* `k` selects the previous peer, as in vi. That is easy to overlook if the user has meant `K`. */
+static void suggest_kill(struct view *view)
+{
+    bool can_kill = !view->replay && !view->past && !strip_is_active(view);
+    if (!can_kill || view->pane != PANE_CLUSTER) return;
+
+    char text[96];
+    snprintf(text, sizeof(text), "k has selected peer %u; to kill, press K", view->selected);
+    view_show_message(view, true, text);
+}
+
 /* Handle a key that the prompt, the help page and the lesson have not used. */
 static void handle_dashboard_key(struct view *view, const struct model *model, bool is_function_key,
                                  wint_t key)
@@ -339,6 +350,7 @@ static void handle_dashboard_key(struct view *view, const struct model *model, b
         bool is_available = found != VIEW_HARM || view->harm != HARM_NONE;
         if (is_available) {
             view_key(view, model, found);
+            if (!is_function_key && key == 'k') suggest_kill(view);
             return;
         }
     }

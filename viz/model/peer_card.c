@@ -38,31 +38,30 @@ struct card_text peer_card_field(const struct cluster_state *cluster, uint32_t i
     return card;
 }
 
-static enum card_votes leader_votes(const struct model *model, uint32_t id)
+static bool has_just_won(const struct model *model, uint32_t id)
 {
     const struct cluster_state *cluster = &model->cluster;
-    if (summary_is_stale_leader(cluster, id)) return VOTES_OLD;
-    /* after the noop, a prominent count would be mistaken for acknowledgments */
-    if (entries_has_client_entry(model, id)) return VOTES_OLD;
+    if (summary_is_stale_leader(cluster, id)) return false;
+    /* after the noop, votes would be mistaken for acknowledgments */
+    if (entries_has_client_entry(model, id)) return false;
 
     /* a lease or a joint configuration says more about a leader than its election */
-    if (quorum_authority(cluster, id, true).text[0] != '\0') return VOTES_CURRENT;
+    if (quorum_authority(cluster, id, true).text[0] != '\0') return false;
 
     /* a leader last started its timer when it became a candidate */
     uint64_t started_ns = MIN_OF(cluster->peer[id].page.timer_started_ns, cluster->time_ns);
-    return cluster->time_ns - started_ns < VOTES_COUNTED_NS ? VOTES_COUNTED : VOTES_CURRENT;
+    return cluster->time_ns - started_ns < VOTES_COUNTED_NS;
 }
 
-enum card_votes peer_card_votes(const struct model *model, uint32_t id)
+bool peer_card_has_votes(const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    if (!peer->process.alive || peer->page.role == FOLLOWER) return VOTES_NONE;
-    if (peer->page.votes == 0) return VOTES_NONE; /* users' nodes do not report their votes */
-    if (state_has_reconfigured(&model->cluster, id)) return VOTES_NONE;
+    if (!peer->process.alive || peer->process.paused) return false;
+    if (peer->page.votes == 0) return false; /* users' nodes do not report their votes */
+    if (state_has_reconfigured(&model->cluster, id)) return false;
 
-    if (peer->process.paused) return VOTES_OLD;
-    if (peer->page.role == LEADER) return leader_votes(model, id);
-    return role_is_campaigning(peer->page.role) ? VOTES_COUNTED : VOTES_OLD;
+    if (peer->page.role == LEADER) return has_just_won(model, id);
+    return role_is_campaigning(peer->page.role);
 }
 
 struct card_ballot peer_card_ballot(const struct cluster_state *cluster, uint32_t id)

@@ -20,15 +20,9 @@ struct card_text {
 struct card_text peer_card_field(const struct cluster_state *cluster, uint32_t id,
                                  enum card_field field);
 
-/* How much the votes that a peer has received still matter. Each value includes the ones before it,
- * so a picture compares it with the least one for which it has room. */
-enum card_votes {
-    VOTES_NONE,    /* the peer has no votes to show */
-    VOTES_OLD,     /* the peer is paused or stale, or has served a client since it won */
-    VOTES_CURRENT, /* the election is the last thing that has happened to the peer */
-    VOTES_COUNTED  /* the peer is a candidate, or has won within the last few seconds */
-};
-enum card_votes peer_card_votes(const struct model *model, uint32_t id);
+/* Return true if the peer asks for votes, or has won within the last few seconds. Later, its votes
+ * would be mistaken for the peers that support it now. */
+bool peer_card_has_votes(const struct model *model, uint32_t id);
 
 /* A peer's part as a voter in its current term. At most one member is not 0. */
 struct card_ballot {

@@ -165,7 +165,11 @@ static const char *find_obstacle(const struct cluster_state *cluster,
 
     bool is_sole_voter = peer_count(state_voters(cluster, entry->leader)) == 1;
     bool has_failed_disk = cluster->peer[cluster->leader].page.disk_errno != 0;
-    return spread.missing > 0 || is_sole_voter || has_failed_disk ? " for a disk" : " for replies";
+    if (spread.missing > 0 || is_sole_voter || has_failed_disk) return " for a disk";
+
+    /* beside "on 5 of 5 peers", missing replies would sound like a contradiction */
+    bool is_everywhere = spread.copies == state_voters(cluster, entry->leader);
+    return is_everywhere ? " for the commit" : " for replies";
 }
 
 /* Return true if an entry that may not be committed yet has taken the index in its leader's log. */

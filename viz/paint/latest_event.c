@@ -110,8 +110,9 @@ void paint_latest(const struct area *area, const struct model *model, const stru
 
     make_sentence(&sentence, area, line, model, view);
     if (sentence.ink == INK_BAD) {
-        /* in a single row, the text needs all columns */
-        int x = area->rows == 1
+        /* if rows are scarce, the text needs all columns */
+        size_t beside_time = (size_t)(area->columns - TIME_WIDTH - 2);
+        int x = area->rows == 1 || sentence_rows(sentence.text, beside_time) > area->rows
                     ? 0
                     : put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
         struct area rest = area_part(area, 0, x, area->rows, area->columns - x);

@@ -275,7 +275,7 @@ bool paint_peers(const struct area *area, const struct model *model, const struc
 /* Draw the role and the term of each peer in one row. */
 void paint_peer_strip(const struct area *row, const struct model *model, const struct view *view);
 /* Return the width of the peer table, which is at most `columns`. */
-int peers_columns(int columns);
+int peers_columns(int columns, const struct model *model);
 /* Draw the logs next to the table of peers, and their legend on `edge`. Return the column of `edge`
  * at which the legend begins. */
 int paint_table_logs(const struct area *area, const struct area *edge, const struct model *model,

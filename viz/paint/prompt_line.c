@@ -173,6 +173,7 @@ static void paint_message(const struct area *area, const struct view *view)
 
 static void paint_welcome(const struct area *row)
 {
+    put_fill(row, 0, 0, row->columns, INK_PLAIN, L' ');
     put_text(row, 0, 1, INK_QUIET,
              "New here? The help has five things to try, and \"ringside learn\" has lessons.");
 }

@@ -75,6 +75,7 @@ bool paint_step_down_offer(const struct area *area, const struct model *model,
     int length = snprintf(label, sizeof(label), "explain why leader %u stepped down", event->self);
     if ((int)wcslen(view->message) + length + 2 * GAP > area->columns) return false;
 
+    if (view->message[0] == L'\0') put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     offer_explanation(area, label);
     return true;
 }

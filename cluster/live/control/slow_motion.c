@@ -18,6 +18,8 @@ enum { SLOWEST_PPM = PPM / 500 }; /* at this rate, a message already takes five 
  * for three trips. The fastest votes return within two thirds of one trip. */
 #define VOTE_TRIP_NS (2250 * NS_PER_MS)
 #define EMPTY_ENTRY_TRIP_NS (500 * NS_PER_MS)
+/* If an election fails, the next ones show nothing new. Each is over within four trips. */
+#define REPEATED_VOTE_TRIP_NS (350 * NS_PER_MS)
 
 /* The budget. Messages can cause each other forever, so a long change counts as several. */
 enum { CHANGES_MAX = 5, CHANGE_TRIPS_MAX = 12 };
@@ -27,6 +29,7 @@ struct slow_motion {
     struct slow_motion_wishes *wishes;
     unsigned requests_seen;
     unsigned changes_shown; /* to their end, since the user's last action */
+    uint64_t first_term;    /* of the first election since that action or the last leader; or 0 */
     bool has_clock; /* this module has set the clock's rate and stop, and not yet undone that */
 
     /* These are cluster times. */
@@ -85,10 +88,22 @@ static bool reaches_quorum(const struct cluster *cluster, uint32_t peer)
     return configuration_has_quorum(&view.configuration, reached);
 }
 
+static void pace_election(struct slow_motion *slow, const struct trace_event *candidacy,
+                          uint64_t trip_ns)
+{
+    if (slow->first_term == 0) slow->first_term = candidacy->term;
+
+    if (candidacy->term == slow->first_term)
+        slow->pace = (struct pace){ VOTE_TRIP_NS, candidacy->time_ns + 2 * trip_ns };
+    else slow->pace = (struct pace){ REPEATED_VOTE_TRIP_NS, candidacy->time_ns + 4 * trip_ns };
+}
+
 void slow_motion_see(struct slow_motion *slow, const struct trace_event *event)
 {
-    if (trace_has(event->kind, IS_ACTION) || event->kind == TRACE_TIMEOUT_FORCED)
+    if (trace_has(event->kind, IS_ACTION) || event->kind == TRACE_TIMEOUT_FORCED) {
         slow->changes_shown = 0;
+        slow->first_term = 0;
+    }
 
     if (!slow_motion_shows(event)) return;
 
@@ -99,9 +114,12 @@ void slow_motion_see(struct slow_motion *slow, const struct trace_event *event)
     uint64_t trip_ns = find_trip_ns(cluster);
     slow->changed_ns = MAX_OF(slow->changed_ns, event->time_ns + (probes ? trip_ns : 0));
 
-    if (has_won) slow->pace = (struct pace){ EMPTY_ENTRY_TRIP_NS, event->time_ns + 3 * trip_ns };
+    if (has_won) {
+        slow->pace = (struct pace){ EMPTY_ENTRY_TRIP_NS, event->time_ns + 3 * trip_ns };
+        slow->first_term = 0;
+    }
     if (event->kind == TRACE_BECAME_CANDIDATE && reaches_quorum(cluster, event->self))
-        slow->pace = (struct pace){ VOTE_TRIP_NS, event->time_ns + 2 * trip_ns };
+        pace_election(slow, event, trip_ns);
 }
 
 /* Return the cluster time at which the next election timer runs out, or TIME_NEVER. Users' nodes

@@ -47,6 +47,14 @@ static void add_point(struct out *out, const struct diagnosis *diagnosis)
         finding_add_clause(out, &diagnosis->findings[0], false);
 }
 
+static peer_set find_blocked(const struct diagnosis *diagnosis, uint32_t finding_count)
+{
+    peer_set blocked = 0;
+    for (uint32_t i = 0; i < finding_count && diagnosis->source == SOURCE_FINDINGS; i++)
+        if (finding_blocks(diagnosis->findings[i].kind)) blocked |= diagnosis->findings[i].peers;
+    return blocked;
+}
+
 struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
                                           const struct cluster_state *state)
 {
@@ -59,6 +67,8 @@ struct stall_report stall_report_of_facts(const struct cluster_facts *facts,
     diagnosis_put_in_words(&diagnosis, &text);
     snprintf(report.cause, sizeof(report.cause), "%s", text.cause);
     add_point(&(struct out){ report.point, sizeof(report.point), 0 }, &diagnosis);
+    report.blocked = find_blocked(&diagnosis, diagnosis.cause_count);
+    report.blocked_in_point = find_blocked(&diagnosis, 1);
 
     struct out details = { report.details, sizeof(report.details), 0 };
     for (uint32_t i = 0; i < text.detail_count; i++) out_add(&details, "%s\n", text.details[i]);
@@ -72,5 +82,6 @@ void stall_report_fit(struct stall_report *report, int columns)
     bool has_point = report->point[0] != '\0' && text_width(report->point) <= columns;
     snprintf(report->cause, sizeof(report->cause), "%s",
              has_point ? report->point : "progress has stalled");
+    report->blocked = has_point ? report->blocked_in_point : 0;
     report->is_abridged = true;
 }

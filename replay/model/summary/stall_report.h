@@ -14,9 +14,10 @@ struct stall_report {
     enum cluster_progress progress;
     char cause[DIAGNOSIS_LINE_SIZE];
     char point
-        [DIAGNOSIS_LINE_SIZE];    /* the cause in a few words, for a narrow screen; may be empty */
-    bool is_abridged;             /* stall_report_fit has replaced the cause */
-    char details[VIOLATION_TEXT]; /* each line ends with a newline, unless it is cut off */
+        [DIAGNOSIS_LINE_SIZE]; /* the cause in a few words, for a narrow screen; may be empty */
+    peer_set blocked, blocked_in_point; /* the peers whose obstacles these two texts name */
+    bool is_abridged;                   /* stall_report_fit has replaced the cause */
+    char details[VIOLATION_TEXT];       /* each line ends with a newline, unless it is cut off */
 };
 
 /* Diagnose a cluster. Both arguments describe the same moment. */

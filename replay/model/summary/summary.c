@@ -290,8 +290,10 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "Peer %u leads", state->leader);
         if (state_peer_knows(leader, STATE_TERM))
             out_add(&out, " term %" PRIu64, leader->page.term);
-        if (leader->process.paused) out_add(&out, ", but is paused");
-        else if (!can_reach_majority(state, state->leader))
+
+        bool is_news = !peer_in(summary->blocked, state->leader);
+        if (is_news && leader->process.paused) out_add(&out, ", but is paused");
+        else if (is_news && !can_reach_majority(state, state->leader))
             out_add(&out, ", but %s", cut_texts[cut_of(state, state->leader)][0]);
         out_add(&out, ".");
     } else if (waiting > 0) out_add(&out, "The peers are starting.");
@@ -648,6 +650,7 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
 
     peer_set working = state_running(state) & ~failing;
     summary->count = 0;
+    summary->blocked = 0;
 
     /* a diagnosis takes the view of one peer, which suggests that the others have a majority */
     bool is_split = names_stall && is_split_into_minorities(state);
@@ -657,6 +660,10 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
         out_add(&out, "No side has a majority.");
     } else if (summary->is_stalled) {
         describe_stall(summary, stall);
+        summary->blocked = stall->blocked;
+        paused &= ~stall->blocked;
+        dead &= ~stall->blocked;
+
         /* the whole cause names those that matter */
         if (!stall->is_abridged) dead = paused = failing = slow = 0;
     }

@@ -14,8 +14,9 @@
 
 enum { SUMMARY_SENTENCES = 21, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {
-    uint32_t count;  /* at least 1 */
-    bool is_stalled; /* the first sentence is the cause of a stall, or a failure */
+    uint32_t count;   /* at least 1 */
+    bool is_stalled;  /* the first sentence is the cause of a stall, or a failure */
+    peer_set blocked; /* the first sentence has said what hinders these peers */
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
 };
 /* `stall` is NULL in lessons, which explain their stalls themselves. */

@@ -172,9 +172,11 @@ static void lowercase_keys_suggest_the_capital(void **state)
     static const struct {
         const char *key;
         const wchar_t *message;
-    } rows[] = { { "p", L"to partition, press P" }, { "x", L"to cut, press X" },
-                 { "h", L"to heal, press H" },      { "u", L"to dup, press U" },
-                 { "J", L"J has no effect" },       { "k", L"" } };
+    } rows[] = {
+        { "p", L"to partition, press P" }, { "x", L"to cut, press X" },
+        { "h", L"to heal, press H" },      { "u", L"to dup, press U" },
+        { "J", L"J has no effect" },       { "k", L"k has selected peer 5; to kill, press K" }
+    };
     UNUSED(state);
     struct model *model = scene_steady();
     state_derive(&model->cluster);
@@ -184,7 +186,6 @@ static void lowercase_keys_suggest_the_capital(void **state)
         assert_int_equal(wcsncmp(view->message, rows[i].message, wcslen(rows[i].message)), 0);
         assert_string_equal(view->outgoing, "");
     }
-    assert_int_equal(view->message[0], 0); /* k shows no message */
     free(view);
     free(model);
 }
@@ -292,7 +293,8 @@ static void click_selects_the_item_under_the_pointer(void **state)
         }
     assert_int_equal(peers, peers_up_to(model->cluster.slots));
     assert_true(links >= 20);
-    assert_int_equal(panes, (1u << PANE_COUNT) - 1);
+    assert_int_equal(panes,
+                     1u << PANE_EVENTS | 1u << PANE_CLUSTER | 1u << PANE_LINKS | 1u << PANE_LOG);
     assert_true(keys > 20);
     assert_null(hits_find(&hits, 99, 3));
     delwin(window);

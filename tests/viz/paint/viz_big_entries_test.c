@@ -288,8 +288,7 @@ static void narrow_log_explains_its_newest_entry(void **state)
     struct view *view = new_view(model, false);
     add_entry_line(model->texts, 1,
                    &(struct preview_entry){ .index = 6, .term = 5, .text = "noop" });
-    static const char *const legends[] = { "( ) not on disk", "[ ] awaiting commit",
-                                           "noop: empty entry" };
+    static const char *const legends[] = { "(not on disk)", "[uncommitted]", "term, command" };
     for (size_t i = 0; i < COUNT(legends); i++) {
         for (uint32_t id = 1; id <= 5; id++) {
             model->cluster.peer[id].page.last_index = 6;

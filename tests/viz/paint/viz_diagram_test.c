@@ -305,6 +305,20 @@ static void wall_says_whether_a_majority_is_running(void **state)
     free(model);
 }
 
+static void table_shows_the_sides_of_a_partition(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 7);
+    assert_shows(model, "side", false);
+
+    for (uint32_t a = 1; a <= 4; a++)
+        for (uint32_t b = 5; b <= 7; b++)
+            model->cluster.link[a][b].rule.cut = model->cluster.link[b][a].rule.cut = 1;
+    assert_shows(model, " 4 A     follower", true);
+    assert_shows(model, " 5 B     follower", true);
+    free(model);
+}
+
 static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
 {
     UNUSED(state);
@@ -315,7 +329,7 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "timeout or votes", false);
     assert_shows(model, "commit 2  vote: 2", true);
-    assert_shows(model, "term 1 ● ● ● ● ●", true);
+    assert_shows(model, "●", false);
     free(model);
     model = scene_led_by(2, 7);
     assert_shows(model, "timeout or votes", true); /* the sidebar has no room for seven peers */
@@ -477,7 +491,7 @@ static void legend_names_lost_messages_and_cut_links(void **state)
     free(model);
 }
 
-static void votes_stay_on_the_cards_after_an_election(void **state)
+static void votes_leave_the_cards_soon_after_an_election(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
@@ -490,7 +504,7 @@ static void votes_stay_on_the_cards_after_an_election(void **state)
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "elected", false);
-    assert_shows(model, "votes ● ● ○", true);
+    assert_shows(model, "●", false); /* they would look like its supporters */
     assert_shows(model, "voted for 2", true);
     assert_shows(model, "has not voted", true);
     free(model);
@@ -550,10 +564,11 @@ int main(void)
         cmocka_unit_test(idle_link_shows_one_heartbeat_at_a_time),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),
-        cmocka_unit_test(votes_stay_on_the_cards_after_an_election),
+        cmocka_unit_test(votes_leave_the_cards_soon_after_an_election),
         cmocka_unit_test(outline_has_the_name_and_the_role_on_its_edge),
         cmocka_unit_test(wall_separates_the_sides_and_moves_no_neighbors),
         cmocka_unit_test(small_screen_lists_the_logs_next_to_the_diagram),
+        cmocka_unit_test(table_shows_the_sides_of_a_partition),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),
         cmocka_unit_test(split_vote_shows_the_deciding_vote),

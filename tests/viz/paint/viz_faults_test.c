@@ -260,7 +260,7 @@ static void active_links_come_first_and_the_rest_are_counted(void **state)
     char *text = frame_text(model, view, 80, 24);
     const char *active = strstr(text, " 5 > 4 "), *idle = strstr(text, " 1 > 2 ");
     assert_true(active != NULL && idle != NULL && active < idle);
-    assert_non_null(strstr(idle, " 18 more links (z zoom)"));
+    assert_non_null(strstr(idle, " 17 more links (z zoom)"));
     free(text);
     free(view);
     free(model);
@@ -279,6 +279,7 @@ static void small_panes_count_the_rows_that_they_omit(void **state)
         model->cluster.link[from][5] = (struct model_link){ .rule.cut = true, .dropped = 1 };
     model->cluster.link[4][5].held = 1;
     type_keys(view, model, "\xf4");
+    model->cluster.link[5][1].rule.cut = true;
     text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, " with faults (z zoom)"));
     assert_non_null(strstr(text, " 4 > 5 ")); /* idle links don't displace an active one */

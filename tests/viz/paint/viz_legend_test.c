@@ -42,7 +42,10 @@ static void assert_item(const struct legend_row *row, const char *plan, bool is_
     replay.view->theme.ascii = false;
     recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
     type_keys(replay.view, replay.model, row->keys);
-    for (size_t i = 0; i < COUNT(sizes); i++) {
+
+    /* the small home screen has only the diagram's legend */
+    bool is_sidebar = strncmp(row->name, "sidebar", strlen("sidebar")) == 0;
+    for (size_t i = is_sidebar; i < COUNT(sizes); i++) {
         char *frame = frame_text(replay.model, replay.view, sizes[i][0], sizes[i][1]);
         if ((strstr(frame, row->item) != NULL) != is_shown)
             fail_msg("%s '%s' in:\n%s", is_shown ? "no" : "unexpected", row->item, frame);

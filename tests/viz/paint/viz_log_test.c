@@ -151,7 +151,7 @@ static void click_selects_an_entry(void **state)
     type_keys(view, model, "\xf9");
     WINDOW *window = newpad(24, 80);
     paint_frame(window, model, view, &hits);
-    const struct hit *column = hits_find(&hits, 3, 64), *row = hits_find(&hits, 14, 40);
+    const struct hit *column = hits_find(&hits, 3, 64), *row = hits_find(&hits, 15, 40);
     assert_int_equal(column->kind, HIT_ENTRY);
     mouse_click(view, model, column, false);
     assert_int_equal(log_selection(view, model), 11);

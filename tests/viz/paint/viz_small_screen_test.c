@@ -46,7 +46,7 @@ static void last_frame_has_its_phrase(void **state)
     if (strstr(frame, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, frame);
 }
 
-static void failure_fits_in_its_row(void **state)
+static void failure_fits_in_its_rows(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file(
@@ -54,9 +54,9 @@ static void failure_fits_in_its_row(void **state)
     const char *recording = sandbox_path("a.rec");
     RUN("sim", plan, "--bug", "read-without-quorum", "--no-shrink", "--record", recording);
 
-    assert_contains(
-        RUN("play", recording, "--dump", "cluster", "--size", "80x24").out,
-        "\n not linearizable: get x on peer 1 returned old after put x new had succeeded\n");
+    assert_contains(RUN("play", recording, "--dump", "cluster", "--size", "80x24").out,
+                    " not linearizable: get x on peer 1 returned old after put x new had\n"
+                    "           succeeded; the answer came at ");
 }
 
 /* A peer's mouse target is one row high in the table and in the logs, and higher on a card. */
@@ -160,7 +160,7 @@ static void status_row_shows_one_result_whole(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        IN_SANDBOX(failure_fits_in_its_row),
+        IN_SANDBOX(failure_fits_in_its_rows),
         cmocka_unit_test(each_size_has_either_cards_or_the_table),
         cmocka_unit_test(side_without_enough_running_voters_is_no_majority),
         cmocka_unit_test(crashed_peers_are_not_called_dead),

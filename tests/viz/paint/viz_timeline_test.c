@@ -99,7 +99,7 @@ static void bar_is_labeled(void **state)
             (struct timeline_cell){ .term = (uint64_t)term % 16, .has_leader = term != '.' };
         add_events(&model->timeline, row->marks[MIN_OF(i, strlen(row->marks) - 1)]);
     }
-    view_show_message(view, true, "this does not cover the marks");
+    if (row->rows > 1) view_show_message(view, true, "this does not cover the marks");
     assert_shown(model, view, row->rows, row->shown);
     free(view);
     free(model);
@@ -113,8 +113,8 @@ static void band_has_the_color_of_its_term(void **state)
     WINDOW *window = newpad(24, 80);
     view->theme.scheme = VIZ_256;
     paint_frame(window, model, view, NULL);
-    assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 7)), ink_pair(&view->theme, INK_QUIET));
-    assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 55)),
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, 22, 7)), ink_pair(&view->theme, INK_QUIET));
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, 22, 55)),
                      ink_pair(&view->theme, ink_of_term(model, 3)));
     delwin(window);
     free(view);

@@ -100,7 +100,7 @@ static json_t *removed_json(const struct model *model, uint32_t id, uint64_t ind
 static void describe_votes(struct out *out, const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    if (peer_card_votes(model, id) >= VOTES_CURRENT) {
+    if (peer_card_has_votes(model, id)) {
         out_add(out, peer->page.role == PRE_CANDIDATE ? "yes: " : "votes: ");
         out_peers(out, state_votes(peer));
         if (state_rejections(peer) != 0) out_add(out, " · no: ");
@@ -225,7 +225,7 @@ static void add_note(json_t *json, const struct model *model, const struct view 
 
     if (authority.text[0] != '\0') {
         json_object_set_new(json, "note", json_string(authority.text));
-    } else if (peer_card_votes(model, id) >= VOTES_CURRENT) {
+    } else if (peer_card_has_votes(model, id)) {
         bool are_pre_votes = cluster->peer[id].page.role == PRE_CANDIDATE;
         json_object_set_new(json, "note", json_string(are_pre_votes ? "yes" : "votes"));
         json_object_set_new(json, "votes", votes_json(cluster, id));

@@ -19,7 +19,7 @@ bool card_is_counting_votes(const struct model *model, const struct view *view, 
     const struct status_page *page = &model->cluster.peer[id].page;
     if (page->role == LEADER && highlight_is_about_copies(view, page->last_index)) return false;
 
-    return peer_card_votes(model, id) == VOTES_COUNTED;
+    return peer_card_has_votes(model, id);
 }
 
 unsigned card_changed_rows(const struct model *model, uint32_t id)
@@ -382,25 +382,6 @@ static bool paint_own_vote(const struct card *card, const struct area *body, int
     return true;
 }
 
-/* Draw the votes that a peer has received from column x, or its own vote if it has none. */
-static void paint_vote_row(const struct card *card, const struct area *body, int y, int x)
-{
-    if (peer_card_votes(card->model, card->id) == VOTES_NONE) {
-        paint_own_vote(card, body, y, x);
-        return;
-    }
-
-    int peers = (int)card->model->cluster.slots, room = body->columns - x;
-    int word = peers + (int)strlen("votes ") <= room ? (int)strlen("votes ") : 0;
-    int pitch = vote_pitch(card, room - word);
-    int width = peers <= room ? pitch * (peers - 1) + 1 : (int)strlen("10/15");
-    if (width > room) return;
-
-    struct area row = area_part(body, y, x - 1, 1, word + width + 2);
-    put_text(&row, 0, 0, INK_QUIET, " %-*s", row.columns, word > 0 ? "votes" : "");
-    put_votes(&row, 0, 1 + word, width, card->model, card->id, pitch);
-}
-
 /* The timers decide who ends a split vote, so a candidate shows both its timer and its votes. */
 static void paint_small_candidate(const struct card *card, const struct area *body, int x)
 {
@@ -425,7 +406,7 @@ static bool paint_small_authority(const struct card *card, const struct area *bo
         return paint_authority(card, body, 1, x + 1);
     }
 
-    paint_vote_row(card, body, 1, paint_term(card, body, 1) + 1);
+    paint_term(card, body, 1);
     return paint_authority(card, body, 2, 0);
 }
 
@@ -447,21 +428,18 @@ static void paint_small_body(const struct card *card, const struct area *body)
     else if (state_chosen_candidate(cluster, card->id) == 0)
         end = paint_commit_index(card, body, 2, 0);
 
-    if (peer_card_votes(card->model, card->id) == VOTES_NONE) {
-        /* after a long label, the vote takes the end of the timer */
-        struct area timer = *body;
-        if (!paint_own_vote(card, body, 2, end)) {
-            timer.columns -= (int)strlen(" o2");
-            paint_own_vote(card, body, 1, timer.columns + 1);
-        }
-        paint_timer(card, &timer, 1, x);
-    } else if (!paint_votes(card, body, 1, x)) {
-        /* below the replies, symbols would be mistaken for acknowledgments */
-        struct area rest = area_part(body, 2, end, 1, body->columns + 1 - end);
-        uint32_t votes = peer_count(state_votes(&cluster->peer[card->id]));
-        if (paint_replies(card, body, 1, x)) put_text(&rest, 0, 0, INK_QUIET, "%u votes ", votes);
-        else paint_vote_row(card, body, 1, x);
+    if (cluster->peer[card->id].page.role == LEADER && cluster->peer[card->id].process.alive) {
+        if (!paint_votes(card, body, 1, x)) paint_replies(card, body, 1, x);
+        return;
     }
+
+    /* after a long label, the vote takes the end of the timer */
+    struct area timer = *body;
+    if (!paint_own_vote(card, body, 2, end)) {
+        timer.columns -= (int)strlen(" o2");
+        paint_own_vote(card, body, 1, timer.columns + 1);
+    }
+    paint_timer(card, &timer, 1, x);
 }
 
 /* The main row has the timer, a leader's votes or replicas, or else the length of the log. A
@@ -477,8 +455,7 @@ static void paint_body(const struct card *card, const struct area *body)
     int x = paint_term(card, body, term_row) + 2;
     bool has_commit = paint_commit_index(card, body, term_row, x) > 0;
     bool has_votes = paint_votes(card, body, votes_row, 0);
-    if (!has_votes) paint_vote_row(card, body, term_row + 1, 0);
-    else if (label_row > term_row + 1) paint_own_vote(card, body, term_row + 1, 0);
+    if (!has_votes || label_row > term_row + 1) paint_own_vote(card, body, term_row + 1, 0);
 
     bool has_timer = paint_timer(card, body, main_row, 0);
     bool is_full = has_timer || has_votes || paint_authority(card, body, main_row, 0) ||
@@ -553,7 +530,7 @@ static void paint_big_body(const struct card *card, const struct area *body)
     bool has_timer = paint_timer(card, body, details + 1, 0);
     if (has_votes) return;
 
-    paint_vote_row(card, body, details + 2 * has_label, 0);
+    paint_own_vote(card, body, details + 2 * has_label, 0);
     if (has_timer || paint_authority(card, body, details + 1, 0)) return;
 
     bool has_replies = !has_label && paint_replies(card, body, details + 1, 0);

@@ -120,7 +120,7 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
-        if (peer_card_votes(model, id) == VOTES_NONE) continue;
+        if (!peer_card_has_votes(model, id)) continue;
         peer_set answered = state_votes(peer) | state_rejections(peer);
         bool is_missing = (state_voters(cluster, id) & ~answered) != 0;
         if (highlight_invalid_voter(view, model, id) != 0)

@@ -17,13 +17,20 @@ static uint32_t count_waiting(const struct model *model)
     return count;
 }
 
-/* Draw the names of all panes. */
+/* Draw the names of the panes. A narrow screen names only those that a beginner needs. */
 static void paint_tabs(const struct area *area, const struct model *model, const struct view *view)
 {
     uint32_t waiting = count_waiting(model);
     bool has_keys = area->columns >= LONG_LABEL_COLUMNS;
     int x = 0;
+    unsigned hidden = 0;
     for (unsigned i = 0; i < PANE_COUNT; i++) {
+        bool is_in_use = i == view->pane || (i == PANE_PENDING && waiting > 0);
+        if (!has_keys && !pane_rows[i].is_basic && !is_in_use) {
+            hidden++;
+            continue;
+        }
+
         int begin = x;
         if (has_keys) x = put_text(area, 0, x, INK_PLAIN, " F%u", pane_rows[i].function_key);
         x = put_text(area, 0, x, INK_QUIET, " %s ", pane_titles[i]);
@@ -33,7 +40,7 @@ static void paint_tabs(const struct area *area, const struct model *model, const
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
         x += has_keys;
     }
-    if (!has_keys) put_either(area, 0, x, INK_QUIET, "(Tab key)", "(Tab)");
+    if (!has_keys) put_text(area, 0, x, INK_QUIET, " (Tab: %u more)", hidden);
 }
 
 /* Starting at column x, report which events are hidden from the events pane. Return false if none
@@ -99,7 +106,7 @@ static int paint_table(const struct layout *layout, const struct model *model,
 {
     const struct area *box = &layout->part[AREA_TABLE], *rule = &layout->part[AREA_RULE];
     struct area inside = *box, edge = area_part(rule, 0, 1, rule->rows, rule->columns - BORDERS);
-    int width = peers_columns(box->columns - box->columns / 3);
+    int width = peers_columns(box->columns - box->columns / 3, model);
     if (layout->has_boxes) {
         inside = put_box(box, INK_FAINT);
         edge = area_part(&inside, inside.rows, 0, 1, inside.columns);

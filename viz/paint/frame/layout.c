@@ -160,12 +160,15 @@ static struct claim tabs_height(const struct screen *screen)
     return (struct claim){ .min = !has(screen, HELP) };
 }
 
+/* The latest event has one row, but most failures need two. */
+static struct claim event_height(const struct screen *screen)
+{
+    return (struct claim){ .min = 1 + (screen->model->cluster.page.violations > 0) };
+}
+
 static struct claim latest_height(const struct screen *screen)
 {
-    /* most safety rules need two rows, but a small diagram has none to spare */
-    bool is_roomy = screen->rows >= ROOMY_SCREEN;
-    bool has_rule = screen->model->cluster.page.violations > 0 && (is_roomy || !has(screen, HOME));
-    return (struct claim){ .min = has(screen, EXPLAINED) ? 0 : 1 + has_rule };
+    return has(screen, EXPLAINED) ? (struct claim){ 0 } : event_height(screen);
 }
 
 static struct claim headline_height(const struct screen *screen)
@@ -261,6 +264,9 @@ static const struct arrangement {
       { STACK(TABS, { BY(tall_home_height), DIAGRAM_AND_LOGS },
               { REST(LIST_ROWS), STACK(EVENTS) }) } },
     { HOME, MANY | LESSON, 0, 0, BOXED,
+      { STACK(TABS, { BY(short_home_height), DIAGRAM_AND_LOGS },
+              { AREA_LATEST, BY(event_height) }) } },
+    { HOME, MANY | LESSON, 0, 0, BOXED,
       { STACK(TABS, { BY(short_home_height), DIAGRAM_AND_LOGS }, { AREA_LATEST, ONE_ROW }) } },
     { GRAPHS, HELP, 0, 0, BOXED, { STACK(TABS, PANE) } },
 
@@ -343,8 +349,11 @@ static int place_bottom(struct area *part, const struct screen *screen, const st
     int columns = all->columns, y = all->rows - 1, lesson = strip_rows(view, all);
     bool is_busy = view->message[0] != L'\0' || (has_writes(view) && !has(screen, HELP));
     bool has_labels = !has(screen, BIG) && all->rows >= (lesson > 0 ? ROOMY_SCREEN : MEDIUM_SCREEN);
-    /* lessons and the help need the room, so their timeline also uses the idle status row */
-    bool is_shared = lesson > 0 || has(screen, HELP);
+
+    /* Where rows are scarce, the timeline and the status take turns in one row. In a recording,
+     * the timeline matters too much for that. */
+    bool is_scarce = all->rows < MEDIUM_SCREEN && !view->replay && !has(screen, BIG);
+    bool is_shared = lesson > 0 || has(screen, HELP) || is_scarce;
 
     int rows = 1 + has_labels + !is_shared;
     if (lesson > 0 && has(screen, BIG)) rows = is_busy; /* a slide has no timeline */
@@ -541,7 +550,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     base.part[AREA_TIMELINE].rows = 0;
 
     screen.traits |= EXPLAINED;
-    layout = arrange(&base, &screen, all, y, MIN_OF(end - y, 1 + is_small));
+    int covered = 1 + is_small + (is_small && !view->replay); /* the last one is the legend */
+    layout = arrange(&base, &screen, all, y, MIN_OF(end - y, covered));
     layout.part[AREA_LATEST].rows = 0;
     return layout;
 }

@@ -9,13 +9,19 @@
 #include <string.h>
 
 const struct pane_row pane_rows[PANE_COUNT] = {
-    [PANE_EVENTS] = { .function_key = 2, .page_columns = 48, .paint = paint_events, .hints = "f/" },
+    [PANE_EVENTS] = { .function_key = 2,
+                      .is_basic = true,
+                      .page_columns = 48,
+                      .paint = paint_events,
+                      .hints = "f/" },
     [PANE_CLUSTER] = { .function_key = 3,
+                       .is_basic = true,
                        .subtitle = "peers and the messages between them",
                        .paint = paint_cluster,
                        .move_selection = view_move_peer,
                        .hints = "" },
     [PANE_LINKS] = { .function_key = 4,
+                     .is_basic = true,
                      .subtitle = "faults and traffic in each direction",
                      .page_columns = 48,
                      .paint = paint_links,
@@ -43,6 +49,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
                        .paint = paint_numbers,
                        .hints = "Wz" },
     [PANE_LOG] = { .function_key = 9,
+                   .is_basic = true,
                    .subtitle = "the term and the command of each entry",
                    .page_columns = 75,
                    .paint = paint_log_pane,

@@ -13,6 +13,7 @@ enum { LONG_LABEL_COLUMNS = 112 }; /* narrower screens have short labels for tab
 struct pane_row {
     uint32_t function_key; /* number of the function key, such as 2 for F2 */
     const char *subtitle;  /* what the pane shows, in a few words */
+    bool is_basic;         /* its tab is shown even on a narrow screen */
     /* If not 0, the pane replaces the logs and the events, provided that they are this wide. */
     int page_columns;
     /* These apply if the pane is between the logs and the events. */

@@ -232,6 +232,14 @@ static void paint_short_legend(const struct area *row, const struct grid *grid)
     else put_text(row, 0, 1, INK_TITLE, "%s", grid_note(grid, true));
 }
 
+/* On a small screen, the diagram's legend is enough, and the log tab has the rest. A lesson needs
+ * both, and a configuration is unreadable without its note. */
+static bool has_legend(const struct area *box, bool is_narrow, const struct grid *grid)
+{
+    if (!is_narrow || box->is_big || box->options.spells_out) return true;
+    return grid_shows_kind(grid, PREVIEW_CONFIGURATION);
+}
+
 /* Draw the title. If there is room, put the note at the right end of the upper edge. A
  * configuration is unreadable without its note, which may therefore replace the subtitle. */
 static void paint_title(const struct area *box, bool is_narrow, const struct grid *grid)
@@ -247,6 +255,12 @@ static void paint_title(const struct area *box, bool is_narrow, const struct gri
     bool lacks_note = !has_note && !is_narrow; /* a narrow box has it in the footer */
     if (lacks_note && grid_shows_kind(grid, PREVIEW_CONFIGURATION))
         subtitle = grid_note(grid, true);
+
+    /* without a legend, the title explains the brackets */
+    if (!has_legend(box, is_narrow, grid) && (grid->seen & 1u << VOLATILE) != 0)
+        subtitle = "(not on disk)";
+    if (!has_legend(box, is_narrow, grid) && (grid->seen & 1u << UNCOMMITTED) != 0)
+        subtitle = "[uncommitted]";
 
     put_title(box, 1, pane_titles[PANE_LOG], subtitle);
     if (has_note && !box->options.has_callouts) put_text(box, 0, x, INK_TITLE, " %s ", note);
@@ -311,6 +325,7 @@ void paint_log_box(const struct area *box, const struct model *model, const stru
     }
     int used = paint_logs(&logs, &grid, &rows);
     paint_title(box, is_narrow, &grid);
+    if (!has_legend(box, is_narrow, &grid)) return;
 
     struct area edge = area_part(box, box->rows - 1, 1, 1, inside.columns);
     struct area footer = area_part(&inside, inside.rows - 1, 0, used < inside.rows, inside.columns);

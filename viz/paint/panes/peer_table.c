@@ -1,12 +1,14 @@
 /* viz/paint/panes/peer_table.c - the table of peers: one row per peer, and as many columns as
  * fit. */
 #include "replay/model/summary/summary.h"
+#include "viz/model/peer_card.h"
 #include "viz/paint/paint.h"
 
 #include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command.h"
 #include "replay/model/summary/quorum_text.h"
+#include "viz/view/sides.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -16,6 +18,7 @@
  * value is dimmed if it equals the reference. If there is not enough room, columns with high ranks
  * are omitted. */
 #define COLUMN_LIST(X)                                                                             \
+    X(SIDE, "side", 4, false, 1, paint_side, NO_FIELD, NO_FIELD)                                   \
     X(ROLE, "role", 13, false, 1, paint_role, FIELD(role), NO_FIELD)                               \
     X(TERM, "term", 4, true, 2, paint_term, FIELD(term), NO_FIELD)                                 \
     X(VOTED, "voted for", 9, true, 4, paint_peer_id, FIELD(voted_for), NO_FIELD)                   \
@@ -132,6 +135,27 @@ void put_timer(const struct area *area, int y, int x, int width, enum ink ink, u
 
 /* ---- cells ---- */
 
+/* Return true if a partition must be shown here, because a small screen has no room for cards. */
+static bool has_sides(const struct cluster_state *cluster)
+{
+    enum { CARDS_MAX = 5 };
+    peer_set sides[PEER_MAX];
+    return cluster->slots > CARDS_MAX && summary_partition(cluster, sides) > 1;
+}
+
+/* Name the peer's side of a partition with a letter. A side without a majority stands out. */
+static void paint_side(const struct cell *cell)
+{
+    const struct cluster_state *cluster = &cell->model->cluster;
+    peer_set sides[PEER_MAX];
+    uint32_t count = summary_partition(cluster, sides), side = 0;
+    while (side + 1 < count && !peer_in(sides[side], cell->id)) side++;
+
+    enum ink ink = side_has_majority(cluster, sides[side]) ? INK_PLAIN : INK_FAULT;
+    if (side <= 'Z' - 'A') put_text(cell->area, cell->y, cell->x, ink, "%c", 'A' + (int)side);
+    else put_text(cell->area, cell->y, cell->x, ink, "%u", side + 1);
+}
+
 static void paint_role(const struct cell *cell)
 {
     put_text(cell->area, cell->y, cell->x, peer_ink(cell->model, cell->id), "%s",
@@ -161,8 +185,7 @@ static void paint_votes(const struct cell *cell, int room)
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0 && 2 * (int)peers + length + (int)strlen(" 1 no") <= room)
         length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
-    if (summary_is_stale_leader(cluster, cell->id) || state_has_reconfigured(cluster, cell->id)) {
-        /* its votes no longer count */
+    if (peer->page.role == LEADER && !peer_card_has_votes(cell->model, cell->id)) {
         put_text(cell->area, cell->y, cell->x, INK_QUIET, "won term %" PRIu64, peer->page.term);
         return;
     }
@@ -308,7 +331,7 @@ static const struct {
 
 /* Choose columns by rank until no room is left. Set the widths of the others to 0.
  * Return the total width. */
-static int fit(int room, int widths[COLUMN_COUNT])
+static int fit(int room, const struct model *model, int widths[COLUMN_COUNT])
 {
     int used = LABEL;
     memset(widths, 0, COLUMN_COUNT * sizeof(widths[0]));
@@ -316,6 +339,7 @@ static int fit(int room, int widths[COLUMN_COUNT])
         for (int i = 0; i < COLUMN_COUNT; i++) {
             int width = i == COLUMN_TIMER && room >= ROOMY_COLUMNS ? ROOMY_TIMER : columns[i].width;
             if (columns[i].rank != rank) continue;
+            if (i == COLUMN_SIDE && !has_sides(&model->cluster)) continue;
             if (used + width >= room) return used; /* leave a column for the change marker */
             widths[i] = width;
             used += width + GAP;
@@ -323,10 +347,10 @@ static int fit(int room, int widths[COLUMN_COUNT])
     return used;
 }
 
-int peers_columns(int room)
+int peers_columns(int room, const struct model *model)
 {
     int widths[COLUMN_COUNT];
-    return MIN_OF(fit(room, widths), room);
+    return MIN_OF(fit(room, model, widths), room);
 }
 
 /* ---- table ---- */
@@ -341,6 +365,7 @@ static bool is_known(const struct model_peer *peer, int column)
     case COLUMN_COMMIT: return state_peer_knows(peer, STATE_COMMIT);
     case COLUMN_APPLIED: return state_peer_knows(peer, STATE_APPLIED);
     case COLUMN_LEADER: return state_peer_knows(peer, STATE_LEADER);
+    case COLUMN_SIDE:
     case COLUMN_ROLE:
     case COLUMN_TIMER:
     case COLUMN_HELD:
@@ -387,8 +412,9 @@ static bool paint_row(const struct area *area, const struct model *model, const 
         cell.x += cell.width + GAP;
     }
 
+    int role_x = widths[COLUMN_SIDE] > 0 ? LABEL + widths[COLUMN_SIDE] + GAP : LABEL;
     if (highlight_has_peer(view, id) && y < cell.area->rows)
-        put_colors(cell.area, y, 0, LABEL + widths[COLUMN_ROLE], badge_ink(model, id));
+        put_colors(cell.area, y, 0, role_x + widths[COLUMN_ROLE], badge_ink(model, id));
     return marks_changes;
 }
 
@@ -396,7 +422,7 @@ bool paint_peers(const struct area *area, const struct model *model, const struc
 {
     int widths[COLUMN_COUNT];
     bool marks_changes = false;
-    fit(area->columns, widths);
+    fit(area->columns, model, widths);
     for (int i = 0, x = LABEL; i < COLUMN_COUNT; i++) {
         int width = columns[i].is_right_aligned ? widths[i] : -widths[i];
         if (width != 0) x = put_text(area, 0, x, INK_TITLE, "%*s", width, columns[i].title) + GAP;
