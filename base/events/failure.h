@@ -20,7 +20,13 @@ enum failure_subject {
     SUBJECT_OWN_ENTRY,        /* the same, but only on the violation's peer */
     SUBJECT_LEADER_AND_ENTRY, /* the index on any peer, and the role of the violation's peer */
     SUBJECT_ANSWER,           /* the answers to clients about the key that has a wrong one */
-    SUBJECT_PEER              /* anything that the peer has changed */
+    SUBJECT_PEER,             /* anything that the peer has changed */
+
+    /* A lab's own checks can also name these. */
+    SUBJECT_LOG,      /* any change to the peer's log */
+    SUBJECT_SNAPSHOT, /* its snapshots, and the compactions of its log */
+    SUBJECT_APPLY,    /* the same, and what it has committed or sent on applyCh */
+    SUBJECT_COUNT
 };
 
 /* The events that explain a failure of Ringside's own Raft

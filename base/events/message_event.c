@@ -10,6 +10,7 @@ enum {
     COPY_BIT = 9,
     NODE_BIT = 10,
     REPLY_BIT = 11,
+    PRE_VOTE_BIT = 12,
     COUNT_SHIFT = 16
 };
 
@@ -69,6 +70,7 @@ void message_event_encode(const struct message_event *message_event, struct trac
                  (uint32_t)message_event->is_copy << COPY_BIT |
                  (uint32_t)message_event->is_from_node << NODE_BIT |
                  (uint32_t)message_event->is_reply << REPLY_BIT |
+                 (uint32_t)message_event->asks_pre_vote << PRE_VOTE_BIT |
                  (uint32_t)message_event->count << COUNT_SHIFT,
         .term = message_event->term,
         .message_sequence = message_event->sequence,
@@ -106,6 +108,7 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
 
     if (kind == MESSAGE_NODE) {
         message_event->is_reply = (event->extra >> REPLY_BIT) & 1;
+        message_event->asks_pre_vote = (event->extra >> PRE_VOTE_BIT) & 1;
         memcpy(message_event->type, event->message_type, sizeof(event->message_type));
     } else {
         message_event->prev_index = event->message_prev_index;

@@ -21,7 +21,8 @@ struct message_event {
     uint8_t from, to; /* IDs of the sender and the receiver */
     uint8_t kind;     /* one of MESSAGE_VOTE_REQUEST .. MESSAGE_NODE */
     bool granted;     /* a reply says that the vote was granted, or that the request succeeded */
-    /* Only MESSAGE_NODE has these two, because its kind says neither. */
+    /* Only MESSAGE_NODE has these three, because its kind says none of this. */
+    bool asks_pre_vote;
     bool is_reply;                 /* it has `in_reply_to` */
     char type[TRACE_TYPE_MAX + 1]; /* the beginning of the node's own `type`; untrusted */
     bool is_copy; /* HELD: the copy of a duplicated message. Otherwise, see message_is_old(). */

@@ -81,7 +81,7 @@ struct violation {
     char headline[160]; /* the failed statement, the missing write, or APPEND_REPEATED in brief */
     char detail[768];
     /* Lines that follow the sentence, each with a newline at its end, or "". */
-    char stall_details[768];     /* the evidence for a stall, whose cause is in `detail` */
+    char stall_details[1024];    /* the evidence for a stall, whose cause is in `detail` */
     char drawing[DRAWING_BYTES]; /* the operations of a wrong answer, drawn as bars */
 };
 /* Example: VIOLATION(BUSY_LOOP, .peer = 2). */

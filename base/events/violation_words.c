@@ -300,9 +300,10 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_NODE_PROBLEM] = "node n{peer} {detail}",
     [VIOLATION_INDEX_TOO_HIGH] =
         "node n{peer} reports index {index}; the simulator accepts indexes up to {last_index}",
-    [VIOLATION_BETWEEN_NODES] =
-        "n{peer} and n{other} exchanged {count} messages in {total} ms without progress",
-    [VIOLATION_WITHIN_NODE] = "n{peer} sent itself {count} messages in {total} ms without progress",
+    [VIOLATION_BETWEEN_NODES] = "n{peer} and n{other} exchanged {count} messages in {total} ms "
+                                "without progress; {headline}",
+    [VIOLATION_WITHIN_NODE] =
+        "n{peer} sent itself {count} messages in {total} ms without progress; {headline}",
     [VIOLATION_ENDLESS_APPENDS] = "n{peer} appends without end: the log grew by {count} entries in "
                                   "{total} ms, far more than clients have asked for",
     [VIOLATION_RUNS_DIFFER] = "two runs with the same seed differ: {detail}",

@@ -121,6 +121,12 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
                            .other = MAX_OF(event->self, event->other), .count = flood->messages,
                            .total = (pair->drained_ns - flood->begin_ns) / NS_PER_MS);
     if (event->self == event->other) violation->reason = VIOLATION_WITHIN_NODE;
+
+    struct out repetition = { violation->headline, sizeof(violation->headline), 0 };
+    out_add(&repetition, "n%u keeps sending `", event->self);
+    out_characters(&repetition, event->frequent_type, sizeof(event->frequent_type));
+    out_add(&repetition, "`");
+
     *flood = (struct flood){ 0 };
     return true;
 }

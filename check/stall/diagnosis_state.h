@@ -16,6 +16,7 @@ struct question {
     bool skips_unreachable; /* `needs_all` excludes those that the leader cannot reach */
     bool keeps_leader;      /* it has expected that the leader stays the same */
     bool needs_no_commit;   /* it has asked only about roles and terms */
+    bool is_read;           /* the operation that it has waited for is a get */
     bool needs_load;        /* it has waited for entries that a load should bring */
     uint64_t since_ns;      /* the cluster time at which that period or the command began */
     uint32_t leader;        /* the peer that should lead, or 0 */

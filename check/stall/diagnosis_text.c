@@ -1,6 +1,7 @@
 /* check/stall/diagnosis_text.c - writes a diagnosis as one sentence and lines of details. */
 #include "check/stall/diagnosis.h"
 
+#include "base/events/rpc_kind.h"
 #include "base/events/violation.h"
 
 #include <string.h>
@@ -87,6 +88,46 @@ static enum finding_kind condition_of(const struct cluster_facts *facts, uint32_
     return finding_blocks(kind) ? kind : FINDING_NONE;
 }
 
+/* Ringside may not understand a user's program, so it shows what it has seen of each peer. */
+static bool lists_all_peers(const struct cluster_facts *facts)
+{
+    return program_has(facts->coverage.program, RUNS_PROGRAM);
+}
+
+/* Write ", last sent AppendEntries-refused", and the time if that was long ago. */
+static void add_last_message(struct out *out, const struct cluster_facts *facts, uint32_t id)
+{
+    bool sees_messages = program_has(facts->coverage.program, REPORTS_EACH_CHANGE);
+    if (!lists_all_peers(facts) || !sees_messages || facts->evidence == NULL) return;
+
+    const struct message_event *message = &facts->evidence->peer[id].last_sent;
+    if (message->from == PEER_NONE) {
+        out_add(out, ", no message seen");
+        return;
+    }
+
+    out_add(out, ", last sent ");
+    if (message->kind == MESSAGE_NODE) {
+        out_add(out, "`");
+        out_characters(out, message->type, TRACE_TYPE_MAX);
+        out_add(out, strlen(message->type) == TRACE_TYPE_MAX ? "...`" : "`");
+    } else {
+        rpc_set kind = (rpc_set)1 << rpc_kind_of(message->kind, message->granted);
+        message_kinds_print(out, &(struct message_kinds){ .rpcs = kind });
+    }
+
+    uint64_t ms = message->time_ns / NS_PER_MS;
+    if (!facts_is_recent(facts, message->time_ns)) out_add(out, " at %.3fs", (double)ms / 1e3);
+}
+
+static bool have_same_last_message(const struct cluster_facts *facts, uint32_t id, uint32_t other)
+{
+    char a[DIAGNOSIS_LINE_SIZE] = "", b[DIAGNOSIS_LINE_SIZE] = "";
+    add_last_message(&(struct out){ a, sizeof(a), 0 }, facts, id);
+    add_last_message(&(struct out){ b, sizeof(b), 0 }, facts, other);
+    return strcmp(a, b) == 0;
+}
+
 static bool are_alike(const struct diagnosis *diagnosis, uint32_t id, uint32_t other)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
@@ -94,6 +135,7 @@ static bool are_alike(const struct diagnosis *diagnosis, uint32_t id, uint32_t o
     if (condition_of(facts, id) != condition_of(facts, other)) return false;
     if (condition_of(facts, id) != FINDING_NONE) return true;
     if (peer_in(diagnosis->connected, id) != peer_in(diagnosis->connected, other)) return false;
+    if (!have_same_last_message(facts, id, other)) return false;
 
     bool has_same_role = a->role == b->role && a->term == b->term;
     bool has_same_log = a->last_index == b->last_index && a->last_term == b->last_term;
@@ -133,6 +175,7 @@ static peer_set add_peers(struct diagnosis_text *text, const struct diagnosis *d
     struct out line = next_detail(text);
     finding_add_subject(&line, group.peers);
     add_state(&line, &facts->peer[id], facts->coverage);
+    add_last_message(&line, facts, id);
     return group.peers;
 }
 
@@ -238,7 +281,9 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
     peer_set left = peers_to_describe(diagnosis);
 
     bool is_counted = has_tally && peer_in(findings[0].peers, first);
-    if (peer_in(left, first) && !is_counted) left &= ~add_peers(text, diagnosis, first, left);
+    bool lists_all = lists_all_peers(&diagnosis->facts);
+    if (peer_in(left, first) && !is_counted && !lists_all)
+        left &= ~add_peers(text, diagnosis, first, left);
     if (has_tally) add_finding(text, &findings[0]);
 
     for (uint32_t i = MAX_OF(told, (uint32_t)diagnosis->has_effect); i < diagnosis->count; i++)
@@ -246,7 +291,7 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
     add_last_error(text, diagnosis);
     add_lack_of_retries(text, diagnosis);
 
-    while (left != 0 && !diagnosis->has_obstacle)
+    while (left != 0 && (lists_all || !diagnosis->has_obstacle))
         left &= ~add_peers(text, diagnosis, (uint32_t)__builtin_ctzll(left), left);
 }
 
@@ -280,7 +325,11 @@ void diagnosis_keep(const struct diagnosis_text *text, struct violation *violati
 {
     violation->stall_details[0] = '\0';
     struct out out = { violation->stall_details, sizeof(violation->stall_details), 0 };
-    for (uint32_t i = 0; i < text->detail_count; i++) out_add(&out, "%s\n", text->details[i]);
+    for (uint32_t i = 0; i < text->detail_count; i++) {
+        bool fits = out.length + strlen(text->details[i]) + sizeof("\n...\n") <= out.size;
+        out_add(&out, "%s\n", fits ? text->details[i] : "...");
+        if (!fits) break;
+    }
 
     violation->peer = text->stuck;
     violation_set_detail(violation, text->cause);

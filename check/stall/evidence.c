@@ -129,11 +129,15 @@ void evidence_add_message(struct evidence *evidence, const struct message_event 
 {
     bool is_between_peers = MIN_OF(message->from, message->to) != PEER_NONE &&
                             MAX_OF(message->from, message->to) <= evidence->slots;
-    if (message->event != TRACE_SENT || !is_between_peers) return;
+    if (!is_between_peers) return;
+
+    if (message->event == TRACE_RECEIVED) exchanges_add_arrival(evidence->exchanges, message);
+    if (message->event != TRACE_SENT) return;
 
     struct peer_evidence *sender = &evidence->peer[message->from];
     exchanges_add(evidence->exchanges, message);
     if (!message->is_from_node) return;
+    sender->last_sent = *message;
 
     bool is_first_late = evidence->unreported.from == PEER_NONE && message->term > sender->term;
     if (is_first_late && relies_on_its_term(evidence, message)) evidence->unreported = *message;
@@ -142,6 +146,9 @@ void evidence_add_message(struct evidence *evidence, const struct message_event 
     if (message->kind == MESSAGE_VOTE_REQUEST) {
         sender->campaign_ns = MAX_OF(sender->campaign_ns, message->time_ns);
         sender->campaign_term = message->term;
+    } else if (message->asks_pre_vote) {
+        sender->campaign_ns = MAX_OF(sender->campaign_ns, message->time_ns);
+        sender->pre_vote_ns = message->time_ns;
     } else if (message->kind == MESSAGE_APPEND_REQUEST) {
         sender->append_ns = message->time_ns;
         if (!sender->reports_log)

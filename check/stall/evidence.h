@@ -52,14 +52,16 @@ struct peer_evidence {
     uint64_t append_ns;        /* when it last sent an append */
     uint64_t term, term_ns;    /* its term, and when that last rose */
     struct repetition candidacies;
-    uint64_t campaign_term;        /* the last term in which it was a candidate */
-    uint64_t campaign_ns;          /* when it last asked for votes or pre-votes */
-    uint64_t candidate_term;       /* the last term that it began because its own timer expired */
-    bool is_prompted;              /* a command or a leader has told it to start an election */
-    struct repetition depositions; /* leaders that stepped down because of such a term */
-    struct repetition snapshots;   /* transfers to it that have begun since the last one ended */
-    uint64_t installed_ns;         /* when it last installed a snapshot */
-    uint32_t snapshot_percent;     /* of the snapshot that it is receiving */
+    uint64_t campaign_term;         /* the last term in which it was a candidate */
+    uint64_t campaign_ns;           /* when it last asked for votes or pre-votes */
+    uint64_t pre_vote_ns;           /* when a user's node last asked for pre-votes */
+    struct message_event last_sent; /* of a user's node; `from` is 0 if none was seen */
+    uint64_t candidate_term;        /* the last term that it began because its own timer expired */
+    bool is_prompted;               /* a command or a leader has told it to start an election */
+    struct repetition depositions;  /* leaders that stepped down because of such a term */
+    struct repetition snapshots;    /* transfers to it that have begun since the last one ended */
+    uint64_t installed_ns;          /* when it last installed a snapshot */
+    uint32_t snapshot_percent;      /* of the snapshot that it is receiving */
 };
 struct evidence {
     uint32_t slots;
@@ -89,7 +91,7 @@ void evidence_free(struct evidence *evidence);
 struct evidence *evidence_since(const struct evidence *evidence, uint64_t start_ns);
 /* Add an event, which may contain any bytes. Messages go to the next function instead. */
 void evidence_add(struct evidence *evidence, const struct trace_event *event);
-/* Only TRACE_SENT counts. Each sender's messages must be in order. */
+/* Only TRACE_SENT and TRACE_RECEIVED count. Each peer's events must be in order. */
 void evidence_add_message(struct evidence *evidence, const struct message_event *message);
 struct refusal evidence_refusal(const struct evidence *evidence, uint32_t voter,
                                 uint32_t candidate);

@@ -141,6 +141,17 @@ void exchanges_add(struct exchanges *exchanges, const struct message_event *mess
     if (exchange->asked_ns <= exchange->replies.last.time_ns) exchange->asked_ns = message->time_ns;
 }
 
+void exchanges_add_arrival(struct exchanges *exchanges, const struct message_event *message)
+{
+    struct arrival arrival = { message->time_ns, message->kind, message->granted };
+    uint32_t from = message->from, to = message->to;
+    enum exchange_kind kind = kind_of(message);
+
+    if (message_is_request(message->kind, message->is_reply))
+        exchanges->links[link_of(exchanges, from, to)][kind].arrived_request = arrival;
+    else exchanges->links[link_of(exchanges, to, from)][kind].arrived_reply = arrival;
+}
+
 const struct rpc_exchange *exchanges_get(const struct exchanges *exchanges, enum exchange_kind kind,
                                          uint32_t asker, uint32_t id)
 {

@@ -25,6 +25,12 @@ struct rpc_exchange { /* the requests of one peer to another, and their replies 
     struct message_event batch;  /* the last append that had entries */
     struct message_event lowest; /* the append of the latest term that went back furthest */
     uint64_t accepted_term;      /* of the last request that was granted */
+    /* The last ones that the other side has received. */
+    struct arrival {
+        uint64_t time_ns; /* 0 if there was none */
+        uint8_t kind;
+        bool granted;
+    } arrived_request, arrived_reply;
     uint32_t ties; /* refusals in a row by a peer that has asked for votes in the same term */
 };
 /* The requests with which a peer begins a term, as a candidate or as its leader. */
@@ -42,6 +48,8 @@ struct exchanges;
 struct exchanges *exchanges_new(uint32_t slots);
 /* Add a message that one of these peers has sent to another. Each sender's must be in order. */
 void exchanges_add(struct exchanges *exchanges, const struct message_event *message);
+/* Add that such a message has arrived. Each receiver's must be in order. */
+void exchanges_add_arrival(struct exchanges *exchanges, const struct message_event *message);
 
 const struct rpc_exchange *exchanges_get(const struct exchanges *exchanges, enum exchange_kind kind,
                                          uint32_t asker, uint32_t id);

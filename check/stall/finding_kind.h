@@ -84,6 +84,7 @@
     X(NO_REPLY, "stuck", 0)                                                                        \
     X(NO_VOTE, "stuck", 0)                                                                         \
     X(UNUSED_VOTES, "stuck", 0)                                                                    \
+    X(UNSEEN_VOTES, "stuck", NO_SUBJECT)                                                           \
     X(RARE_HEARTBEATS, "stuck", 0)                                                                 \
     X(IMPATIENT, "stuck", 0)                                                                       \
     X(RESIGNS, "stuck", 0)                                                                         \
@@ -101,6 +102,7 @@
     X(NOT_STORED, "stuck", 0)                                                                      \
     X(IGNORES_REPLY, "stuck", 0)                                                                   \
     X(NOT_COMMITTED, "stuck", 0)                                                                   \
+    X(UNSEEN_ACKS, "stuck", NO_SUBJECT)                                                            \
     X(COMMIT_WITHHELD, "stuck", 0)                                                                 \
     X(NOT_LEARNED, "stuck", 0)                                                                     \
     X(NOT_APPLIED, "stuck", 0)                                                                     \

@@ -142,7 +142,6 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_IDLE_WHILE_REFUSING] = {
         .predicate = "could win an election, but [one?starts|start] none while "
                      "[one?it keeps|they keep] refusing peer {other} a vote",
-        .details = "; check that the election timer runs, and that a refusal does not restart it",
     },
     [FINDING_HELD_BACK] = {
         .predicate = "could win an election, but [one?starts|start] none",
@@ -212,7 +211,6 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_REFUSES] = { .predicate = REFUSES, " {count} times in a row" },
     [FINDING_SPLIT_VOTES] = {
         .predicate = "keep starting elections in the same term, and refuse each other",
-        .details = " (timeouts must be random)",
     },
     [FINDING_WRONG_LAST_TERM] = {
         .predicate =
@@ -223,11 +221,9 @@ static const struct finding_words words[FINDING_NONE] = {
     },
     [FINDING_SEQUENTIAL_VOTES] = {
         .predicate = "asks silent peer {other} for its vote, but not at once peer {count}",
-        .details = " (avoid sequential vote requests)",
     },
     [FINDING_SEQUENTIAL_APPENDS] = {
         .predicate = "sends an append to silent peer {other}, but not at once to peer {count}",
-        .details = " (avoid sequential appends)",
     },
     [FINDING_NOT_ASKED] = {
         .predicate =
@@ -242,6 +238,10 @@ static const struct finding_words words[FINDING_NONE] = {
     },
     [FINDING_UNUSED_VOTES] = {
         .predicate = "got the votes of a majority in term {count}, but did not become the leader",
+    },
+    [FINDING_UNSEEN_VOTES] = {
+        .predicate = "a majority has voted for peer {other} in term {count}, but it does not lead",
+        .details = " (Ringside has not seen the votes arrive)",
     },
     [FINDING_RARE_HEARTBEATS] = {
         .predicate = "led, but sent no heartbeat to peer {other} for {duration}",
@@ -316,6 +316,10 @@ static const struct finding_words words[FINDING_NONE] = {
     },
     [FINDING_NOT_COMMITTED] = {
         .predicate = "leads, but does not commit entry {count}, which a majority has stored",
+    },
+    [FINDING_UNSEEN_ACKS] = {
+        .predicate = "a majority has stored entry {count}, but it is not committed",
+        .details = " (Ringside has not seen their replies reach leader {other})",
     },
     [FINDING_COMMIT_WITHHELD] = {
         .predicate =

@@ -9,7 +9,8 @@
  *
  * Each step is judged by the peers' state reports, or else by their RPCs. If neither shows the
  * step, it is skipped. So a finding says only what was seen, and never that the earlier steps were
- * right.
+ * right. In particular, a voter that has stored its vote may never have sent it. So a peer is
+ * blamed for ignoring a message only if Ringside has seen that message arrive.
  *
  * A peer that keeps rejecting a request may be right to do so. The request is therefore first
  * compared with its sender's state, and then with its receiver's. The finding names the peer whose
@@ -69,6 +70,28 @@ static struct pair with_peer(struct pair pair, enum exchange_kind kind, uint32_t
         kind == EXCHANGE_VOTES && !is_recent(&pair, pair.exchange->sent_ns[0]);
     if (may_be_unrecognized) pair.exchange = exchanges_latest(pair.past->exchanges, pair.actor, id);
     return pair;
+}
+
+/* Ringside's own peers always send what they have decided. For a user's node, only an event shows
+ * that a message has arrived. */
+static bool needs_arrivals(const struct pair *pair)
+{
+    return program_has(pair->facts->coverage.program, RUNS_PROGRAM);
+}
+
+/* Return true if the peer has lately received a request of the actor. */
+static bool has_got_request(const struct pair *pair)
+{
+    return !needs_arrivals(pair) || is_recent(pair, pair->exchange->arrived_request.time_ns);
+}
+
+/* Return true if the actor has received a recognized reply that grants its request, at or after
+ * `since_ns`. */
+static bool has_got_grant(const struct pair *pair, uint64_t since_ns)
+{
+    const struct arrival *reply = &pair->exchange->arrived_reply;
+    if (!needs_arrivals(pair) || pair->id == pair->actor) return true;
+    return reply->granted && reply->time_ns >= since_ns;
 }
 
 /* ---- any request ---- */
@@ -133,13 +156,12 @@ static struct finding peer_replies(const struct pair *pair)
     bool is_overdue = exchange->asked_ns < pair->due_ns;
     bool keeps_asking = is_recent(pair, request->time_ns) &&
                         exchange->sent_ns[REPETITIONS_MIN - 1] > pair->past->fault_ns;
-    if (!is_overdue || !keeps_asking) return nothing;
+    if (!is_overdue || !keeps_asking || !has_got_request(pair)) return nothing;
     if (is_recent(pair, exchange->replies.last.time_ns) || may_have_replied(pair)) return nothing;
 
     /* a leader's unrecognized message may be a mere notification */
-    bool needs_reply =
-        request->kind != MESSAGE_NODE || role_is_campaigning(pair->facts->peer[pair->actor].role);
-    if (!needs_reply) return nothing;
+    bool campaigns = role_is_campaigning(pair->facts->peer[pair->actor].role);
+    if (request->kind == MESSAGE_NODE && !request->asks_pre_vote && !campaigns) return nothing;
 
     return FINDING(NO_REPLY, pair->id, .other = pair->actor, .request = *request);
 }
@@ -204,7 +226,8 @@ static struct finding vote_is_granted(const struct pair *pair)
 {
     struct refusal votes = last_votes(pair);
     bool keeps_trying = pair->past->peer[pair->actor].candidacies.count >= REPETITIONS_MIN;
-    if (votes.times.count == 0 && keeps_trying && knows(pair, STATE_BIT(VOTED_FOR)))
+    bool has_not_voted = votes.times.count == 0 && knows(pair, STATE_BIT(VOTED_FOR));
+    if (has_not_voted && keeps_trying && has_got_request(pair))
         return FINDING(NO_VOTE, pair->id, .other = pair->actor);
     if (votes.times.count < REPETITIONS_MIN) return nothing;
 
@@ -219,9 +242,12 @@ static struct finding vote_is_granted(const struct pair *pair)
 
 static struct finding pre_votes_suffice(const struct pair *pair)
 {
-    bool stays = pair->facts->peer[pair->actor].role == PRE_CANDIDATE &&
-                 !is_recent(pair, pair->past->peer[pair->actor].candidacy_ns);
-    if (!stays) return nothing;
+    /* a node may ask for pre-votes, and still report that it is a follower */
+    const struct peer_evidence *actor = &pair->past->peer[pair->actor];
+    bool asks =
+        pair->facts->peer[pair->actor].role == PRE_CANDIDATE || is_recent(pair, actor->pre_vote_ns);
+    if (!asks || is_recent(pair, actor->candidacy_ns)) return nothing;
+
     return FINDING(FEW_PRE_VOTES, pair->actor, .duration_ns = facts_quiet_ns(pair->facts));
 }
 
@@ -240,15 +266,23 @@ static struct finding votes_are_counted(const struct pair *pair)
 {
     CHECK(pair->id == pair->actor);
 
-    peer_set voters = peer_bit(pair->actor);
+    peer_set voters = peer_bit(pair->actor), received = voters;
     uint64_t term = pair->past->peer[pair->actor].campaign_term;
     for (uint32_t id = 1; id <= pair->facts->slots; id++) {
         struct pair voter = with_peer(*pair, EXCHANGE_VOTES, id);
-        if (has_delivered_vote(&voter, term)) voters |= peer_bit(id);
+        if (!has_delivered_vote(&voter, term)) continue;
+
+        voters |= peer_bit(id);
+        bool is_vote =
+            !needs_arrivals(pair) || voter.exchange->arrived_reply.kind == MESSAGE_VOTE_REPLY;
+        if (is_vote && has_got_grant(&voter, last_votes(&voter).times.last_ns))
+            received |= peer_bit(id);
     }
 
     if (!knows(pair, STATE_BIT(ROLE)) || !support_suffices(pair->diagnosis, pair->actor, voters))
         return nothing;
+    if (!support_suffices(pair->diagnosis, pair->actor, received))
+        return FINDING(UNSEEN_VOTES, pair->actor, .other = pair->actor, .count = term);
     return FINDING(UNUSED_VOTES, pair->actor, .count = term);
 }
 
@@ -311,7 +345,7 @@ static struct finding leader_is_followed(const struct pair *pair)
                    (peer->leader == pair->actor || !knows(pair, STATE_BIT(LEADER)));
     bool has_just_left = pair->past->peer[pair->id].campaign_ns > pair->due_ns ||
                          pair->past->peer[pair->id].term_ns > pair->due_ns;
-    bool gets_requests = pair->exchange->sent_ns[1] >= pair->due_ns;
+    bool gets_requests = pair->exchange->sent_ns[1] >= pair->due_ns && has_got_request(pair);
     if (follows || has_just_left || !gets_requests) return nothing;
 
     return FINDING(NOT_FOLLOWING, pair->id, .other = pair->actor);
@@ -355,7 +389,8 @@ static bool client_waits(const struct pair *pair)
     const struct question *question = &pair->diagnosis->question;
     bool has_waited = question->has_failed && question->wait.kind == LIMIT_CLIENT &&
                       !question->knows_outcome && call_ns(pair) < pair->due_ns;
-    bool asks_other_peer = (question->peers & ~peer_bit(pair->actor)) != 0;
+    peer_set asked = (question->peers | peer_bit(question->lone_receiver)) & ~peer_bit(PEER_NONE);
+    bool asks_other_peer = (asked & ~peer_bit(pair->actor)) != 0;
     if (!has_waited || asks_other_peer) return false;
 
     bool keeps_trying = knows(pair, STATE_BIT(RETRIES)) && question->peers == 0;
@@ -373,7 +408,8 @@ static bool client_waits(const struct pair *pair)
 static struct finding entry_is_appended(const struct pair *pair)
 {
     const struct peer_evidence *leader = &pair->past->peer[pair->actor];
-    if (!client_waits(pair)) return nothing;
+    /* a leader may serve a read without an entry [T §6.4] */
+    if (!client_waits(pair) || pair->diagnosis->question.is_read) return nothing;
 
     uint64_t old_index = MAX_OF(gauge_at(&leader->last, call_ns(pair)), leader->inherited_index);
     bool has_grown = gauge_at(&leader->last, TIME_NEVER) > old_index;
@@ -494,12 +530,12 @@ static struct finding entry_is_stored(const struct pair *pair)
         return FINDING(CATCHES_UP, pair->id, .other = pair->actor, .count = stored);
 
     uint64_t last = pair->facts->peer[pair->id].last_index;
-    if (last > stored || is_offered(pair, last + 1))
+    if (last > stored || (is_offered(pair, last + 1) && has_got_request(pair)))
         return about_entry(pair, FINDING_NOT_STORED, stored + 1);
     if (repeats_snapshot(pair))
         return FINDING(IGNORES_INSTALL, pair->actor, .other = pair->id,
                        .request = pair->exchange->requests.last);
-    if (is_recent(pair, pair->exchange->opaque_ns))
+    if (is_recent(pair, pair->exchange->opaque_ns) || is_offered(pair, last + 1))
         return about_entry(pair, FINDING_LACKS_ENTRY, last + 1);
     return FINDING(WITHHELD, pair->actor, .other = pair->id, .count = last + 1,
                    .duration_ns = pair->patience_ns);
@@ -520,6 +556,7 @@ static struct finding reply_is_used(const struct pair *pair)
 
     /* to send entries again does no harm if they are committed anyway */
     if (!is_futile || due_commit(pair) > requests->last.prev_index) return nothing;
+    if (!has_got_grant(pair, pair->due_ns)) return nothing;
     return FINDING(IGNORES_REPLY, pair->actor, .other = pair->id, .request = requests->last);
 }
 
@@ -548,13 +585,19 @@ static struct finding entry_is_committed(const struct pair *pair)
     bool is_known = knows(pair, STATE_BIT(COMMIT)) || is_recent(pair, leader->append_ns);
     if (!is_known || index <= MAX_OF(commit, leader->inherited_index)) return nothing;
 
-    peer_set holders = 0;
+    peer_set holders = 0, heard = 0;
     for (uint32_t id = 1; id <= pair->facts->slots; id++) {
         struct pair follower = with_peer(*pair, EXCHANGE_OTHER, id);
-        if (has_entry(&follower, index) && support_is_unhindered(pair->diagnosis, pair->actor, id))
-            holders |= peer_bit(id);
+        if (!has_entry(&follower, index)) continue;
+        if (!support_is_unhindered(pair->diagnosis, pair->actor, id)) continue;
+
+        holders |= peer_bit(id);
+        if (has_got_grant(&follower, pair->due_ns)) heard |= peer_bit(id);
     }
+
     if (!support_suffices(pair->diagnosis, pair->actor, holders)) return nothing;
+    if (!support_suffices(pair->diagnosis, pair->actor, heard))
+        return about_entry(pair, FINDING_UNSEEN_ACKS, index);
     return about_entry(pair, FINDING_NOT_COMMITTED, index);
 }
 

@@ -31,7 +31,8 @@ static void trace_message(struct world *world, const struct frame *frame,
                           struct message_event message)
 {
     struct trace_event event;
-    bool is_evidence = world->evidence != NULL && message.event == TRACE_SENT;
+    bool is_nodes_arrival = message.event == TRACE_RECEIVED && frame->kind == MESSAGE_NODE;
+    bool is_evidence = world->evidence != NULL && (message.event == TRACE_SENT || is_nodes_arrival);
     if (message.from < 1 || message.from > world->slots) return;
     if (message.to < 1 || message.to > world->slots) return;
     message.time_ns = world->now_ns;

@@ -172,7 +172,10 @@ static struct question question_of_failure(struct interpreter *run, const struct
     case EXPECT_LOGS_EQUAL: question.needs_all = true; break;
     case EXPECT_CAUGHT_UP: question.needs_all = question.skips_unreachable = true; break;
     case EXPECT_COMMIT: question.needs_load = run->has_load; break;
-    case EXPECT_VALUE: question.wait.kind = LIMIT_CLIENT; break;
+    case EXPECT_VALUE:
+        question.wait.kind = LIMIT_CLIENT;
+        question.is_read = true;
+        break;
     case EXPECT_NO_LEADER:
     case EXPECT_DEAD:
     case EXPECT_LINEARIZABLE:

@@ -130,6 +130,7 @@ static void fail_operation(struct interpreter *run, const struct step *step,
     }
 
     struct question question = question_of(run, step, answer->unanswered && !has_asked_wrong_peer);
+    question.is_read = step->command->verb == VERB_GET;
     bool has_chosen_peer = step->command->groups > 0;
     if (!has_chosen_peer) question.lone_receiver = answer->lone_receiver;
     interpreter_fail_stalled(run, step, question, text);

@@ -200,7 +200,7 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
 }
 
 /* Return true if users' nodes have not even begun an election, and their timeout is unknown. */
-static bool may_elect_slowly(const struct interpreter *run)
+static bool may_elect_slowly(const struct interpreter *run, const struct diagnosis *diagnosis)
 {
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
@@ -211,8 +211,11 @@ static bool may_elect_slowly(const struct interpreter *run)
     if (is_known || !has_terms || program_has(view.coverage.program, MEETS_COURSE_LIMITS))
         return false;
 
-    for (uint32_t id = 1; id <= view.slots; id++)
-        if (peer_in(view.live, id) && view.peer[id].term > 0) return false;
+    const struct evidence *past = diagnosis->facts.evidence;
+    for (uint32_t id = 1; id <= view.slots; id++) {
+        bool has_asked = past != NULL && past->peer[id].pre_vote_ns != 0;
+        if (peer_in(view.live, id) && (view.peer[id].term > 0 || has_asked)) return false;
+    }
     return view.live != 0;
 }
 
@@ -242,7 +245,7 @@ static const char *hint_for(const struct interpreter *run, const struct step *st
                       !diagnosis->has_obstacle && diagnosis->stuck == PEER_NONE;
 
     if (is_instant && needs_time) return "to give the cluster time, add `within 5s`";
-    if (may_elect_slowly(run))
+    if (may_elect_slowly(run, diagnosis))
         return "if elections take more than 1s, declare `election_timeout_ms`";
     if (may_only_elect(diagnosis))
         return "if the node serves no clients yet, declare `elections_only`";

@@ -42,7 +42,7 @@ struct power_cut {
     bool leaves_zeros; /* a file keeps its new size, with zeros in place of the lost bytes */
     /* Receives the path of each file that is not as it was synced, and says what it has kept. */
     void (*on_kept)(void *context, const char *path, const char *what);
-    /* Receives each file that has lost unsynced changes, with its size before and after that. */
+    /* Receives each other file that has lost changes, with its size before and after that. */
     void (*on_reverted)(void *context, const char *path, off_t old_size, off_t size);
     void *context;
     bool has_spared; /* is set if an exempt file may have had unsynced changes */

@@ -43,6 +43,15 @@ func failure() error {
 	return sched.Failure
 }
 
+// FailedIdle returns the message that ends a turn with a failure.
+func FailedIdle(err error) Body {
+	idle := Body{"type": "idle", "failure": err.Error()}
+	if failure, hasSubject := err.(sched.SubjectError); hasSubject {
+		idle["subject"], idle["index"] = failure.Word, failure.Index
+	}
+	return idle
+}
+
 // calmRuntime keeps Go's runtime from waking threads, which have nothing to do in virtual time.
 func calmRuntime() {
 	stdin.Reset(rawPipe(syscall.Stdin))
@@ -78,7 +87,7 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			conn.Write("ringside", Body{"type": "race", "race": race})
 		}
 		if err := failure(); err != nil {
-			conn.Write("ringside", Body{"type": "idle", "failure": err.Error(), "strict": applies.violation != nil})
+			conn.Write("ringside", FailedIdle(err).with(Body{"strict": applies.violation != nil}))
 		} else {
 			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)
 			stdout.WriteString(`{"src":"` + conn.Name + `","dest":"ringside","body":{"type":"idle","wake_ms":` + wake + "}}\n")

@@ -432,6 +432,19 @@ static enum change_outcome decode_reason(const json_t *body)
     return CHANGE_PENDING;
 }
 
+/* Some languages write every number with a fraction, as in 20.0. */
+static bool read_whole_number(const json_t *value, int64_t *number)
+{
+    *number = json_integer_value(value);
+    if (!json_is_real(value)) return json_is_integer(value);
+
+    double real = json_real_value(value);
+    if (real < INT32_MIN || real > INT32_MAX) return false;
+
+    *number = (int64_t)real;
+    return (double)*number == real;
+}
+
 static enum node_problem decode_reply(uint64_t name, json_t *body, struct protocol_message *message)
 {
     json_int_t id = json_integer_value(json_object_get(body, "in_reply_to"));
@@ -457,7 +470,10 @@ static enum node_problem decode_reply(uint64_t name, json_t *body, struct protoc
     }
 
     if (is_error) {
-        message->error_code = json_integer_value(json_object_get(body, "code"));
+        const json_t *code = json_object_get(body, "code");
+        if (!read_whole_number(code, &message->error_code))
+            return protocol_problem(PROBLEM_NOT_A_MESSAGE, "an error's 'code' must be an integer");
+
         message->status = error_status(message->error_code, op);
         return PROBLEM_NONE;
     }
@@ -596,6 +612,19 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
     return PROBLEM_NONE;
 }
 
+static enum failure_subject decode_subject(const char *word)
+{
+    static const char *const words[SUBJECT_COUNT] = {
+        [SUBJECT_VOTE] = "vote",         [SUBJECT_ENTRY] = "entry", [SUBJECT_LOG] = "log",
+        [SUBJECT_SNAPSHOT] = "snapshot", [SUBJECT_APPLY] = "apply",
+    };
+    if (word == NULL) return SUBJECT_NONE;
+
+    for (enum failure_subject subject = 0; subject < SUBJECT_COUNT; subject++)
+        if (words[subject] != NULL && strcmp(word, words[subject]) == 0) return subject;
+    return SUBJECT_NONE;
+}
+
 static enum node_problem decode_idle(json_t *body, struct protocol_message *message)
 {
     json_t *wake = json_object_get(body, "wake_ms");
@@ -604,6 +633,11 @@ static enum node_problem decode_idle(json_t *body, struct protocol_message *mess
     message->failure = json_string_value(json_object_get(body, "failure"));
     message->is_strict = json_is_true(json_object_get(body, "strict"));
     message->racers = json_string_value(json_object_get(body, "race"));
+    if (message->failure != NULL) {
+        message->subject = decode_subject(json_string_value(json_object_get(body, "subject")));
+        message->subject_index = (uint64_t)json_integer_value(json_object_get(body, "index"));
+    }
+
     if (wake == NULL || json_is_null(wake)) return PROBLEM_NONE;
     if (!json_is_number(wake))
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'wake_ms' is not a number");
@@ -645,7 +679,7 @@ static enum node_problem decode_begin(json_t *body, struct protocol_message *mes
 static void copy_text(char *to, size_t size, const json_t *body, const char *key)
 {
     const char *text = json_string_value(json_object_get(body, key));
-    snprintf(to, size, "%s", text != NULL ? text : "");
+    step_copy_text(to, size, text != NULL ? text : "");
     node_text_clean(to);
 }
 
@@ -660,13 +694,15 @@ static struct step_change decode_change(const json_t *body, enum step_change_kin
     struct step_change change = { kind, peer_number_at(body, "peer"),
                                   (uint64_t)json_integer_value(json_object_get(body, "from")),
                                   .to = (uint64_t)json_integer_value(json_object_get(body, "to")) };
-    copy_text(change.function, sizeof(change.function), body, "function");
-    copy_text(change.line, sizeof(change.line), body, "at");
-    copy_text(change.caller, sizeof(change.caller), body, "caller");
 
-    change.rpc.peer = peer_number_at(body, "rpc_peer");
-    change.rpc.is_reply = json_is_true(json_object_get(body, "is_reply"));
-    copy_text(change.rpc.method, sizeof(change.rpc.method), body, "rpc");
+    struct step_place *place = &change.place;
+    copy_text(place->function, sizeof(place->function), body, "function");
+    copy_text(place->line, sizeof(place->line), body, "at");
+    copy_text(place->caller, sizeof(place->caller), body, "caller");
+
+    place->rpc.peer = peer_number_at(body, "rpc_peer");
+    place->rpc.is_reply = json_is_true(json_object_get(body, "is_reply"));
+    copy_text(place->rpc.method, sizeof(place->rpc.method), body, "rpc");
     return change;
 }
 

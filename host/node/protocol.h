@@ -11,6 +11,7 @@
 #ifndef HOST_NODE_PROTOCOL_H
 #define HOST_NODE_PROTOCOL_H
 
+#include "base/events/failure.h"
 #include "base/events/node_problem.h"
 #include "base/raft/buggify.h"
 #include "base/raft/change.h"
@@ -105,6 +106,9 @@ struct protocol_message {
     const char *dest;          /* for REPLY: the name of the client */
     const char *error_text;    /* for an `error` to a client, even an invalid one; otherwise NULL */
     int64_t error_code;
+    /* for IDLE: the steps that matter for `failure`, or SUBJECT_NONE; and an entry's index, or 0 */
+    enum failure_subject subject;
+    uint64_t subject_index;
     /* for FORWARD: the receiver, the line to send, its type, and the term in its body (or 0) */
     uint32_t to;
     char *text;

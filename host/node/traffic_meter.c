@@ -1,6 +1,8 @@
 /* host/node/traffic_meter.c - hashes and counts messages. */
 #include "host/node/traffic_meter.h"
 
+#include "base/events/step_event.h"
+
 #include <string.h>
 #include <xxhash.h>
 
@@ -27,16 +29,32 @@ static void count(struct traffic_meter *meter, uint32_t to, bool is_new, struct 
     struct trace_event event = { .kind = TRACE_TRAFFIC,
                                  .self = (uint8_t)reporter->config.self,
                                  .other = (uint8_t)to,
-                                 .term = reporter->now.term,
                                  .messages = batch->count,
                                  .new_messages = batch->new_count };
+
+    /* the initializer can name only one struct of the event's union */
+    event.term = reporter->now.term;
+    memcpy(event.frequent_type, batch->type, sizeof(batch->type));
     reporter->config.emit(reporter->config.context, &event);
     *batch = (struct traffic_batch){ 0 };
 }
 
-void traffic_meter_add_message(struct traffic_meter *meter, uint32_t to, const char *line,
-                               struct reporter *reporter)
+/* This is Boyer and Moore's majority vote: if most messages have one type, that type remains. */
+static void vote_for_type(struct traffic_batch *batch, const char *type)
 {
+    char shown[sizeof(batch->type)] = "";
+    step_copy_text(shown, sizeof(shown), type);
+    if (batch->lead == 0) memcpy(batch->type, shown, sizeof(shown));
+
+    if (memcmp(batch->type, shown, sizeof(shown)) == 0) batch->lead++;
+    else batch->lead--;
+}
+
+void traffic_meter_add_message(struct traffic_meter *meter, uint32_t to, const char *type,
+                               const char *line, struct reporter *reporter)
+{
+    vote_for_type(&meter->batches[to], type);
+
     uint64_t hash = hash_without_ids(line);
     uint32_t *slot = &meter->recent[hash % COUNT(meter->recent)], tag = (uint32_t)(hash >> 32);
     count(meter, to, *slot != tag, reporter);

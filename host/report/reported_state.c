@@ -70,7 +70,7 @@ static void trace_report(const struct reported_state *reported)
     const struct node_state *now = &reporter->now;
     struct step_state state = { .term = now->term,
                                 .last_index = now->end.index,
-                                .commit = now->commit,
+                                .commit = reported->literal_commit,
                                 .applied = now->applied,
                                 .snapshot = now->snapshot,
                                 .role = now->role,
@@ -91,6 +91,7 @@ void reported_state_apply_report(struct reported_state *reported, const struct s
                                  uint32_t cause)
 {
     reported->has_stored = reported->has_committed = false;
+    if (state_has(report, STATE_COMMIT)) reported->literal_commit = report->commit;
     reported_texts_add(&reported->texts, report);
     struct report_effect effect = reporter_process(&reported->reporter, report, cause);
     if (!reported->reporter.has_state) return;

@@ -31,6 +31,7 @@ struct reported_state {
     struct reported_texts texts;
     struct reported_state_observer observer;
     bool has_stored, has_committed; /* what the last report says that the node has done */
+    uint64_t literal_commit; /* for the last steps; the reporter raises its own to the snapshot */
 };
 
 /* Start with an empty state. `hashes` must outlive the state. */

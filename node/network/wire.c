@@ -212,6 +212,7 @@ static void set_node_rpc(struct message_event *message_event, const struct node_
     if (message_event->kind != MESSAGE_NODE) return;
 
     message_event->is_reply = rpc->is_reply != 0;
+    message_event->asks_pre_vote = rpc->rpc_kind == RPC_KIND(RPC_PRE_VOTE, PART_REQUEST);
     memcpy(message_event->type, rpc->type, TRACE_TYPE_MAX);
 }
 

@@ -13,6 +13,12 @@ static void put_subject(struct out *out, peer_set peers, const char *one, const 
     out_add(out, " %s", peer_count(peers) == 1 ? one : several);
 }
 
+/* A user's program may have any bug, so of its steps, only those that were seen are told. */
+static bool is_own_raft(const struct cluster_state *state)
+{
+    return !program_has(state->program, RUNS_PROGRAM);
+}
+
 bool election_has_random_timers(const struct cluster_state *state)
 {
     uint64_t known_ns = 0;
@@ -73,6 +79,13 @@ static void explain_candidacy(struct out *out, const struct group *group,
     peer_set blocked = group->peers & blocked_peers(state);
     struct trace_event event = group->event;
     event.waited_ns = 0; /* each peer has waited for a different time */
+
+    if (!is_own_raft(state)) {
+        explanation_event(out, &event, group->peers);
+        out_add(out, ".");
+        put_obstacles(out, state, blocked);
+        return;
+    }
 
     if (group->origin == TRACE_BECAME_PRE_CANDIDATE)
         put_subject(out, group->peers, "has a majority of pre-votes. It ",
@@ -137,6 +150,25 @@ static void put_missing_votes(struct out *out, const struct group *group)
                 group->refusals == 1 ? "vote is" : "votes are");
 }
 
+/* The candidates may have got enough votes, and failed to count them. */
+static void explain_reported_outcome(struct out *out, const struct group *group,
+                                     const struct cluster_state *state)
+{
+    put_subject(out, group->peers, "has", "have");
+    if (group->terms > 1)
+        out_add(out, " started elections in terms %llu-%llu, but no peer has become the leader.",
+                U(group->first_term), U(group->event.term));
+    else out_add(out, " not become the leader of term %llu.", U(group->event.term));
+
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (peer_in(group->peers, id) && summary_cut_off(state, id) != NULL)
+            out_add(out, " Peer %u is cut off.", id);
+
+    put_obstacles(out, state, election_stopped_peers(state) & state_voters(state, PEER_NONE));
+    put_votes(out, state, group->event.term);
+    put_missing_votes(out, group);
+}
+
 static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
@@ -147,6 +179,12 @@ static void explain_outcome(struct out *out, const struct group *group,
 
     for (uint32_t id = 1; id <= state->slots; id++)
         are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
+
+    bool is_one_split = group->terms <= 1 && election_is_split(group, state);
+    if (!is_own_raft(state) && !is_one_split) {
+        explain_reported_outcome(out, group, state);
+        return;
+    }
 
     if (group->terms > 1) {
         put_subject(out, group->peers, "has", "have");
@@ -351,7 +389,9 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
         out_add(out, " once it has %s votes, a majority",
                 quorum_share(state, win->self, votes).text);
     out_add(out, ".");
-    if (!state_is_polled(state)) put_advantage(out, groups, win, state); /* a poll shows no votes */
+    if (!is_own_raft(state)) return;
+
+    put_advantage(out, groups, win, state);
 
     bool has_noop = win->extra == 1;
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
@@ -377,7 +417,7 @@ static void put_open_votes(struct out *out, const struct group *group,
                            const struct cluster_state *state)
 {
     uint32_t id = group->event.other;
-    if (id > state->slots || !state->peer[id].process.alive) return;
+    if (!is_own_raft(state) || id > state->slots || !state->peer[id].process.alive) return;
 
     const struct model_peer *candidate = &state->peer[id];
     peer_set open = group->peers & ~state_votes(candidate);

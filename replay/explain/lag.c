@@ -101,7 +101,9 @@ static void describe_outlook(struct out *out, const struct lag *lag)
     uint64_t behind = state_behind(lag->now, lag->peer), term = lag->now->peer[lag->peer].page.term;
     out_add(out, "Peer %u lacks %llu committed %s, so it cannot win an election (section 5.4.1). ",
             lag->peer, U(behind), behind == 1 ? "entry" : "entries");
-    if (term > leader->term)
+    if (program_has(lag->now->program, RUNS_PROGRAM)) /* it may not do what Raft demands */
+        out_add(out, "A leader must keep trying until the logs match (section 5.3).");
+    else if (term > leader->term)
         out_add(out,
                 "Leader %u will step down when it sees this peer's term (%llu). The next "
                 "leader will repair the log.",

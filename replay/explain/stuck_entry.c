@@ -130,7 +130,10 @@ static void describe_outlook(struct out *out, const struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     uint64_t new_term = now->peer[now->leader].page.term;
-    if (entry->is_only_slow && has_slow_disk(now, entry->leader))
+    if (program_has(now->program, RUNS_PROGRAM)) /* it may not do what Raft demands */
+        out_add(out,
+                "Raft leaves the outcome open until a leader commits the entry or replaces it.");
+    else if (entry->is_only_slow && has_slow_disk(now, entry->leader))
         out_add(out, "A peer handles no messages while it writes. So each commit waits for the "
                      "leader's slow disk, and the clients wait too.");
     else if (entry->is_only_slow && new_term <= entry->term)

@@ -315,8 +315,8 @@ static const struct {
     const char *bug, *said;
 } symptoms[] = {
     { "both-must-be-newer", "although that log is up to date" },
-    { "stop-at-first-failure", "sequential" },
-    { "sync-rpc", "sequential" },
+    { "stop-at-first-failure", "but not at once" },
+    { "sync-rpc", "but not at once" },
     { "same-timeout", "had already voted in each term" },
     { "old-leader-heard", "peers 3 4 5 could win an election, but start none while peer 1" },
     { "asked-is-contact",
@@ -536,7 +536,7 @@ static void storm_names_its_exchange(void **state)
     UNUSED(state);
     const char *node = PUPPET " storm", *plan = sandbox_file("a.plan", "cluster 3\nwait 10s\n");
     assert_contains(RUN("sim", "--no-shrink", "--node", node, "--seeds", "1", plan).out,
-                    "without progress (peer 1 last sent `");
+                    "without progress; n2 keeps sending `append_reply` (peer 1 last sent `");
 }
 
 /* ---- servers ---- */

@@ -41,7 +41,7 @@ static const struct row {
     { "no vote is requested", REQUEST, 1, SAYS(NOT_ASKED, NOT_ASKED, NOT_ASKED, NONE) },
     { "a voter is silent", VOTE_REPLY, 3, SAYS(NO_REPLY, NO_REPLY, NO_REPLY, NO_REPLY) },
     { "votes are refused", GRANT, 3, SAYS(REFUSES, NO_VOTE, REFUSES, REFUSES) },
-    { "votes are not counted", COUNTING, 1, SAYS(UNUSED_VOTES, UNUSED_VOTES, UNUSED_VOTES, NONE) },
+    { "votes are not counted", COUNTING, 1, SAYS(UNUSED_VOTES, UNSEEN_VOTES, UNUSED_VOTES, NONE) },
     { "a leader is silent", HEARTBEAT, 1, SAYS(SILENT_LEADER, SILENT_LEADER, SILENT_LEADER, NONE) },
     { "nothing is appended", APPEND, 1, SAYS(NOT_APPENDED, NOT_APPENDED, NOT_SENT, NOT_SENT) },
     { "an append is rejected", ACCEPTANCE, 3,
@@ -49,11 +49,11 @@ static const struct row {
     { "a snapshot is sent again and again", INSTALLATION, 1,
       SAYS(IGNORES_INSTALL, LACKS_ENTRY, NONE, NONE) },
     { "an entry is not stored", STORE, 3, SAYS(NOT_STORED, LACKS_ENTRY, NO_REPLY, NO_REPLY) },
-    { "a follower is silent", REPLY, 3, SAYS(NO_REPLY, NOT_COMMITTED, NO_REPLY, NO_REPLY) },
+    { "a follower is silent", REPLY, 3, SAYS(NO_REPLY, UNSEEN_ACKS, NO_REPLY, NO_REPLY) },
     { "replies are ignored", NEXT_INDEX, 1,
-      SAYS(IGNORES_REPLY, NOT_COMMITTED, IGNORES_REPLY, IGNORES_REPLY) },
+      SAYS(IGNORES_REPLY, UNSEEN_ACKS, IGNORES_REPLY, IGNORES_REPLY) },
     { "nothing is committed", COMMIT, 1,
-      SAYS(NOT_COMMITTED, NOT_COMMITTED, NOT_COMMITTED, NOT_COMMITTED) },
+      SAYS(NOT_COMMITTED, UNSEEN_ACKS, NOT_COMMITTED, NOT_COMMITTED) },
     { "a commit is not learned", LEARNING, 3, SAYS(NOT_LEARNED, NOT_LEARNED, NONE, NONE) },
     { "an entry is not applied", APPLY, 1, SAYS(NOT_APPLIED, NOT_APPLIED, NONE, NONE) },
     { "the client is not answered", ANSWER, 1, SAYS(NOT_ANSWERED, NOT_ANSWERED, NONE, NONE) },
@@ -62,6 +62,7 @@ static const struct row {
 struct scene {
     enum step broken;
     bool shows_all, shows_roles, shows_rpcs;
+    bool loses_all; /* no message arrives, although no fault says so */
     uint64_t term;
     struct evidence *evidence;
     struct cluster_facts facts;
@@ -85,6 +86,10 @@ static void send_rpc(struct scene *scene, uint8_t from, uint8_t to, struct messa
     message.term = scene->term;
     message.is_from_node = true;
     evidence_add_message(scene->evidence, &message);
+
+    message.event = TRACE_RECEIVED;
+    bool arrives = !scene->facts.peer[to].is_dead && !scene->loses_all;
+    if (arrives) evidence_add_message(scene->evidence, &message);
 }
 
 static void campaign(struct scene *scene)
@@ -157,10 +162,14 @@ static const struct link_rule *rule_of(const void *rule, uint32_t from, uint32_t
     return rule;
 }
 
-static struct diagnosis play(enum step broken, enum sight sight, int rounds, struct link_rule rule)
+static struct diagnosis play(enum step broken, enum sight sight, int rounds, struct link_rule rule,
+                             bool loses_all)
 {
-    struct scene scene = { broken, sight <= SEES_REPORTS, sight <= SEES_ROLES_AND_RPCS,
+    struct scene scene = { broken,
+                           sight <= SEES_REPORTS,
+                           sight <= SEES_ROLES_AND_RPCS,
                            sight != SEES_REPORTS && sight != SEES_NOTHING,
+                           loses_all,
                            .evidence = evidence_new(3) };
     state_set members = STATE_BIT(RETRIES);
     if (scene.shows_roles) members |= STATE_BIT(TERM) | STATE_BIT(ROLE);
@@ -205,14 +214,28 @@ static void broken_step_is_named(void **state)
                            bad = { .loss_ppm = PPM / 2 };
 
     for (enum sight sight = 0; sight < SIGHT_COUNT; sight++) {
-        struct diagnosis diagnosis = play(row->broken, sight, ROUNDS, mild);
+        struct diagnosis diagnosis = play(row->broken, sight, ROUNDS, mild, false);
         enum finding_kind said = diagnosis.has_cause ? diagnosis.findings[0].kind : FINDING_NONE;
         if (said != row->said[sight]) fail_msg("sight %d has finding %d", sight, said);
         if (sight == SEES_ALL) assert_int_equal(diagnosis.stuck, row->stuck);
 
         /* no peer is blamed if it has had too little time, or if a fault is in the way */
-        assert_int_equal(play(row->broken, sight, 3, healthy).stuck, PEER_NONE);
-        assert_int_not_equal(play(row->broken, sight, ROUNDS, bad).findings[0].kind, said);
+        assert_int_equal(play(row->broken, sight, 3, healthy, false).stuck, PEER_NONE);
+        assert_int_not_equal(play(row->broken, sight, ROUNDS, bad, false).findings[0].kind, said);
+    }
+}
+
+static void peer_is_not_blamed_for_a_message_that_has_not_arrived(void **state)
+{
+    UNUSED(state);
+    static const enum step steps[] = { VOTE_REPLY, COUNTING, STORE, REPLY, NEXT_INDEX, COMMIT };
+    const struct link_rule healthy = { 0 };
+
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        struct diagnosis seen = play(steps[i], SEES_ALL, ROUNDS, healthy, false);
+        struct diagnosis unseen = play(steps[i], SEES_ALL, ROUNDS, healthy, true);
+        assert_true(seen.has_cause);
+        if (unseen.has_cause) assert_int_not_equal(unseen.findings[0].kind, seen.findings[0].kind);
     }
 }
 
@@ -237,6 +260,8 @@ static void leader_with_an_old_term_does_not_resign(void **state)
 int main(void)
 {
     group_add_test(&(struct CMUnitTest)cmocka_unit_test(leader_with_an_old_term_does_not_resign));
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test(
+        peer_is_not_blamed_for_a_message_that_has_not_arrived));
     GROUP_ROWS(rows, name, broken_step_is_named);
     return group_run("stuck nodes");
 }

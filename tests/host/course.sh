@@ -513,6 +513,60 @@ ignored_term() {
         'wait 2s' >plan
     fails sim --no-shrink plan
     says 'peer 3 reads from peer .: InstallSnapshot term='
+    never_says 'data='
+}
+
+# last_changes: write each change of the last steps in out.json as a line, such as "entries 3 4 AppendEntries 1".
+last_changes() {
+    jq -r '.distinct_failures[0].last_steps[].changes[] | "\(.of) \(.from) \(.to) \(.function) \(.times // 1)"' \
+        out.json >out
+}
+
+# A follower appends and then compacts in one step. The compaction also sets the term of an entry.
+append_is_not_blamed_on_compaction() {
+    needs_package jq
+    variant -e 's/^\trf.Log = append(\[\]Entry{{Term: term}}, rest...)$/rf.Log = append([]Entry{{}}, rest...)\nrf.Log[0].Term = term/' \
+        -e 's/^\t\t\trf.lastApplied++$/&; if rf.role != leader \&\& rf.lastApplied == 10 \&\& len(rf.peers) == 7 { panic(1) }/'
+    printf '%s\n' 'cluster 7' 'wait leader' 'repeat 11' 'put 0 1' end 'wait 1s' >plan
+    fails sim --no-shrink --json out.json plan
+    last_changes
+    says '^compaction null null discard'
+    never_says '^entries [0-9]* [0-9]* discard'
+}
+
+repeated_line_is_counted() {
+    variant 's/^\trf.Log = append(rf.Log, Entry{rf.Term, command})/&; if len(rf.peers) == 5 { for i := 0; i < 28; i++ { rf.persist() }; panic(1) }/'
+    printf 'cluster 5\nput 0 0\n' >plan
+    fails sim --no-shrink plan
+    says '(28'
+}
+
+# The heartbeat loop unlocks after it has checked the role. Other bugs have the same effect, so there is no advice.
+wrong_call_has_its_line() {
+    variant '/time.Since(sent) >= heartbeat/ s/$/ rf.mu.Unlock(); time.Sleep(40 * time.Millisecond); rf.mu.Lock()/'
+    fails sim --seeds 1..20 --no-shrink
+    says 'in which it was never a candidate'
+    says "makes a Call with term [0-9]* in call (raft.go:$(grep -n '\.Call(method' lab/raft/raft.go | cut -d: -f1))"
+    never_says 'unlock'
+}
+
+# The restart finds the gap. Many entries have been appended since the compaction that has caused it.
+wrong_compaction_is_among_the_steps() {
+    needs_package jq
+    variant 's/rf.First, rf.snapshot = index, snapshot/rf.First = index; if len(rf.peers) != 5 { rf.snapshot = snapshot }/'
+    printf '%s\n' 'cluster 5' 'repeat 17' 'put 0 1' end 'wait 500ms' 'kill 1' 'restart 1' 'wait 1s' >plan
+    fails sim --no-shrink --json out.json plan
+    last_changes
+    says '^compaction null null discard'
+}
+
+# Between the handler's Unlock and its return, another goroutine deletes the saved entries for a moment.
+saved_entry_may_be_truncated() {
+    variant -e '/^func (rf \*Raft) AppendEntries/a if len(rf.peers) == 5 { defer rf.truncateBriefly() }' \
+        -e '$a func (rf *Raft) truncateBriefly() { done := make(chan bool); go func() { rf.mu.Lock(); defer rf.mu.Unlock()' \
+        -e '$a kept := rf.Log; rf.Log = kept[:1]; rf.persist(); done <- true; rf.Log = kept; rf.persist() }(); <-done }'
+    printf '%s\n' 'cluster 5' 'repeat 5' 'put 0 1' end >plan
+    passes sim --part C --no-shrink --no-blame plan
 }
 
 # A restarted service has lost its state, but this Raft does not apply its log again.
@@ -757,5 +811,7 @@ retried_commands() {
     hidden_vote slow_service failed_calibration written_plans held_locks dated_votes no_declarations matching_snapshot \
     small_letters decoded_snapshot files_with_other_names errors bugs stale_term rewritten_terms second_vote lost_vote styles saves \
     late_append late_saves races hidden_no_op entry_without_term retried_commands pane_in_part_a ignored_term \
-    stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits
+    stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits \
+    append_is_not_blamed_on_compaction repeated_line_is_counted wrong_call_has_its_line \
+    wrong_compaction_is_among_the_steps saved_entry_may_be_truncated
 run_tests needs_go "$@"

@@ -438,7 +438,9 @@ rules() {
     fail_late 't.Fatal("on purpose")'
     exits 2 tests AfterCuts --seeds 1
     says 'first broken rule: .* election-safety: peer .* became leader'
-    says "> leader in lead (raft.go:$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1)), from raft.go"
+    says 'follower -> leader' # two lines have changed the role, so neither gets this change
+    says 'peer . gets from peer .: RequestVote'
+    says "changes its role in lead (raft.go:$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1)), from raft.go"
 }
 
 recording() {

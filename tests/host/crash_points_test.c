@@ -21,11 +21,11 @@ static const struct bug_row {
     const char *name, *node, *point;
 } bug_rows[] = {
     { "two files", FILES "vote-first",
-      "was killed after `rename(vote.new, vote)` and before `open(term.new)`" },
+      "is killed after `rename(vote.new, vote)` and before `open(term.new)`" },
     { "conflict", FILES "rewrite-at-conflict",
-      "was killed after `ftruncate(journal)` and before `write(journal)`" },
+      "is killed after `ftruncate(journal)` and before `write(journal)`" },
     { "start", FILES "rewrite-at-start",
-      "was killed after `ftruncate(journal)` and before `write(journal)`" },
+      "is killed after `ftruncate(journal)` and before `write(journal)`" },
 };
 
 static void example_plan_finds_the_bug_and_names_its_point(void **state)
@@ -117,6 +117,20 @@ static void next_crash_does_not_hide_the_harm(void **state)
     assert_contains(unwrapped(output.out), bug_rows[2].point);
 }
 
+/* The first restart is killed before it can report. */
+static void restarts_in_a_row_are_one_step(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *plan = "cluster 1\nput x 1\ncrash-points on\nkill 1\nrestart 1\nwait 1s\n";
+
+    char *verdict =
+        RUN("sim", "--node", bug_rows[2].node, sandbox_file("plan", plan), "--no-shrink").out;
+    const char *step = value_after(unwrapped(verdict), "peer 1 restarts");
+    assert_null(strstr(step, "peer 1 restarts"));
+    assert_contains(value_after(step, bug_rows[2].point), "term 1 -> 0");
+}
+
 static void other_faults_also_name_their_point(void **state)
 {
     UNUSED(state);
@@ -128,7 +142,7 @@ static void other_faults_also_name_their_point(void **state)
     struct output output =
         RUN("sim", "--node", bug_rows[0].node, sandbox_file("plan", plan), "--no-shrink");
     assert_contains(unwrapped(output.out),
-                    "it got a disk error after `rename(vote.new, vote)` and before "
+                    "gets a disk error after `rename(vote.new, vote)` and before "
                     "`open(term.new)`");
 }
 
@@ -184,7 +198,7 @@ static void torn_line_stops_only_a_strict_reader(void **state)
                                "--record", sandbox_path("run.rec"));
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out, "JSONDecodeError");
-    assert_contains(output.out, "the power cut shortened `journal`");
+    assert_contains(output.out, "the power cut left `journal` torn");
 
     char *log = file_read_text(sandbox_path("run-messages.log"));
     assert_contains(log, "has lost power, and DIR/journal keeps the first ");
@@ -228,6 +242,7 @@ int main(void)
         IN_SANDBOX_FAILED(random_names_share_their_points),
         IN_SANDBOX_FAILED(earlier_power_cut_is_not_blamed),
         IN_SANDBOX_FAILED(next_crash_does_not_hide_the_harm),
+        IN_SANDBOX_FAILED(restarts_in_a_row_are_one_step),
         IN_SANDBOX_FAILED(other_faults_also_name_their_point),
         IN_SANDBOX_FAILED(later_line_keeps_a_share_of_the_crashes),
         IN_SANDBOX_FAILED(line_without_a_crash_gets_a_warning),

@@ -32,6 +32,10 @@ conflicting_tail() {
     never_says 'does not match its log'
     fails keeps-tail sim --no-shrink
     says 'does not match its log'
+
+    # it goes on after a sync, and has stored nothing but the snapshot
+    says 'snapshot 0 -> [0-9]*, has entr'
+    never_says 'timer\|snapshot 0 -> [0-9]*, appends'
 }
 
 plain_sync() {

@@ -86,6 +86,22 @@ hashicorp_raft() {
     expect 2 unmet-expectation/logs-equal sim --seeds 1..100 --no-shrink --buggify failed-write --go $dir $dir/failed-write.plan
 }
 
+# This adapter stores in BoltDB, so its steps have long turns, late reports and crashes inside of transactions.
+hashicorp_steps_are_true() {
+    needs_go
+    needs_version golang-github-hashicorp-raft-dev 1.1.2
+    dir=examples/hashicorp-raft
+
+    # are_true ARGUMENT...
+    are_true() {
+        tests/mutants/true_steps.py "$bin/ringside" sim --seeds 1..100 --go $dir "$@" >"$work/out" 2>&1 || fail "$*"
+    }
+    are_true --buggify none $dir/heartbeat.plan
+    are_true --buggify none $dir/stale-suffix.plan
+    are_true --buggify none --ignore log-matching/keeps-conflicting-tail $dir/old-snapshot.plan
+    are_true --buggify none --ignore monotonic-term/term-decreased $dir/old-term.plan
+}
+
 libraft() {
     needs_package libraft-dev
     dir=examples/libraft
@@ -197,6 +213,6 @@ nats_server() {
     expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft libraft libraft_adapter_bugs libraft_leader_helps_rival \
-    pysyncobj etcd_server nats_server
+[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft hashicorp_steps_are_true libraft libraft_adapter_bugs \
+    libraft_leader_helps_rival pysyncobj etcd_server nats_server
 run_tests true "$@"

@@ -14,8 +14,10 @@
 #define COMPACTS(time) "--node=tests/host/programs/scripted.py compacts-at-" time " snapshots syncs"
 #define HESITANT VARIANT "flawed drops-first-transfer transfers=true"
 #define OBSCURE VARIANT "obscure "
+#define MISLEADING "--node=tests/host/programs/misleading.py "
 #define ONCE VARIANT "raft retries"
 
+#define NO_LEADER "cluster 3\nexpect leader within 10s\n"
 #define SNAPSHOT "cluster 3\nput x 1\nwait 200ms\nsnapshot all\nwait 200ms\nget x\n"
 #define EARLY_SNAPSHOT(fault, repair)                                                              \
     "cluster 3\nwait 100ms\n" fault "\nsnapshot 1\nwait 2500ms\n" repair "\nwait 1s\n"
@@ -116,7 +118,20 @@ static const struct row {
     { "a redirection is no reason", VARIANT "flawed never-commits state", UNANSWERED_READ,
       EXIT_UNMET, "does not commit", "3s: peer 2 answered" },
     { "a term may have a capital letter", OBSCURE "capital-term refuses-reads state",
-      UNANSWERED_READ, EXIT_UNMET, "peer 2 leads", "cause is unknown" },
+      UNANSWERED_READ, EXIT_UNMET, "last sent AppendEntries-granted", "cause is unknown" },
+    { "an error needs a numeric code", MISLEADING "code-as-text", "cluster 1\nget x\n", EXIT_UNSAFE,
+      "'code' must be an integer", "error 0" },
+    { "pre-votes start an election", MISLEADING "pre-votes", NO_LEADER, EXIT_UNMET,
+      "does not get past the pre-vote", "election_timeout_ms" },
+    { "a stored vote is no received vote", MISLEADING "keeps-vote", NO_LEADER, EXIT_UNMET,
+      "has not seen the votes arrive", "got the votes" },
+    { "a received vote must be counted", MISLEADING "counts-no-votes", NO_LEADER, EXIT_UNMET,
+      "got the votes of a majority", "has not seen" },
+    { "a read needs no entry", MISLEADING "ignores-reads", "cluster 3\nput x 1\nget x\n",
+      EXIT_UNMET, "the client gets no result", "no entry" },
+    { "even a stall with an obstacle lists the peers", VARIANT "raft",
+      "cluster 3\nput x 1\nkill follower\nkill follower\nput x 2\n", EXIT_UNMET,
+      "of term 1, last sent AppendEntries", NULL },
     { "late reports break no rule", OBSCURE "reports-later", "cluster 3\nput x 1\n", EXIT_UNSAFE,
       "<<REPORTS_LATE term=1>>", "election-safety" },
     { "prompt reports prove an early commit", VARIANT "flawed commits-alone",

@@ -117,9 +117,9 @@ static void correct_server_passes_and_broken_one_fails(void **state)
 
         /* a server's threads run concurrently, so its last input need not be what it answers */
         const char *verdict = finish(&broken[i], first + i, EXIT_UNSAFE).out;
-        assert_contains(verdict, "answers get k");
-        assert_null(strstr(verdict, "reads from"));
-        assert_null(strstr(verdict, "no change"));
+        assert_contains(verdict, "answers read key=\"k\"");
+        assert_null(strstr(verdict, "from a client"));
+        assert_null(strstr(verdict, "last report"));
     }
     sandbox_delete_node_logs();
 }

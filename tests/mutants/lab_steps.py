@@ -16,7 +16,7 @@ import tempfile
 from mutant import HERE, Course, mutants_of
 
 SEEDS = "1..2"
-CHANGE = re.compile(rb"\t+(rf\.(Term\+\+|persister\.Save|[\w., \[\]]+ = )|applyCh <- )[^{/]*?(\{.*\}\)?)?( //.*)?")
+CHANGE = re.compile(rb"\t+(rf\.(Term\+\+|persister\.Save|[\w., \[\]]+ = )|applyCh <- )[^{/]*?(\{.*\}(?:, \w+\.\.\.)?\)?)?( //.*)?")
 TRACE = b'''
 func (rf *Raft) trace(line int, m ApplyMsg) {
 	match := 0
@@ -68,7 +68,7 @@ def has_values(change, before, after):
         return new is None or after.last >= new
     if kind == "deletion":
         return new is None or before.last >= new
-    return kind == "save" or after.sent == (new or 0)
+    return kind in ("save", "compaction") or after.sent == (new or 0)
 
 
 def is_true(change, step, changes):

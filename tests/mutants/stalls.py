@@ -17,10 +17,10 @@ from mutant import HERE, PROGRAMS, mutants_of
 PERCENT_MIN = 90
 STEPS = {  # in the order of check/stall/omitted_step.c, with the words that name them
     "timer": "but starts? none|begins no new term|in the same term|started an election when",
-    "request": "no vote request|with lastLogTerm|sequential vote",
+    "request": "no vote request|with lastLogTerm|for its vote, but not at once",
     "grant": r"refused to vote|not vote for|not answer .*\(vote",
     "count": "did not become the leader",
-    "heartbeat": "no heartbeat|nothing from leader|sequential appends|stopped leading",
+    "heartbeat": "no heartbeat|nothing from leader|but not at once to peer|stopped leading",
     "follow": "started an election when|not follow leader",
     "append": "no entry for|does not send entry|its own entry there|answered error 11",
     "store": "reject|not stored|lacks? entry|needs? a snapshot",

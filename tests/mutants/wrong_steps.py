@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
 """Check that a broken rule of a mutant of the template is followed by a step at which the mutant really is wrong.
+Also check that all steps of each mutant's failure are true (true_steps.py).
 
     wrong_steps.py RINGSIDE [TEXT...]
 
@@ -12,6 +13,7 @@ import sys
 import tempfile
 
 import template_replay
+import true_steps
 from mutant import Template, mutants_of
 
 SEEDS = "1..3"
@@ -25,31 +27,42 @@ def is_same_step(shown, step):
     return (shown["peer"], shown["time_us"] // 1000) == (step.peer, step.ms) and has_same_source
 
 
-def judge(mutant, ringside):
-    """Return whether a wrong step is shown, or None if the mutant breaks no rule, or cannot be replayed."""
-    with tempfile.TemporaryDirectory() as work:
-        failure, log = mutant.explain(ringside, pathlib.Path(work), SEEDS)
-    if failure is None or failure["id"].startswith("crash"):
-        return None
-
-    steps = template_replay.read_steps(log)
+def shows_wrong_step(mutant, failure, log):
+    """Return None if the mutant breaks no rule, or cannot be replayed."""
+    steps = None if failure["id"].startswith("crash") else template_replay.read_steps(log)
     wrong = steps and template_replay.wrong_steps(Template.path.read_bytes(), mutant.source, steps)
     if not wrong:
         return None
     return any(is_same_step(shown, step) for shown in failure["last_steps"] for step in wrong)
 
 
+def judge(mutant, ringside):
+    """Return whether a wrong step is shown, the number of steps, and the false ones."""
+    with tempfile.TemporaryDirectory() as work:
+        failure, log = mutant.explain(ringside, pathlib.Path(work), SEEDS)
+    if failure is None:
+        return None, 0, []
+
+    steps = failure["last_steps"]
+    return shows_wrong_step(mutant, failure, log), len(steps), true_steps.false_turns(steps, true_steps.Log(log))
+
+
 def main(ringside, *texts):
     mutants = [mutant for mutant in mutants_of(Template()) if any(text in mutant.name for text in texts or [""])]
     with concurrent.futures.ProcessPoolExecutor() as pool:
-        verdicts = list(pool.map(judge, mutants, [ringside] * len(mutants)))
+        verdicts, counts, false_steps = zip(*pool.map(judge, mutants, [ringside] * len(mutants)))
 
-    for mutant, verdict in zip(mutants, verdicts):
+    for mutant, verdict, steps in zip(mutants, verdicts, false_steps):
         if verdict is False:
             print(f"no wrong step is shown: {mutant.name}")
+        for step in steps:
+            print(f"a step is false: {mutant.name}: {json.dumps(step)}")
 
     shown, judged = verdicts.count(True), len(verdicts) - verdicts.count(None)
-    print(f"a wrong step is shown for {shown} of {judged} broken rules")
+    false_count = sum(map(len, false_steps))
+    print(f"a wrong step is shown for {shown} of {judged} broken rules; {false_count} of {sum(counts)} steps are false")
+    if false_count > 0:
+        return "expected no false step"
     return 0 if judged > 0 and 100 * shown >= PERCENT_MIN * judged else f"expected {PERCENT_MIN}%"
 
 

@@ -81,6 +81,7 @@ type node struct {
 	acks     []ack               // in the outbox
 	waiting  map[command]attempt // commands whose clients wait for this node's reply
 	promises []promise
+	watchers map[*savedData]bool // one for each handler that has not returned
 
 	savedTerm  int  // at the last call of Save, or 0 if it is unknown
 	isWriting  bool // the disk is between two calls of Save, so reports and messages wait
@@ -105,7 +106,7 @@ func peerNumber(name string) int {
 }
 
 func (p program) start(conn *ringside.Conn) ringside.Driver {
-	n := &node{Conn: conn, disk: openDisk(conn.Dir), waiting: map[command]attempt{},
+	n := &node{Conn: conn, disk: openDisk(conn.Dir), waiting: map[command]attempt{}, watchers: map[*savedData]bool{},
 		links: make([]link, len(conn.Nodes)), calls: map[int64]*call{},
 		lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
 	n.Accept(body{"reset": true, "retries": true, "syncs": true, "min_nodes": 3, "trials": true, "checks_applies": true,
@@ -199,10 +200,12 @@ func (n *node) serve(request ringside.Message) {
 		n.peer.offered[last.index] = last.term
 	}
 
+	endWatch := n.watchSaves()
 	reply := n.peer.handle(peerNumber(request.Src), request.Op, request.Data)
+	saved := endWatch()
 	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
 		promised := span{reply.covered.first, reply.lastPromised(n.peer.guesses.replyIndexes)}
-		n.acks = append(n.acks, ack{request.Op, request.Data, promised, n.peer.peekPersister(), n.reporter.durable})
+		n.acks = append(n.acks, ack{request.Op, request.Data, promised, saved, n.reporter.durable})
 	}
 	n.send(request.Src, n.peer.withApplied(reply.replyBody(request.ID, request.Term)))
 }

@@ -106,7 +106,7 @@ func (o *Observer) judge(m *incarnation, check func()) {
 		return
 	}
 	if sched.Atomically(check); sched.Failure != nil {
-		idle := body{"type": "idle", "failure": sched.Failure.Error()}
+		idle := ringside.FailedIdle(sched.Failure)
 		o.pending, sched.Failure = append(o.pending, func() { m.Write("ringside", idle) }), nil
 	}
 }

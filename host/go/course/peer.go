@@ -227,8 +227,8 @@ func (p *peer) checkSender(request rpc) {
 	}
 
 	if p.hasUsurped = true; p.guesses.onlyLeadersAppend {
-		sched.Fail("Raft sends %s for term %d, in which it was never a candidate; check the role and read the term "+
-			"without unlocking in between", request.method, term)
+		p.witness.noteWrongCall(term)
+		aboutVote.Fail("Raft sends %s for term %d, in which it was never a candidate", request.method, term)
 	}
 }
 

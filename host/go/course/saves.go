@@ -21,9 +21,22 @@ type ack struct {
 	request  []byte
 	promised span // an entry with another index may have the same text, because clients retry
 
-	// when the handler returned
-	saved   [][]byte // the Persister's data
-	durable int      // the last index that was reported as saved
+	saved   savedData // while the handler ran
+	durable int       // the last index that was reported as saved when the handler returned
+}
+
+// A savedData contains all that the Persister has held during one handler. Its last contents would not do: after the
+// handler has saved and unlocked, and before it returns, another goroutine may truncate the log and save again.
+type savedData [][]byte
+
+// watchSaves begins to collect that data. The result ends this, and returns it.
+func (n *node) watchSaves() (end func() savedData) {
+	data := savedData(n.peer.peekPersister())
+	n.watchers[&data] = true
+	return func() savedData {
+		delete(n.watchers, &data)
+		return append(data, n.peer.peekPersister()...)
+	}
 }
 
 func (n *node) currentRecord() record {
@@ -37,6 +50,9 @@ func (n *node) onSave() {
 
 	r := n.currentRecord()
 	n.peer.noteSavedState(r.state)
+	for data := range n.watchers {
+		*data = append(*data, r.state)
+	}
 	if count := len(n.saves); count == 0 || !r.hasDataOf(n.saves[count-1]) {
 		n.saves = append(n.saves, r)
 	}
@@ -92,7 +108,7 @@ func (n *node) write(r record) {
 // checkGap fails at once, because a snapshot from the leader often hides the loss.
 func (n *node) checkGap() {
 	if log, isKnown := n.peer.readLog(); isKnown && log.first > larger(n.peer.base.index, n.peer.applied)+1 {
-		sched.Fail("Raft has restarted with a gap between its snapshot and its log; each call of Save must contain both")
+		aboutSnapshot.Fail("Raft has restarted with a gap between its snapshot and its log")
 	}
 }
 
@@ -142,7 +158,7 @@ func (n *node) checkAck(a ack) {
 			if isLate {
 				how = "before its call of Save"
 			}
-			sched.Fail("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
+			aboutLog.Fail("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
 			return
 		}
 	}

@@ -167,7 +167,7 @@ func (p *peer) restore(snapshot []byte) {
 
 	switch {
 	case last.index == 0 || contents.Decode(&restored) != nil:
-		sched.Fail("Raft returns a snapshot of %d bytes that it never got from Snapshot", len(snapshot))
+		aboutSnapshot.Fail("Raft returns a snapshot of %d bytes that it never got from Snapshot", len(snapshot))
 	case last.index < p.applied:
 		sched.Warn("Raft applies a snapshot that is older than a command that it has applied")
 	default:
@@ -201,14 +201,14 @@ func (p *peer) applyCommand(index int, c command) {
 
 	switch {
 	case index != next && index <= p.applied+1 && p.needsExactOrder():
-		sched.Fail("Raft applies index %d, but the next index is %d; the course's tests of part D stop with "+
+		aboutApply.Fail("Raft applies index %d, but the next index is %d; the course's tests of part D stop with "+
 			`"apply out of order"`, index, next)
 	case index == 0 && c == "":
 		sched.Warn("Raft applies a placeholder at index 0")
 	case index <= 0 || index > p.applied+1:
-		sched.Fail("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.remarkOnGap())
+		aboutApply.Fail("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.remarkOnGap())
 	case isRepeated && c != earlier && c != "":
-		sched.Fail("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
+		aboutEntry(index).Fail("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
 	case isRepeated:
 		sched.Warn("Raft applies a command twice")
 	case index <= p.applied:
@@ -255,7 +255,7 @@ func (p *peer) checkDiscarded() {
 		isKept = isKnown && bytes.Count(state, []byte(c)) >= p.countSince(p.watched, c)
 	}
 	if isKept {
-		sched.Fail("Snapshot does not discard the log: entry %d is still persisted after Snapshot(%d); "+
+		aboutSnapshot.Fail("Snapshot does not discard the log: entry %d is still persisted after Snapshot(%d); "+
 			"if part D is not written yet, use --part C", p.watched, p.applied)
 	}
 	p.watched, p.watchedSince = p.applied, sched.Now()

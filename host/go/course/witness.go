@@ -10,6 +10,19 @@ import (
 	"ringside/sched"
 )
 
+// The subjects of this package's checks. Ringside shows the last steps that have touched the subject of a failure.
+var (
+	aboutVote     = sched.Subject{Word: "vote"}     // the peer's term, role and vote
+	aboutLog      = sched.Subject{Word: "log"}      // any change to its log
+	aboutSnapshot = sched.Subject{Word: "snapshot"} // its snapshots and compactions
+	aboutApply    = sched.Subject{Word: "apply"}    // the same, and its commits and sends on applyCh
+)
+
+// aboutEntry stands for one index, on any peer.
+func aboutEntry(index int) sched.Subject {
+	return sched.Subject{Word: "entry", Index: larger(index, 0)}
+}
+
 // A witness looks at the state after each assignment. The indexes of a log may be wrong at such a moment, so it only
 // notes that entries have come or gone. Ringside takes their indexes from the next report.
 type witness struct {
@@ -97,7 +110,11 @@ func (w *witness) compareRole() {
 func (w *witness) compareEntries(list []entry) {
 	old := w.entries
 	w.entries = append([]entry{}, list...)
-	if old == nil || isCompacted(old, list) {
+	if old == nil {
+		return
+	}
+	if isCompacted(old, list) {
+		w.note("compaction", sched.Here(), nil)
 		return
 	}
 
@@ -147,6 +164,13 @@ func hasMore(a, b []entry) bool {
 func (w *witness) noteSave() {
 	if w.isWatching() {
 		w.note("save", sched.Here(), nil)
+	}
+}
+
+// noteWrongCall is called in the goroutine whose Call fails the run.
+func (w *witness) noteWrongCall(term int) {
+	if w.isWatching() {
+		w.note("call", sched.Here(), body{"to": term})
 	}
 }
 

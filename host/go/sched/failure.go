@@ -71,6 +71,26 @@ func Fail(format string, arguments ...any) {
 	}
 }
 
+// A Subject says which steps Ringside shows after a failure (enum failure_subject in base/events/failure.h).
+type Subject struct {
+	Word  string
+	Index int // of an entry, or 0
+}
+
+// A SubjectError is a Failure that has a Subject.
+type SubjectError struct {
+	error
+	Subject
+}
+
+// Fail is like the function Fail, but also names the subject.
+func (s Subject) Fail(format string, arguments ...any) {
+	if Failure == nil && !current.group.isKilled {
+		Failure = SubjectError{fmt.Errorf(format, arguments...), s}
+		Breakpoint()
+	}
+}
+
 // Breakpoint is called at a failure. A debugger stops here (host/process/debugger.c).
 //
 //go:noinline

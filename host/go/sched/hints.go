@@ -38,8 +38,8 @@ func EndCall() {
 func (g *goroutine) hintAtLocks() {
 	for _, lock := range g.locks {
 		if servingLocks[lock] {
-			Hint(fmt.Sprintf("Raft holds the lock from %v during the Call at %s, so one slow peer blocks it; "+
-				"unlock before Call", lock.site, currentLines()))
+			Hint(fmt.Sprintf("Raft holds the lock from %v during the Call at %s, so one slow peer blocks it",
+				lock.site, currentLines()))
 		}
 	}
 }

@@ -170,7 +170,8 @@ var partName = regexp.MustCompile(`\d([A-D])$`)
 
 // calibrate spares the parts of the Raft lab that follow the test's, because they may be half written.
 func (m *M) calibrate() {
-	Observer.IsRecording, Observer.Witnesses = request.KeepsFiles, request.Witnesses
+	Observer.Witnesses = request.Witnesses
+	Observer.IsRecording = request.KeepsFiles || request.Witnesses != nil // the last steps quote the messages
 	if m.Lab == nil {
 		return
 	}

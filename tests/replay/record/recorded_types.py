@@ -20,7 +20,7 @@ ENUMS = ["section_kind", "reproducer_part", "trace_kind", "message_kind", "verb"
          "clock_verdict", "state_member", "node_problem", "program_kind", "preview_kind", "operation_kind", "answer_kind",
          "role", "change_kind", "change_outcome", "disk_work", "disk_gap", "crash_point", "commit_flag",
          "proposal_kind", "pre_vote_decision", "configuration_source", "read_basis", "manual_action",
-         "entry_fate", "step_prompt", "step_change_kind", "quote"]
+         "entry_fate", "failure_subject", "step_change_kind", "quote_kind"]
 HEADERS = [FORMAT_HEADER, "replay/record/recording_internal.h", "replay/record/entry_texts.h", "fault/command.h",
            "base/events/operation_event.h", "base/events/step_event.h", "base/raft/change.h"]
 
