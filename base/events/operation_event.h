@@ -28,7 +28,7 @@ enum entry_fate {
     FATE_UNKNOWN, /* no entry is known to be the operation's */
     FATE_OPEN,    /* its entry is neither committed nor replaced yet */
     FATE_COMMITTED,
-    FATE_REPLACED /* another entry is committed instead; a retry may still cause a new one */
+    FATE_REPLACED /* it can never be committed, but a retry may still cause a new entry */
 };
 struct operation_entry {
     enum entry_fate fate;

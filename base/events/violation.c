@@ -84,6 +84,12 @@ const char *violation_banner(const struct violation *violation)
     return kind == FAILURE_UNMET_EXPECTATION ? "PLAN FAILED" : "UNSAFE";
 }
 
+bool violation_contradicts_entry(const struct violation *violation)
+{
+    return violation->reason == VIOLATION_ACKNOWLEDGED_ENTRY_REPLACED ||
+           violation->reason == VIOLATION_REFUSED_ENTRY_APPLIED;
+}
+
 bool violation_is_crash(const struct violation *violation)
 {
     return violation->reason == VIOLATION_PEER_DIED ||

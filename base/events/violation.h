@@ -106,6 +106,8 @@ enum failure_kind violation_kind(const struct violation *violation);
 const char *violation_banner(const struct violation *violation);
 /* Return true if a peer's process has ended by itself: a user's node, or one of Ringside's own. */
 bool violation_is_crash(const struct violation *violation);
+/* Return true if the answer to operations[0] contradicts the fate of that operation's entry. */
+bool violation_contradicts_entry(const struct violation *violation);
 /* Return the log index that the violation is about, or 0. */
 uint64_t violation_index(const struct violation *violation);
 /* Return true if the operation with this number is part of the counterexample. */

@@ -73,6 +73,7 @@
     X(ACKNOWLEDGED_WRITE_LOST, LINEARIZABILITY, USUAL)                                             \
     X(APPEND_REPEATED, LINEARIZABILITY, EXECUTE_ONCE)                                              \
     X(COMMITS_FAILED_COMMAND, DEFINITE_FAILURE, USUAL)                                             \
+    X(REFUSED_ENTRY_APPLIED, DEFINITE_FAILURE, USUAL)                                              \
     X(FAILS_COMMITTED_COMMAND, DEFINITE_FAILURE, USUAL)                                            \
     X(NEEDLESS_TIMEOUT, LEADER_STABILITY, USUAL)                                                   \
     X(SUPPORTS_RIVAL, LEADER_STABILITY, USUAL)                                                     \

@@ -179,6 +179,9 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_APPEND_REPEATED] = "not linearizable: {detail}",
     [VIOLATION_COMMITS_FAILED_COMMAND] =
         "client {client} was told that command {command} failed, but {entry} is committed",
+    [VIOLATION_REFUSED_ENTRY_APPLIED] =
+        "peer {peer} refused {headline} with an error that promises no effect, but its entry was "
+        "committed and applied (index {index} term {term})",
     [VIOLATION_FAILS_COMMITTED_COMMAND] =
         "client {client} is told that command {command} failed, but {entry} is committed",
     [VIOLATION_NEEDLESS_TIMEOUT] =
@@ -277,8 +280,8 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_RUN_FAILED] = "{headline}: {detail}",
     [VIOLATION_PEER_DIED] = "peer {peer} died: {detail}",
     [VIOLATION_ACKNOWLEDGED_ENTRY_REPLACED] =
-        "peer {peer} acknowledged {headline}, but its entry was replaced by a committed one "
-        "(it had index {index} term {term})",
+        "peer {peer} acknowledged {headline}, but other entries were committed in place of its "
+        "entry (index {index} term {term})",
     [VIOLATION_WRITE_LOST] =
         "client {client} is told that command {command} succeeded, but the committed log, up "
         "to index {index}, does not have it",

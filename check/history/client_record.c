@@ -1,5 +1,5 @@
-/* check/history/client_record.c - gives entries to operations, and follows them until they are
- * committed or replaced. */
+/* check/history/client_record.c - gives entries to operations, follows them until they are
+ * committed or replaced, and compares that with the answers. */
 #include "check/history/client_record.h"
 
 #include "base/events/operation_event.h"
@@ -9,8 +9,33 @@
 #include <string.h>
 #include <utlist.h>
 
-enum { OPERATIONS_MAX = 1024, ENTRIES_MAX = 65536, LEADERSHIPS_MAX = 256, COPIES_MAX = 4 };
+enum { OPERATIONS_MAX = 1024, ENTRIES_MAX = 65536, TEXTS_MAX = 65536 };
+enum { LEADERSHIPS_MAX = 256, COPIES_MAX = 4 };
 enum { TEXT_BYTES = sizeof(((struct preview_entry *)NULL)->text) };
+
+/* Some entries that have the same command, oldest first. */
+struct copies {
+    struct entry_id ids[COPIES_MAX];
+    uint32_t count;
+};
+
+/* The text of a write to a user's node. It outlives the operation, because a forwarded request can
+ * reach a leader long after its client has had an answer. */
+struct write_text {
+    char text[TEXT_BYTES]; /* without quotes */
+    bool is_shared;        /* several calls have had this text */
+    uint64_t committed_at_call;
+    struct copies copies;
+    UT_hash_handle hh;
+};
+
+/* What the peers had applied when they refused an operation (CLR2). */
+struct refusals {
+    uint32_t last_peer;        /* 0 if there was no refusal */
+    peer_set unjudged;         /* the events that precede their refusals may still be missing */
+    uint64_t applied;          /* the highest index that any peer had applied at the last refusal */
+    struct entry_id unapplied; /* its own leader has refused before it had applied this entry */
+};
 
 /* An operation whose entry or answer is still open. */
 struct followed {
@@ -25,11 +50,12 @@ struct followed {
     enum history_status status; /* HISTORY_UNKNOWN until a peer has answered */
     uint64_t answer_ns;
     uint32_t answering_peer;
+    struct refusals refusals;
 
-    struct entry_id copies[COPIES_MAX]; /* its newest entries, oldest first (CLR1) */
-    uint32_t copy_count;
+    struct copies copies;    /* the newest ones, because a retry causes another (CLR1) */
+    bool has_doubtful_entry; /* a copy may be a late one of another call with the same text */
     struct operation_entry published;
-    bool is_excused; /* it cannot be reported as lost, or has been reported */
+    bool is_excused; /* its answer cannot be judged, or has been reported */
     struct followed *prev, *next;
 };
 
@@ -39,6 +65,7 @@ struct seen_entry {
     bool is_proposed; /* its leader's event has arrived */
     uint64_t proposed_ns;
     struct preview_entry command; /* its index is 0 until the command has arrived */
+    bool is_awaited;              /* it was appended while an operation with its text was waiting */
     UT_hash_handle hh;
 };
 
@@ -46,7 +73,6 @@ struct leadership {
     uint64_t term;
     uint32_t peer;
     struct entry_id inherited; /* the end of the peer's log when it was elected */
-    bool has_let_go;           /* the peer has since deleted entries, or has died (CLR3) */
 };
 
 struct client_record {
@@ -56,11 +82,14 @@ struct client_record {
     struct followed *operations; /* oldest first */
     uint32_t operation_count;
     struct seen_entry *entries; /* by ID, oldest first; empty if there are no operations */
+    struct write_text *texts;   /* by text; later ones are left out if there are too many */
 
     struct leadership leaderships[LEADERSHIPS_MAX]; /* a ring */
     uint64_t leadership_count;
-    struct entry_id commit; /* the highest entry that a leader has committed */
-    bool may_have_loss;     /* something has changed since the last search for a loss */
+    struct entry_id commit;         /* the highest entry that a leader has committed */
+    uint64_t applied[PEER_MAX + 1]; /* the highest index that each peer has ever applied */
+    uint64_t highest_applied;       /* of all peers */
+    bool has_news;                  /* something has changed since the answers were last judged */
 };
 
 struct client_record *client_record_new(void (*publish)(void *context, struct trace_event *event),
@@ -84,7 +113,23 @@ void client_record_free(struct client_record *record)
     if (record == NULL) return;
 
     while (record->operations != NULL) forget_operation(record, record->operations);
+    HASH_FREE(record->texts);
     free(record);
+}
+
+static bool is_same_entry(struct entry_id a, struct entry_id b)
+{
+    return a.index == b.index && a.term == b.term;
+}
+
+static void add_copy(struct copies *copies, struct entry_id id)
+{
+    for (uint32_t i = 0; i < copies->count; i++)
+        if (is_same_entry(copies->ids[i], id)) return;
+
+    if (copies->count == COPIES_MAX)
+        memmove(&copies->ids[0], &copies->ids[1], --copies->count * sizeof(id));
+    copies->ids[copies->count++] = id;
 }
 
 /* ---- the committed log ---- */
@@ -118,19 +163,49 @@ static enum prospect prospect_of(const struct client_record *record, struct entr
     return end.term == entry.term && end.index >= entry.index ? IS_COMMITTED : CANNOT_COMMIT;
 }
 
+/* ---- the texts of writes ---- */
+
+static struct write_text *find_text(const struct client_record *record, const char *text)
+{
+    struct write_text *found;
+    HASH_FIND_STR(record->texts, text, found);
+    return found;
+}
+
+static void add_text(struct client_record *record, const char text[TEXT_BYTES])
+{
+    struct write_text *known = find_text(record, text);
+    if (known != NULL) known->is_shared = true;
+    if (known != NULL || HASH_COUNT(record->texts) == TEXTS_MAX) return;
+
+    struct write_text *added = xcalloc(1, sizeof(*added));
+    snprintf(added->text, sizeof(added->text), "%s", text);
+    added->committed_at_call = record->commit.index;
+    HASH_ADD_STR(record->texts, text, added);
+}
+
+/* Return true if an entry with the operation's command cannot be that of any other call. */
+static bool is_unique(const struct client_record *record, const struct followed *operation)
+{
+    if (operation->request.session != 0) return true;
+
+    const struct write_text *text = find_text(record, operation->bare_text);
+    return text != NULL && !text->is_shared;
+}
+
 /* ---- fates ---- */
 
 /* Return the copy that matters: one that is committed, or else one that may be, or the newest. */
-static struct entry_id choose_copy(const struct client_record *record,
-                                   const struct followed *operation)
+static struct entry_id choose_copy(const struct client_record *record, const struct copies *copies)
 {
     static const enum prospect preferred[] = { IS_COMMITTED, MAY_COMMIT };
-    for (size_t rank = 0; rank < COUNT(preferred); rank++)
-        for (uint32_t i = 0; i < operation->copy_count; i++)
-            if (prospect_of(record, operation->copies[i]) == preferred[rank])
-                return operation->copies[i];
+    CHECK(copies->count > 0);
 
-    return operation->copies[operation->copy_count - 1];
+    for (size_t rank = 0; rank < COUNT(preferred); rank++)
+        for (uint32_t i = 0; i < copies->count; i++)
+            if (prospect_of(record, copies->ids[i]) == preferred[rank]) return copies->ids[i];
+
+    return copies->ids[copies->count - 1];
 }
 
 static struct operation_entry judge_entry(const struct client_record *record, struct entry_id id)
@@ -140,34 +215,42 @@ static struct operation_entry judge_entry(const struct client_record *record, st
     if (leadership != NULL) entry.leader = leadership->peer;
 
     enum prospect prospect = prospect_of(record, id);
-    bool is_kept = leadership != NULL && !leadership->has_let_go;
     if (prospect == IS_COMMITTED) entry.fate = FATE_COMMITTED;
-    if (prospect == CANNOT_COMMIT && !is_kept) entry.fate = FATE_REPLACED;
+    if (prospect == CANNOT_COMMIT) entry.fate = FATE_REPLACED;
     return entry;
 }
 
 static void update_fate(struct client_record *record, struct followed *operation)
 {
     const struct operation_entry *old = &operation->published;
-    if (operation->copy_count == 0 || old->fate == FATE_COMMITTED) return;
+    if (operation->copies.count == 0 || old->fate == FATE_COMMITTED) return;
 
-    struct operation_entry entry = judge_entry(record, choose_copy(record, operation));
-    bool is_same_entry = entry.id.index == old->id.index && entry.id.term == old->id.term;
-    if (is_same_entry && entry.fate == old->fate) return;
+    struct operation_entry entry = judge_entry(record, choose_copy(record, &operation->copies));
+    if (is_same_entry(entry.id, old->id) && entry.fate == old->fate) return;
 
     operation->published = entry;
-    record->may_have_loss = true;
+    record->has_news = true;
     struct trace_event event = operation_entry_encode(operation->number, entry);
     record->publish(record->context, &event);
 }
 
+/* Return true if a refusal may still turn out to be false. A node that has forwarded the request
+ * need not have an entry for it yet. */
+static bool has_open_refusal(const struct client_record *record, const struct followed *operation)
+{
+    if (!operation->is_write || operation->is_excused) return false;
+    if (operation->refusals.last_peer == PEER_NONE || operation->has_doubtful_entry) return false;
+
+    return operation->copies.count > 0 || is_unique(record, operation);
+}
+
 /* Return true if nothing more can be learned about an operation. */
-static bool is_settled(const struct followed *operation)
+static bool is_settled(const struct client_record *record, const struct followed *operation)
 {
     enum entry_fate fate = operation->published.fate;
     switch (operation->status) {
     case HISTORY_OK: return operation->is_write ? fate == FATE_COMMITTED : fate != FATE_OPEN;
-    case HISTORY_FAIL: return fate != FATE_OPEN;
+    case HISTORY_FAIL: return fate != FATE_OPEN && !has_open_refusal(record, operation);
     case HISTORY_UNKNOWN: /* a retry of a node's operation must not be taken for another one */
     case HISTORY_STATUS_COUNT: break;
     }
@@ -180,7 +263,7 @@ static void update_fates(struct client_record *record)
     DL_FOREACH_SAFE(record->operations, operation, next)
     {
         update_fate(record, operation);
-        if (is_settled(operation)) forget_operation(record, operation);
+        if (is_settled(record, operation)) forget_operation(record, operation);
     }
 }
 
@@ -221,9 +304,23 @@ void client_record_call(struct client_record *record, const struct operation *op
                                    .status = HISTORY_UNKNOWN };
     spell(followed->text, operation, false);
     spell(followed->bare_text, operation, true);
+    if (followed->is_write && request.session == 0) add_text(record, followed->bare_text);
 
     DL_APPEND(record->operations, followed);
     record->operation_count++;
+}
+
+void client_record_refusal(struct client_record *record, uint32_t number, uint32_t peer)
+{
+    CHECK(peer >= 1 && peer <= PEER_MAX);
+
+    struct followed *followed;
+    DL_SEARCH_SCALAR(record->operations, followed, number, number);
+    if (followed == NULL) return;
+
+    followed->refusals.last_peer = peer;
+    followed->refusals.unjudged |= peer_bit(peer);
+    record->has_news = true;
 }
 
 void client_record_answer(struct client_record *record, const struct operation *operation,
@@ -236,8 +333,8 @@ void client_record_answer(struct client_record *record, const struct operation *
     followed->status = operation->status;
     followed->answering_peer = operation->peer;
     followed->answer_ns = now_ns;
-    record->may_have_loss = true;
-    if (is_settled(followed)) forget_operation(record, followed);
+    record->has_news = true;
+    if (is_settled(record, followed)) forget_operation(record, followed);
 }
 
 /* ---- entries ---- */
@@ -266,35 +363,58 @@ static bool has_command_of(const struct seen_entry *entry, const struct followed
            strcmp(command->text, operation->bare_text) == 0;
 }
 
-/* Return the only operation that an entry can belong to, or NULL (CLR1). */
-static struct followed *find_owner(const struct client_record *record,
-                                   const struct seen_entry *entry)
+/* Return true if the entry was appended after the client had heard ok. A correct peer has appended
+ * an operation's entry before it answers, so this is at most a further copy. */
+static bool follows_success(const struct seen_entry *entry, const struct followed *operation)
 {
-    struct followed *operation, *owner = NULL;
+    if (operation->status != HISTORY_OK || !entry->is_proposed) return false;
+    return entry->proposed_ns > operation->answer_ns;
+}
+
+/* The operations that an entry can belong to. */
+struct candidates {
+    uint32_t count;
+    struct followed *last;
+};
+
+/* Sort the operations with the entry's command into those that were waiting for it, and those whose
+ * client had already heard ok or has been refused. */
+static void find_candidates(const struct client_record *record, const struct seen_entry *entry,
+                            struct candidates *waiting, struct candidates *answered)
+{
+    struct followed *operation;
     DL_FOREACH(record->operations, operation)
     {
-        if (operation->status == HISTORY_FAIL) continue; /* it had no effect (CLR2) */
         if (operation->request.session != entry->command.session) continue;
         if (!follows_call(entry, operation) || !has_command_of(entry, operation)) continue;
-        if (owner != NULL) return NULL;
 
-        owner = operation;
+        bool is_refused = operation->status == HISTORY_FAIL;
+        /* the entry may be a late copy of another call with this text (CLR2) */
+        if (is_refused && !is_unique(record, operation)) continue;
+
+        struct candidates *group =
+            is_refused || follows_success(entry, operation) ? answered : waiting;
+        group->count++;
+        group->last = operation;
     }
-    return owner;
 }
 
 /* Call this once for each entry, when both its leader's event and its command have arrived. */
-static void assign_entry(struct client_record *record, const struct seen_entry *entry)
+static void assign_entry(struct client_record *record, struct seen_entry *entry)
 {
-    struct followed *owner = find_owner(record, entry);
-    if (owner == NULL) return;
+    struct candidates waiting = { 0 }, answered = { 0 };
+    find_candidates(record, entry, &waiting, &answered);
+    entry->is_awaited = waiting.count > 0;
 
-    if (owner->copy_count == COPIES_MAX)
-        memmove(&owner->copies[0], &owner->copies[1], --owner->copy_count * sizeof(entry->id));
-    owner->copies[owner->copy_count++] = entry->id;
+    const struct candidates *candidates = entry->is_awaited ? &waiting : &answered;
+    if (candidates->count != 1) return; /* it may be another operation's (CLR1) */
+
+    struct followed *owner = candidates->last;
+    add_copy(&owner->copies, entry->id);
+    owner->has_doubtful_entry |= !is_unique(record, owner);
 
     update_fate(record, owner);
-    if (is_settled(owner)) forget_operation(record, owner);
+    if (is_settled(record, owner)) forget_operation(record, owner);
 }
 
 /* Return true if a command is certainly no batch of several. For a user's node, that takes one of
@@ -322,13 +442,10 @@ static bool is_single_command(const struct preview_entry *command)
 static bool may_contain(const struct seen_entry *entry, const struct followed *operation)
 {
     if (!follows_call(entry, operation)) return false;
-    if (has_command_of(entry, operation)) return true;
-    if (is_single_command(&entry->command)) return false;
 
-    /* a correct peer has appended the entry before it answers */
-    bool follows_answer = operation->status == HISTORY_OK && entry->is_proposed &&
-                          entry->proposed_ns > operation->answer_ns;
-    return !follows_answer;
+    bool is_late = follows_success(entry, operation);
+    if (has_command_of(entry, operation)) return !is_late || !entry->is_awaited;
+    return !is_late && !is_single_command(&entry->command);
 }
 
 static void forget_oldest_entry(struct client_record *record)
@@ -337,8 +454,7 @@ static void forget_oldest_entry(struct client_record *record)
     struct followed *operation;
     DL_FOREACH(record->operations, operation)
     {
-        bool is_own = entry->id.index == operation->published.id.index &&
-                      entry->id.term == operation->published.id.term;
+        bool is_own = is_same_entry(entry->id, operation->published.id);
         if (!is_own && may_contain(entry, operation)) operation->is_excused = true;
     }
 
@@ -361,19 +477,24 @@ static struct seen_entry *find_or_add_entry(struct client_record *record, struct
 
 bool client_record_needs_commands(const struct client_record *record)
 {
-    return record->operations != NULL;
+    return record->operations != NULL || record->texts != NULL;
 }
 
 void client_record_add_command(struct client_record *record, const struct preview_entry *command)
 {
-    if (record->operations == NULL || command->index == 0) return;
+    if (command->index == 0) return;
 
     struct entry_id id = { .term = command->term, .index = command->index };
+    struct write_text *text = find_text(record, command->text);
+    bool has_room = text != NULL && text->copies.count < COPIES_MAX; /* keep the original */
+    if (has_room && id.index > text->committed_at_call) add_copy(&text->copies, id);
+    if (record->operations == NULL) return;
+
     struct seen_entry *entry = find_or_add_entry(record, id);
     if (entry->command.index != 0) return;
 
     entry->command = *command;
-    record->may_have_loss = true;
+    record->has_news = true;
     if (entry->is_proposed) assign_entry(record, entry);
 }
 
@@ -417,11 +538,14 @@ static void add_commit(struct client_record *record, const struct trace_event *e
     update_fates(record);
 }
 
-static void let_go(struct client_record *record, uint32_t peer)
+static void add_applied(struct client_record *record, const struct trace_event *event)
 {
-    for (size_t i = 0; i < LEADERSHIPS_MAX; i++)
-        if (record->leaderships[i].peer == peer) record->leaderships[i].has_let_go = true;
-    update_fates(record);
+    if (event->self > PEER_MAX) return;
+    record->applied[event->self] = MAX_OF(record->applied[event->self], event->applied_index);
+    if (event->applied_index <= record->highest_applied) return;
+
+    record->highest_applied = event->applied_index;
+    record->has_news = true;
 }
 
 void client_record_add_event(struct client_record *record, const struct trace_event *event)
@@ -430,10 +554,7 @@ void client_record_add_event(struct client_record *record, const struct trace_ev
     case TRACE_PROPOSED: add_proposal(record, event); break;
     case TRACE_BECAME_LEADER: add_leadership(record, event); break;
     case TRACE_COMMITTED: add_commit(record, event); break;
-    case TRACE_TRUNCATED:
-    case TRACE_SNAPSHOT_INSTALLED: let_go(record, event->self); break;
-    case TRACE_KILLED:
-    case TRACE_DIED: let_go(record, event->other); break;
+    case TRACE_APPLIED: add_applied(record, event); break;
     default: break;
     }
 }
@@ -444,13 +565,7 @@ void client_record_events_missed(struct client_record *record)
     DL_FOREACH(record->operations, operation) operation->is_excused = true;
 }
 
-void client_record_finish(struct client_record *record)
-{
-    for (size_t i = 0; i < LEADERSHIPS_MAX; i++) record->leaderships[i].has_let_go = true;
-    update_fates(record);
-}
-
-/* ---- lost writes ---- */
+/* ---- answers that contradict their entries ---- */
 
 static bool may_survive(const struct client_record *record, const struct followed *write)
 {
@@ -460,28 +575,96 @@ static bool may_survive(const struct client_record *record, const struct followe
     return false;
 }
 
-static bool is_lost(const struct client_record *record, const struct followed *operation)
+static bool is_lost(const struct client_record *record, const struct followed *write)
 {
-    if (!operation->is_write || operation->is_excused) return false;
-    if (operation->status != HISTORY_OK) return false;
-    if (operation->published.fate != FATE_REPLACED) return false;
-
-    return !may_survive(record, operation);
+    return write->published.fate == FATE_REPLACED && !may_survive(record, write);
 }
 
-bool client_record_find_loss(struct client_record *record, struct violation *violation)
+/* Note how far the peers had applied at the new refusals. The record may already know of later
+ * progress, but that can only excuse a refusal. */
+static void judge_refusals(const struct client_record *record, struct followed *operation)
 {
-    if (!record->may_have_loss) return false;
+    struct refusals *refusals = &operation->refusals;
+    const struct operation_entry *entry = &operation->published;
+    if (refusals->unjudged == 0) return;
 
-    struct followed *write = record->operations;
-    while (write != NULL && !is_lost(record, write)) write = write->next;
-    record->may_have_loss = write != NULL;
-    if (write == NULL) return false;
+    bool is_from_leader = entry->leader != PEER_NONE && peer_in(refusals->unjudged, entry->leader);
+    if (is_from_leader && record->applied[entry->leader] < entry->id.index)
+        refusals->unapplied = entry->id;
 
-    write->is_excused = true;
-    *violation = VIOLATION(ACKNOWLEDGED_ENTRY_REPLACED, .peer = write->answering_peer,
-                           .index = write->published.id.index, .term = write->published.id.term,
-                           .operations = { write->number });
-    snprintf(violation->headline, sizeof(violation->headline), "%s", write->text);
+    refusals->applied = record->highest_applied;
+    refusals->unjudged = 0;
+}
+
+/* Return the peer whose refusal preceded the execution of a write's entry, or 0 (CLR2). */
+static uint32_t find_false_refuser(const struct client_record *record, const struct followed *write)
+{
+    const struct operation_entry *entry = &write->published;
+    bool is_applied = entry->fate == FATE_COMMITTED && entry->id.index <= record->highest_applied;
+    if (!is_applied || write->has_doubtful_entry) return PEER_NONE;
+
+    /* a leader that was cut off may refuse long after the others have applied its entry */
+    if (is_same_entry(write->refusals.unapplied, entry->id)) return entry->leader;
+    return write->refusals.applied < entry->id.index ? write->refusals.last_peer : PEER_NONE;
+}
+
+/* Return true, and set the violation's reason and peer, if the answer contradicts the entry. */
+static bool contradicts_entry(const struct client_record *record, const struct followed *write,
+                              struct violation *violation)
+{
+    if (!write->is_write || write->is_excused) return false;
+
+    if (write->status == HISTORY_OK && is_lost(record, write)) {
+        *violation = VIOLATION(ACKNOWLEDGED_ENTRY_REPLACED, .peer = write->answering_peer);
+        return true;
+    }
+
+    if (write->status != HISTORY_FAIL) return false;
+    uint32_t refuser = find_false_refuser(record, write);
+    if (refuser == PEER_NONE) return false;
+
+    *violation = VIOLATION(REFUSED_ENTRY_APPLIED, .peer = refuser);
+    return true;
+}
+
+bool client_record_find_violation(struct client_record *record, struct violation *violation)
+{
+    if (!record->has_news) return false;
+
+    struct followed *operation;
+    DL_FOREACH(record->operations, operation)
+    {
+        judge_refusals(record, operation);
+        if (!contradicts_entry(record, operation, violation)) continue;
+
+        operation->is_excused = true;
+        violation->index = operation->published.id.index;
+        violation->term = operation->published.id.term;
+        violation->operations[0] = operation->number;
+        snprintf(violation->headline, sizeof(violation->headline), "%s", operation->text);
+        return true;
+    }
+
+    record->has_news = false;
+    return false;
+}
+
+bool client_record_find_duplicate(const struct client_record *record, const struct operation *write,
+                                  uint64_t indexes[2])
+{
+    char spelled[TEXT_BYTES];
+    spell(spelled, write, true);
+    const struct write_text *text = find_text(record, spelled);
+    if (text == NULL || text->is_shared) return false;
+
+    uint64_t found[COPIES_MAX];
+    size_t count = 0;
+    for (uint32_t i = 0; i < text->copies.count; i++)
+        if (prospect_of(record, text->copies.ids[i]) == IS_COMMITTED)
+            found[count++] = text->copies.ids[i].index;
+    if (count < 2) return false;
+
+    indexes[0] = MIN_OF(found[0], found[1]);
+    indexes[1] = MAX_OF(found[0], found[1]);
     return true;
 }

@@ -12,17 +12,23 @@
  * An entry of Ringside's own Raft has its client's session and sequence number. A user's node
  * reports only a text such as "put x 1", which several operations may share.
  *
- * Owns   which entry belongs to an operation, that entry's fate, and the failure write-lost.
+ * One rule connects the two: an answer must agree with its entry. "ok" promises that the write is
+ * committed, and a definite error promises that it never takes effect. The record judges both as
+ * soon as the entry's fate is certain, so no client has to read the key.
+ *
+ * Owns   which entry belongs to an operation, that entry's fate, and whether the answer agrees.
  * Leaves judging the values of answers to check/history/linearizable.h.
- * Always (CLR1) an operation gets an entry only if that can be no other operation's. It keeps the
- *               entry by index and term, and moves on only to a copy that a retry has caused
- *        (CLR2) an operation that was refused gets no entry afterwards
- *        (CLR3) an entry is replaced only if it can never be committed, and its leader has deleted
- *               it or has died. So the fate agrees with the logs on the screen, and a user who has
- *               isolated a leader can see the loss coming
+ * Always (CLR1) an operation gets an entry only if that can be no other waiting operation's. It
+ *               keeps the entry by index and term, and moves on only to a copy that a retry has
+ *               caused
+ *        (CLR2) a refused write is blamed only if no other call has had its text, and if the
+ *               refusal cannot be the result of applying its entry. A state machine may reject a
+ *               committed command, for example because its session has expired
+ *        (CLR3) an entry counts as replaced as soon as it can never be committed, even if a leader
+ *               that is cut off still has it
  *        (CLR4) a write is lost only if its client heard ok, its entry was replaced, and no entry
  *               that can still be committed may contain it. A retry, or a batch whose text Ringside
- *               cannot read, is such an entry
+ *               cannot read, is such an entry, but the entry of a later operation is not
  *        -      memory is bounded. If something had to be forgotten, nobody is blamed for it. */
 #ifndef CHECK_HISTORY_CLIENT_RECORD_H
 #define CHECK_HISTORY_CLIENT_RECORD_H
@@ -49,6 +55,9 @@ void client_record_free(struct client_record *record);
  * not kept. */
 void client_record_call(struct client_record *record, const struct operation *operation,
                         struct request_id request, uint64_t now_ns);
+/* Note that `peer` (1..PEER_MAX) has answered one copy of a request with a definite error. The
+ * client may still retry, and succeed. Unknown numbers are ignored. */
+void client_record_refusal(struct client_record *record, uint32_t number, uint32_t peer);
 /* Note the `status`, and the answering `peer`, of an operation. Unknown numbers are ignored. */
 void client_record_answer(struct client_record *record, const struct operation *operation,
                           uint64_t now_ns);
@@ -57,17 +66,20 @@ void client_record_answer(struct client_record *record, const struct operation *
 void client_record_add_event(struct client_record *record, const struct trace_event *event);
 /* Note that events were lost, so that a retry may have gone unseen. */
 void client_record_events_missed(struct client_record *record);
-/* Return true if an operation is still followed. Otherwise, the record needs no commands. */
+/* Return false if no command could tell the record anything. */
 bool client_record_needs_commands(const struct client_record *record);
 /* Note the command of an entry, before or after the event of its leader, and any number of times.
  * The entry must have been sanitized. */
 void client_record_add_command(struct client_record *record, const struct preview_entry *command);
 
-/* At the end of a run, stop waiting for leaders to delete the entries that can never be committed
- * (CLR3). */
-void client_record_finish(struct client_record *record);
-/* Return true and fill in `violation` if a write has been lost (CLR4). Each is reported once. Call
- * this only when the record has all events up to the latest answer. */
-bool client_record_find_loss(struct client_record *record, struct violation *violation);
+/* Return true and fill in `violation` if an answer contradicts its entry (CLR2, CLR4). Each is
+ * reported once. Call this after answers and events, but only when the record has all events up to
+ * the latest answer or refusal. */
+bool client_record_find_violation(struct client_record *record, struct violation *violation);
+/* Return true if only one call to a user's node has had this write's text, but two committed
+ * entries have it. Write their indexes in ascending order. This alone is no failure, because the
+ * node may skip the second entry [R §8]. */
+bool client_record_find_duplicate(const struct client_record *record, const struct operation *write,
+                                  uint64_t indexes[2]);
 
 #endif

@@ -68,6 +68,7 @@ struct operation {
 struct expected_failures {
     size_t of[OPERATION_COUNT];
 };
+struct client_record;
 struct history {
     struct operation *operations;
     size_t count, capacity;
@@ -86,6 +87,9 @@ struct history {
     bool has_forgotten; /* it lacks its beginning (check/history/history_tail.h) */
     struct expected_failures expected;
     struct operation_errors errors;
+    /* What the logs show of these operations (check/history/client_record.h), or NULL. It is only
+     * used to explain a wrong answer, and must outlive the checks of this history. */
+    const struct client_record *record;
 };
 
 /* Return ERR_INPUT if the name of a member, other than `key`, suggests that it is a part of the

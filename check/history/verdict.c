@@ -5,6 +5,7 @@
 #include "base/character.h"
 #include "base/events/operation_bar.h"
 #include "base/text.h"
+#include "check/history/client_record.h"
 #include "check/history/history_attempts.h"
 #include "check/history/history_event.h"
 #include "check/history/missing_write.h"
@@ -271,16 +272,51 @@ static void write_reason(const struct report *report, const struct reason *reaso
 
 /* ---- the verdict ---- */
 
+/* Return true if the wrong answer shows the value of this write. */
+static bool is_seen_by(const struct operation *write, const struct operation *suspect)
+{
+    if (suspect == NULL || write->value == NULL) return false;
+
+    /* equal strings have the same address (H2) */
+    return write->value == suspect->output || write->value == suspect->expect;
+}
+
+/* If a write of the key is in the committed log twice, say so. The wrong answer may come much
+ * later, and looks like a stale read. Prefer the write that it shows, or else the latest one. */
+static void write_duplicate(const struct report *report, const struct linearizable_result *result)
+{
+    const struct history *history = report->history;
+    if (history->record == NULL) return;
+
+    const struct operation *duplicate = NULL;
+    uint64_t indexes[2];
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *write = &history->operations[i];
+        if (write->op == OPERATION_GET || strcmp(write->key, result->key) != 0) continue;
+        if (!client_record_find_duplicate(history->record, write, indexes)) continue;
+
+        duplicate = write;
+        if (is_seen_by(write, result->reason.suspect)) break;
+    }
+    if (duplicate == NULL) return;
+
+    fprintf(report->file, "; ");
+    write_request(report, duplicate);
+    fprintf(report->file, " is in entries %llu and %llu, so it may have run twice", U(indexes[0]),
+            U(indexes[1]));
+}
+
 static void write_summary(const struct report *report, const struct linearizable_result *result)
 {
     if (result->reason.kind != REASON_NONE) {
         write_reason(report, &result->reason);
-        return;
+    } else {
+        fprintf(report->file, "no order explains these %zu operations on key",
+                result->counterexample_count);
+        write_text(report, result->key);
     }
 
-    fprintf(report->file, "no order explains these %zu operations on key",
-            result->counterexample_count);
-    write_text(report, result->key);
+    write_duplicate(report, result);
 }
 
 /* Return true if an initial value of the key could explain an answer in a file. */

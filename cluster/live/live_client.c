@@ -212,6 +212,11 @@ struct request_id live_client_last_request(const struct live_client *live)
     return (struct request_id){ client_session(live->client), client_last_sequence(live->client) };
 }
 
+void live_client_watch_refusals(struct live_client *live, struct refusal_watch watch)
+{
+    client_watch_refusals(live->client, watch);
+}
+
 void live_client_set_leader(struct live_client *live, uint32_t leader)
 {
     /* a server may keep claiming to lead after the client has found out otherwise */

@@ -47,6 +47,8 @@ uint64_t live_client_deadline(const struct live_client *live);
  * live_client_poll has returned false. The supervisor must not call it, because it also waits for
  * other events. */
 void live_client_sleep(struct live_client *live, uint64_t until_ns);
+/* See client_watch_refusals(). */
+void live_client_watch_refusals(struct live_client *live, struct refusal_watch watch);
 /* See client_last_error(). */
 struct peer_error live_client_last_error(struct live_client *live);
 /* See client_last_refusal(). */

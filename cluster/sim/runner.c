@@ -258,20 +258,6 @@ static bool run_all_steps(const struct runner_config *config, const struct plan 
     return true;
 }
 
-/* A plan can end while a deposed leader is still cut off, and so has not deleted its entries. */
-static void check_last_writes(struct run_result *outcome)
-{
-    const struct oracle *oracle = &run.world.oracle;
-    if (outcome->end == PLAN_UNSAFE || oracle->violated) return;
-
-    world_finish(&run.world);
-    outcome->ignored = run.ignored;
-    if (!oracle->violated) return;
-
-    run.backend.backend.record_failure(&run.backend, &oracle->violation);
-    run_result_set_unsafe(outcome, &oracle->violation);
-}
-
 static void run_world(const struct runner_config *config, const struct plan *plan, struct tap *tap,
                       struct run_result *outcome)
 {
@@ -286,7 +272,6 @@ static void run_world(const struct runner_config *config, const struct plan *pla
             const struct history *history = &run.backend.workload.history;
             workload_end(&run.backend.workload);
             collect_result(plan, outcome);
-            check_last_writes(outcome);
             run_result_count_operations(outcome, history, interpreter_conditions(run.interpreter));
             run_result_check_comeback(outcome, history, interpreter_conditions(run.interpreter));
             if (tap != NULL) run_result_latency(outcome, history);

@@ -48,6 +48,13 @@ static uint64_t count_duplicates(void *state)
     return count;
 }
 
+static void record_refusal(void *record, void *tag, uint32_t peer)
+{
+    const struct sim_client *client = tag;
+    uint32_t number = client->operation.number;
+    if (number != 0) client_record_refusal(record, number, peer);
+}
+
 /* Replace the endpoint's client, if there is one. */
 static void open_client(struct workload *workload, uint32_t index, uint64_t retry_ns)
 {
@@ -67,6 +74,8 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .can_repeat = nodes != NULL && workload->world->node_driver->traits(nodes)->can_retry,
         .election_ms = nodes != NULL ? workload->world->node_driver->traits(nodes)->election_ms : 0,
     });
+    client_watch_refusals(endpoint->client,
+                          (struct refusal_watch){ record_refusal, workload->world->client_record });
 }
 
 static uint64_t patience_ns(const struct workload *workload, uint64_t usual_ns)
@@ -574,6 +583,7 @@ void workload_open(struct workload *workload, struct world *world, uint64_t seed
             (struct client_endpoint){ .workload = workload, .id = i == 0 ? 0 : world->slots + i };
     rng_seed(&workload->rng, seed, 3, 0);
     history_init(&workload->history);
+    workload->history.record = world->client_record;
     open_client(workload, 0, COMMAND_RETRY_NS);
     world->clients = (struct world_clients){ TIME_NEVER, wake_clients, receive_packet, workload };
 }

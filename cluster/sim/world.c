@@ -35,18 +35,12 @@ bool world_is_halted(const struct world *world)
     return world->oracle.violated || event_watch_has_fired(&world->watch);
 }
 
-/* Fail the run if the clients' record shows that an acknowledged write is lost. */
+/* Fail the run if the clients' record shows that an answer contradicts its entry. */
 static void check_writes(struct world *world)
 {
     struct violation violation;
-    while (client_record_find_loss(world->client_record, &violation))
+    while (client_record_find_violation(world->client_record, &violation))
         oracle_report(&world->oracle, &violation);
-}
-
-void world_finish(struct world *world)
-{
-    client_record_finish(world->client_record);
-    check_writes(world);
 }
 
 void world_run(struct world *world, uint64_t until_ns)

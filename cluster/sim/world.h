@@ -26,8 +26,6 @@ void world_start(struct world *world);
 bool world_is_halted(const struct world *world);
 /* Run the simulation until `until_ns`, or until it is halted. */
 void world_run(struct world *world, uint64_t until_ns);
-/* At the end of a run, let the oracle report a write whose entry can no longer be committed. */
-void world_finish(struct world *world);
 /* Return the time of the next event, or TIME_NEVER if there is none. */
 uint64_t world_next_ns(const struct world *world);
 /* Send a packet from a client or from the supervisor. */

@@ -104,6 +104,11 @@ static void end_write(const struct chronicle *chronicle, struct followed_write *
     write->notes = NULL;
 }
 
+static bool is_in_a_log(const struct followed_write *write)
+{
+    return write->operation.entry.fate == FATE_OPEN || write->row.doomed_index != 0;
+}
+
 /* Add a note if the logs say something new about a write. */
 static void update_write(const struct chronicle *chronicle, struct followed_write *write)
 {
@@ -118,13 +123,20 @@ static void update_write(const struct chronicle *chronicle, struct followed_writ
         return;
     }
 
-    if (write->has_given_up && write->operation.entry.fate != FATE_OPEN)
+    if (write->has_given_up && !is_in_a_log(write))
         snprintf(status, sizeof(status), "%s", GIVEN_UP);
 
     json_t *text = web_text(status),
            *last = json_array_get(write->notes, json_array_size(write->notes) - 1);
-    if (json_equal(text, json_object_get(last, "text"))) json_decref(text);
-    else add_note(chronicle, write->notes, "waiting", text);
+    if (json_equal(text, json_object_get(last, "text"))) {
+        json_decref(text);
+        return;
+    }
+
+    add_note(chronicle, write->notes, "waiting", text);
+    json_t *note = json_array_get(write->notes, json_array_size(write->notes) - 1);
+    if (tracked->doomed_index != 0)
+        json_object_set_new(note, "doomedIndex", json_integer((json_int_t)tracked->doomed_index));
 }
 
 /* Add a note if the client has given up since the previous event. That has no event of its own, and
@@ -135,7 +147,7 @@ static void note_giving_up(const struct client_write *called, struct followed_wr
     if (write->notes == NULL || write->has_given_up || now_ns < called->gave_up_ns) return;
 
     write->has_given_up = true;
-    if (write->operation.entry.fate == FATE_OPEN) return; /* the logs say more */
+    if (is_in_a_log(write)) return; /* the logs say more */
 
     struct chronicle then = { .event.time_ns = called->gave_up_ns, .position = position - 1 };
     add_note(&then, write->notes, "waiting", web_text(GIVEN_UP));

@@ -11,7 +11,8 @@
  *     events  notes whose kinds are the classes e, f, w, l and x of web_page.css, or ""
  *     writes  each has its operation's `number`, the `peer` that it was sent to or 0, a `name`, and
  *             `notes` whose kinds are waiting, committed, lost and rejected
- * A note has a `time` in nanoseconds, a `position` in the recording, a `kind` and a `text`. */
+ * A note has a `time` in nanoseconds, a `position` in the recording, a `kind` and a `text`. If it
+ * says that a write's entry will be replaced, it also has that entry's `doomedIndex`. */
 json_t *chronicle_json(const struct simulation *simulation);
 /* Return a new array of the `writes` that have begun at a moment. Each has its `number`, `peer` and
  * `name`, the time it was `calledAt`, the members of its newest note, and its final kind as

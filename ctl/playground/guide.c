@@ -28,6 +28,19 @@ static bool has_waiting_write(const json_t *writes, uint32_t peer)
     return false;
 }
 
+/* Return the index of an entry of this peer that will be replaced, or 0. */
+static uint64_t find_doomed_index(const json_t *writes, uint32_t peer)
+{
+    size_t i;
+    const json_t *write;
+    json_array_foreach (writes, i, write) {
+        json_int_t index = json_integer_value(json_object_get(write, "doomedIndex"));
+        if (index != 0 && json_integer_value(json_object_get(write, "peer")) == peer)
+            return (uint64_t)index;
+    }
+    return 0;
+}
+
 /* Return a leader whose side of a partition is a minority, or 0. */
 static uint32_t cut_off_leader(const struct cluster_state *cluster)
 {
@@ -50,6 +63,19 @@ static json_t *step_json(enum guide_step step, uint32_t peer, const char *action
                      "peer", (int)peer, "action", action);
 }
 
+/* Once the majority has committed, say what healing will do to the cut-off leader's entry. */
+static json_t *heal_step_json(const json_t *writes, uint32_t cut_off)
+{
+    json_t *guide = step_json(GUIDE_HEAL, 0, "heal");
+    uint64_t index = find_doomed_index(writes, cut_off);
+    if (index == 0) return guide;
+
+    json_t *text =
+        json_sprintf("Press Heal: peer %u's entry %llu will be replaced.", cut_off, U(index));
+    json_array_set_new(json_object_get(guide, "steps"), GUIDE_HEAL, text);
+    return guide;
+}
+
 json_t *guide_json(const struct cluster_state *cluster, const json_t *writes)
 {
     if (has_write(writes, "kind", "lost"))
@@ -65,7 +91,7 @@ json_t *guide_json(const struct cluster_state *cluster, const json_t *writes)
     if (cut_off != 0) {
         if (!has_waiting_write(writes, cut_off)) return step_json(GUIDE_WRITE, cut_off, NULL);
         if (peer_count(leaders) == 1) return step_json(GUIDE_WAIT, 0, NULL);
-        return step_json(GUIDE_HEAL, 0, "heal");
+        return heal_step_json(writes, cut_off);
     }
     if (has_write(writes, "outcome", "lost")) return step_json(GUIDE_HEAL, 0, NULL);
     if (leaders == 0) return step_json(GUIDE_ELECT, 0, NULL);

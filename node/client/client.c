@@ -49,9 +49,10 @@ struct slot {
 
 struct client {
     struct client_config config;
-    uint32_t leader;  /* the peer to which new commands are sent */
-    uint32_t reads;   /* number of reads that could have been spread (CL9) */
-    peer_set retired; /* never all peers */
+    struct refusal_watch refusal_watch; /* its function may be NULL */
+    uint32_t leader;                    /* the peer to which new commands are sent */
+    uint32_t reads;                     /* number of reads that could have been spread (CL9) */
+    peer_set retired;                   /* never all peers */
     peer_set unreachable;
     struct client_roles roles;
     uint64_t sequence;
@@ -455,6 +456,11 @@ uint64_t client_patience_ns(const struct client *client, uint64_t usual_ns)
     return time_scale_wait(usual_ns, client->config.election_ms);
 }
 
+void client_watch_refusals(struct client *client, struct refusal_watch watch)
+{
+    client->refusal_watch = watch;
+}
+
 void client_allow_repeats(struct client *client)
 {
     client->config.can_repeat = true;
@@ -522,11 +528,24 @@ static bool renew_session(struct client *client, struct slot *slot, uint64_t now
     return true;
 }
 
+static void note_refusal(const struct client *client, const struct slot *slot,
+                         const struct frame *frame)
+{
+    const struct refusal_watch *watch = &client->refusal_watch;
+    bool is_refusal =
+        frame->client.status == REPLY_NOT_LEADER || frame->client.status == REPLY_REFUSED;
+    bool is_from_peer = frame->from >= 1 && frame->from <= client->config.peers;
+    if (watch->note != NULL && is_refusal && is_from_peer)
+        watch->note(watch->context, slot->tag, frame->from);
+}
+
 /* Return true if the operation continues after this reply. */
 static bool is_retried(struct client *client, struct slot *slot, const struct frame *frame,
                        uint64_t now_ns)
 {
     if (!slot->is_command) return false;
+
+    note_refusal(client, slot, frame);
     if (frame->client.status == REPLY_STALE) return renew_session(client, slot, now_ns);
 
     /* a deposed leader may not know the outcome, but its successor can deduplicate the command */

@@ -155,6 +155,13 @@ void client_messages_lost(struct client *client, uint32_t peer);
 /* Allow the client to resend writes. Call this once the user's nodes have reported that they
  * deduplicate commands. */
 void client_allow_repeats(struct client *client);
+/* A result does not show the refusals that the client has answered with a retry. So `note` gets
+ * each reply to a command that promises no effect, with the request's tag, before any result. */
+struct refusal_watch {
+    void (*note)(void *context, void *tag, uint32_t peer);
+    void *context;
+};
+void client_watch_refusals(struct client *client, struct refusal_watch watch);
 /* Retry more slowly if a user's node has declared a long election timeout
  * (base/raft/time_scale.h). */
 void client_allow_election_time(struct client *client, uint32_t election_ms);

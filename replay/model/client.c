@@ -25,8 +25,8 @@ bool client_model_has_load(const struct model *model)
 const struct client_operation *client_model_wrong_answer(const struct model *model)
 {
     const struct violation *violation = &model->cluster.page.first_violation;
-    /* that "ok" contradicts the logs, and no other answer */
-    if (violation->reason == VIOLATION_ACKNOWLEDGED_ENTRY_REPLACED) return NULL;
+    /* that answer contradicts the logs, and no other answer */
+    if (violation_contradicts_entry(violation)) return NULL;
 
     uint32_t unanswered = 0;
     for (size_t i = 0; i < COUNT(violation->operations); i++)

@@ -1,5 +1,5 @@
-/* tests/check/client_record_test.c - each operation gets its own entry, and only a write that is
- * really lost fails. */
+/* tests/check/client_record_test.c - each operation gets its own entry, and only an answer that
+ * contradicts that entry fails. */
 #include <stdio.h>
 #include <string.h>
 
@@ -85,15 +85,17 @@ static void commit_other_entry(const char *text)
     commit(2, 2);
 }
 
-static void repair_old_leader(void)
+static void apply(uint8_t peer, uint64_t index)
 {
-    add((struct trace_event){ .kind = TRACE_TRUNCATED, .self = 1 });
+    struct trace_event event = { .kind = TRACE_APPLIED, .self = peer };
+    event.applied_index = index;
+    add(event);
 }
 
-static bool has_loss(void)
+static bool has_violation(void)
 {
     struct violation violation;
-    return client_record_find_loss(record, &violation);
+    return client_record_find_violation(record, &violation);
 }
 
 static void assert_entry(uint32_t number, enum entry_fate fate, uint64_t term, uint64_t index)
@@ -136,26 +138,35 @@ static void early_ok_fails_when_its_entry_is_replaced(void **state)
     UNUSED(state);
     acknowledge_early();
     commit_other_entry("noop");
-    assert_entry(1, FATE_OPEN, 1, 2); /* its leader still has it (CLR3) */
-    assert_false(has_loss());
+    assert_entry(1, FATE_REPLACED, 1, 2); /* although its leader still has it (CLR3) */
 
     struct violation violation;
-    repair_old_leader();
-    assert_entry(1, FATE_REPLACED, 1, 2);
-    assert_true(client_record_find_loss(record, &violation));
+    assert_true(client_record_find_violation(record, &violation));
     assert_int_equal(violation.reason, VIOLATION_ACKNOWLEDGED_ENTRY_REPLACED);
     assert_int_equal(violation.index, 2);
     assert_string_equal(violation.headline, "put x 1");
-    assert_false(has_loss());
+    assert_false(has_violation());
 }
 
-static void loss_is_found_at_the_end_of_a_run_without_a_repair(void **state)
+static void entry_of_a_later_equal_write_hides_no_loss(void **state)
 {
     UNUSED(state);
     acknowledge_early();
-    commit_other_entry("put y 2");
-    client_record_finish(record);
-    assert_true(has_loss());
+    call(2, "1");
+    commit_other_entry("put x 1");
+    assert_entry(1, FATE_REPLACED, 1, 2);
+    assert_entry(2, FATE_COMMITTED, 2, 2);
+    assert_true(has_violation());
+}
+
+/* The client has retried before the early answer reached it. */
+static void late_copy_of_an_acknowledged_write_saves_it(void **state)
+{
+    UNUSED(state);
+    acknowledge_early();
+    commit_other_entry("put x 1");
+    assert_entry(1, FATE_COMMITTED, 2, 2);
+    assert_false(has_violation());
 }
 
 /* The stale leader appends the write at an index that its successor has already committed. */
@@ -164,11 +175,8 @@ static void early_ok_of_a_stale_leader_fails(void **state)
     UNUSED(state);
     commit_other_entry("noop");
     acknowledge_early();
-    assert_entry(1, FATE_OPEN, 1, 2);
-
-    repair_old_leader();
     assert_entry(1, FATE_REPLACED, 1, 2);
-    assert_true(has_loss());
+    assert_true(has_violation());
 }
 
 static void early_ok_passes_if_the_next_leader_keeps_the_entry(void **state)
@@ -179,7 +187,7 @@ static void early_ok_passes_if_the_next_leader_keeps_the_entry(void **state)
     append(2, 3, "noop");
     commit(2, 3);
     assert_entry(1, FATE_COMMITTED, 1, 2);
-    assert_false(has_loss());
+    assert_false(has_violation());
 }
 
 static void unanswered_write_may_be_lost(void **state)
@@ -188,9 +196,8 @@ static void unanswered_write_may_be_lost(void **state)
     call(1, "1");
     append(1, 2, "put x 1");
     commit_other_entry("noop");
-    repair_old_leader();
     assert_entry(1, FATE_REPLACED, 1, 2);
-    assert_false(has_loss());
+    assert_false(has_violation());
 }
 
 /* The old leader forwards the command to the new one, and answers when that has committed it. */
@@ -200,13 +207,12 @@ static void write_may_be_committed_at_another_index(void **state)
     call(1, "1");
     append(1, 2, "put x 1");
     commit_other_entry("noop");
-    repair_old_leader();
 
     append(2, 3, "put x 1");
     commit(2, 3);
     answer(1, HISTORY_OK);
     assert_entry(1, FATE_COMMITTED, 2, 3);
-    assert_false(has_loss());
+    assert_false(has_violation());
 }
 
 static void write_may_be_committed_in_a_batch(void **state)
@@ -215,9 +221,8 @@ static void write_may_be_committed_in_a_batch(void **state)
     call(1, "1");
     append(1, 2, "put x 1");
     commit_other_entry("put y 2; put x 1");
-    repair_old_leader();
     answer(1, HISTORY_OK);
-    assert_false(has_loss());
+    assert_false(has_violation());
 }
 
 static void nobody_is_blamed_if_events_were_missed(void **state)
@@ -226,8 +231,151 @@ static void nobody_is_blamed_if_events_were_missed(void **state)
     acknowledge_early();
     client_record_events_missed(record);
     commit_other_entry("noop");
-    repair_old_leader();
-    assert_false(has_loss());
+    assert_false(has_violation());
+}
+
+/* ---- refused writes ---- */
+
+/* The client may retry, so this is not yet the operation's answer. */
+static void refuse(uint32_t number, uint32_t peer)
+{
+    client_record_refusal(record, number, peer);
+    assert_false(has_violation());
+}
+
+/* Peer 2 wins term 2 with entry 2 of term 1, and commits it. */
+static void commit_old_entry(void)
+{
+    elect(2, 2, 2, 1);
+    append(2, 3, "noop");
+    commit(2, 3);
+}
+
+static void refused_write_fails_when_it_is_applied(void **state)
+{
+    UNUSED(state);
+    call(1, "1");
+    append(1, 2, "put x 1");
+    refuse(1, 1);
+    answer(1, HISTORY_FAIL);
+    commit_old_entry();
+    assert_false(has_violation());
+
+    struct violation violation;
+    apply(2, 3);
+    assert_true(client_record_find_violation(record, &violation));
+    assert_int_equal(violation.reason, VIOLATION_REFUSED_ENTRY_APPLIED);
+    assert_int_equal(violation.peer, 1);
+    assert_int_equal(violation.index, 2);
+    assert_false(has_violation());
+}
+
+static void refusal_of_a_leader_that_was_cut_off_fails(void **state)
+{
+    UNUSED(state);
+    call(1, "1");
+    append(1, 2, "put x 1");
+    commit_old_entry();
+    apply(2, 3);
+    refuse(1, 1);
+
+    apply(1, 3);
+    refuse(1, 1);
+    answer(1, HISTORY_FAIL);
+    assert_true(has_violation());
+}
+
+static void write_that_is_both_forwarded_and_refused_fails(void **state)
+{
+    UNUSED(state);
+    call(1, "1");
+    refuse(1, 3);
+    answer(1, HISTORY_FAIL);
+    append(1, 2, "put x 1");
+    commit(1, 2);
+    apply(1, 2);
+    assert_true(has_violation());
+}
+
+static void retry_of_a_refused_write_may_succeed(void **state)
+{
+    UNUSED(state);
+    call(1, "1");
+    append(1, 2, "put x 1");
+    refuse(1, 1);
+    commit_old_entry();
+    apply(2, 3);
+    answer(1, HISTORY_OK);
+    assert_false(has_violation());
+}
+
+static void refused_write_may_be_replaced(void **state)
+{
+    UNUSED(state);
+    call(1, "1");
+    append(1, 2, "put x 1");
+    refuse(1, 1);
+    answer(1, HISTORY_FAIL);
+    commit_other_entry("noop");
+    apply(2, 2);
+    assert_false(has_violation());
+}
+
+/* Follower 3 first redirects the client, and later passes on the leader's result. */
+static void state_machine_may_refuse_a_committed_write(void **state)
+{
+    UNUSED(state);
+    call(1, "1");
+    refuse(1, 3);
+    append(1, 2, "put x 1");
+    commit(1, 2);
+    apply(1, 2);
+    refuse(1, 3);
+    answer(1, HISTORY_FAIL);
+    assert_false(has_violation());
+}
+
+/* Entry 2 is the first write's. */
+static void write_successfully(void)
+{
+    call(1, "1");
+    append(1, 2, "put x 1");
+    commit(1, 2);
+    answer(1, HISTORY_OK);
+}
+
+static void late_copy_of_another_write_is_not_blamed_on_a_refusal(void **state)
+{
+    UNUSED(state);
+    write_successfully();
+    call(2, "1");
+    append(1, 3, "put x 1");
+    refuse(2, 3);
+    answer(2, HISTORY_FAIL);
+    commit(1, 3);
+    apply(1, 3);
+    assert_false(has_violation());
+}
+
+/* ---- writes in two entries ---- */
+
+static void unique_write_is_found_in_two_committed_entries(void **state)
+{
+    UNUSED(state);
+    const struct operation put = { .op = OPERATION_PUT, .key = "x", .value = "1" };
+    uint64_t indexes[2];
+    write_successfully();
+    append(1, 3, "put x 1");
+    assert_false(client_record_find_duplicate(record, &put, indexes));
+
+    commit(1, 3);
+    assert_true(client_record_find_duplicate(record, &put, indexes));
+    assert_int_equal(indexes[0], 2);
+    assert_int_equal(indexes[1], 3);
+    assert_false(has_violation());
+
+    call(2, "1");
+    assert_false(client_record_find_duplicate(record, &put, indexes));
 }
 
 /* ---- whose entry it is ---- */
@@ -256,10 +404,11 @@ static void repeated_command_gets_its_own_entry(void **state)
     assert_entry(2, FATE_COMMITTED, 1, 3);
 }
 
-static void refused_operation_gets_no_entry(void **state)
+static void refused_operation_leaves_an_entry_to_its_repetition(void **state)
 {
     UNUSED(state);
     call(1, "1");
+    refuse(1, 3);
     answer(1, HISTORY_FAIL);
     call(2, "1");
     append(1, 2, "put x 1");
@@ -307,8 +456,7 @@ static void loss_of_odd_value_is_found(void **state)
     append(1, 2, row->entry);
     answer(1, HISTORY_OK);
     commit_other_entry("noop");
-    repair_old_leader();
-    assert_true(has_loss());
+    assert_true(has_violation());
 }
 
 #define WITH_RECORD(test) cmocka_unit_test_setup_teardown(test, start, stop)
@@ -317,16 +465,25 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         WITH_RECORD(early_ok_fails_when_its_entry_is_replaced),
-        WITH_RECORD(loss_is_found_at_the_end_of_a_run_without_a_repair),
+        WITH_RECORD(entry_of_a_later_equal_write_hides_no_loss),
+        WITH_RECORD(late_copy_of_an_acknowledged_write_saves_it),
         WITH_RECORD(early_ok_of_a_stale_leader_fails),
         WITH_RECORD(early_ok_passes_if_the_next_leader_keeps_the_entry),
         WITH_RECORD(unanswered_write_may_be_lost),
         WITH_RECORD(write_may_be_committed_at_another_index),
         WITH_RECORD(write_may_be_committed_in_a_batch),
         WITH_RECORD(nobody_is_blamed_if_events_were_missed),
+        WITH_RECORD(refused_write_fails_when_it_is_applied),
+        WITH_RECORD(refusal_of_a_leader_that_was_cut_off_fails),
+        WITH_RECORD(write_that_is_both_forwarded_and_refused_fails),
+        WITH_RECORD(retry_of_a_refused_write_may_succeed),
+        WITH_RECORD(refused_write_may_be_replaced),
+        WITH_RECORD(state_machine_may_refuse_a_committed_write),
+        WITH_RECORD(late_copy_of_another_write_is_not_blamed_on_a_refusal),
+        WITH_RECORD(unique_write_is_found_in_two_committed_entries),
         WITH_RECORD(entry_that_may_be_another_operations_is_unknown),
         WITH_RECORD(repeated_command_gets_its_own_entry),
-        WITH_RECORD(refused_operation_gets_no_entry),
+        WITH_RECORD(refused_operation_leaves_an_entry_to_its_repetition),
         WITH_RECORD(other_commands_are_skipped),
         WITH_RECORD(own_raft_tells_equal_commands_apart),
     };

@@ -162,9 +162,11 @@ static void check_frames(void)
                        session.peers[event.extra - 2]);
         }
         recording_show(session.recording, at, model);
-        model->now_ns = event.time_ns;
+        /* a failure stops the run, but the dashboard goes on showing its last moment */
+        model->now_ns = event.time_ns + (is_last ? NS_PER_S : 0);
         writes_update(&writes, model);
-        if (has_write && event.kind == TRACE_ANSWERED) reply(&writes, model, event.extra);
+        bool is_answer = event.kind == TRACE_ANSWERED || event.kind == TRACE_CONFLICTING;
+        if (has_write && is_answer) reply(&writes, model, event.extra);
 
         for (uint32_t i = 0; i < WRITES; i++)
             if (writes.write[i].operation != 0) check_row(&writes.write[i]);

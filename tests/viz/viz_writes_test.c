@@ -24,6 +24,14 @@ static void append(struct model *model, uint32_t id, uint64_t term)
     page->term_runs[page->term_run_count++] = (struct term_run){ ++page->last_index, term };
 }
 
+/* Undo that, as a new leader does when it reaches the peer. */
+static void delete_last_entry(struct model *model, uint32_t id)
+{
+    struct status_page *page = &model->cluster.peer[id].page;
+    page->term_run_count--;
+    page->last_index--;
+}
+
 /* Type "put a b" for `peer`, or for the leader if that is 0. Its operation gets `number`. */
 static void send_put(struct writes *writes, struct model *model, uint32_t number, uint8_t peer)
 {
@@ -93,6 +101,11 @@ static void outcome_of_write_is_shown(void **state)
     struct operation_entry entry = ENTRY(OPEN);
     entry.fate = row->fate;
     publish(model, 1, entry);
+    if (row->fate == FATE_REPLACED) {
+        assert_string_equal(status_now(&writes, model),
+                            "entry 16 will be replaced: a new leader has committed without it");
+        delete_last_entry(model, 1);
+    }
     assert_string_equal(status_now(&writes, model), row->status);
     assert_true(write->visible);
 
@@ -133,6 +146,8 @@ static void ok_is_not_called_committed(void **state)
     assert_true(writes.write[0].visible);
 
     publish(model, 1, ENTRY(REPLACED));
+    assert_string_equal(status_now(&writes, model), "ok, but its entry 16 will be replaced");
+    delete_last_entry(model, 1);
     assert_string_equal(status_now(&writes, model), "ok, but its entry 16 was replaced");
     assert_true(writes.write[0].is_lost);
     model_free(model);
@@ -181,6 +196,7 @@ static void write_is_not_lost_if_another_leader_has_it(void **state)
     assert_true(writes_reply(&writes, model, REPLY_TO(1, FAILED, "put a b", "no answer in time")));
 
     publish(model, 1, ENTRY(REPLACED));
+    delete_last_entry(model, 1);
     assert_string_equal(status_now(&writes, model),
                         "no answer in time; the command may or may not take effect");
     assert_int_equal(writes.write[0].state, WRITE_UNANSWERED);
@@ -245,6 +261,7 @@ static void finished_writes_do_not_hide_a_coming_loss(void **state)
 
     model->now_ns += NS_PER_S;
     publish(model, 1, ENTRY(REPLACED));
+    delete_last_entry(model, 1);
     writes_update(writes, model);
     frame = frame_text(model, view, 120, 40);
     assert_non_null(strstr(frame, "a=b to peer 1: lost"));

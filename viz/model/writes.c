@@ -181,6 +181,15 @@ static bool is_overwritten(const struct cluster_state *cluster, const struct ope
     return term > entry->id.term;
 }
 
+/* Return true if an entry can never be committed, but its leader is cut off and still shows it. */
+static bool is_doomed(const struct cluster_state *cluster, const struct operation_entry *entry)
+{
+    if (entry->fate != FATE_REPLACED) return false;
+    if (state_term_at(cluster, entry->leader, entry->id.index) != entry->id.term) return false;
+
+    return cluster->peer[entry->leader].process.alive;
+}
+
 /* ---- the status ---- */
 
 /* Set the state, clear the status, and return the buffer for its first span. */
@@ -188,6 +197,7 @@ static struct out *begin_status(struct tracked_write *write, enum write_state st
 {
     write->state = state;
     write->is_lost = false;
+    write->doomed_index = 0;
     write->status = (struct spans){ 0 };
     return spans_next(&write->status, (struct span){ 0 });
 }
@@ -239,9 +249,15 @@ static void describe_commit(struct tracked_write *write, const struct client_ope
         spans_add(&write->status, SPAN_MORE, "; answered ok");
 }
 
-static void describe_replaced(struct tracked_write *write, const struct operation_entry *entry)
+static void describe_replaced(struct tracked_write *write, const struct operation_entry *entry,
+                              const struct cluster_state *cluster)
 {
-    if (write->peer != 0) { /* no other leader can have it (WR1) */
+    if (is_doomed(cluster, entry)) {
+        out_add(begin_status(write, WRITE_WAITING), "entry %llu will be replaced",
+                U(entry->id.index));
+        spans_add(&write->status, SPAN_WHY, ": a new leader has committed without it");
+        write->doomed_index = entry->id.index;
+    } else if (write->peer != 0) { /* no other leader can have it (WR1) */
         out_add(begin_status(write, WRITE_FAILED), "lost");
         spans_add(&write->status, SPAN_WHY, ": a new leader replaced its uncommitted entry %llu",
                   U(entry->id.index));
@@ -293,7 +309,8 @@ static void describe_success(struct tracked_write *write, const struct client_op
     if (entry.fate == FATE_REPLACED && is_overdue) {
         spans_add(&write->status, SPAN_ALWAYS, ", but its entry");
         spans_add(&write->status, SPAN_WHY, " %llu", U(entry.id.index));
-        spans_add(&write->status, SPAN_ALWAYS, " was replaced");
+        spans_add(&write->status, SPAN_ALWAYS, " %s replaced",
+                  is_doomed(&model->cluster, &entry) ? "will be" : "was");
         write->state = WRITE_FAILED;
         write->is_lost = true;
     } else if (lacks_quorum && is_overdue) {
@@ -318,7 +335,7 @@ void writes_describe(struct tracked_write *write, const struct client_operation 
         break;
     case FATE_OPEN: describe_open(write, &operation->entry, &model->cluster); break;
     case FATE_COMMITTED: describe_commit(write, operation); break;
-    case FATE_REPLACED: describe_replaced(write, &operation->entry); break;
+    case FATE_REPLACED: describe_replaced(write, &operation->entry, &model->cluster); break;
     }
 }
 

@@ -33,8 +33,9 @@ struct tracked_write {
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but
      * needs 3". A reply can be long, because it lists the peers that do not answer. */
     struct spans status;
-    bool is_lost; /* a new leader has replaced its entry */
-    bool visible; /* false: the write was answered so quickly that it is not shown */
+    bool is_lost;          /* a new leader has replaced its entry */
+    uint64_t doomed_index; /* of an unanswered write's entry that will be replaced, or 0 */
+    bool visible;          /* false: the write was answered so quickly that it is not shown */
     /* real time at which the write was sent, or at which its state last changed */
     uint64_t changed_ns;
 };
@@ -54,8 +55,8 @@ void writes_dismiss(struct writes *writes);
 /* Update all writes. Call it once per frame. Return true if a visible write has just been
  * committed or lost, or if the logs contradict its reply. */
 bool writes_update(struct writes *writes, const struct model *model);
-/* Set a write's `state`, `status` and `is_lost` from its other members and from its operation,
- * which is NULL if it has not been called yet. */
+/* Set a write's `state`, `status`, `is_lost` and `doomed_index` from its other members and from
+ * its operation, which is NULL if it has not been called yet. */
 void writes_describe(struct tracked_write *write, const struct client_operation *operation,
                      const struct model *model);
 /* Write "put x 1 on 3" as "x=1 to peer 3", because the logs say "x=1". Copy other commands. */

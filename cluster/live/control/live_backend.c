@@ -279,6 +279,7 @@ static err_t start_check(struct live_backend *live, struct expected_failures exp
     history_init(&history);
     history.shorten = load_mix_shorten;
     history.expected = expected;
+    history.record = live->supervisor->clients.record;
     history.is_live = live->supervisor->config.is_watched;
     live->checker.has_old_values = live->supervisor->has_old_data;
     err_t err = live_backend_history(live, &history);

@@ -448,6 +448,13 @@ bool live_is_held_by_clock(const struct supervisor *supervisor, uint64_t sent_ns
     return !has_moved_since_poll && real_now_ns() >= since_ns + STOPPED_CLOCK_NS;
 }
 
+void live_record_refusal(void *supervisor, void *peer_request, uint32_t peer)
+{
+    struct client_record *record = ((struct supervisor *)supervisor)->clients.record;
+    const struct peer_request *request = peer_request;
+    if (request != NULL) client_record_refusal(record, request->operation_number, peer);
+}
+
 void live_record_result(struct supervisor *supervisor, struct peer_request *peer_request,
                         size_t number, const struct client_result *result)
 {

@@ -13,6 +13,8 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
  * in the history, or to 0 if it was not recorded. peer_request->done is called with the result. */
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
                             struct peer_request *peer_request, size_t *number);
+/* Record that `peer` has refused a copy of a struct peer_request; see struct refusal_watch. */
+void live_record_refusal(void *supervisor, void *peer_request, uint32_t peer);
 /* Record the result of an operation that was submitted. */
 void live_record_result(struct supervisor *supervisor, struct peer_request *peer_request,
                         size_t number, const struct client_result *result);

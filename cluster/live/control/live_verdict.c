@@ -102,7 +102,7 @@ static void check_writes(struct supervisor *supervisor)
     live_record_poll(&supervisor->clients);
 
     while (!supervisor->violated &&
-           client_record_find_loss(supervisor->clients.record, &violation)) {
+           client_record_find_violation(supervisor->clients.record, &violation)) {
         if (safety_tolerates(trace_monitor_safety(supervisor->monitor), &violation)) continue;
 
         live_verdict_fail(supervisor, &violation);
@@ -137,7 +137,6 @@ void live_verdict_finish(struct supervisor *supervisor)
 {
     struct cluster *cluster = supervisor->cluster;
     trace_monitor_poll(supervisor->monitor);
-    client_record_finish(supervisor->clients.record);
     check_writes(supervisor);
     if (supervisor->check == NULL) return;
 

@@ -25,7 +25,7 @@ void live_verdict_poll(struct supervisor *supervisor);
  * before (LV1). Return the cluster time of the failure that counts. */
 uint64_t live_verdict_fail(struct supervisor *supervisor, const struct violation *violation);
 
-/* Look for lost writes a last time. If the cluster is watched, also end the load, and wait until
+/* Judge the answers a last time. If the cluster is watched, also end the load, and wait until
  * the last answers have been checked, for at most three seconds. */
 void live_verdict_finish(struct supervisor *supervisor);
 /* Add what the supervisor knows to the result of a plan, or to an empty one that has PLAN_DONE: a

@@ -5,6 +5,7 @@
 #include "base/process/interrupt.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/control_server.h"
+#include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/slow_motion.h"
 #include "cluster/live/load/load_generator.h"
@@ -102,8 +103,11 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
     supervisor->monitor = trace_monitor_open(supervisor->cluster, &monitor);
     supervisor->client = live_client_open(supervisor->cluster->region, SUPERVISOR,
                                           live_client_new_session(), &timeouts);
+    live_client_watch_refusals(supervisor->client,
+                               (struct refusal_watch){ live_record_refusal, supervisor });
 
-    if (config->is_watched) supervisor->check = live_check_open(supervisor->has_old_data);
+    if (config->is_watched)
+        supervisor->check = live_check_open(supervisor->has_old_data, supervisor->clients.record);
     supervisor->cluster->page.reads = config->is_watched ? READS_CHECKED : READS_AT_END;
     cluster_publish_page(supervisor->cluster);
     return ERR_OK;

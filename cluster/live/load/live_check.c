@@ -37,10 +37,11 @@ static struct history empty_window(void)
     return (struct history){ .shorten = load_mix_shorten, .is_live = true };
 }
 
-struct live_check *live_check_open(bool has_old_values)
+struct live_check *live_check_open(bool has_old_values, const struct client_record *record)
 {
     struct live_check *check = xcalloc(1, sizeof(*check));
     check->window = empty_window();
+    check->window.record = record;
     check->checker.has_old_values = has_old_values;
     return check;
 }

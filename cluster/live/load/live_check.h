@@ -25,8 +25,9 @@ struct live_call {
     struct live_call *prev, *next;
 };
 
-/* `has_old_values` is true if the keys may have values from an earlier run. */
-struct live_check *live_check_open(bool has_old_values);
+/* `has_old_values` is true if the keys may have values from an earlier run. `record` is for
+ * the histories (check/history/history.h). */
+struct live_check *live_check_open(bool has_old_values, const struct client_record *record);
 void live_check_close(struct live_check *check);
 
 /* Note a call before it is sent. `call` and its strings must stay valid until live_check_end(). */

@@ -221,6 +221,8 @@ static const struct guide_row {
       LED_BY_1 "isolate 1\ntimeout 2\nwait leader 2\nat 8.999s put x 1 on 2 nowait\n",
       "write there", "" },
     { "guide_asks_to_heal", LED_BY_1 "isolate 1\nput x 1 on 1 nowait\n", "Press Heal", "heal" },
+    { "guide_names_the_doomed_entry", LED_BY_1 "isolate 1\nput x 1 on 1 nowait\n",
+      "peer 1's entry 2 will be replaced", "heal" },
 };
 
 static void guide_row_holds(void **state)
