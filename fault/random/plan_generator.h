@@ -174,6 +174,8 @@ void generator_print_swarm(struct plan_generator *plan);
 void generator_print_crash_tour(struct plan_generator *plan);
 
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
+/* Require that the value 1 can be written to `key`, and read back. */
+void generator_expect_write(struct plan_generator *plan, uint32_t key);
 /* Require a leader, and a write that succeeds. */
 void generator_expect_progress(struct plan_generator *plan);
 /* End the load and the plan. No fault may be left. */

@@ -12,6 +12,15 @@ static void expect_leader(struct plan_generator *plan)
 
 /* A write that is sent only once can be lost when the leader changes, and a failed disk or a busy
  * machine can make it fail. In these cases, keep writing until a read shows the value. */
+void generator_expect_write(struct plan_generator *plan, uint32_t key)
+{
+    bool may_fail = !has(plan, RETRIES) || (plan->failed_disks != 0 && !has(plan, DISK_ERRORS));
+    /* a client gives up sooner than the course's tester */
+    if (plan->is_graded || has(plan, REAL_TIME) || may_fail)
+        emit(plan, "repeat 1\nevery 700ms put %u 1\nexpect value %u 1 within 20s\nend", key, key);
+    else emit(plan, "put %u 1\nexpect value %u 1 within 10s", key, key);
+}
+
 void generator_expect_progress(struct plan_generator *plan)
 {
     expect_leader(plan);
@@ -22,12 +31,7 @@ void generator_expect_progress(struct plan_generator *plan)
         emit(plan, "wait value %u within 20s",
              FIRST_KEY + random_between(plan, 0, plan->keys_used));
 
-    uint32_t key = generator_new_key(plan);
-    bool may_fail = !has(plan, RETRIES) || (plan->failed_disks != 0 && !has(plan, DISK_ERRORS));
-    /* a client gives up sooner than the course's tester */
-    if (plan->is_graded || has(plan, REAL_TIME) || may_fail)
-        emit(plan, "repeat 1\nevery 700ms put %u 1\nexpect value %u 1 within 20s\nend", key, key);
-    else emit(plan, "put %u 1\nexpect value %u 1 within 10s", key, key);
+    generator_expect_write(plan, generator_new_key(plan));
 }
 
 /* Keep writing. After another election, only a new entry commits the old ones [R §5.4.2]. */

@@ -93,6 +93,22 @@ static void print_late_cas(struct plan_generator *plan, bool has_two_sessions)
     emit(plan, "wait 300ms\nget %u expect any result", key);
 }
 
+/* Many languages take 0 for "nothing", as in Python's `if not value` and in Go's `omitempty`. No
+ * load uses it. The last value is 0, so that it also has to survive the faults that follow. */
+static void print_zeros(struct plan_generator *plan)
+{
+    generator_expect_write(plan, 0);
+
+    uint32_t key = generator_new_key(plan);
+    if (!plan->lacks_cas) emit(plan, "cas %u 0 1 expect any result", key); /* the key is absent */
+    emit(plan, "put %u 0 expect any result\nget %u expect any result", key, key);
+    if (plan->lacks_cas) return;
+
+    emit(plan, "cas %u 0 1 expect any result", key);
+    emit(plan, "cas %u 0 2 expect any result", key); /* this one must find another value */
+    emit(plan, "cas %u 1 0 expect any result\nget %u expect any result", key, key);
+}
+
 void generator_print_prelude(struct plan_generator *plan, enum prelude prelude,
                              const struct node_traits *node)
 {
@@ -100,6 +116,10 @@ void generator_print_prelude(struct plan_generator *plan, enum prelude prelude,
     if (suits_all && prelude == LONE_WRITE) print_lone_write(plan, node);
     else if (suits_all && prelude == FIRST_ENTRY_CONFLICT) print_first_entry_conflict(plan);
     else print_quiet_stretch(plan, node);
+
+    /* Ringside's Raft has no numbers, and the tests of `grade` must not change */
+    bool has_numbers = !program_has(plan->kind, SERVES_SESSIONS);
+    if (has(plan, CLIENTS) && has_numbers && !plan->is_graded) print_zeros(plan);
 
     if (has(plan, CLIENTS | RETRIES | DISORDER)) {
         print_late_cas(plan, false);

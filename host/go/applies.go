@@ -15,6 +15,7 @@ type step struct {
 	previous, index uint64
 	command         Command // at index
 	followsSnapshot bool    // the store was saved or loaded between the two entries
+	isUnchecked     bool    // it was loaded from data that checkSnapshot has never seen
 }
 
 type applyChecker struct {
@@ -23,7 +24,15 @@ type applyChecker struct {
 
 	last         uint64 // the index of the last applied entry
 	isInSnapshot bool   // the store was saved or loaded since then
+	isUnchecked  bool   // it was loaded since then, from data that Store.Snapshot has not made
+
+	snapshot  uint64 // the index of the last snapshot that was checked
+	saved     uint64 // the highest index of a store that was saved or loaded
+	isPending bool   // the result of Store.Snapshot has not become the log's snapshot yet
+	isRecent  bool   // Store.Snapshot was called since the last check
 }
+
+const uncheckedSnapshot = "state-machine-safety (each entry once) is not checked: a snapshot may have skipped a command, because "
 
 var applies applyChecker
 
@@ -35,13 +44,57 @@ func (a *applyChecker) fail(format string, arguments ...any) {
 
 func (a *applyChecker) add(previous, index uint64, c Command) {
 	// An adapter may also load the store's fields without Store.Restore.
-	followsSnapshot := a.isInSnapshot || previous != a.last
-	a.last, a.isInSnapshot = index, false
+	hasLoadedFields := previous != a.last
+	s := step{previous, index, c, a.isInSnapshot || hasLoadedFields, a.isUnchecked || hasLoadedFields && !a.isInSnapshot}
+	a.last, a.isInSnapshot, a.isUnchecked = index, false, false
 
 	if index <= previous {
 		a.fail("the library applies entry %d, but the store has already applied entry %d", index, previous)
 	} else {
-		a.steps = append(a.steps, step{previous, index, c, followsSnapshot})
+		a.steps = append(a.steps, s)
+	}
+}
+
+// save notes that Store.Snapshot has saved a store that has applied the entries up to this index.
+func (a *applyChecker) save(index uint64) {
+	a.isInSnapshot = a.isInSnapshot || index > 0 // an empty store may have missed an earlier snapshot
+	a.saved, a.isPending, a.isRecent = index, true, true
+}
+
+// load notes that Store.Restore has loaded such a store.
+func (a *applyChecker) load(index uint64, isChecked bool) {
+	a.isInSnapshot, a.isUnchecked = true, !isChecked
+	if index > a.saved {
+		a.saved = index
+	}
+}
+
+// checkSnapshot looks for commands that the library's new snapshot claims, but that the saved store lacks. This must
+// happen now, because after a restart, the log no longer has these entries. `commit` is from the previous report.
+func (a *applyChecker) checkSnapshot(log *Log, commit uint64) {
+	previous, last, isRecent := a.snapshot, log.snapshot, a.isRecent
+	a.snapshot, a.isRecent = last.Index, false
+	if last.Index == previous || last.Index < a.saved {
+		return
+	}
+
+	// The leader's snapshot is ahead of the commit index, and the store may load it much later.
+	isOwn := a.isPending && (isRecent || last.Index <= commit)
+	a.isPending = a.isPending && !isOwn
+	if !isOwn {
+		return
+	}
+
+	hasSameLog := log.recall(last.Index).Term == last.Term
+	for index := last.Index; index > a.saved && index > previous; index-- {
+		switch e := log.recall(index); {
+		case e.Index == 0:
+			sched.Warn(uncheckedSnapshot + "Node.Log lacks its last entries")
+			return
+		case e.isCommand() && hasSameLog:
+			a.fail("the library takes a snapshot at %d, but Store.Snapshot was called before entry %d (%s) was applied",
+				last.Index, index, e.Text)
+		}
 	}
 }
 
@@ -77,6 +130,9 @@ func (a *applyChecker) checkGap(s step, log *Log) {
 		case e.Index == 0 && index <= snapshot && lacksSnapshot:
 			a.fail("the library applies entry %d after its snapshot at %d, but Store.Restore has not loaded that snapshot",
 				s.index, snapshot)
+			return
+		case e.Index == 0 && index <= snapshot && s.isUnchecked:
+			sched.Warn(uncheckedSnapshot + "Store.Snapshot has not made it")
 			return
 		}
 	}

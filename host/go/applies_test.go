@@ -54,8 +54,7 @@ func TestStoreMayTrailItsSnapshot(t *testing.T) {
 	put := NewCommand("c1", 1, "write", json.RawMessage(`"a"`), json.RawMessage("1"))
 
 	for name, prepare := range map[string]func(*Store, *Log){
-		"it was restored":               func(s *Store, _ *Log) { s.Restore([]byte("{}")) },
-		"the adapter has loaded fields": func(s *Store, _ *Log) { s.Index = 1 },
+		"it was restored": func(s *Store, _ *Log) { s.Restore(s.Snapshot()) },
 		"it was compacted twice": func(_ *Store, log *Log) {
 			log.Store(Entry{1, 1, "no-op"}, Entry{2, 1, "no-op"})
 			log.Delete(1, 2)
@@ -73,6 +72,68 @@ func TestStoreMayTrailItsSnapshot(t *testing.T) {
 		store.Apply(3, put)
 		if applies.check(&log); applies.violation != nil {
 			t.Errorf("%s: %v", name, applies.violation)
+		}
+	}
+}
+
+func TestSnapshotOfUnknownOriginIsNotChecked(t *testing.T) {
+	put := NewCommand("c1", 1, "write", json.RawMessage(`"a"`), json.RawMessage("1"))
+
+	for name, load := range map[string]func(*Store){
+		"the adapter has saved fields":  func(s *Store) { s.Restore([]byte(`{"Index":1}`)) },
+		"the adapter has loaded fields": func(s *Store) { s.Index = 1 },
+	} {
+		var store Store
+		var log Log
+		applies = applyChecker{}
+		warning := ""
+		sched.Warn = func(text string) { warning = text }
+
+		load(&store)
+		log.SetSnapshot(2, 1)
+		log.Store(Entry{3, 1, "put a 1"})
+		store.Apply(3, put)
+		if applies.check(&log); applies.violation != nil || !strings.Contains(warning, "not checked") {
+			t.Errorf("%s: got %v and %q", name, applies.violation, warning)
+		}
+	}
+}
+
+// In each row, a store is saved after entry 1, and the log then gets a snapshot at 2.
+func TestSnapshotIsComparedWithTheLog(t *testing.T) {
+	command, noOp := []Entry{{2, 1, "put b 2"}}, []Entry{{2, 1, "no-op"}}
+
+	for _, row := range []struct {
+		name    string
+		entries []Entry
+		isLate  bool   // the snapshot comes in a later turn
+		commit  uint64 // before that turn
+		outcome string
+	}{
+		{"it lacks a command", command, false, 1, "before entry 2 (put b 2) was applied"},
+		{"it was written in the background", command, true, 2, "before entry 2 (put b 2) was applied"},
+		{"it lacks only a no-op", noOp, false, 1, ""},
+		{"it is the leader's", command, true, 1, ""},
+		{"it replaces another log", []Entry{{2, 7, "put b 2"}}, false, 1, ""},
+		{"the log is unknown", nil, false, 1, "not checked"},
+	} {
+		var log Log
+		var checker applyChecker
+		outcome := ""
+		sched.Warn = func(text string) { outcome = text }
+		log.Store(row.entries...)
+
+		if checker.save(1); row.isLate {
+			checker.checkSnapshot(&log, row.commit)
+		}
+		log.SetSnapshot(2, 1)
+		log.Delete(1, 2)
+		if checker.checkSnapshot(&log, row.commit); checker.violation != nil {
+			outcome = checker.violation.Error()
+		}
+
+		if !strings.Contains(outcome, row.outcome) || (outcome == "") != (row.outcome == "") {
+			t.Errorf("%s: got %q (expected %q)", row.name, outcome, row.outcome)
 		}
 	}
 }

@@ -154,6 +154,7 @@ func (n *Node) settle() {
 		return
 	}
 
+	applies.checkSnapshot(&n.Log, n.reported.index("commit"))
 	applies.check(&n.Log)
 	n.report(state)
 	for _, message := range n.outbox[:count] {

@@ -87,6 +87,17 @@ func (b Body) equals(other Body) bool {
 	return len(b) == len(other)
 }
 
+// index returns a member of any integer type, or 0 if it is missing or negative.
+func (b Body) index(name string) uint64 {
+	switch value := reflect.ValueOf(b[name]); {
+	case value.CanUint():
+		return value.Uint()
+	case value.CanInt() && value.Int() > 0:
+		return uint64(value.Int())
+	}
+	return 0
+}
+
 // A Log mirrors the library's log for the reports. Update it after the library has loaded or stored something.
 // If it is never updated, the log counts as unknown.
 type Log struct {
@@ -200,8 +211,7 @@ func (l *Log) checkGap(state Body) bool {
 	gap := fmt.Sprintf("it lacks the entries %d to %d, and continues up to %d", l.reported+1, next-1, l.highest)
 
 	for _, name := range []string{"commit", "applied", "durable"} {
-		index := reflect.ValueOf(state[name])
-		if index.CanUint() && index.Uint() > l.reported || index.CanInt() && index.Int() > int64(l.reported) {
+		if state.index(name) > l.reported {
 			applies.fail("`%s` is %v, but the log has a gap: %s", name, state[name], gap)
 			return false
 		}

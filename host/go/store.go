@@ -130,18 +130,26 @@ func (s *Store) Execute(c Command) Body {
 	return Body{"type": operation + "_ok"}
 }
 
-// Snapshot returns the store's contents as JSON.
+// A savedStore is the contents of a snapshot.
+type savedStore struct {
+	*Store
+	IsChecked bool // Store.Snapshot has made it, so its node has looked for commands that it lacks
+}
+
+// Snapshot returns the store's contents as JSON. The run fails if the library's next snapshot (Log.SetSnapshot) covers
+// a command that these contents lack.
 func (s *Store) Snapshot() []byte {
-	applies.isInSnapshot = applies.isInSnapshot || s.Index > 0 // an empty store may have missed an earlier snapshot
-	contents, _ := json.Marshal(s)
+	applies.save(s.Index)
+	contents, _ := json.Marshal(savedStore{s, true})
 	return contents
 }
 
 // Restore replaces the store's contents with a snapshot.
 func (s *Store) Restore(snapshot []byte) error {
 	*s = Store{}
-	err := json.Unmarshal(snapshot, s)
-	applies.isInSnapshot = true
+	saved := savedStore{Store: s}
+	err := json.Unmarshal(snapshot, &saved)
+	applies.load(s.Index, saved.IsChecked)
 	stateHash = storeHash{store: s, isNew: true}
 	return err
 }

@@ -70,6 +70,8 @@ applies() {
     passes applies-without-log sim
     fails applies-without-snapshot sim --no-shrink
     says 'applies entry 3 after its snapshot at 1, but Store.Restore has not loaded that snapshot'
+    fails applies-after-snapshot sim --no-shrink
+    says 'takes a snapshot at 2, but Store.Snapshot was called before entry 2 (put x 1) was applied'
 
     for command in sim run; do
         fails applies-twice $command

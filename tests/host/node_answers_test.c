@@ -59,10 +59,24 @@ static void plan_has_verdict(void **state)
     if (strcmp(row->subcommand, "run") == 0) sandbox_delete_node_logs();
 }
 
+static void seeds_find_a_store_that_takes_zero_for_absent(void **state)
+{
+    UNUSED(state);
+    const char *node = ANSWERS "drops-zero";
+    struct output output = RUN("sim", "--node", node, "--seeds=1..20", "--no-shrink");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "returned no value after put");
+}
+
 int main(void)
 {
     GROUP_ROWS_WITH(rows, name, plan_has_verdict, sandbox_setup, sandbox_teardown_failed);
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(seeds_find_a_store_that_takes_zero_for_absent),
+    };
+    GROUP_TESTS(tests);
 
+    TESTS_IN(LONG_RUN, "seeds_*");
     TESTS_IN(MEDIUM_RUN, "*");
     return group_run("node answers");
 }

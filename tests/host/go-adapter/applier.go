@@ -62,6 +62,9 @@ func (a *applier) Handle(message ringside.Message) {
 		if a.node.BuggifyAlways("option"); a.node.Buggify("twice") {
 			a.store.Apply(a.last, command)
 		}
+	case "applies-after-snapshot":
+		a.store.Snapshot()
+		a.node.Log.SetSnapshot(a.last, 1)
 	case "applies-after-restore":
 		a.store.Restore(a.store.Snapshot())
 	}

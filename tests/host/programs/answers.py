@@ -47,6 +47,8 @@ class Raft(raft.Raft):
     def execute(self, operation, key, **values):
         if "keeps-first-value" in sys.argv and operation == "write" and key in self.store:
             return {"type": "error", "code": 21, "text": "the key exists"}
+        if "drops-zero" in sys.argv and self.store.get(key) == 0:
+            del self.store[key]
         return super().execute(operation, key, **values)
 
 
