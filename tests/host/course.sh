@@ -94,6 +94,14 @@ layouts() {
     mv lab/labgob lab/go.mod lab/src
     passes sim --seeds 3
     seeds_are_fully_checked
+
+    # The student has added a function and a method to the tester.
+    cp lab/src/raft1/raft.go original.go
+    for helper in 'var _ = tester.Trace' 'func trace(rf *Raft) { rf.persister.Trace() }'; do
+        { cat original.go; echo "$helper"; } >lab/src/raft1/raft.go
+        fails sim --seeds 1
+        says 'Trace.*Ringside replaces the package tester1 with its own; move'
+    done
 }
 
 oddities() {

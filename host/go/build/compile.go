@@ -204,7 +204,7 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{},
 		Instances: map[*ast.Ident]types.Instance{}}
 	if p.checked[copied.Path], err = config.Check(copied.Path, p.positions, trees, info); err != nil {
-		return err
+		return explainReplacedPackage(err, trees, info)
 	}
 
 	for _, text := range files {

@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"go/ast"
 	"go/build"
 	"go/types"
 	"os"
@@ -110,6 +111,47 @@ func (j *job) explainTesterName(err error) error {
 		}
 	}
 	return err
+}
+
+// explainReplacedPackage extends an error about a name that a student has added to one of the replacedPackages. The
+// compiler calls it undefined, although the student can see it.
+func explainReplacedPackage(err error, trees []*ast.File, info *types.Info) error {
+	typeError, _ := err.(types.Error)
+	var owner *types.Package
+	for _, tree := range trees {
+		ast.Inspect(tree, func(node ast.Node) bool {
+			if selector, found := node.(*ast.SelectorExpr); found && selector.Sel.Pos() == typeError.Pos {
+				owner = packageOf(selector.X, info)
+			}
+			return owner == nil
+		})
+	}
+
+	for name, replacement := range replacedPackages {
+		if owner != nil && owner.Path() == replacement.path {
+			return fmt.Errorf("%w (Ringside replaces the package %s with its own; move what you have added there into "+
+				"your Raft's package)", err, name)
+		}
+	}
+	return err
+}
+
+// packageOf returns the package that an expression names, or that declares its type. It returns nil for others.
+func packageOf(expression ast.Expr, info *types.Info) *types.Package {
+	if name, found := expression.(*ast.Ident); found {
+		if imported, found := info.Uses[name].(*types.PkgName); found {
+			return imported.Imported()
+		}
+	}
+
+	kind := info.TypeOf(expression)
+	if pointer, found := kind.(*types.Pointer); found {
+		kind = pointer.Elem()
+	}
+	if named, found := kind.(interface{ Obj() *types.TypeName }); found {
+		return named.Obj().Pkg()
+	}
+	return nil
 }
 
 func (o origin) text(name string) string {
