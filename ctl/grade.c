@@ -25,7 +25,7 @@ struct grade {
     struct test_options options;
     struct path_list labs, adapters; /* the submissions; at most one list is used */
     struct plan_files plans;
-    bool no_sandbox;
+    bool no_sandbox, no_extra_seeds;
     struct sandbox sandbox; /* what all submissions may read */
 
     struct grade_suite suite;
@@ -77,38 +77,107 @@ static void keep_verdict(const struct grade_result *result, struct failure_list 
     CHECK(fclose(file) == 0);
 }
 
+/* Keep what the exit code and JUnit need. */
+static void keep_result(struct grading *grading, size_t index, const struct grade_result *result)
+{
+    grading->grade->has_machine_error |=
+        caveat_list_find(&result->totals->caveats, CAVEAT_FAILED_STORAGE) != NULL;
+
+    keep_verdict(result, &grading->summary.tests[index].failures);
+
+    /* a test that was not checked earns no pass, so it must not look skipped */
+    enum junit_status problem = result->verdict == GRADE_FAILED ? JUNIT_FAILED : JUNIT_ERROR;
+    grading->cases[index] =
+        junit_case(result->verdict == GRADE_PASSED ? JUNIT_PASSED : problem, result->reason);
+}
+
 static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
 {
     struct grading *grading = context;
     struct grade *grade = grading->grade;
     struct grade_result result = grade_result_of(&grade->suite, &grading->summary, index, worst);
     grade_report_add(&grade->report, &grade->suite.tests[index], &result);
-    grade->has_machine_error |=
-        caveat_list_find(&result.totals->caveats, CAVEAT_FAILED_STORAGE) != NULL;
-
-    keep_verdict(&result, &grading->summary.tests[index].failures);
-
-    /* a test that was not checked earns no pass, so it must not look skipped */
-    enum junit_status problem = result.verdict == GRADE_FAILED ? JUNIT_FAILED : JUNIT_ERROR;
-    grading->cases[index] =
-        junit_case(result.verdict == GRADE_PASSED ? JUNIT_PASSED : problem, result.reason);
+    keep_result(grading, index, &result);
     return ERR_OK;
+}
+
+static struct test test_of(const struct grade_test *test)
+{
+    bool only_elects = test->part == 'A';
+    if (test->first_seed == 0)
+        return (struct test){ test->name, .plan = &test->plan, .only_elects = only_elects };
+
+    return (struct test){ test->name, .first_seed = test->first_seed, .seed_step = 1,
+                          .job_count = test->last_seed - test->first_seed + 1,
+                          .only_elects = only_elects };
+}
+
+static struct job_loop loop_of(struct grading *grading, const struct test *tests)
+{
+    struct job_loop loop = test_options_loop(&grading->grade->options, tests);
+    loop.hang_ns = JOB_SECONDS_MAX * NS_PER_S;
+    loop.name = "grade";
+    loop.run = run_job;
+    loop.leave = leave;
+    loop.context = grading;
+    return loop;
+}
+
+static err_t end_extra_seeds(void *context, size_t index, const struct job_outcome *worst)
+{
+    struct grading *extra = context;
+    struct grade *grade = extra->grade;
+    const struct grade_test *test = &extra->runner.suite->tests[index];
+    const struct shared_options *options = &extra->runner.parts[test->part - 'A'];
+
+    struct grade_result result = grade_result_of_extra(extra->runner.suite, &extra->summary, worst);
+    grade_report_add_extra(&grade->report, test, &result, options);
+    keep_result(extra, index, &result);
+
+    /* they give no point, so CI counts them only if they keep the submission from passing */
+    if (result.verdict != GRADE_PASSED)
+        junit_write_suite(grade->junit, options->program.source, &extra->summary, extra->cases);
+    return ERR_OK;
+}
+
+static err_t run_extra_seeds(struct grading *grading)
+{
+    struct grade *grade = grading->grade;
+    struct grade_test seeds = grade_extra_seeds(grade->suite.tests[grade->suite.count - 1].part);
+    struct grade_suite suite = { &seeds, 1 };
+    struct test test = test_of(&seeds);
+
+    struct junit_case junit;
+    struct grading extra = { grade, grading->runner,
+                             test_options_summary(&grade->options, &test, 1), &junit };
+    extra.runner.suite = &suite;
+    extra.summary.is_graded = true;
+
+    struct job_loop loop = loop_of(&extra, &test);
+    loop.order = ORDER_BY_TEST;
+    loop.is_repeatable = true;
+    loop.end_test = end_extra_seeds;
+    err_t err = job_loop_run(&loop, &extra.summary);
+
+    grading->summary.stop = extra.summary.stop;
+    summary_free(&extra.summary);
+    return err;
 }
 
 static err_t run_jobs(struct grading *grading)
 {
     struct grade *grade = grading->grade;
-    struct job_loop loop = test_options_loop(&grade->options, grade->tests);
+    struct job_loop loop = loop_of(grading, grade->tests);
     loop.order = ORDER_SIDE_BY_SIDE;
-    loop.hang_ns = JOB_SECONDS_MAX * NS_PER_S;
-    loop.name = "grade";
-    loop.run = run_job;
-    loop.leave = leave;
     loop.end_test = end_test;
-    loop.context = grading;
 
     grade_report_begin(&grade->report);
     err_t err = job_loop_run(&loop, &grading->summary);
+
+    bool has_full_marks = err == ERR_OK && grade->report.submission.worst == GRADE_PASSED;
+    bool wants_extra_seeds = grade->plans.count == 0 && !grade->no_extra_seeds;
+    if (has_full_marks && wants_extra_seeds) err = run_extra_seeds(grading);
+
     grade_report_end(&grade->report, &grading->summary);
     return err;
 }
@@ -311,18 +380,7 @@ static err_t choose_tests(struct grade *grade)
     if (err != ERR_OK) return err;
 
     grade->tests = xcalloc(suite->count, sizeof(*grade->tests));
-    for (size_t i = 0; i < suite->count; i++) {
-        const struct grade_test *test = &suite->tests[i];
-        grade->tests[i] =
-            (struct test){ test->name, .plan = &test->plan, .only_elects = test->part == 'A' };
-        if (test->first_seed != 0)
-            grade->tests[i] = (struct test){ test->name,
-                                             NULL,
-                                             test->first_seed,
-                                             1,
-                                             test->last_seed - test->first_seed + 1,
-                                             .only_elects = test->part == 'A' };
-    }
+    for (size_t i = 0; i < suite->count; i++) grade->tests[i] = test_of(&suite->tests[i]);
     test_options_select_jobs(&grade->options, grade->tests, suite->count);
     return ERR_OK;
 }
@@ -370,6 +428,9 @@ static const struct option_row option_rows[] = {
     { .heading = "Which runs" },
     { JOBS_OPTION(grade, options.workers,
                   "number of tests that run at once (default: one per allowed CPU)") },
+    { "no-extra-seeds", 0, NULL,
+      "do not search for a broken safety rule with 100 more seeds after all tests have passed",
+      .brief = "skip the search that follows if all tests pass", SETS_FLAG(grade, no_extra_seeds) },
     { INCLUDES(grade, options, test_options, test_option_rows) },
     { "verbose", 'v', NULL, "print a table with the time of each test, and all notes",
       SETS_FLAG(grade, options.is_verbose) },
@@ -393,7 +454,8 @@ const struct syntax grade_syntax = {
     "row. If you name plans, they replace the built-in plans and seeds. With --node, PLAN can also "
     "be a folder of plans.\n\n"
     "A test is \"not checked\" if the node does not report the state that the test needs. The exit "
-    "code is 0 only if all tests pass. If a test fails, Ringside saves a recording and the stderr "
+    "code is 0 only if all tests pass, and no extra seed breaks a safety rule. If a test fails, "
+    "Ringside saves a recording and the stderr "
     "of all nodes in $TMPDIR or /tmp." EXIT_CODES_HELP,
     0,
     INT_MAX,

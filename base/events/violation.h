@@ -63,6 +63,7 @@ struct violation {
     uint64_t hash, other_hash;
     uint64_t client, command;
     uint64_t signature; /* if not 0, a hash that distinguishes failures with the same reason */
+    uint32_t is_unsafe; /* for NODE_FAILED: 1 if the node says that it has broken a safety rule */
     peer_set peers;
     struct named_entry entry, other_entry;
     struct configuration configuration, other_configuration;

@@ -159,6 +159,7 @@ static void print_brief_row(struct grade_report *report, const struct grade_test
     if (result->verdict == GRADE_NOT_CHECKED) tap_skip(tap, test->name, result->reason);
     else tap_point(tap, result->verdict == GRADE_PASSED, "%s%s", test->name, text);
     if (result->failed != NULL) result_print_evidence(result->failed, tap);
+    if (result->verdict == GRADE_PASSED) tap_comment(tap, "%s", result->reason);
 
     join_remarks(result->totals, &report->submission.warnings, true, text);
     tap_comment(tap, "%s", text);
@@ -202,19 +203,25 @@ static json_t *row_json(const struct grade_test *test, const struct grade_result
     return row;
 }
 
-static void keep_row(struct grade_report *report, const struct grade_test *test,
-                     const struct grade_result *result)
+static void keep_row(struct grade_submission *submission, json_t *row)
+{
+    if (submission->rows == NULL) submission->rows = json_array();
+    json_array_append_new(submission->rows, row);
+}
+
+/* `result` must have a clean reason. */
+static void keep_if_worst(struct grade_report *report, const struct grade_test *test,
+                          const struct grade_result *result)
 {
     struct grade_submission *submission = &report->submission;
-    if (report->json != NULL) {
-        if (submission->rows == NULL) submission->rows = json_array();
-        json_array_append_new(submission->rows, row_json(test, result));
-    }
-    if (result->verdict > submission->worst) {
-        submission->worst = result->verdict;
-        snprintf(submission->reason, sizeof(submission->reason), "%s: %s", test->name,
-                 result->reason);
-    }
+    report->code = MAX_OF(report->code, result->code);
+
+    bool is_first_unsafe = result->is_unsafe && !submission->is_unsafe;
+    if (result->verdict <= submission->worst && !is_first_unsafe) return;
+
+    submission->worst = result->verdict;
+    submission->is_unsafe = result->is_unsafe;
+    snprintf(submission->reason, sizeof(submission->reason), "%s: %s", test->name, result->reason);
 }
 
 /* Such a test passes (GR2), although the rules that find most bugs were not checked. */
@@ -232,14 +239,67 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
     coverage_merge(&submission->coverage, result->totals->coverage);
     if (result->verdict == GRADE_PASSED && lacks_log(result->totals->coverage))
         submission->is_provisional = true;
-    report->code = MAX_OF(report->code, result->code);
 
     struct grade_result shown = *result;
     clean_text(shown.reason);
-    if (report->is_summary) keep_row(report, test, &shown);
-    else grade_printer_of(report)->row(report, test, &shown);
-    if (!report->is_summary && report->json != NULL) print_json(report, row_json(test, &shown));
+    keep_if_worst(report, test, &shown);
+
+    if (!report->is_summary) grade_printer_of(report)->row(report, test, &shown);
+    if (report->json != NULL && report->is_summary) keep_row(submission, row_json(test, &shown));
+    else if (report->json != NULL) print_json(report, row_json(test, &shown));
     fflush(stdout);
+}
+
+/* ---- extra seeds ---- */
+
+static void name_command(struct grade_submission *submission, const struct grade_result *result,
+                         const struct shared_options *options)
+{
+    struct out out = { submission->command, sizeof(submission->command), 0 };
+    out_add(&out, "ringside sim%s ", rerun_options_text(options));
+
+    const char *plan = result->artifacts.plan;
+    if (plan[0] != '\0') out_shell_word(&out, plan);
+    else out_add(&out, "--seeds %llu", U(result->totals->failures.seeds->seed));
+}
+
+static void print_command(const struct grade_submission *submission)
+{
+    if (submission->command[0] == '\0') return;
+
+    char text[sizeof(submission->command)];
+    memcpy(text, submission->command, sizeof(text));
+    clean_text(text); /* it has the name of a student's folder (GP1) */
+    printf("     to run it again, without the sandbox:\n       %s\n", text);
+}
+
+void grade_report_add_extra(struct grade_report *report, const struct grade_test *test,
+                            const struct grade_result *result, const struct shared_options *options)
+{
+    struct grade_submission *submission = &report->submission;
+    if (result->is_unsafe) name_command(submission, result, options);
+
+    /* warnings count only in the tests, which have already shown theirs */
+    struct totals *totals = xmalloc(sizeof(*totals));
+    *totals = *result->totals;
+    totals->caveats.count = 0;
+
+    struct grade_result shown = *result;
+    shown.totals = totals;
+    clean_text(shown.reason);
+    keep_if_worst(report, test, &shown);
+
+    if (report->json != NULL) {
+        submission->extra_row = row_json(test, &shown);
+        set_text(submission->extra_row, "command", submission->command);
+    }
+    if (!report->is_summary) {
+        grade_printer_of(report)->row(report, test, &shown);
+        print_command(submission);
+    }
+
+    fflush(stdout);
+    free(totals);
 }
 
 /* ---- totals ---- */
@@ -252,11 +312,23 @@ static const char *worst_verdict(const int *counts)
     return NULL;
 }
 
-static void print_counts(const char *label, const int *counts)
+/* Return the submission's verdict in JSON, where "unsafe" is a member of its own. */
+static const char *overall_verdict(const struct grade_submission *submission)
+{
+    return submission->obstacle != NULL ? submission->obstacle : verdict_names[submission->worst];
+}
+
+/* A lab that deletes committed entries may still get most points, so its row must stand out. */
+static const char *shown_verdict(const struct grade_submission *submission)
+{
+    return submission->is_unsafe ? "unsafe" : overall_verdict(submission);
+}
+
+static void print_counts(const char *label, const int *counts, const char *verdict)
 {
     if (worst_verdict(counts) == NULL) return;
     printf("%-5s %7d %7d %12d  %s\n", label, counts[GRADE_PASSED], counts[GRADE_FAILED],
-           counts[GRADE_NOT_CHECKED], worst_verdict(counts));
+           counts[GRADE_NOT_CHECKED], verdict);
 }
 
 static void print_distinct_failures(const struct summary *summary)
@@ -332,22 +404,19 @@ static void print_totals(struct grade_report *report, const struct summary *summ
                          const int *total)
 {
     bool counts_from_zero = program_has(report->program->kind, COUNTS_FROM_ZERO);
-    bool has_failed = total[GRADE_FAILED] > 0;
+    bool has_failed = total[GRADE_FAILED] > 0 || report->submission.is_unsafe;
     if (counts_from_zero && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
     print_races(report, summary);
     grade_printer_of(report)->remarks(report, summary, total);
 
     printf("\npart   passed  failed  not checked  verdict\n");
-    for (int part = 0; part < GRADE_PARTS; part++)
-        print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
-    print_counts("total", total);
+    for (int part = 0; part < GRADE_PARTS; part++) {
+        const int *counts = report->submission.counts[part];
+        print_counts((char[]){ (char)('A' + part), '\0' }, counts, worst_verdict(counts));
+    }
+    print_counts("total", total, shown_verdict(&report->submission));
     if (report->submission.is_provisional) printf("\n%s\n", PROVISIONAL);
-}
-
-static const char *overall_verdict(const struct grade_submission *submission, const int *total)
-{
-    return submission->obstacle != NULL ? submission->obstacle : worst_verdict(total);
 }
 
 static void print_share(const char *label, const int *counts)
@@ -359,12 +428,13 @@ static void print_share(const char *label, const int *counts)
 static void print_summary(struct grade_report *report, const int *total)
 {
     const struct grade_submission *submission = &report->submission;
-    printf("%-11s", overall_verdict(submission, total));
+    printf("%-11s", shown_verdict(submission));
     for (int part = 0; part < GRADE_PARTS; part++)
         print_share((char[]){ (char)('A' + part), '\0' }, submission->counts[part]);
     print_share("total", total);
     print_folder("  ", submission);
     grade_printer_of(report)->reason(report, submission->reason);
+    print_command(submission);
     if (submission->is_provisional) grade_printer_of(report)->reason(report, PROVISIONAL);
 }
 
@@ -389,14 +459,17 @@ static json_t *totals_json(const struct grade_report *report, const struct summa
     json_t *totals = json_object();
     if (submission->name != NULL) set_text(totals, "submission", submission->name);
     set_text(totals, "folder", submission->folder);
-    set_text(totals, "verdict", overall_verdict(submission, total));
+    set_text(totals, "verdict", overall_verdict(submission));
     if (submission->obstacle != NULL) set_text(totals, "failure", submission->reason);
+    json_object_set_new(totals, "unsafe", json_boolean(submission->is_unsafe));
 
     json_object_set_new(totals, "parts", parts);
     json_object_set_new(totals, "total", counts_json(total));
     json_object_set_new(totals, "sandbox", json_boolean(report->has_sandbox));
     json_object_set_new(totals, "complete", json_boolean(summary->stop == STOP_NONE));
     json_object_set_new(totals, "provisional", json_boolean(submission->is_provisional));
+    if (submission->extra_row != NULL)
+        json_object_set(totals, "extra_seeds", submission->extra_row);
     if (submission->rows != NULL) json_object_set(totals, "tests", submission->rows);
     return totals;
 }
@@ -415,7 +488,8 @@ void grade_report_end(struct grade_report *report, const struct summary *summary
     fflush(stdout);
 
     json_decref(submission->rows);
-    submission->rows = NULL;
+    json_decref(submission->extra_row);
+    submission->rows = submission->extra_row = NULL;
 }
 
 void grade_report_not_run(struct grade_report *report, const struct grade_suite *suite,

@@ -46,6 +46,15 @@ static void end_with_error(struct job_outcome *outcome, err_t err)
     else fail(outcome, err_context());
 }
 
+/* Exit code 3 also stands for a crash or a data race, but those are no rules of Raft. */
+static bool has_broken_safety(const struct run_result *result)
+{
+    if (!run_result_has_failed(result)) return false;
+
+    enum failure_kind kind = violation_kind(&result->violation);
+    return failure_is_rule(kind) || kind == FAILURE_WRITE_LOST || result->violation.is_unsafe;
+}
+
 /* ---- virtual time ----
  * These functions return false if the nodes do not support it. */
 
@@ -91,6 +100,11 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     }
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
+    if (runner->test->is_extra && !has_broken_safety(result)) {
+        if (result->end != PLAN_DONE) skip(outcome, "its failure is not a broken safety rule");
+        return true;
+    }
+
     if (limits_files(runner)) judge_files(runner, outcome);
     races_judge(virtual_nodes_races(runner->nodes), outcome);
 
@@ -115,6 +129,11 @@ static bool simulate_seed(const struct grade_runner *runner, uint64_t seed,
     struct plan_run plan_run;
     plan_run_parse(random_plan_for_nodes(seed, &runner->traits), &plan_run);
     bool is_virtual = simulate(runner, &plan_run.plan, NULL, outcome);
+
+    bool needs_command = runner->test->is_extra && has_broken_safety(&outcome->result);
+    if (needs_command && !runner->has_traits_of_sim)
+        artifact_save_beside(NULL, "seed", ".plan", plan_run.text, outcome->artifacts.plan);
+
     plan_run_free(&plan_run);
     return is_virtual;
 }
@@ -127,17 +146,22 @@ void grade_runner_close(struct grade_runner *runner)
     runner->nodes = NULL;
 }
 
-static struct node_traits probe(const struct grade_runner *runner)
+static void probe(struct grade_runner *runner)
 {
-    struct node_traits traits = runner_probe(runner->nodes);
-    traits.peers_min = MAX_OF(traits.peers_min, 3u); /* the course has no smaller clusters */
-    traits.is_graded = true;
+    const struct node_traits declared = runner_probe(runner->nodes);
+    struct node_traits *traits = &runner->traits;
+    *traits = declared;
 
     /* the part decides, so that a node cannot ask for easier plans */
-    traits.only_elects = runner->test->part == 'A';
-    traits.is_volatile = runner->test->part <= 'B';
-    traits.election_ms = 0;
-    return traits;
+    traits->only_elects = runner->test->part == 'A';
+    traits->is_volatile = runner->test->part <= 'B';
+    runner->has_traits_of_sim =
+        traits->only_elects == declared.only_elects && traits->is_volatile == declared.is_volatile;
+    if (runner->test->is_extra) return;
+
+    traits->peers_min = MAX_OF(traits->peers_min, 3u); /* the course has no smaller clusters */
+    traits->is_graded = true;
+    traits->election_ms = 0;
 }
 
 static err_t open_nodes(struct grade_runner *runner, const struct grade_test *test)
@@ -157,7 +181,7 @@ static err_t open_nodes(struct grade_runner *runner, const struct grade_test *te
 static err_t begin_test(struct grade_runner *runner, const struct grade_test *test)
 {
     err_t err = open_nodes(runner, test);
-    if (err == ERR_OK && test->first_seed != 0) runner->traits = probe(runner);
+    if (err == ERR_OK && test->first_seed != 0) probe(runner);
     return err;
 }
 
@@ -251,7 +275,7 @@ struct grade_result grade_result_of(const struct grade_suite *suite, const struc
     };
     const struct totals *totals = &summary->tests[index];
     enum test_verdict verdict = summary_verdict(summary, totals);
-    struct grade_result result = { grades[verdict], summary_exit_code(summary, totals),
+    struct grade_result result = { grades[verdict], .code = summary_exit_code(summary, totals),
                                    .totals = totals };
     struct out out = { result.reason, sizeof(result.reason), 0 };
     if (verdict != TEST_FAILED) {
@@ -263,6 +287,36 @@ struct grade_result grade_result_of(const struct grade_suite *suite, const struc
         out_add(&out, "seed %llu: ", U(totals->failures.seeds->seed));
     result_add_failure(&out, &worst->result, true);
     result.failed = &worst->result;
+    result.is_unsafe = has_broken_safety(&worst->result);
     result.artifacts = worst->artifacts;
+    return result;
+}
+
+struct grade_result grade_result_of_extra(const struct grade_suite *suite,
+                                          const struct summary *summary,
+                                          const struct job_outcome *worst)
+{
+    CHECK(suite->count == 1 && suite->tests->is_extra);
+    const struct totals *totals = summary->tests;
+    bool has_failed = totals->failures.seed_count > 0;
+    bool is_complete = totals->runs == totals->planned &&
+                       caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL;
+
+    /* a seed that hangs or kills its worker ends the search, but shows no broken rule */
+    if (has_failed || !is_complete) {
+        struct grade_result result = grade_result_of(suite, summary, 0, worst);
+        if (result.is_unsafe) return result;
+
+        result.verdict = GRADE_NOT_CHECKED;
+        result.code = has_failed ? EXIT_UNMET : EXIT_INPUT;
+        result.failed = NULL;
+        return result;
+    }
+
+    struct grade_result result = { GRADE_PASSED, .code = EXIT_OK, .totals = totals };
+    if (totals->skipped > 0)
+        snprintf(result.reason, sizeof(result.reason),
+                 "%llu of these seeds ended early, for example with a stall, which does not count",
+                 U(totals->skipped));
     return result;
 }

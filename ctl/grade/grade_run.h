@@ -30,9 +30,11 @@ struct grade_runner {
     const struct grade_test *test;
     struct virtual_nodes *nodes;
     struct node_traits traits;
+    bool has_traits_of_sim; /* so `sim` makes the same plan from an extra seed */
 };
 struct grade_result {
     enum grade_verdict verdict;
+    bool is_unsafe;    /* the test has broken a safety rule */
     int code;          /* exit code; EXIT_OK only if the test has passed */
     char reason[1100]; /* why the test has not passed. It can quote a node, so it is untrusted */
     const struct totals *totals;     /* their warnings are also untrusted */
@@ -52,5 +54,10 @@ void grade_runner_close(struct grade_runner *runner);
 /* Return the result of test number `index`. `worst` is the outcome that stands for it, or NULL. */
 struct grade_result grade_result_of(const struct grade_suite *suite, const struct summary *summary,
                                     size_t index, const struct job_outcome *worst);
+/* The same for the only test of `summary`, which is grade_extra_seeds(). Its `reason` may have a
+ * remark even if it has passed. */
+struct grade_result grade_result_of_extra(const struct grade_suite *suite,
+                                          const struct summary *summary,
+                                          const struct job_outcome *worst);
 
 #endif

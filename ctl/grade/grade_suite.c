@@ -75,9 +75,15 @@ struct grade_suite grade_suite_built_in(char last_part)
         plan.has_optional_faults = true; /* no student can repair these plans */
         suite.tests[suite.count++] =
             (struct grade_test){ row->name,      row->part, row->first_seed,
-                                 row->last_seed, plan,      row->file_bytes_max };
+                                 row->last_seed, plan,      .file_bytes_max = row->file_bytes_max };
     }
     return suite;
+}
+
+struct grade_test grade_extra_seeds(char part)
+{
+    return (struct grade_test){ "extra-seeds-1..100", part, .first_seed = 1, .last_seed = 100,
+                                .is_extra = true };
 }
 
 /* A copy of a built-in plan has the same limit. Other plans may need larger snapshots. */

@@ -47,7 +47,7 @@ func failure() error {
 func FailedIdle(err error) Body {
 	idle := Body{"type": "idle", "failure": err.Error()}
 	if failure, hasSubject := err.(sched.SubjectError); hasSubject {
-		idle["subject"], idle["index"] = failure.Word, failure.Index
+		idle["subject"], idle["index"], idle["unsafe"] = failure.Word, failure.Index, failure.IsUnsafe
 	}
 	return idle
 }
@@ -87,7 +87,11 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			conn.Write("ringside", Body{"type": "race", "race": race})
 		}
 		if err := failure(); err != nil {
-			conn.Write("ringside", FailedIdle(err).with(Body{"strict": applies.violation != nil}))
+			idle := FailedIdle(err)
+			if applies.violation != nil {
+				idle["strict"], idle["unsafe"] = true, true
+			}
+			conn.Write("ringside", idle)
 		} else {
 			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)
 			stdout.WriteString(`{"src":"` + conn.Name + `","dest":"ringside","body":{"type":"idle","wake_ms":` + wake + "}}\n")

@@ -632,6 +632,7 @@ static enum node_problem decode_idle(json_t *body, struct protocol_message *mess
     message->wake_ms = TIME_NEVER;
     message->failure = json_string_value(json_object_get(body, "failure"));
     message->is_strict = json_is_true(json_object_get(body, "strict"));
+    message->is_unsafe = json_is_true(json_object_get(body, "unsafe"));
     message->racers = json_string_value(json_object_get(body, "race"));
     if (message->failure != NULL) {
         message->subject = decode_subject(json_string_value(json_object_get(body, "subject")));

@@ -93,6 +93,7 @@ struct protocol_message {
     bool declares_sync;        /* for INIT_OK: whether the node claims to survive a power cut */
     const char *failure;       /* for IDLE: a bug that the node has found in itself, or NULL */
     bool is_strict;            /* for IDLE: not even a disk error explains `failure` */
+    bool is_unsafe;            /* for IDLE: `failure` is a broken safety rule */
     const char *racers;        /* for IDLE: two functions, if `failure` is a data race; or NULL */
     struct json_t *race;       /* for RACE: see race_from_json() */
     const char *warning;       /* for WARNING */

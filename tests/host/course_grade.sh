@@ -21,6 +21,12 @@ variant() { # arguments: those of sed, for raft.go
 grade() { "$bin/ringside" grade $sandbox --course lab "$@" >table || true; }
 expect() { grep -Eq "$1" table || { cat table; echo "expected: $1"; exit 1; }; }
 lacks() { ! grep -Eq "$1" table || { cat table; echo "did not expect: $1"; exit 1; }; }
+exits() {
+    expected=$1 code=0
+    shift
+    "$@" >table 2>&1 || code=$?
+    [ $code = "$expected" ] || { cat table; echo "$* exits with $code"; exit 1; }
+}
 passes() { grade "$@"; expect '^total .* passed$'; }
 
 # The course accepts all of this: a median that is wrong for four peers, slow timers, entries that wait for the next
@@ -29,14 +35,33 @@ correct() {
     variant -e 's|stored\[(len(stored)-1)/2\]|stored[len(stored)/2]|; s/= 400 \*/= 1000 */; s/= 100 \*/= 150 */' \
         -e '/^func (rf \*Raft) Start/,/^}/{/sendEntries/d}; s/"sort"/&; "os"/' \
         -e '$a func init() { if _, err := os.Create("debug.log"); err != nil { panic(err) } }'
-    grade
+    grade --no-extra-seeds
     expect '^total +24 +0 +0 +passed$'
-    lacks 'provisional|not possible for nodes'
+    lacks 'provisional|not possible for nodes|extra-seeds'
 
     # Its backup test also accepts one step back for each heartbeat.
     variant -e '/^func (rf \*Raft) Start/,/^}/{/sendEntries/d}' \
         -e 's/rf.nextIndex\[i\] = reply.Index + 1/if reply.Success { & } else { rf.nextIndex[i]-- }/'
     passes --part B "$plans/b6-backup.plan"
+}
+
+extra_seeds() {
+    # Slow timers stall some extra seeds, but only safety counts there.
+    variant 's/= 400 \*/= 1000 */; s/= 100 \*/= 150 */'
+    passes --part A
+    expect 'passed .*extra-seeds-1..100'
+
+    # No test has an even number of peers.
+    variant 's|stored\[(len(stored)-1)/2\]|stored[len(stored)/2]|'
+    exits 3 "$bin/ringside" grade $sandbox --part B --json scores --junit junit.xml --course lab "$root/tests/course"
+    expect '^unsafe +A 4/4 +B 9/9 +total 13/13 +lab '
+    expect '^passed +A 4/4 +B 9/9'
+    grep -q '"verdict":"failed","unsafe":true.*"extra_seeds":{.*"failure_id":"commit-quorum' scores
+    grep -q '<failure' junit.xml
+
+    command=$(sed -n 's/^ *ringside \(sim .*\)/\1/p' table)
+    eval "exits 3 \"\$bin/ringside\" $command --no-shrink"
+    expect commit-quorum
 }
 
 incomplete() {
@@ -51,6 +76,7 @@ size() {
     variant 's/rf.persister.Save(/state.Write(make([]byte, 30*rf.First)); &/'
     grade "$plans/d4-short-logs.plan"
     expect 'Snapshot does not discard the log: the files of peer'
+    expect '^total .* failed$'
 }
 
 applies() {
@@ -58,6 +84,7 @@ applies() {
     passes --part C plan
     grade plan
     expect 'applies index 1, but the next index is 2'
+    expect '^total .* unsafe$'
 
     # With this method, the tester in the folder tells 2021 from 2022.
     echo 'func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return true }' >>lab/raft/raft.go
@@ -182,5 +209,5 @@ END
     passes --part A "$plans/a1-first-election.plan"
 }
 
-[ $# -gt 0 ] || set -- correct incomplete size applies state hidden submissions
+[ $# -gt 0 ] || set -- correct extra_seeds incomplete size applies state hidden submissions
 run_tests needs_go "$@"

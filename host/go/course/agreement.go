@@ -25,7 +25,7 @@ func (p *peer) withApplied(b body) body {
 func (p *peer) checkAgreement(message ringside.Message) {
 	theirs := message.Prefix
 	if own, isKnown := p.hashes[theirs.Index]; isKnown && own != theirs.Hash {
-		aboutApply.Fail("state-machine-safety: peers %d and %d have applied different commands up to index %d",
+		aboutApply.FailUnsafe("state-machine-safety: peers %d and %d have applied different commands up to index %d",
 			p.me+1, peerNumber(message.Src)+1, theirs.Index)
 	}
 }

@@ -228,7 +228,7 @@ func (p *peer) checkSender(request rpc) {
 
 	if p.hasUsurped = true; p.guesses.onlyLeadersAppend {
 		p.witness.noteWrongCall(term)
-		aboutVote.Fail("Raft sends %s for term %d, in which it was never a candidate", request.method, term)
+		aboutVote.FailUnsafe("Raft sends %s for term %d, in which it was never a candidate", request.method, term)
 	}
 }
 

@@ -81,10 +81,10 @@ func (s *status) readProgress(p *peer) {
 func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	log, hasLog := p.readLog()
 	if index := log.disorder(); index != 0 && log.at(index).term < 1 {
-		aboutLog.Fail("entry %d of Raft's log has term %d, but no leader has a term below 1", index, log.at(index).term)
+		aboutLog.FailUnsafe("entry %d of Raft's log has term %d, but no leader has a term below 1", index, log.at(index).term)
 		return
 	} else if index != 0 {
-		aboutLog.Fail("the terms in Raft's log decrease: entry %d has term %d, and entry %d has term %d",
+		aboutLog.FailUnsafe("the terms in Raft's log decrease: entry %d has term %d, and entry %d has term %d",
 			index-1, log.at(index-1).term, index, log.at(index).term)
 		return
 	}
@@ -92,11 +92,11 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 		// It may have discarded its log, and then appended in its old term. A later RPC may have raised the term since.
 		isOwnNewEntry := r.role == "leader" && log.at(following) != r.log.at(following)
 		if isOwnNewEntry || next.term < p.base.term {
-			aboutLog.Fail("Raft has entry %d of its old term %d after a snapshot that ends in term %d",
+			aboutLog.FailUnsafe("Raft has entry %d of its old term %d after a snapshot that ends in term %d",
 				following, log.at(following).term, p.base.term)
 			return
 		}
-		aboutLog.Fail("Raft keeps entry %d of term %d after a snapshot that ends in term %d; InstallSnapshot must "+
+		aboutLog.FailUnsafe("Raft keeps entry %d of term %d after a snapshot that ends in term %d; InstallSnapshot must "+
 			"discard a log that conflicts with the snapshot (Figure 13)", following, log.at(following).term, p.base.term)
 		return
 	}

@@ -108,7 +108,7 @@ func (n *node) write(r record) {
 // checkGap fails at once, because a snapshot from the leader often hides the loss.
 func (n *node) checkGap() {
 	if log, isKnown := n.peer.readLog(); isKnown && log.first > larger(n.peer.base.index, n.peer.applied)+1 {
-		aboutSnapshot.Fail("Raft has restarted with a gap between its snapshot and its log")
+		aboutSnapshot.FailUnsafe("Raft has restarted with a gap between its snapshot and its log")
 	}
 }
 
@@ -158,7 +158,7 @@ func (n *node) checkAck(a ack) {
 			if isLate {
 				how = "before its call of Save"
 			}
-			aboutLog.Fail("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
+			aboutLog.FailUnsafe("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
 			return
 		}
 	}

@@ -167,7 +167,7 @@ func (p *peer) restore(snapshot []byte) {
 
 	switch {
 	case last.index == 0 || contents.Decode(&restored) != nil:
-		aboutSnapshot.Fail("Raft returns a snapshot of %d bytes that it never got from Snapshot", len(snapshot))
+		aboutSnapshot.FailUnsafe("Raft returns a snapshot of %d bytes that it never got from Snapshot", len(snapshot))
 	case last.index < p.applied:
 		sched.Warn("Raft applies a snapshot that is older than a command that it has applied")
 	default:
@@ -201,14 +201,14 @@ func (p *peer) applyCommand(index int, c command) {
 
 	switch {
 	case index != next && index <= p.applied+1 && p.needsExactOrder():
-		aboutApply.Fail("Raft applies index %d, but the next index is %d; the course's tests of part D stop with "+
+		aboutApply.FailUnsafe("Raft applies index %d, but the next index is %d; the course's tests of part D stop with "+
 			`"apply out of order"`, index, next)
 	case index == 0 && c == "":
 		sched.Warn("Raft applies a placeholder at index 0")
 	case index <= 0 || index > p.applied+1:
-		aboutApply.Fail("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.remarkOnGap())
+		aboutApply.FailUnsafe("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.remarkOnGap())
 	case isRepeated && c != earlier && c != "":
-		aboutEntry(index).Fail("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
+		aboutEntry(index).FailUnsafe("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
 	case isRepeated:
 		sched.Warn("Raft applies a command twice")
 	case index <= p.applied:

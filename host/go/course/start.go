@@ -21,7 +21,7 @@ func (n *node) checkPromises(term int) {
 		if applied, isKnown := n.peer.commands[at.index]; at.term != term {
 			aboutVote.Fail("Start has returned term %d, but GetState returns term %d", at.term, term)
 		} else if isKnown && applied != made.command || at.index < 1 {
-			aboutEntry(at.index).Fail("Start has returned index %d and true, but Raft does not apply that command there, "+
+			aboutEntry(at.index).FailUnsafe("Start has returned index %d and true, but Raft does not apply that command there, "+
 				"although its term is still %d", at.index, term)
 		}
 		return at.index > n.peer.applied

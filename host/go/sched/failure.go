@@ -64,9 +64,11 @@ func init() {
 }
 
 // Fail sets Failure.
-func Fail(format string, arguments ...any) {
+func Fail(format string, arguments ...any) { fail(fmt.Errorf(format, arguments...)) }
+
+func fail(err error) {
 	if Failure == nil && !current.group.isKilled {
-		Failure = fmt.Errorf(format, arguments...)
+		Failure = err
 		Breakpoint()
 	}
 }
@@ -81,14 +83,17 @@ type Subject struct {
 type SubjectError struct {
 	error
 	Subject
+	IsUnsafe bool // it breaks one of Raft's safety rules, unlike a panic or a deadlock
 }
 
 // Fail is like the function Fail, but also names the subject.
 func (s Subject) Fail(format string, arguments ...any) {
-	if Failure == nil && !current.group.isKilled {
-		Failure = SubjectError{fmt.Errorf(format, arguments...), s}
-		Breakpoint()
-	}
+	fail(SubjectError{fmt.Errorf(format, arguments...), s, false})
+}
+
+// FailUnsafe is like Fail, for a broken safety rule.
+func (s Subject) FailUnsafe(format string, arguments ...any) {
+	fail(SubjectError{fmt.Errorf(format, arguments...), s, true})
 }
 
 // Breakpoint is called at a failure. A debugger stops here (host/process/debugger.c).

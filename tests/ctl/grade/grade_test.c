@@ -53,6 +53,9 @@ static void plan_gives_verdict(void **state)
 
     bool has_failed = strcmp(row->verdict, "failed") == 0;
     assert_string_equal(json_text(result, "verdict"), row->verdict);
+    bool is_unsafe = row->reason != NULL && strcmp(row->reason, "<<WRONG_ANSWER>>") == 0;
+    if (is_unsafe) assert_contains(output.out, "\"unsafe\":true");
+    if (!has_failed) assert_contains(output.out, "\"unsafe\":false");
     assert_int_equal(output.code == EXIT_OK, row->reason == NULL);
     if (row->reason != NULL)
         assert_contains(json_text(result, has_failed ? "failure" : "reason"), row->reason);
