@@ -41,7 +41,7 @@ static inline uint32_t node_problem_bit(const struct trace_event *event)
 #define NODE_QUOTE_MAX 300u /* maximum number of bytes of a line that a message quotes */
 
 /* Format that follows a failure message: a node that is still running, and its panic message. */
-#define NODE_PANIC_FORMAT "; node n%u wrote to stderr: %s"
+#define NODE_PANIC_FORMAT "; peer %u wrote to stderr: %s"
 
 /* Exit code of a peer's process after its node has exited. The reason is on stderr. */
 #define BRIDGE_EXIT 20

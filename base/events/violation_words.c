@@ -298,11 +298,11 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_FRAME_TOO_LARGE] = "peer {peer} sends {count} bytes in one frame",
     [VIOLATION_CACHE_TOO_LARGE] = "peer {peer} caches {count} bytes of entries",
     [VIOLATION_JOURNAL_DIFFERS] = "peer {peer}: {detail}",
-    [VIOLATION_NODE_CRASHED] = "node n{peer} {detail}",
-    [VIOLATION_NODE_FAILED] = "node n{peer} {detail}",
-    [VIOLATION_NODE_PROBLEM] = "node n{peer} {detail}",
+    [VIOLATION_NODE_CRASHED] = "peer {peer} {detail}",
+    [VIOLATION_NODE_FAILED] = "peer {peer} {detail}",
+    [VIOLATION_NODE_PROBLEM] = "peer {peer} {detail}",
     [VIOLATION_INDEX_TOO_HIGH] =
-        "node n{peer} reports index {index}; the simulator accepts indexes up to {last_index}",
+        "peer {peer} reports index {index}; the simulator accepts indexes up to {last_index}",
     [VIOLATION_BETWEEN_NODES] = "n{peer} and n{other} exchanged {count} messages in {total} ms "
                                 "without progress; {headline}",
     [VIOLATION_WITHIN_NODE] =
@@ -339,7 +339,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "peer {peer} became leader of term {term}, but has not stored a vote for itself",
     [VIOLATION_DATA_RACE] = "{headline} has a data race",
     [VIOLATION_REPORTS_LATE] =
-        "node n{peer} has sent a message of term {term} before it reported that term, so the "
+        "peer {peer} has sent a message of term {term} before it reported that term, so the "
         "reports cannot show whether there was a majority; store and report each change before "
         "the messages that rely on it",
 };

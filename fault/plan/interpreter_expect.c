@@ -210,7 +210,7 @@ bool interpreter_find_silent_peer(const struct interpreter *run, char *text, siz
     peer_set silent = run->backend->watch->silent & view.live;
     if (silent == 0 || !program_has(view.coverage.program, REPORTS_EACH_CHANGE)) return false;
 
-    snprintf(text, size, "node n%d has not reported its state since its restart",
+    snprintf(text, size, "peer %d has not reported its state since its restart",
              __builtin_ctzll(silent));
     return true;
 }

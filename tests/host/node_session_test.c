@@ -47,7 +47,7 @@ static const struct row {
     { "a kill does not hide a failed start", SIM, "cannot-restart",
       "put k 2222\n" RESTART "kill 1\n", EXIT_UNSAFE, "AssertionError: the bug" },
     { "a node can report its own failure", BOTH, "own-failure", UNTIL_FAILURE, EXIT_UNSAFE,
-      "node n1 has failed: the bug" },
+      "peer 1 has failed: the bug" },
     { "a reply to the wrong client ends a simulation", SIM, "wrong-client", "put k 2222\n",
       EXIT_UNSAFE, "fits no request (c0 has not sent this msg_id)" },
     { "a reply to the wrong client is named, even after many warnings", REAL, "warns wrong-client",

@@ -372,7 +372,7 @@ static void add_node_problems(void *state, struct out *out, struct last_words *w
 
         char text[128];
         trace_event_text(event, text, sizeof(text));
-        out_add(out, "; node n%u %s", event->self, text);
+        out_add(out, "; peer %u %s", event->self, text);
     }
 
     const struct cluster *cluster = live->supervisor->cluster;
