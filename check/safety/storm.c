@@ -123,7 +123,7 @@ static bool add_messages(struct storms *storms, const struct trace_event *event,
     if (event->self == event->other) violation->reason = VIOLATION_WITHIN_NODE;
 
     struct out repetition = { violation->headline, sizeof(violation->headline), 0 };
-    out_add(&repetition, "n%u keeps sending `", event->self);
+    out_add(&repetition, "peer %u keeps sending `", event->self);
     out_characters(&repetition, event->frequent_type, sizeof(event->frequent_type));
     out_add(&repetition, "`");
 

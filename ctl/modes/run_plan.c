@@ -58,7 +58,7 @@ static void note_silent_servers(const struct cluster *cluster, struct run_result
     for (uint32_t id = 1; id <= cluster->peers; id++)
         if (cluster_peer_is_alive(cluster, id) && server_is_silent(&cluster->node_files, id)) {
             caveat_add_formatted(&result->caveats, CAVEAT_SILENT_NODE, NULL,
-                                 "server n%u has accepted no connection since its restart", id);
+                                 "peer %u has accepted no connection since its restart", id);
             return;
         }
 }

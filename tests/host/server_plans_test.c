@@ -58,7 +58,7 @@ static const struct row {
     { "a new member may lead before it is confirmed", "newcomer-leads",
       LED("2 voters 1") "add 2 nowait\nwait voters 1 2\nwait leader 2\nget k\n", EXIT_OK, "" },
     { "the exit of an added member is a crash", "", LED("2 voters 1") "add 2\nkill 1\n"
-      "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "n2 exited with code 7" },
+      "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "peer 2 exited with code 7" },
     { "a panic of a leaving server is a warning", "panics", LEAVES, EXIT_OK,
       "warning: a server that joins, leaves or has left has crashed (panic): panic: out of range" },
     { "the signal of a fault is a crash", "aborts", LEAVES, EXIT_UNSAFE, "killed by signal 6" },

@@ -283,7 +283,7 @@ static void crash_at_the_last_request_fails_the_run(void **state)
     run(SLOPPY " dies", "cluster 1\nput a 1\nput b 1 expect any result\n", EXIT_OK);
 
     const char *plan = "cluster 1\nput a 1\nput crash 1 expect any result\n";
-    assert_contains(run(SLOPPY " dies", plan, EXIT_UNSAFE).out, "n1 exited with code 3");
+    assert_contains(run(SLOPPY " dies", plan, EXIT_UNSAFE).out, "peer 1 exited with code 3");
     sandbox_delete_node_logs();
 }
 

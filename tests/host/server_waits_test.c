@@ -61,7 +61,7 @@ static const struct row {
       EXIT_UNMET, "accepts no connection within 1 s" },
     { "a pass names the server that never listens again", "dead",
       "cluster 2\nput k 1\nkill 2\nrestart 2\nget k on 1\n", EXIT_OK,
-      "warning: server n2 has accepted no connection since its restart" },
+      "warning: peer 2 has accepted no connection since its restart" },
     { "the whole wait is not repeated for a server that does not listen", "dead",
       RESTART "kill 1\nrestart 1\nexpect value k 1 within 1s\n", EXIT_UNMET,
       "(start_timeout_s) (1 time)" },

@@ -243,6 +243,30 @@ static void votes_get_as_much_time_as_the_empty_entry(void **state)
     down();
 }
 
+/* Return the slowest rate of the clock until a term after `term` begins. */
+static double slowest_rate_in(long long term)
+{
+    struct snapshot seen;
+    double slowest = 1;
+    WAIT_UNTIL(look().term >= term);
+    WAIT_UNTIL((seen = look()).term > term || (slowest = MIN_OF(slowest, seen.rate), false));
+    return slowest;
+}
+
+static void repeated_election_is_faster(void **state)
+{
+    UNUSED(state);
+    UP("-n", "3");
+    WAIT_UNTIL(is_calm(look()));
+    command("drop 100% of RequestVote");
+    command("kill leader");
+
+    long long term = look().term + 1;
+    double first = slowest_rate_in(term);
+    assert_true(slowest_rate_in(term + 1) > 2 * first);
+    down();
+}
+
 /* Step 4 of the README's tour: the leader steps down, another is elected, and repairs the log. */
 static void healing_is_shown_until_the_log_is_repaired(void **state)
 {
@@ -496,6 +520,7 @@ int main(void)
         IN_SANDBOX(typed_read_travels_and_shows_its_answer),
         IN_SANDBOX(speed_scales_slow_motion_with_the_preset_hand),
         IN_SANDBOX(votes_get_as_much_time_as_the_empty_entry),
+        IN_SANDBOX(repeated_election_is_faster),
         IN_SANDBOX(healing_is_shown_until_the_log_is_repaired),
         IN_SANDBOX(repair_of_a_log_is_shown),
         IN_SANDBOX(exercise_of_a_lesson_is_shown),

@@ -176,6 +176,9 @@ static void write_stays_visible_when_its_client_gives_up(void **state)
     model->cluster.leader = 1;
     assert_string_equal(status_now(&writes, model),
                         "waiting for replies: entry 16 is on 3 of 5 peers");
+    for (uint32_t id = 4; id <= 5; id++) append(model, id, 4);
+    assert_string_equal(status_now(&writes, model),
+                        "waiting for the commit: entry 16 is on 5 of 5 peers");
     publish(model, 1, ENTRY(COMMITTED));
     assert_string_equal(status_now(&writes, model), "no answer in time, but committed as entry 16");
     model_free(model);

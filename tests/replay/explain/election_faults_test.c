@@ -57,6 +57,8 @@ static const struct fault_row {
       "A vote is sent only after", "their way" },
     { "votes on lossy links", "at 1s pause 1\ndrop 100% on 3 4 5 > 2\ntimeout 2\nwait 100ms\n",
       "3 vote messages are lost", "their way" },
+    { "a paused leader is named once", "at 1s pause 1 2 3\nwait 100ms\n",
+      "Peers 1 2 3 are paused, so", "\nPeer 1 leads term 1, but is paused.\n" },
     { "too few working peers", "at 1s kill 1 2\npause 3\nwait 2s\n",
       "needed. Peers 1 and 2 are dead. Peer 3 is paused.", " lose" },
     { "a split vote without a majority", "at 1s kill 1 2 3\ntimeout 4 5\nwait 50ms\n",
