@@ -220,7 +220,7 @@ static const struct finding_words words[FINDING_NONE] = {
         .predicate = "remains a candidate in term {count}, and begins no new term",
     },
     [FINDING_SEQUENTIAL_VOTES] = {
-        .predicate = "asks silent peer {other} for its vote, but not at once peer {count}",
+        .predicate = "sends a vote request to silent peer {other}, but not at once to peer {count}",
     },
     [FINDING_SEQUENTIAL_APPENDS] = {
         .predicate = "sends an append to silent peer {other}, but not at once to peer {count}",

@@ -17,7 +17,7 @@ from mutant import HERE, PROGRAMS, mutants_of
 PERCENT_MIN = 90
 STEPS = {  # in the order of check/stall/omitted_step.c, with the words that name them
     "timer": "but starts? none|begins no new term|in the same term|started an election when",
-    "request": "no vote request|with lastLogTerm|for its vote, but not at once",
+    "request": "no vote request|with lastLogTerm|vote request to silent peer",
     "grant": r"refused to vote|not vote for|not answer .*\(vote",
     "count": "did not become the leader",
     "heartbeat": "no heartbeat|nothing from leader|but not at once to peer|stopped leading",

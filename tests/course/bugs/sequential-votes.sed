@@ -1,5 +1,5 @@
 # A candidate waits for one peer's vote before it asks the next peer.
-# Expect: for its vote, but not at once
+# Expect: vote request to silent peer
 s/^\tvotes := 1$/&; go func() {/
 s/^\t\tgo func(peer/\t\tfunc(peer/
 /^\t\t}(rf.peers\[i\])$/ { n; s/$/}()/ }

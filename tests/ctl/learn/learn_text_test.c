@@ -317,7 +317,7 @@ static void name_stays_in_one_row(void **state)
 }
 
 /* The leader has no noop, as in lesson 4. All peers have its entry, and two have replied. */
-static void leader_counts_replies_and_labels_its_votes_after_a_command(void **state)
+static void leader_counts_replies_instead_of_votes_after_a_command(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -344,7 +344,7 @@ static void leader_counts_replies_and_labels_its_votes_after_a_command(void **st
         view->big_type = i == 2;
         char *frame = frame_text(model, view, i > 0 ? 120 : COLUMNS, i > 0 ? 40 : ROWS);
         assert_non_null(strstr(frame, i == 0 ? " ok 3 of 5" : " 3 of 5 ok"));
-        assert_non_null(strstr(frame, i == 0 ? "5 votes" : "votes ●"));
+        assert_null(strstr(frame, "●")); /* votes would look like acknowledgments */
         free(frame);
     }
     view->big_type = false;
@@ -570,7 +570,7 @@ int main(void)
         cmocka_unit_test(citation_stays_in_one_row),
         cmocka_unit_test(parentheses_stay_in_one_row_if_they_fit),
         cmocka_unit_test(name_stays_in_one_row),
-        cmocka_unit_test(leader_counts_replies_and_labels_its_votes_after_a_command),
+        cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
         cmocka_unit_test(narrow_screen_shows_the_headline_only_in_a_free_row),

@@ -164,7 +164,7 @@ static void later_line_that_fails_is_a_harm_only_in_the_museum(void **state)
     char path[ARTIFACT_PATH_MAX];
     assert_int_equal(sim_record_bug(bug_find("sync-rpc"), path), ERR_OK);
     assert_contains(RUN("play", path, "--dump", "--size", "250x40").out,
-                    "sequential vote requests");
+                    "sends a vote request to silent peer 1, but not at once to peer 3");
     unlink(path);
 }
 
