@@ -156,7 +156,7 @@ static json_t *frame_json(uint64_t position, uint64_t time_ns, uint32_t page, ui
         strip_update(&view, model);
     }
 
-    json_t *frame = moment_json(model, &view);
+    json_t *frame = moment_json(model, &view, current.simulation);
     set_number(frame, "time", time_ns);
     set_number(frame, "position", position);
 

@@ -81,7 +81,8 @@ json_t *guide_json(const struct cluster_state *cluster, const json_t *writes)
     if (has_write(writes, "kind", "lost"))
         return json_pack(
             "{s:s,s:s}", "title", "You have lost a write", "text",
-            "Ask why, below. Then go back on the timeline, or choose a bug in the menu.");
+            "That is safe, because the client never got an ok. Ask why, below, or choose a bug in "
+            "the menu.");
     if (state_alive(cluster) == 0)
         return json_pack("{s:s,s:s}", "title", "No peer is running", "text",
                          "Click one to restart it.");

@@ -118,8 +118,23 @@ static json_t *split_vote_json(const struct cluster_state *cluster)
     return json_pack("{s:s}", "command", command);
 }
 
+/* The model assumes that a client waits for its usual time. But it gives up earlier if it learns
+ * that no answer can come, as when the peer has restarted. Only the simulation knows that. */
+static void add_answer(struct out *out, const struct model *model,
+                       const struct simulation *simulation,
+                       const struct client_operation *operation)
+{
+    bool has_given_up = false;
+    for (size_t i = 0; i < simulation->write_count; i++)
+        if (simulation->writes[i].number == operation->bar.call.extra)
+            has_given_up = simulation->writes[i].gave_up_ns <= model->cluster.time_ns;
+
+    if (has_given_up) operation_bar_add_answer(out, &operation->bar);
+    else client_model_add_answer(out, model, operation);
+}
+
 /* Return the latest operations with their answers. Those of a load appear only if they conflict. */
-static json_t *operations_json(const struct model *model)
+static json_t *operations_json(const struct model *model, const struct simulation *simulation)
 {
     const struct client_operation *latest[OPERATIONS_SHOWN];
     uint32_t count = client_model_latest(model, latest, OPERATIONS_SHOWN);
@@ -134,7 +149,7 @@ static json_t *operations_json(const struct model *model)
         struct out out = { name, sizeof(name), 0 };
         operation_event_describe(&out, call);
         if (call->other != 0) out_add(&out, " at peer %u", call->other);
-        client_model_add_answer(&(struct out){ answer, sizeof(answer), 0 }, model, latest[i]);
+        add_answer(&(struct out){ answer, sizeof(answer), 0 }, model, simulation, latest[i]);
         json_array_append_new(list, json_pack("{s:i,s:I,s:o,s:o,s:b}", "number", (int)call->extra,
                                               "calledAt", (json_int_t)call->time_ns, "name",
                                               web_text(name), "answer", web_text(answer), "isWrong",
@@ -143,7 +158,8 @@ static json_t *operations_json(const struct model *model)
     return list;
 }
 
-json_t *moment_json(const struct model *model, const struct view *view)
+json_t *moment_json(const struct model *model, const struct view *view,
+                    const struct simulation *simulation)
 {
     const struct cluster_state *cluster = &model->cluster;
     json_t *state = web_state_json(model, view);
@@ -174,5 +190,5 @@ json_t *moment_json(const struct model *model, const struct view *view)
     const struct space_time_row *row = space_time_row_at(&model->space_time, 0);
     if (row != NULL) caption_of_row(row, caption, sizeof(caption));
     return json_pack("{s:o,s:o,s:o}", "state", state, "caption", web_text(caption), "operations",
-                     operations_json(model));
+                     operations_json(model, simulation));
 }

@@ -3,12 +3,14 @@
 #ifndef CTL_PLAYGROUND_MOMENT_H
 #define CTL_PLAYGROUND_MOMENT_H
 
+#include "ctl/playground/simulation.h"
 #include "viz/view/view.h"
 #include <jansson.h>
 
 /* Return a new object with the `caption` of the newest event, the client's latest `operations`, and
  * the `state`, which suggests the sides of a `partition`. Its peers also have `variables`,
  * `canTimeOut`, and the leader's `nextIndex` and `matchIndex`. */
-json_t *moment_json(const struct model *model, const struct view *view);
+json_t *moment_json(const struct model *model, const struct view *view,
+                    const struct simulation *simulation);
 
 #endif

@@ -198,6 +198,21 @@ static void equal_writes_have_their_own_outcomes(void **state)
     assert_write(3, "x=1", "committed as entry 6");
 }
 
+/* The restarted peer cannot answer, so the client gives up long before its usual time. */
+static void client_that_has_given_up_expects_no_answer(void **state)
+{
+    UNUSED(state);
+    run(WATCH "timeout 1\nat 1s pause 1\nat 1.005s put x 1 on 1 nowait\nat 1.5s kill all\n"
+              "at 5s restart all\nat 8.5s");
+    json_decref(state_at(4));
+    assert_string_equal(text_of(json_array_get(json_object_get(reply, "operations"), 0), "answer"),
+                        "no answer yet");
+
+    assert_write(0, "x=1 to peer 1", "given up");
+    assert_string_equal(text_of(json_array_get(json_object_get(reply, "operations"), 0), "answer"),
+                        "no answer");
+}
+
 static void write_is_not_confused_with_the_load(void **state)
 {
     UNUSED(state);
@@ -447,6 +462,7 @@ int main(void)
     GROUP_TEST(run_stops_growing_at_the_time_limit);
     GROUP_ROWS(write_rows, name, write_row_holds);
     GROUP_TEST(equal_writes_have_their_own_outcomes);
+    GROUP_TEST(client_that_has_given_up_expects_no_answer);
     GROUP_TEST(write_is_not_confused_with_the_load);
     GROUP_ROWS(guide_rows, name, guide_row_holds);
     GROUP_TEST(guide_ends_after_a_late_write);
