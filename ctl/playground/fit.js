@@ -4,13 +4,16 @@
  * drawings' unit, unless they are pixels. */
 const STACKED_ASPECT_MAX = 1.35, DRAWINGS_GAP = 8;
 
-const RING_SHARE = 0.57; /* of the width, or of the height if the logs are below the ring */
+/* The ring gets these shares of the width, or of the height if the logs are below it. */
+const RING_WIDTH_SHARE = 0.57, RING_HEIGHT_SHARE = 0.72;
 const RING_WIDTH_MIN = 296, RING_WIDTH_WITH_CLIENT = 420, REGION_PADDING = 10;
-/* The least distances between rows of cards. High cards leave room for the labels of messages. */
-const HIGH_CARDS_PITCH = 100, LOW_CARDS_PITCH = 56;
+const RING_WIDTH_WITH_LANE = 380; /* messages can pass between the left and the right cards */
+/* The least distances between rows of cards. High cards must leave room for the messages. */
+const HIGH_CARDS_PITCH = 108, LOW_CARDS_PITCH = 56;
 
-const LOG_NAME = 40, LOG_COLUMN = 46, LOGS_WIDTH_MIN = 166;
-const LOG_ROW_MIN = 22, LOG_ROW_WITH_COMMAND = 36, LOG_ROW_LARGE = 50, LOG_ROW_MAX = 58;
+const LOG_NAME = 40, LOG_COLUMN = 46, LOG_COLUMN_ONE_LINE = 80, LOG_COLUMNS_MIN = 3;
+const LOGS_WIDTH_MIN = 166;
+const LOG_ROW_MIN = 22, LOG_ROW_TWO_LINES = 36, LOG_ROW_LARGE = 50, LOG_ROW_MAX = 58;
 const LOG_HEAD = 44, LOW_LOG_HEAD = 24; /* as in drawLogs() */
 
 /* Return the pixels that the figure has. They do not depend on its contents (page.css). */
@@ -68,10 +71,14 @@ function fitLogs(count, width, height) {
   const rowsHeight = height - (hasLowRows ? LOW_LOG_HEAD : LOG_HEAD);
   const row = Math.min(Math.floor(rowsHeight / count), LOG_ROW_MAX);
 
-  const cellsWidth = width - LOG_NAME;
-  const columns = Math.max(3, Math.min(Math.floor(cellsWidth / LOG_COLUMN), COLUMNS_MAX));
-  const column = Math.floor(cellsWidth / columns);
-  return {columns, hasLowRows, logs: {name: LOG_NAME, column, row}};
+  /* if a command has no room below its term, wider cells have it beside the term */
+  const cellsWidth = width - LOG_NAME, hasTwoLines = row >= LOG_ROW_TWO_LINES;
+  const hasOneLine = !hasTwoLines && cellsWidth >= LOG_COLUMNS_MIN * LOG_COLUMN_ONE_LINE;
+  const fitting = Math.floor(cellsWidth / (hasOneLine ? LOG_COLUMN_ONE_LINE : LOG_COLUMN));
+  const columns = Math.max(LOG_COLUMNS_MIN, Math.min(fitting, COLUMNS_MAX));
+
+  const logs = {name: LOG_NAME, column: Math.floor(cellsWidth / columns), row, hasOneLine};
+  return {columns, hasLowRows, hasCommands: hasTwoLines || hasOneLine, logs};
 }
 
 /* Return the newest entries that fit, or earlier ones if an explanation names one of them. */
@@ -87,7 +94,7 @@ function cropLogs({peers, first, named, showsProgress}, fit) {
     return {
       ...peer,
       log: crop(peer.log),
-      commands: fit.logs.row >= LOG_ROW_WITH_COMMAND ? crop(peer.commands) : undefined,
+      commands: fit.hasCommands ? crop(peer.commands) : undefined,
       commit: peer.commit - skipped,
       endsAt: peer.endsAt ?? (endsEarlier ? first + length - 1 : undefined)
     };
@@ -104,8 +111,8 @@ const STACKED = {
   least: count => ({width: 330, height: leastRingHeight(count) + leastLogsHeight(count)}),
 
   arrange(count, width, height) {
-    const usefulLogsHeight = LOW_LOG_HEAD + count * (LOG_ROW_WITH_COMMAND + 4);
-    const wanted = Math.max(RING_SHARE * height - LOW_LOG_HEAD, height - usefulLogsHeight);
+    const usefulLogsHeight = LOW_LOG_HEAD + count * (LOG_ROW_TWO_LINES + 4);
+    const wanted = Math.max(RING_HEIGHT_SHARE * height, height - usefulLogsHeight);
     const most = Math.min(width, height - leastLogsHeight(count));
     const ringHeight = Math.max(leastRingHeight(count), Math.min(wanted, most));
     return {ring: fitRing(count, width, ringHeight), ...fitLogs(count, width, height - ringHeight)};
@@ -120,7 +127,8 @@ const SIDE_BY_SIDE = {
   }),
 
   arrange(count, width, height) {
-    const ringWidth = Math.max(RING_WIDTH_MIN, RING_SHARE * width);
+    const wanted = Math.max(RING_WIDTH_WITH_LANE, RING_WIDTH_SHARE * width);
+    const ringWidth = Math.min(wanted, width - DRAWINGS_GAP - LOGS_WIDTH_MIN);
     const logsWidth = width - ringWidth - DRAWINGS_GAP;
     return {ring: fitRing(count, ringWidth, height), ...fitLogs(count, logsWidth, height)};
   }

@@ -12,10 +12,18 @@ const target = (action, value, name, ...children) => make(
     ...children);
 const isLinkCut = ({peers}, a, b) => peers[a - 1].cut.includes(b) || peers[b - 1].cut.includes(a);
 
+/* drawRing() leaves out the cut links of a partition, and the intact links of a dead peer. */
+function isLinkDrawn(state, a, b) {
+  if (isLinkCut(state, a, b)) return state.groups.length === 0;
+  return [a, b].every(id => state.peers[id - 1].condition !== "dead");
+}
+
 function drawLinkTargets(state, ring) {
   const targets = [], count = state.peers.length;
   for (let a = 1; a <= count; a++)
     for (let b = a + 1; b <= count; b++) {
+      if (!isLinkDrawn(state, a, b)) continue;
+
       const link = linkOf(a, b, count, ring, 0), verb = isLinkCut(state, a, b) ? "heal" : "cut";
       targets.push(target(
           "link", `${a} ${b}`, `${verb} the link between ${a} and ${b}`, link.line("reach"),
@@ -45,11 +53,10 @@ function drawFlight(flight, ring, taken, isCrowded) {
   const {x, y, shape, hasLabel} = placeMessage(flight, link, taken, isCrowded);
   const style = `message ${kind} ${isReply ? "reply" : "request"}`;
 
-  const d = `M${link.point(0)}L${link.point(progress)}`;
   const message = target(
       "message", JSON.stringify({from, to, fields, drop}), `From peer ${from} to peer ${to}`,
       at(x, y, style, make("circle", {class: "reach", r: 15}), shape));
-  return {trail: make("path", {class: `trail ${style}`, d}), message, hasLabel};
+  return {trail: link.line(`trail ${style}`, progress), message, hasLabel};
 }
 
 /* A crowd of messages, as in a split vote, has no labels, because they could not be read. Labels

@@ -62,6 +62,20 @@
     return [...outside.map(text => `${this.nameOf(text)} sticks out`), ...this.overlapping(texts)];
   },
 
+  /* A message follows its link, so no link may run behind a card. */
+  coveredLinks(cards) {
+    const STEPS = 40, boxes = cards.map(card => card.getBoundingClientRect());
+    const isOnCard = ({x, y}) =>
+        boxes.some(box => box.left < x && x < box.right && box.top < y && y < box.bottom);
+    const pointsOf = path => [...Array(STEPS + 1).keys()].map(
+        i => path.getPointAtLength(path.getTotalLength() * i / STEPS)
+                 .matrixTransform(path.getScreenCTM()));
+
+    return this.find(".ring :is(.idle, .cut, .trail)")
+        .filter(path => pointsOf(path).some(isOnCard))
+        .map(path => `a line of the class "${path.classList}" runs behind a card`);
+  },
+
   smallTexts() {
     const hasText = node => [...node.childNodes].some(child => child.data?.trim());
     const sizeOf = node =>
@@ -84,7 +98,7 @@
           [...parts, ...this.find(".hinted, [data-do=play], .write-lost:first-child button")]),
       ...this.overlapping(parts), ...cards.flatMap(card => this.unreachable(card)),
       ...[...cards, ...this.find(".entry > rect")].flatMap(shape => this.crowded(shape)),
-      ...this.smallTexts()
+      ...this.coveredLinks(cards), ...this.smallTexts()
     ];
   },
 
@@ -96,6 +110,12 @@
         Math.max(...boxes.map(box => box[high])) - Math.min(...boxes.map(box => box[low]));
     return Math.floor(
         100 * span("left", "right") * span("top", "bottom") / (innerWidth * innerHeight));
+  },
+
+  /* Return the percentage of the figure's height that the ring takes. */
+  ringShare() {
+    const heightOf = selector => this.find(selector)[0].getBoundingClientRect().height;
+    return Math.floor(100 * heightOf(".ring") / heightOf(".figure"));
   },
 
   countControls() {

@@ -190,6 +190,7 @@ static void follow_the_guide(const struct browser_screen *screen)
     click(".hinted");
     go_to(11);
     assert_contains(value_of("byId('guide').innerText"), "You have lost a write");
+    assert_contains(value_of("byId('guide').innerText"), "the client never got an ok");
     assert_all_is_visible();
 
     click("[data-do=write]");
@@ -254,6 +255,31 @@ static void links_and_messages_can_be_clicked(void **state)
     assert_string_equal(value_of("player.frame.state.peers.map(peer => peer.cut)"), ",3,2,,");
     click(link);
     assert_string_equal(value_of("player.frame.state.peers.map(peer => peer.cut)"), ",,,,");
+}
+
+#define LINK_TARGETS                                                                               \
+    "[...document.querySelectorAll('[data-do=link]')].map(link => link.dataset.value)"
+
+static void only_visible_links_can_be_clicked(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 1s partition 1 2 | 3 4 5\nat 2s kill 5\nat 10s\n");
+    go_to(1.5);
+    assert_string_equal(value_of(LINK_TARGETS), "1 2,3 4,3 5,4 5");
+    go_to(2.5);
+    assert_string_equal(value_of(LINK_TARGETS), "1 2,3 4");
+}
+
+static void offer_to_heal_covers_the_cross_of_its_link(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 1s cut 2 3 > 2 3\nat 10s\n");
+    go_to(1.5);
+
+    /* SVG paints in the order of the document */
+    assert_string_equal(value_of("[...document.querySelectorAll('.ring > g > .cross, "
+                                 "[aria-label^=heal] .offer')].map(node => node.classList)"),
+                        "cross,pill offer");
 }
 
 static void keyboard_is_enough(void **state)
@@ -743,6 +769,20 @@ static void assert_partition_fits(const struct browser_screen *screen, int peers
     assert_all_is_visible();
 }
 
+/* All links are drawn, and the requests of four candidates are on their way. */
+static void assert_split_vote_fits(const struct browser_screen *screen, int peers)
+{
+    char plan[128];
+    snprintf(plan, sizeof(plan), "cluster %d preset watch\nat 0.2s timeout 1 2 3 4\nat 9s\n",
+             peers);
+    open_plan(screen, plan);
+    go_to(0.204);
+    assert_string_equal(
+        value_of("document.querySelectorAll('.ring .candidate:has(.timer):has(.votes)').length"),
+        "4");
+    assert_all_is_visible();
+}
+
 static void screen_row_holds(void **state)
 {
     const struct screen_row *row = *state;
@@ -751,12 +791,23 @@ static void screen_row_holds(void **state)
     assert_partition_fits(row->screen, 4, "1");
     assert_partition_fits(row->screen, 6, "1 4");
     assert_partition_fits(row->screen, 7, "1 2 7");
+    for (int peers = 4; peers <= 7; peers++) assert_split_vote_fits(row->screen, peers);
 
     choose("bugs", "commit-by-counting"); /* its story and its failure need room as well */
     go_to(0);
     assert_all_is_visible();
     click("[data-do=end]");
     assert_all_is_visible();
+}
+
+static void blog_has_a_large_ring_and_logs_with_commands(void **state)
+{
+    UNUSED(state);
+    open_plan(&blog, LED_BY_1 "put x 1\nat 9s\n");
+    go_to(2);
+    assert_in_range(atoi(measure("ringShare")), 66, 100);
+    assert_int_equal(count_matches(value_of("document.querySelector('.logs').textContent"), "x=1"),
+                     5);
 }
 
 static void projector_shows_a_large_cluster_and_few_controls(void **state)
@@ -885,6 +936,8 @@ int main(void)
     GROUP_TEST(guide_leads_to_a_lost_write_on_small_screens);
     GROUP_TEST(action_in_the_past_replaces_the_future_until_undone);
     GROUP_TEST(links_and_messages_can_be_clicked);
+    GROUP_TEST(only_visible_links_can_be_clicked);
+    GROUP_TEST(offer_to_heal_covers_the_cross_of_its_link);
     GROUP_TEST(keyboard_is_enough);
     GROUP_TEST(keys_of_the_dashboard_work);
     GROUP_TEST(mark_on_the_timeline_leads_to_its_event);
@@ -908,6 +961,7 @@ int main(void)
     GROUP_TEST(projector_shows_large_terms);
     GROUP_TEST(phone_has_readable_text_and_all_logs);
     GROUP_ROWS(screen_rows, name, screen_row_holds);
+    GROUP_TEST(blog_has_a_large_ring_and_logs_with_commands);
     GROUP_TEST(projector_shows_a_large_cluster_and_few_controls);
     GROUP_TEST(mistake_can_be_repaired_in_the_editor);
     GROUP_TEST(texts_cannot_inject_html);

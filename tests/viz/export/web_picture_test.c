@@ -190,6 +190,18 @@ static void every_peer_starts_with_a_name_and_a_timer(void **state)
                     "1,2,3,4,5");
 }
 
+static void candidates_show_their_timers_and_votes(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip_for_package("chromium");
+    write_page("cluster 5 preset watch\ntimeout 1\nat 200ms timeout 2 3 4 5\nat 1s\n",
+               "split.html");
+    assert_page_has("split.html",
+                    "show(frames.length - 1) ?? "
+                    "document.querySelectorAll('.ring .candidate:has(.timer):has(.votes)').length",
+                    "4");
+}
+
 static void leader_shows_its_votes_until_its_first_client_entry(void **state)
 {
     UNUSED(state);
@@ -312,6 +324,7 @@ int main(void)
         cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
         cmocka_unit_test(partition_has_regions_instead_of_cut_links),
         cmocka_unit_test(every_peer_starts_with_a_name_and_a_timer),
+        cmocka_unit_test(candidates_show_their_timers_and_votes),
         cmocka_unit_test(leader_shows_its_votes_until_its_first_client_entry),
         cmocka_unit_test(terminal_ends_with_its_borders_and_fills_its_blocks),
         cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),

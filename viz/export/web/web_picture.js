@@ -122,19 +122,23 @@ function drawCardRows(peer, left) {
   else shapes.push(label(left, 2, hasOthers ? "term start" : "term large start", term));
   if (hasOthers) shapes.push(label(-left, 2, "commit end", others.join(", ")));
 
-  if (peer.note) shapes.push(label(left, 20, isNoteLong ? "start long" : "start", peer.note));
-  if (peer.votes) shapes.push(drawVotes(peer.votes, [-12, 20], 70));
-  else if (hasTimer) shapes.push(drawTimer(peer.timer, [left, peer.chosen ? 24.5 : 18], -2 * left));
-  if (peer.chosen) shapes.push(label(left, hasTimer ? 16 : 20, "ballot start", peer.chosen));
+  /* the last row moves up if a timer needs room below it */
+  const rowY = hasTimer ? 16 : 20, timerY = peer.note || peer.chosen ? 24.5 : 18;
+  if (peer.note) shapes.push(label(left, rowY, isNoteLong ? "start long" : "start", peer.note));
+  if (peer.votes) shapes.push(drawVotes(peer.votes, [-12, rowY], 70));
+  if (peer.chosen) shapes.push(label(left, rowY, "ballot start", peer.chosen));
+  if (hasTimer) shapes.push(drawTimer(peer.timer, [left, timerY], -2 * left));
   return shapes;
 }
 
-/* On a low card, the term shares its row with the votes or the timer. */
+/* On a low card, the term shares its row with the votes and the timer. */
 function drawLowCardRow(peer, left) {
-  const term = drawTermChip(peer, [left - 2, 10], false);
-  if (peer.votes) return [term, drawVotes(peer.votes, [16, 10], 47)];
-  if (peer.timer !== undefined) return [term, drawTimer(peer.timer, [14, 8], 39)];
-  return [term];
+  const hasTimer = peer.timer !== undefined;
+  const shapes = [drawTermChip(peer, [left - 2, 10], false)];
+
+  if (peer.votes) shapes.push(drawVotes(peer.votes, [16, hasTimer ? 5 : 10], 47));
+  if (hasTimer) shapes.push(drawTimer(peer.timer, [14, peer.votes ? 13 : 8], 39));
+  return shapes;
 }
 
 function drawPeer(peer, id, [x, y], ring) {
@@ -204,23 +208,76 @@ function drawSide(group, peers, ring, taken) {
   };
 }
 
-/* Return the two ends of the visible part of a link. `shift` moves it sideways, away from the
- * opposite direction. */
+/* Return a function that gives the points of a parabola, for parts from 0 to 1. Its middle is
+ * `bend` to the right of the straight way. */
+function curveOf([x, y], [toX, toY], bend) {
+  const dx = toX - x, dy = toY - y, length = Math.hypot(dx, dy);
+  return part => {
+    const aside = 4 * part * (1 - part) * bend / length;
+    return [x + part * dx - aside * dy, y + part * dy + aside * dx];
+  };
+}
+
+const LINK_STEPS = 24;
+const LINK_PARTS = [...Array(LINK_STEPS + 1).keys()].map(i => i / LINK_STEPS);
+
+/* Return the straightest curve between the centers of two cards that leaves room for a message
+ * beside all other cards. It bends toward the middle of the ring. */
+function routeOf(from, to, count, ring) {
+  const CLEARANCE = 8, BEND_STEP = 6, BEND_MAX = 120;
+  const start = placeOf(from, count, ring), end = placeOf(to, count, ring);
+  const cards = ring.seats.filter(id => id !== from && id !== to)
+                    .map(id => aroundCard(placeOf(id, count, ring), ring));
+  const isFree = point => !cards.some(card => overlap(around(point, CLEARANCE, CLEARANCE), card));
+
+  const seatsAhead = (ring.seats.indexOf(to) - ring.seats.indexOf(from) + count) % count;
+  const inward = 2 * seatsAhead <= count ? 1 : -1;
+  for (let bend = 0; bend <= BEND_MAX; bend += BEND_STEP) {
+    const curve = curveOf(start, end, inward * bend);
+    if (LINK_PARTS.every(part => isFree(curve(part)))) return curve;
+  }
+  return curveOf(start, end, 0);
+}
+
+/* Return the part of a curve at which it is `gap` away from the card on which it begins. */
+function partLeavingCard(curve, ring, gap) {
+  const card = aroundCard(curve(0), ring);
+  let inside = 0, outside = 0.5;
+  while (outside - inside > 0.001) {
+    const middle = (inside + outside) / 2;
+    if (overlap(around(curve(middle), gap, gap), card)) inside = middle;
+    else outside = middle;
+  }
+  return outside;
+}
+
+/* Return the visible part of a link: its `point` at a part from 0 to 1, a `shape` that points along
+ * it, and its `line` up to a part. `shift` moves it sideways, away from the opposite direction. */
 function linkOf(from, to, count, ring, shift) {
-  const [x, y] = placeOf(from, count, ring), [toX, toY] = placeOf(to, count, ring),
-            length = Math.hypot(toX - x, toY - y);
-  const dx = (toX - x) / length, dy = (toY - y) / length;
-  const card = aroundCard([x, y], ring);
-  const edge = Math.min(card.dx / Math.abs(dx), card.dy / Math.abs(dy)) + 5 + shift / 2;
-  const point = part =>
-      [x + dx * (edge + part * (length - 2 * edge)) - dy * shift,
-       y + dy * (edge + part * (length - 2 * edge)) + dx * shift];
+  const route = routeOf(from, to, count, ring), gap = 5 + shift / 2;
+  const first = partLeavingCard(route, ring, gap);
+  const last = 1 - partLeavingCard(part => route(1 - part), ring, gap);
+  const onRoute = part => route(first + part * (last - first));
+
+  const angle = part => {
+    const [x, y] = onRoute(part), [nextX, nextY] = onRoute(part + 0.01);
+    return Math.atan2(nextY - y, nextX - x);
+  };
+  const point = part => {
+    const [x, y] = onRoute(part);
+    return [x - shift * Math.sin(angle(part)), y + shift * Math.cos(angle(part))];
+  };
+
   const shape = (part, style, d) => make("path", {
     class: style,
     d,
-    transform: `translate(${point(part)}) rotate(${Math.atan2(dy, dx) * 180 / Math.PI})`
+    transform: `translate(${point(part)}) rotate(${angle(part) * 180 / Math.PI})`
   });
-  return {point, shape, line: style => make("path", {class: style, d: `M${point(0)}L${point(1)}`})};
+  const line = (style, end = 1) => {
+    const points = LINK_PARTS.map(part => point(part * end));
+    return make("path", {class: style, fill: "none", d: `M${points.join("L")}`});
+  };
+  return {point, shape, line};
 }
 
 /* Return the labels of the arrows. A label is on its arrow or next to it, and covers no card, no
@@ -292,7 +349,7 @@ function drawClient(trips, ring, taken) {
  * newest message. If a step of an explanation is about a message, only that message is shown. A
  * partition has regions instead of cut links. */
 function drawRing({peers, messages, named, groups, client, asTarget, drawTargets}, shape) {
-  const count = peers.length, lines = [], marks = [], arrows = [],
+  const count = peers.length, lines = [], crosses = [], arrows = [],
         ring = {...shape, seats: seatsOf(groups, count)};
   const newest = new Map((named?.message ? [named.message] : messages)
                              .map(({from, to, text, kind}) => [`${from} ${to}`, {text, kind}]));
@@ -307,7 +364,7 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawTargets
             {text, kind} = newest.get(`${from} ${to}`) ?? {};
       if (!text && isCut(from, to) && groups.length === 0 && !(isMutual && to < from)) {
         lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
-        marks.unshift(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
+        crosses.push(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
       } else if (text) {
         const style = kind ? `message ${kind}` : "message";
         lines.push(
@@ -330,12 +387,12 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawTargets
   const drawCard = (peer, i) => asTarget(i + 1, drawPeer(peer, i + 1, places[i], ring));
   const outlines = cards.filter((_, i) => named?.peers.includes(i + 1))
                        .map(({x, y, dx, dy}) => at(x, y, "named", box(2 * dx + 9, 2 * dy + 9, 16)));
+  const regions = sides.map(side => side.region), names = sides.map(side => side.name);
 
   /* each layer is a group, so that a card keeps its node, and the focus, if the others change */
   const layers = [
-    [...sides.map(side => side.region), ...lines, ...wires, ...sides.map(side => side.name)],
-    drawTargets?.(ring, taken) ?? [], peers.map(drawCard),
-    [...outlines, ...marks, ...arrowLabels, ...labels]
+    [...regions, ...lines, ...crosses, ...wires, ...names], drawTargets?.(ring, taken) ?? [],
+    peers.map(drawCard), [...outlines, ...arrowLabels, ...labels]
   ];
   return drawing(
       "ring", "Peers and messages", ring.width, ring.height + 2 * ring.margin,
@@ -388,6 +445,13 @@ const colorOf = (colors, term) =>
 /* A bare term would look like an index, so only Figure 7 has bare terms, as in the paper. */
 const termName = (size, term) => (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term;
 
+/* In a low row, the command stands beside the term. */
+function drawEntryLine(term, command, width) {
+  const CHARACTER_WIDTH = 7.4, room = Math.floor((width - 6) / CHARACTER_WIDTH) - term.length - 1;
+  const words = make("tspan", {"font-weight": 400}, fitCommand(command, Math.max(room, 2)));
+  return make("text", {"font-size": 12}, `${term} `, words);
+}
+
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6);
   if (!term)
@@ -395,16 +459,18 @@ function drawEntry(x, size, term, isCommitted, was, command) {
         x, 0, term === 0 ? "entry snapshot" : "slot", shape,
         term === 0 ? label(0, 0, "", "≡") : "");
   const name = termName(size, term), text = isCommitted ? name : `[${name}]`;
+  const style = `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`;
+  if (command && size.hasOneLine)
+    return at(x, 0, style, shape, drawEntryLine(text, command, size.column));
+
   const room = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const font = Math.max(room, size.isNarrow ? 14 : 0);
   const isSmall = size.column < 60 || size.row < 50,
         top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? 7 : 0);
-  const color = colorOf(size.colors, term);
   const isLarge =
       size.isLarge && !/\d{3}/.test(command?.long); /* digits are wider than most letters */
   return at(
-      x, 0, `entry t${color} ${isCommitted ? "committed" : ""}`, shape,
-      make("text", {y: top, "font-size": font}, text),
+      x, 0, style, shape, make("text", {y: top, "font-size": font}, text),
       command ? label(
                     0,
                     was           ? 4
