@@ -184,7 +184,7 @@ static void follow_the_guide(const struct browser_screen *screen)
         click(".hinted");
     }
     go_to(9);
-    assert_contains(value_of("byId('client').textContent"), "on 2 of 5 peers");
+    assert_contains(value_of("byId('client').textContent"), "will be replaced");
 
     assert_all_is_visible();
     click(".hinted");
