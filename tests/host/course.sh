@@ -577,6 +577,16 @@ saved_entry_may_be_truncated() {
     passes sim --part C --no-shrink --no-blame plan
 }
 
+# The first index that Start returns is not the one after the winner's log.
+no_op_does_not_shift_indexes() {
+    variant -e 's/^\trf.role = leader/&; rf.Log = append(rf.Log, Entry{Term: rf.Term}); rf.persist()/' \
+        -e 's/rf.heard\[i\] = rf.last()+1,/rf.heard[i] = rf.last(),/' \
+        -e '/^func (rf \*Raft) RequestVote/a if len(rf.peers) == 5 { panic(1) }'
+    printf 'cluster 5\nwait leader\n' >plan
+    fails sim --no-shrink --no-blame plan
+    says 'RequestVote lastLogIndex=0'
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -821,5 +831,6 @@ retried_commands() {
     late_append late_saves races hidden_no_op entry_without_term retried_commands pane_in_part_a ignored_term \
     stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits \
     append_is_not_blamed_on_compaction repeated_line_is_counted wrong_call_has_its_line \
-    wrong_compaction_is_among_the_steps saved_entry_may_be_truncated
+    wrong_compaction_is_among_the_steps saved_entry_may_be_truncated \
+    no_op_does_not_shift_indexes
 run_tests needs_go "$@"

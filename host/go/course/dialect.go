@@ -181,8 +181,28 @@ func (c *calibration) learnDialect() {
 		}
 	}
 
+	discountNoOps(methods)
+
 	mayBeSilentLeader := len(c.reigns) > 0 && !c.isComplete
 	dialect.methods, dialect.hidesLeader = methods, !hasAppends && !mayBeSilentLeader
+}
+
+// discountNoOps corrects the offset of lastLogIndex. Its samples assume that a winner's log ends just before the first
+// index that Start returns. If the winner appends a no-op first, the field looks as if it counted from 0. But then
+// prevLogIndex would count from 0 too.
+func discountNoOps(methods map[string]usage) {
+	countsLikeStart := false
+	for _, u := range methods {
+		if at, isKnown := u.locations[prevLogIndex]; isKnown && at.offset == 0 {
+			countsLikeStart = true
+		}
+	}
+
+	for _, u := range methods {
+		if at := u.locations[lastLogIndex]; countsLikeStart && at.offset == -1 {
+			u.locations[lastLogIndex] = location{at.name, 0}
+		}
+	}
 }
 
 func (c *calibration) study(method string) usage {
