@@ -587,6 +587,14 @@ no_op_does_not_shift_indexes() {
     says 'RequestVote lastLogIndex=0'
 }
 
+# Ringside has seen only the vote of the lost term, so it does not know which vote the peer has restored.
+vote_of_older_term_is_unknown() {
+    variant '/^func (rf \*Raft) persist/a if len(rf.peers) == 5 && rf.Term > 1 { return }'
+    printf '%s\n' 'cluster 5' 'wait leader' 'kill leader' 'wait 2s' 'kill all' 'restart all' 'wait 1s' >plan
+    fails sim --no-shrink --no-blame plan
+    says 'term [2-9] -> [01]$'
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -832,5 +840,6 @@ retried_commands() {
     stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits \
     append_is_not_blamed_on_compaction repeated_line_is_counted wrong_call_has_its_line \
     wrong_compaction_is_among_the_steps saved_entry_may_be_truncated \
-    no_op_does_not_shift_indexes
+    no_op_does_not_shift_indexes \
+    vote_of_older_term_is_unknown
 run_tests needs_go "$@"

@@ -308,6 +308,12 @@ static void begin_step(struct change_list *list)
     list->has_won = list->has_reported = false;
 }
 
+void change_list_doubt_old_vote(struct change_list *list)
+{
+    bool has_older_term = list->state.term < list->before.term;
+    if (has_older_term) list->before.members &= ~STATE_BIT(VOTED_FOR);
+}
+
 void change_list_end_step(struct change_list *list, bool is_restart, struct step_changes *changes)
 {
     struct step_changes reported;

@@ -37,6 +37,9 @@ struct change_list {
 bool change_list_add_event(struct change_list *list, const struct trace_event *event);
 /* Add one of the quotes from QUOTE_FUNCTION to QUOTE_REPLY, which describe the last note. */
 void change_list_add_place(struct change_list *list, const struct step_quote *quote);
+/* Call this before the end of a lab's restart. A lab's vote is known only from its RPCs, and only
+ * for the latest term. So if its term has gone back, the step says nothing about the vote. */
+void change_list_doubt_old_vote(struct change_list *list);
 /* Fill `changes` with those of the open step, and begin the next step. A restart resets the role
  * and the volatile indexes, so if `is_restart`, only what must survive it is compared. */
 void change_list_end_step(struct change_list *list, bool is_restart, struct step_changes *changes);
