@@ -127,7 +127,6 @@ bool fault_log_shows_loss(const struct fault_log *log, const struct missing_writ
         program_has(coverage.program, REPORTS_EACH_CHANGE) &&
         coverage_has(coverage, STATE_BIT(TERM) | STATE_BIT(LOG) | STATE_BIT(COMMIT));
     if (has_checked_logs) return false;
-    if (write->is_built_over) return true;
 
     /* a peer that was cut off never had the write, and may still be outside the cluster */
     if (was_in_minority(log, write, write->last_reader) && !fault_log_shows_minority(log, write))

@@ -20,6 +20,13 @@ static void fail_answer(struct interpreter *run, const char *name, const struct 
     char faults[MESSAGE_SIZE];
     fault_log_describe(&(struct out){ faults, sizeof(faults), 0 }, &run->faults, &wrong->missing);
 
+    /* a cas that ignores its old value gives the same answer, although no write is missing */
+    if (wrong->missing.is_built_over) {
+        interpreter_fail_unsafe(run, name, wrong);
+        if (run->tap != NULL) tap_comment(run->tap, "%s", faults);
+        return;
+    }
+
     struct expect_view view;
     interpreter_observe(run, &view);
     uint64_t whole_ns = conditions_healthy_since_ns(&run->conditions, HEALTH_WHOLE);
