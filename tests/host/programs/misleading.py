@@ -75,6 +75,26 @@ class RepeatsAnAnswer(raft.Raft):
         self.send(client, "read_ok", in_reply_to=msg_id, value=77)
 
 
+class AnswersAtOnce(raft.Raft):
+    """Holds writes until a cas comes. Then it repeats a message, and says that all have succeeded."""
+
+    held = []
+
+    def on_request(self, client, operation, msg_id, **arguments):
+        if self.role != raft.LEADER or arguments.get("value") == 1:
+            return super().on_request(client, operation, msg_id, **arguments)
+
+        self.held.append((client, operation, msg_id))
+        if operation == "cas":
+            for node in 2 * list(self.others):
+                self.send(node, "hello", term=self.current_term)
+            for client, operation, msg_id in self.held:
+                self.send(client, operation + "_ok", in_reply_to=msg_id)
+
+    def on_hello(self, src, term):
+        pass
+
+
 class Talks(AcknowledgesWithoutStoring):
     """Prints many lines, and adds more members to its replies than a step has room for."""
 
@@ -159,7 +179,8 @@ def report_unless_late(node, reported, report=raft.report):
 raft.Raft = {"refuses": RefusesExecutedWrite, "old-snapshot": InstallsOldSnapshot, "whole-log": MatchesWholeLog,
              "deposed": RefusesWhenDeposed, "forgets": AcknowledgesWithoutStoring, "repeats": RepeatsAnAnswer,
              "talks": Talks, "loses-log": LosesItsLog, "code-as-text": SendsCodeAsText, "pre-votes": RefusesPreVotes,
-             "keeps-vote": KeepsItsVote, "counts-no-votes": CountsNoVotes, "ignores-reads": IgnoresReads}[sys.argv[1]]
+             "keeps-vote": KeepsItsVote, "counts-no-votes": CountsNoVotes, "ignores-reads": IgnoresReads,
+             "at-once": AnswersAtOnce}[sys.argv[1]]
 if raft.Raft is RefusesWhenDeposed:
     raft.write_message = write_without_retries
 if raft.Raft is LosesItsLog:
