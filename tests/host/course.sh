@@ -595,6 +595,15 @@ vote_of_older_term_is_unknown() {
     says 'term [2-9] -> [01]$'
 }
 
+# Start neither saves nor sends, so its entry is reported only with the next heartbeat.
+late_report_is_marked() {
+    variant -e '/^func (rf \*Raft) Start/,/^}/ s/rf.persist()\|rf.sendEntries()/if len(rf.peers) != 5 { & }/' \
+        -e 's/^\t\t\trf.lastApplied++$/&; if len(rf.peers) == 5 { panic(1) }/'
+    printf 'cluster 5\nput 0 0\n' >plan
+    fails sim --part B --no-shrink plan
+    says 'has appended entry 1 of term 1 since its last report'
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -841,5 +850,6 @@ retried_commands() {
     append_is_not_blamed_on_compaction repeated_line_is_counted wrong_call_has_its_line \
     wrong_compaction_is_among_the_steps saved_entry_may_be_truncated \
     no_op_does_not_shift_indexes \
-    vote_of_older_term_is_unknown
+    vote_of_older_term_is_unknown \
+    late_report_is_marked
 run_tests needs_go "$@"

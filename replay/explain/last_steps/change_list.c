@@ -295,6 +295,13 @@ static void list_note(const struct change_list *list, const struct step_change *
     }
 }
 
+/* A lab reports only when a change has an effect. So if Start neither saves nor sends, its entry is
+ * reported with the next heartbeat. */
+static bool is_reported_late(const struct change_list *list, enum step_change_kind kind)
+{
+    return kind != CHANGED_MATCH_INDEX && (list->unreported & kind_bit(kind)) != 0;
+}
+
 static void begin_step(struct change_list *list)
 {
     CHECK(!list->has_last_note);
@@ -325,9 +332,11 @@ void change_list_end_step(struct change_list *list, bool is_restart, struct step
     changes->omitted = list->notes.omitted + reported.omitted;
     for (uint32_t i = 0; i < list->notes.count; i++)
         list_note(list, &list->notes.items[i], &reported, changes);
-    for (uint32_t i = 0; i < reported.count; i++)
-        if (!is_noted(list, &reported.items[i]))
-            append(changes, STEP_CHANGES_MAX, &reported.items[i]);
+    for (uint32_t i = 0; i < reported.count; i++) {
+        struct step_change *change = &reported.items[i];
+        change->is_late = !is_restart && is_reported_late(list, change->kind);
+        if (!is_noted(list, change)) append(changes, STEP_CHANGES_MAX, change);
+    }
 
     begin_step(list);
 }
