@@ -604,6 +604,18 @@ late_report_is_marked() {
     says 'has appended entry 1 of term 1 since its last report'
 }
 
+# Only leaders have this count, but it is not the role.
+count_is_not_the_role() {
+    variant -e 's/^\trole  *int/&; won int/' -e 's/^\trf.role = leader/&\nrf.won = 1\nif len(rf.peers) == 5 { panic(1) }/' \
+        -e 's/^func (rf \*Raft) resetTimer.*/& if rf.role != leader { rf.won = 0 }/' \
+        -e 's/rf.role = follower/rf.won = 0; &/; s/= term, -1, follower/&; rf.won = 0/'
+    printf 'cluster 5\nwait leader\n' >plan
+    fails sim --no-shrink plan
+    line=$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1)
+    says "changes its role in lead (raft.go:$line)"
+    never_says "changes its role in lead (raft.go:$((line + 1)))"
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -851,5 +863,6 @@ retried_commands() {
     wrong_compaction_is_among_the_steps saved_entry_may_be_truncated \
     no_op_does_not_shift_indexes \
     vote_of_older_term_is_unknown \
-    late_report_is_marked
+    late_report_is_marked \
+    count_is_not_the_role
 run_tests needs_go "$@"

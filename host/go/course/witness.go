@@ -95,10 +95,20 @@ func (w *witness) compare(s subject, value int) {
 	}
 }
 
+var roleHint = newHint(`role|state|status|identity`)
+
+// likelyRoles chooses by name if several fields tell leaders from other peers, as a count of votes also does.
+func likelyRoles(guesses []roleGuess) []roleGuess {
+	if len(guesses) == 1 {
+		return guesses
+	}
+	return filter(guesses, func(guess roleGuess) bool { return roleHint.matches(guess.name) })
+}
+
 // compareRole notes no values, because they are the student's own constants.
 func (w *witness) compareRole() {
 	role := ""
-	for _, guess := range w.peer.guesses.roles {
+	for _, guess := range likelyRoles(w.peer.guesses.roles) {
 		role += fmt.Sprintf("%#v ", guess.of(w.peer.raft))
 	}
 	if w.role != "" && role != w.role {
