@@ -616,6 +616,13 @@ count_is_not_the_role() {
     never_says "changes its role in lead (raft.go:$((line + 1)))"
 }
 
+# An election that begins in Make is in the first report.
+first_report_may_be_of_a_candidate() {
+    variant 's/go rf.watchTimer()/if len(rf.peers) == 5 \&\& rf.me == 0 { rf.deadline = time.Time{} }; &/'
+    printf 'cluster 5\ndelay 20ms\nwait 5ms\nexpect role = candidate on 1\nwait leader\n' >plan
+    passes sim --no-shrink --no-blame plan
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -864,5 +871,6 @@ retried_commands() {
     no_op_does_not_shift_indexes \
     vote_of_older_term_is_unknown \
     late_report_is_marked \
-    count_is_not_the_role
+    count_is_not_the_role \
+    first_report_may_be_of_a_candidate
 run_tests needs_go "$@"

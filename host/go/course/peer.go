@@ -77,6 +77,8 @@ type peer struct {
 	campaign     int  // the latest term in which it may have asked for votes
 	hasUsurped   bool // it has sent an append in a later term
 
+	hasVotedForItself bool // since this start
+
 	isQuerying   bool        // GetState has not returned yet
 	answer       answer      // its latest result
 	resigned     int         // the latest term in which it has shown a leader, and then none
@@ -243,7 +245,7 @@ func (p *peer) learnFrom(sender int, request rpc) {
 	case request.kind == voteRPC && news.Term > p.vote.Term:
 		// a goroutine from an old election may send the current term
 		if vote, isKnown := p.guesses.vote.read(p.raft); isKnown && vote == p.me || !p.guesses.showsVotes {
-			p.vote = news
+			p.vote, p.hasVotedForItself = news, true
 		}
 	}
 }

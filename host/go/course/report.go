@@ -37,7 +37,8 @@ func (s *status) readRole(p *peer) bool {
 		return false
 	}
 
-	isNewVote := term != s.term && s.role != "" || s.vote == nobody
+	campaignsAtOnce := s.role == "" && p.hasVotedForItself // as opposed to a vote that it has restored
+	isNewVote := term != s.term && s.role != "" || s.vote == nobody || campaignsAtOnce
 	if term != s.term || s.role == "" {
 		s.term, s.role, s.vote, s.leader = term, "follower", nobody, nobody
 	}
