@@ -620,6 +620,7 @@ static struct peer_error decode_error(const struct client *client, const struct 
 {
     const struct frame *frame = &client->packet.frame;
     struct peer_error error = { .count = 1, .peers = peer_bit(frame->from) };
+    bool is_from_lab = program_has(client->config.program, RUNS_IN_OUR_PROGRAM);
 
     if (frame->kind == MESSAGE_CHANGE_REPLY) {
         error.outcome = client_change_outcome(&(struct client_result){ .packet = &client->packet });
@@ -631,6 +632,9 @@ static struct peer_error decode_error(const struct client *client, const struct 
         /* only a user who has written the code knows its meaning */
         error.has_code = true;
         error.code = (int64_t)frame->client.index;
+    } else if (is_from_lab && frame->client.status == REPLY_NOT_LEADER) {
+        /* Ringside makes this error, also if a leader's Start returns the index -1 and true */
+        snprintf(error.text, sizeof(error.text), "Start has refused the command");
     } else {
         snprintf(error.text, sizeof(error.text), "%s", reply_text(frame->client.status));
     }

@@ -623,6 +623,15 @@ first_report_may_be_of_a_candidate() {
     passes sim --no-shrink --no-blame plan
 }
 
+# The error that the client gets is Ringside's own, and this Start has not said that the peer is no leader.
+refusal_is_blamed_on_start() {
+    variant '/^func (rf \*Raft) Start/a if len(rf.peers) == 5 { return -1, -1, true }'
+    printf 'cluster 5\nwait leader\nexpect value 0 1 within 2s\n' >plan
+    fails sim --no-shrink --no-blame plan
+    says 'Start has refused'
+    never_says 'not the leader'
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -872,5 +881,6 @@ retried_commands() {
     vote_of_older_term_is_unknown \
     late_report_is_marked \
     count_is_not_the_role \
-    first_report_may_be_of_a_candidate
+    first_report_may_be_of_a_candidate \
+    refusal_is_blamed_on_start
 run_tests needs_go "$@"
