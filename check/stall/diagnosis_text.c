@@ -309,7 +309,12 @@ void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_
 
     text->stuck = diagnosis->stuck;
     text->detail_count = 0;
-    if (diagnosis->has_cause || diagnosis->is_unexplained) add_details(text, diagnosis, told);
+
+    const struct question *question = &diagnosis->question;
+    bool is_failed_read = question->has_failed && question->is_read;
+    bool needs_peers = is_failed_read && lists_all_peers(&diagnosis->facts);
+    if (diagnosis->has_cause || diagnosis->is_unexplained || needs_peers)
+        add_details(text, diagnosis, told);
     else add_last_error(text, diagnosis);
 }
 

@@ -632,6 +632,13 @@ refusal_is_blamed_on_start() {
     never_says 'not the leader'
 }
 
+unanswered_read_lists_the_peers() {
+    variant '/^func (rf \*Raft) Start/a if len(rf.peers) == 5 { return -1, -1, false }'
+    printf 'cluster 5\nwait leader\nexpect value 0 1 within 2s\n' >plan
+    fails sim --no-shrink --no-blame plan
+    says 'leader, term 1'
+}
+
 # A restarted service has lost its state, but this Raft does not apply its log again.
 stored_last_applied() {
     variant 's/rf.commitIndex, rf.lastApplied = rf.First, rf.First/rf.commitIndex, rf.lastApplied = rf.last(), rf.last()/'
@@ -882,5 +889,6 @@ retried_commands() {
     late_report_is_marked \
     count_is_not_the_role \
     first_report_may_be_of_a_candidate \
-    refusal_is_blamed_on_start
+    refusal_is_blamed_on_start \
+    unanswered_read_lists_the_peers
 run_tests needs_go "$@"
