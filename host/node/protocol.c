@@ -781,8 +781,12 @@ static enum node_problem explain_unparsed(const char *line, size_t length,
     case json_error_stack_overflow:
     case json_error_null_byte_in_key:
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "%s", error->text);
-    default: return protocol_problem(PROBLEM_NOT_JSON, "%.*s", (int)MIN_OF(length, 100), line);
+    default: break;
     }
+
+    const size_t quoted_bytes = 100;
+    return protocol_problem(PROBLEM_NOT_JSON, "%.*s%s", (int)MIN_OF(length, quoted_bytes), line,
+                            length > quoted_bytes ? "..." : "");
 }
 
 enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *line, size_t length,

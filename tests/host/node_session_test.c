@@ -57,6 +57,11 @@ static const struct row {
     { "a dropped line limits the verdict, also after a restart", REAL, "debug-line",
       "put k 2222\n" RESTART "expect value k 2222 within 60s\n", EXIT_OK,
       "dropped lines: a node writes a line that is not JSON" },
+    { "a dropped line is cut with a mark in a warning", REAL, "long-line", "put k 2222\n", EXIT_OK,
+      "xxx..." },
+    { "a dropped line is cut with a mark in a failure", REAL, "long-line",
+      "put k 2222\nwait 100ms\nexpect value k 1111\n", EXIT_UNMET,
+      "not JSON: xxxxxxxxxxxxxxxxxxxxxxxxxxxxx..." },
 
     { "a slow sync blocks the node", SIM, "", SLOW_WRITE, EXIT_UNMET, "no answer in time" },
     { "an exit soon after a disk error is tolerated", SIM, "outlives-errors",

@@ -56,6 +56,8 @@ def write(request):
         send("ringside", type="state", commit_index=1)
     if "debug-line" in MODES:
         print("debug", flush=True)
+    if "long-line" in MODES:
+        print("x" * 150 + "y", flush=True)
     if "warns" in MODES:
         for number in range(40):
             send("ringside", type="warning", text=f"number {number}")
