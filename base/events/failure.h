@@ -124,7 +124,7 @@ enum chain_addition {
     X(LINEARIZABILITY, "linearizability", "Linearizability", "not linearizable",                   \
       "each write takes effect once, and a read sees every write completed before it", MAY_DIFFER, \
       ANSWER, OPERATIONS, ADDS_LEASE_IF_USED, UNKNOWN, NULL)                                       \
-    X(DEFINITE_FAILURE, "definite-failure", "The failure rule", "failed command ran",              \
+    X(DEFINITE_FAILURE, "definite-failure", "The promise of an error", "failed command ran",       \
       "a command that failed never takes effect", AGREE, ENTRY, ENTRY_OR_VOTE, 0, REPORT_UNKNOWN,  \
       NULL)                                                                                        \
     X(LEADER_STABILITY, "leader-stability", "Leader stability", "needless election",               \

@@ -40,7 +40,10 @@ void report_add_seeds(struct out *out, const struct test_point *point)
     uint64_t judged = totals->runs - totals_inconclusive(totals);
     bool is_partial = totals->failures.seed_count == 0 && judged < totals->planned;
 
-    if (is_partial) out_add(out, "%llu of the ", U(judged / runs_per_seed(point)));
+    /* "FAIL 15 of the seeds" would seem to count failures, and the reason has that number too */
+    bool is_incomplete = summary_verdict(summary, totals) == TEST_INCOMPLETE;
+    if (is_partial && !is_incomplete)
+        out_add(out, "%llu of the ", U(judged / runs_per_seed(point)));
     out_add(out, "seeds %llu..%llu", U(summary->from), U(summary->to));
     if (summary->shards > 1) out_add(out, ", shard %u of %u", summary->shard, summary->shards);
 }
