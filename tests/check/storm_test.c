@@ -39,7 +39,7 @@ static struct storms *storms;
 static uint64_t now_ns, term;
 static struct violation violation;
 
-static void add_traffic(uint8_t from, uint8_t to, uint64_t count, uint64_t new_count)
+static void add_traffic(uint8_t from, uint8_t to, uint32_t count, uint32_t new_count)
 {
     struct trace_event event = { now_ns, TRACE_TRAFFIC,     from,
                                  to,     .messages = count, .new_messages = new_count };

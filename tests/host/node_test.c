@@ -192,7 +192,7 @@ static void failure_quotes_the_panic_of_a_thread(void **state)
 static struct bad {
     const char *mode, *event;
 } bad_nodes[] = {
-    { "not_json", "2 writes a line that is not JSON: Traceback (most recent call last" },
+    { "not_json", "2 writes a line that is not JSON: Traceback (most recent call l..." },
     { "not_a_message", "2 writes an invalid message: 'src' or 'dest' is missing" },
     { "unknown_node", "2 sends to a node or client that does not exist: n77" },
     { "wrong_reply", "2 sends a reply that fits no request: in_reply_to" },

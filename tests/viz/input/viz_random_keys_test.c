@@ -37,9 +37,8 @@ static void scramble(struct model *model, struct rng *rng)
     peer->age_ns = rng_next(rng);
     peer->published = rng_chance(rng, PPM / 10 * 9);
     struct model_link *link = &model->cluster.link[rng_range(rng, 1, 63)][rng_range(rng, 1, 63)];
-    link->rule = (struct link_rule){
-        rng_next(rng), rng_next(rng), (uint32_t)rng_next(rng), 7, 8, 9, 0, 0, 0, 0
-    };
+    link->rule = (struct link_rule){ rng_next(rng),   rng_next(rng), (uint32_t)rng_next(rng), 7, 8,
+                                     .reorder_ppm = 9 };
     link->queued_bytes = link->dropped = link->held = rng_next(rng);
     model->cluster.time_ns = rng_next(rng);
     struct trace_event one = { model->cluster.time_ns,
