@@ -29,7 +29,7 @@ struct failed_check {
     const char *file;
     int line;
     const char *condition;
-    uint32_t reason;       /* of a CHECK_RAFT (base/events/violation.h), or 0 */
+    uint32_t reason;       /* of a CHECK_RAFT (base/words/violation_text.h), or 0 */
     bool is_out_of_memory; /* this is not a bug in Ringside */
 };
 /* Call the handler, print a message and abort. */

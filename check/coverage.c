@@ -1,7 +1,7 @@
 /* check/coverage.c - the members of a state report that each safety rule needs. */
 #include "check/coverage.h"
 
-#include "base/events/failure.h"
+#include "base/results/failure.h"
 
 #include <jansson.h>
 #include <string.h>

@@ -6,11 +6,11 @@
 #ifndef CHECK_COVERAGE_H
 #define CHECK_COVERAGE_H
 
-#include "base/events/disk_gap.h"
-#include "base/events/failure.h"
 #include "base/events/node_problem.h"
 #include "base/events/state_member.h"
 #include "base/raft/program.h"
+#include "base/results/disk_gap.h"
+#include "base/results/failure.h"
 #include "base/text.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */

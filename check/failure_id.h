@@ -6,7 +6,7 @@
 #ifndef CHECK_FAILURE_ID_H
 #define CHECK_FAILURE_ID_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 
 enum { SIGNATURE_DIGITS = 6 };
 

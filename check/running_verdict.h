@@ -5,7 +5,7 @@
 #ifndef CHECK_RUNNING_VERDICT_H
 #define CHECK_RUNNING_VERDICT_H
 
-#include "base/events/read_check.h"
+#include "base/results/read_check.h"
 #include "check/coverage.h"
 
 /* X(NAME, words). The first that applies is the verdict. */

@@ -1,6 +1,6 @@
 /* cluster/event_log.h - the file for the --log option of up, run and sim.
  * Owns   the file, and the final warning about missing lines.
- * Leaves the format of lines to base/events/trace_line.h.
+ * Leaves the format of lines to base/words/trace_line.h.
  * Always -     a regular file contains every line, or the final warning says why not
  *        (EL2) a cluster started by `up` never waits for the reader of a pipe or a terminal. If too
  *              many unread lines pile up, new lines are dropped. A marker line in the log and the

@@ -14,6 +14,7 @@
 #include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"
 
+#include "base/words/violation_text.h"
 #include "ctl/runner/steps_output.h"
 #include "host/shared/node_warnings.h"
 #include "replay/explain/last_steps/failure_story.h"

@@ -5,7 +5,7 @@
 #ifndef FAULT_COMMAND_EVENT_H
 #define FAULT_COMMAND_EVENT_H
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "fault/command.h"
 
 struct command_event {

@@ -3,7 +3,7 @@
  * each with a leading space, so that parse_NAME accepts them (CO1). */
 #include "fault/command.h"
 
-#include "base/events/file_crash_point.h"
+#include "base/results/file_crash_point.h"
 #include "base/size.h"
 #include "fault/kinds_syntax.h"
 

@@ -9,8 +9,8 @@
 #ifndef NODE_ENTRY_TEXT_H
 #define NODE_ENTRY_TEXT_H
 
-#include "base/events/violation.h"
 #include "base/raft/raft_types.h"
+#include "base/results/violation.h"
 #include "node/kv.h"
 
 /* entry_text() and kv_item_text() write at most `size` bytes (at least 1) including a null byte,

@@ -1,6 +1,7 @@
 /* node/peer_snapshots.c - the part of a turn that takes and receives snapshots [R §7]. All
  * writing happens in the background, and later turns process the results. */
-#include "base/events/violation.h"
+#include "base/results/violation.h"
+#include "base/words/violation_text.h"
 #include "node/core/rules.h"
 #include "node/peer_internal.h"
 

@@ -8,8 +8,8 @@ Run it in a scratch clone, because it changes the two tables in place:
 import pathlib
 import re
 
-TABLES = [("base/events/trace_words.c", "#define REJECTS_VOTE", "const char *clause_words"),
-          ("base/events/violation_words.c", "[VIOLATION_NONE]", "const char *violation_words")]
+TABLES = [("base/words/trace_words.c", "#define REJECTS_VOTE", "const char *clause_words"),
+          ("base/words/violation_words.c", "[VIOLATION_NONE]", "const char *violation_words")]
 NOTATION = r"\{[^}]*\}|\[[a-z_]+\?"
 COMMANDS = r"\b(?:power-cut|slow-disk|kill|pause|resume|restart|skew|timeout(?= \{peers)|on(?= \{other))\b"
 TAUGHT = "pre-candidate"  # a lesson points at this term on the screen

@@ -88,7 +88,7 @@ grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|c
 # numbers in a text. Not even they look into a reply or a message.
 search='\b(str(case)?str|wcsstr|memmem|sw?scanf|(str|wcs)n(case)?cmp|(str|wcs)to[a-z_]+|ato[il]|regexec|text_begins_with_word)\('
 readers='^viz/(input/|terminal_input|view/(filter|prompt|past|log_selection)\.c|paint/wrap\.c)'
-screens=$(echo "$files" | grep -E '^(viz/|replay/|fault/command_event|base/(raft/preview_entry|events/[a-z]+_event)\.)')
+screens=$(echo "$files" | grep -E '^(viz/|replay/|fault/command_event|base/(raft/preview_entry|events/[a-z]+_event|words/operation_text)\.)')
 { grep -nE "$search" $(echo "$screens" | grep -vE "$readers"); grep -nE "${search}[^,]*(reply|message|err)" $screens; } |
     sed 's|^|use a typed value instead of searching text: |' >>"$found"
 grep -nE '\b(str(case)?str|wcsstr|memmem)\(' $(echo "$screens" | grep -E "$readers" | grep -v viz/view/filter.c) |

@@ -3,8 +3,8 @@
 #ifndef SHM_CLUSTER_PAGE_H
 #define SHM_CLUSTER_PAGE_H
 
-#include "base/events/read_check.h"
-#include "base/events/violation.h"
+#include "base/results/read_check.h"
+#include "base/results/violation.h"
 
 enum { LOAD_SAMPLES = 128 };
 /* What the clients of all loads have measured, in cluster time. */

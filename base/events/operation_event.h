@@ -1,8 +1,8 @@
 /* base/events/operation_event.h - the client operation in a CALLED, ANSWERED or CONFLICTING event,
  * and its log entry in an OPERATION_ENTRY event.
- * Owns   reading them safely, and the operation's wording.
+ * Owns   reading them safely.
  * Leaves making these events to check/history/history_event.h and
- *        check/history/client_record.h. */
+ *        check/history/client_record.h, and their wording to base/words/operation_text.h. */
 #ifndef BASE_EVENTS_OPERATION_EVENT_H
 #define BASE_EVENTS_OPERATION_EVENT_H
 
@@ -18,10 +18,6 @@ void operation_event_encode(struct trace_event *event, const struct operation_ev
 struct operation_event operation_event_decode(const struct trace_event *event);
 /* Return true if the event is the call or the answer of a write that is not from the load. */
 bool operation_event_is_users_write(const struct trace_event *event);
-/* Write "put x 1", or "get x with 1" for an answer. */
-void operation_event_describe(struct out *out, const struct trace_event *event);
-/* The same, with `link` in place of "with". */
-void operation_event_print(struct out *out, const struct trace_event *event, const char *link);
 
 /* What the logs show of an operation. It says nothing about what the client was told. */
 enum entry_fate {

@@ -1,5 +1,5 @@
 /* base/raft/crash_point.h - the crash points that `kill` accepts by name, such as after-write.
- * Leaves the crash points between two file operations to base/events/file_crash_point.h. */
+ * Leaves the crash points between two file operations to base/results/file_crash_point.h. */
 #ifndef BASE_RAFT_CRASH_POINT_H
 #define BASE_RAFT_CRASH_POINT_H
 

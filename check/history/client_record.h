@@ -33,7 +33,7 @@
 #ifndef CHECK_HISTORY_CLIENT_RECORD_H
 #define CHECK_HISTORY_CLIENT_RECORD_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "check/history/history.h"
 
 struct client_record;

@@ -1,11 +1,11 @@
 /* check/history/history_attempts.h - counts the operations of a history that were tried, and those
  * that have succeeded.
  * Owns   what counts as a read and as a write, and the wording of their errors.
- * Leaves judging these counts to base/events/attempts.h. */
+ * Leaves judging these counts to base/results/attempts.h. */
 #ifndef CHECK_HISTORY_HISTORY_ATTEMPTS_H
 #define CHECK_HISTORY_HISTORY_ATTEMPTS_H
 
-#include "base/events/attempts.h"
+#include "base/results/attempts.h"
 #include "check/history/history.h"
 
 struct history_attempts {

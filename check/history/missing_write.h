@@ -5,7 +5,7 @@
 #ifndef CHECK_HISTORY_MISSING_WRITE_H
 #define CHECK_HISTORY_MISSING_WRITE_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "check/history/linearizable.h"
 
 /* Search at the contradiction in a history that is not linearizable. Return the write and fill

@@ -3,8 +3,9 @@
 #include "check/history/verdict.h"
 
 #include "base/character.h"
-#include "base/events/operation_bar.h"
 #include "base/text.h"
+#include "base/words/operation_bar.h"
+#include "base/words/operation_text.h"
 #include "check/history/client_record.h"
 #include "check/history/history_attempts.h"
 #include "check/history/history_event.h"

@@ -4,7 +4,7 @@
 #ifndef CHECK_HISTORY_VERDICT_H
 #define CHECK_HISTORY_VERDICT_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "check/history/linearizable.h"
 
 /* Check the history and write the verdict, for example "120 operations on 4 keys are linearizable".

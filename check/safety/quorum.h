@@ -3,7 +3,7 @@
 #ifndef CHECK_SAFETY_QUORUM_H
 #define CHECK_SAFETY_QUORUM_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 
 /* Return true if `set` outnumbers the other voters and, in a joint configuration, also the other
  * old voters [T §4.3]. */

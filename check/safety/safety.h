@@ -79,9 +79,9 @@
 #ifndef CHECK_SAFETY_SAFETY_H
 #define CHECK_SAFETY_SAFETY_H
 
-#include "base/events/caveat.h"
-#include "base/events/violation.h"
 #include "base/raft/features.h"
+#include "base/results/caveat.h"
+#include "base/results/violation.h"
 #include "check/ignore_list.h"
 
 #define SAFETY_APPLIED_MAX 65536u

@@ -25,7 +25,7 @@
 #ifndef CHECK_SAFETY_STORM_H
 #define CHECK_SAFETY_STORM_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 
 struct storms;
 

@@ -2,7 +2,7 @@
 #include "check/stall/diagnosis.h"
 
 #include "base/events/rpc_kind.h"
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* check/stall/exchanges.c - counts repetitions on each link. */
 #include "check/stall/exchanges.h"
 
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 
 #include <stdlib.h>
 #include <string.h>

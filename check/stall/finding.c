@@ -1,8 +1,8 @@
 /* check/stall/finding.c - fills in the texts of findings with their facts. */
 #include "check/stall/finding.h"
 
-#include "base/events/message_text.h"
 #include "base/template.h"
+#include "base/words/message_text.h"
 #include "check/stall/finding_words.h"
 
 #include <string.h>

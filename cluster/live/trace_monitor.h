@@ -7,7 +7,7 @@
 #ifndef CLUSTER_LIVE_TRACE_MONITOR_H
 #define CLUSTER_LIVE_TRACE_MONITOR_H
 
-#include "base/events/trace_line.h"
+#include "base/words/trace_line.h"
 #include "check/safety/safety.h"
 #include "check/stall/evidence.h"
 #include "cluster/event_log.h"

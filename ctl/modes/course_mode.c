@@ -6,6 +6,7 @@
 #include "base/process/interrupt.h"
 #include "base/process/spawn.h"
 #include "base/raft/preset.h"
+#include "base/words/violation_text.h"
 #include "ctl/modes/course_feed.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"

@@ -4,6 +4,7 @@
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
+#include "base/words/violation_text.h"
 #include "cluster/sim/investigate/stall_trial.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"

@@ -3,10 +3,10 @@
 #include "ctl/modes/sim_record.h"
 
 #include "base/events/message_event.h"
-#include "base/events/trace_line.h"
-#include "base/events/trace_text.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
+#include "base/words/trace_line.h"
+#include "base/words/trace_text.h"
 #include "ctl/runner/recorder.h"
 #include "node/bugs/bug_story.h"
 #include "replay/explain/last_steps/failure_story.h"

@@ -2,9 +2,9 @@
 #ifndef CTL_OPTIONS_SHARED_OPTIONS_H
 #define CTL_OPTIONS_SHARED_OPTIONS_H
 
-#include "base/events/trace_line.h"
 #include "base/raft/buggify.h"
 #include "base/raft/program.h"
+#include "base/words/trace_line.h"
 #include "check/ignore_list.h"
 #include "cluster/event_log.h"
 #include "cluster/live/control/control_socket.h"

@@ -2,6 +2,7 @@
 #include "ctl/playground/engine.h"
 
 #include "base/raft/preset.h"
+#include "base/words/violation_text.h"
 #include "ctl/learn/lessons.h"
 #include "ctl/playground/branch.h"
 #include "ctl/playground/chronicle.h"

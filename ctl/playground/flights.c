@@ -1,8 +1,8 @@
 /* ctl/playground/flights.c - pairs the departure of each message with its end. */
 #include "ctl/playground/flights.h"
 
-#include "base/events/message_text.h"
 #include "base/events/operation_event.h"
+#include "base/words/message_text.h"
 #include "viz/export/selection.h"
 #include "viz/export/web/web_state.h"
 

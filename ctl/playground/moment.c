@@ -1,6 +1,7 @@
 /* ctl/playground/moment.c - writes the peers' variables and the client's operations as JSON. */
 #include "ctl/playground/moment.h"
 
+#include "base/words/operation_text.h"
 #include "replay/model/client.h"
 #include "viz/export/caption.h"
 #include "viz/export/web/web_state.h"

@@ -6,6 +6,7 @@
 #ifndef CTL_RUNNER_FAILURE_LIST_H
 #define CTL_RUNNER_FAILURE_LIST_H
 
+#include "base/words/violation_text.h"
 #include "fault/plan/run_result.h"
 #include "host/node/race_list.h"
 

@@ -5,6 +5,7 @@
 #ifndef CTL_RUNNER_JUNIT_H
 #define CTL_RUNNER_JUNIT_H
 
+#include "base/words/violation_text.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/summary.h"
 

@@ -1,6 +1,7 @@
 /* ctl/runner/printer_brief.c - the results for a person: the verdict and what to do next. */
 #include "ctl/runner/printer.h"
 
+#include "base/words/violation_text.h"
 #include "ctl/runner/report.h"
 #include "ctl/runner/result_print.h"
 

@@ -1,6 +1,7 @@
 /* ctl/runner/printer_full.c - the results with all fields and notes, for TAP and for -v. */
 #include "ctl/runner/printer.h"
 
+#include "base/words/violation_text.h"
 #include "ctl/runner/report.h"
 #include "ctl/runner/result_print.h"
 

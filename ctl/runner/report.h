@@ -5,6 +5,7 @@
 #ifndef CTL_RUNNER_REPORT_H
 #define CTL_RUNNER_REPORT_H
 
+#include "base/words/violation_text.h"
 #include "ctl/runner/summary.h"
 #include "ctl/runner/test_options.h"
 

@@ -1,6 +1,7 @@
 /* ctl/runner/result_print.c - prints the result of one run as TAP. */
 #include "ctl/runner/result_print.h"
 
+#include "base/words/violation_text.h"
 #include "check/history/verdict.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/steps_output.h"

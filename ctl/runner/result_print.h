@@ -4,7 +4,7 @@
 #ifndef CTL_RUNNER_RESULT_PRINT_H
 #define CTL_RUNNER_RESULT_PRINT_H
 
-#include "base/events/caveat.h"
+#include "base/results/caveat.h"
 #include "cluster/temporary_files.h"
 #include "fault/plan/run_result.h"
 #include "node/bugs/bug.h"

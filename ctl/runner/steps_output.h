@@ -1,10 +1,10 @@
 /* ctl/runner/steps_output.h - prints the last steps before a failure, and writes them as JSON.
- * Leaves their layout to base/events/last_steps.h. */
+ * Leaves their layout to base/words/last_steps.h. */
 #ifndef CTL_RUNNER_STEPS_OUTPUT_H
 #define CTL_RUNNER_STEPS_OUTPUT_H
 
-#include "base/events/last_steps.h"
 #include "base/tap_output.h"
+#include "base/words/last_steps.h"
 
 #include <jansson.h>
 

@@ -3,12 +3,12 @@
  * A test has not passed merely because nothing has failed. A node that refuses every write breaks
  * no rule, and neither does a shard that never ran. On the other hand, we cannot demand a
  * successful write from each run, because with some seeds, a plan's faults may prevent all writes.
- * So each job counts what it has tried and what has worked (base/events/attempts.h), and the
+ * So each job counts what it has tried and what has worked (base/results/attempts.h), and the
  * verdict is about the sum. For example, a test whose writes have failed in all of its seeds is
  * reported as untested.
  *
  * Nor does a run say whether it has passed. It has a failure or none, and records a caveat for
- * whatever it has tolerated or could not check (base/events/caveat_kind.h).
+ * whatever it has tolerated or could not check (base/results/caveat_kind.h).
  *
  * Owns   the sums over jobs and shards, and the verdict and the exit code that follow from them.
  * Leaves running the jobs to ctl/runner/job_loop.h, and the formats to ctl/runner/report.h,

@@ -11,7 +11,7 @@
 #ifndef FAULT_PLAN_BACKEND_H
 #define FAULT_PLAN_BACKEND_H
 
-#include "base/events/last_words.h"
+#include "base/results/last_words.h"
 #include "check/history/linearizable.h"
 #include "check/safety/safety.h"
 #include "check/stall/diagnosis.h"

@@ -8,7 +8,7 @@
 #ifndef FAULT_PLAN_FAULT_LOG_H
 #define FAULT_PLAN_FAULT_LOG_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "check/coverage.h"
 #include "fault/plan/expect.h"
 

@@ -2,6 +2,7 @@
  * the verdict. */
 #include "fault/plan/interpreter_internal.h"
 
+#include "base/words/violation_text.h"
 #include "check/history/verdict.h"
 
 #include <stdlib.h>

@@ -2,7 +2,8 @@
  * decides which failure is the result of the run. */
 #include "fault/plan/interpreter_internal.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
+#include "base/words/violation_text.h"
 #include "fault/command_event.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
  * without any snapshot. So we look for the effect in the state of the peers.
  *
  * Owns   the table of effects, and the outcome of each request. Times are on the cluster clock.
- * Leaves the consequences to base/events/caveat_kind.h.
+ * Leaves the consequences to base/results/caveat_kind.h.
  * Always (RW1) a request is missed only if the peers report what it would have changed, and had
  *              time to act before anything disturbed them
  *        (RW2) an effect counts only while nothing else is likely to cause it. A much later

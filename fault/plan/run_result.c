@@ -1,8 +1,9 @@
 /* fault/plan/run_result.c - computes latencies, and names failures. */
 #include "fault/plan/run_result.h"
 
-#include "base/events/disk_gap.h"
+#include "base/results/disk_gap.h"
 #include "base/suggestion.h"
+#include "base/words/violation_text.h"
 #include "check/history/history_attempts.h"
 
 #include <errno.h>

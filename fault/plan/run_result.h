@@ -7,13 +7,14 @@
 #ifndef FAULT_PLAN_RUN_RESULT_H
 #define FAULT_PLAN_RUN_RESULT_H
 
-#include "base/events/attempts.h"
-#include "base/events/caveat.h"
-#include "base/events/file_crash_point.h"
-#include "base/events/last_steps.h"
-#include "base/events/last_words.h"
 #include "base/exit_code.h"
 #include "base/raft/buggify.h"
+#include "base/results/attempts.h"
+#include "base/results/caveat.h"
+#include "base/results/file_crash_point.h"
+#include "base/results/last_words.h"
+#include "base/words/last_steps.h"
+#include "base/words/violation_text.h"
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
 #include "fault/plan/conditions.h"

@@ -21,8 +21,8 @@
 #ifndef HOST_DISK_CRASH_SEARCH_H
 #define HOST_DISK_CRASH_SEARCH_H
 
-#include "base/events/file_crash_point.h"
 #include "base/raft/raft_types.h"
+#include "base/results/file_crash_point.h"
 #include "host/disk/file_calls.h"
 
 /* What a node could lose. Without this, a point's only crash might come when it does no harm. */

@@ -11,12 +11,12 @@
 #ifndef HOST_NODE_PROTOCOL_H
 #define HOST_NODE_PROTOCOL_H
 
-#include "base/events/failure.h"
 #include "base/events/node_problem.h"
 #include "base/raft/buggify.h"
 #include "base/raft/change.h"
 #include "base/raft/node_traits.h"
 #include "base/raft/raft_types.h"
+#include "base/results/failure.h"
 #include "host/node/deferred_work.h"
 #include "host/node/node_trial.h"
 #include "host/report/state_report.h"

@@ -20,8 +20,8 @@
 #ifndef HOST_NODE_VIRTUAL_NODES_H
 #define HOST_NODE_VIRTUAL_NODES_H
 
-#include "base/events/last_words.h"
 #include "base/raft/program.h"
+#include "base/results/last_words.h"
 #include "base/text.h"
 #include "host/node/session.h"
 #include "host/process/debugger.h"

@@ -6,7 +6,7 @@
 #ifndef HOST_PROCESS_SERVER_OUTPUT_H
 #define HOST_PROCESS_SERVER_OUTPUT_H
 
-#include "base/events/last_words.h"
+#include "base/results/last_words.h"
 #include "base/text.h"
 
 enum { FIRST_LINES = 3 };

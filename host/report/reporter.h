@@ -33,7 +33,7 @@
 #ifndef HOST_REPORT_REPORTER_H
 #define HOST_REPORT_REPORTER_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "host/report/node_log.h"
 #include "shm/preview_page.h"
 #include "shm/status_page.h"

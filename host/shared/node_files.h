@@ -7,9 +7,9 @@
 #define HOST_SHARED_NODE_FILES_H
 
 #include "base/err.h"
-#include "base/events/last_words.h"
-#include "base/events/violation.h"
 #include "base/process/janitor.h"
+#include "base/results/last_words.h"
+#include "base/results/violation.h"
 #include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>

@@ -6,8 +6,8 @@
 #ifndef HOST_SHARED_NODE_WARNINGS_H
 #define HOST_SHARED_NODE_WARNINGS_H
 
-#include "base/events/attempts.h"
-#include "base/events/caveat.h"
+#include "base/results/attempts.h"
+#include "base/results/caveat.h"
 
 /* Half of the warnings are reserved for Ringside, so that the nodes' own cannot displace them. */
 enum { NODE_WARNINGS_MAX = 32, NODE_COUNTED_MAX = 32, NODE_WARNING_SIZE = 320 };

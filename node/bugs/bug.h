@@ -10,7 +10,7 @@
 #ifndef NODE_BUGS_BUG_H
 #define NODE_BUGS_BUG_H
 
-#include "base/events/failure.h"
+#include "base/results/failure.h"
 #include "node/bugs/bug_hooks.h"
 
 #define BUG_GROUP_LIST(X)                                                                          \

@@ -2,7 +2,8 @@
  * run first, because most queries concern the end of the log. */
 #include "node/core/log.h"
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
+#include "base/words/violation_text.h"
 
 #include <string.h>
 

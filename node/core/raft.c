@@ -2,7 +2,8 @@
  * I1..I6 before and after each step, and become_follower checks the term (I7). */
 #include "node/core/internal.h"
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
+#include "base/words/violation_text.h"
 
 #include <string.h>
 

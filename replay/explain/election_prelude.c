@@ -2,7 +2,7 @@
  * pre-vote [T §9.6], a leader's lost quorum [T §6.2] and a transfer [T §3.10]. */
 #include "replay/explain/election_internal.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "replay/model/replay.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"

@@ -4,7 +4,7 @@
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
 static void put_subject(struct out *out, peer_set peers, const char *one, const char *several)

@@ -3,7 +3,7 @@
 
 #include "replay/model/entries.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "replay/model/summary/summary.h"
 #include <stdio.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * recording, with a text.
  * Owns   the order of the steps, the choice of the steps to drop if there are too many, and the
  *        step in which a word such as "noop" is defined for the reader.
- * Leaves the wording of events to base/events/trace_text.h, and playing the steps to
+ * Leaves the wording of events to base/words/trace_text.h, and playing the steps to
  *        viz/view/playback.h. These modules choose the moments and give the reasons: election.h,
  *        lost_entry.h, stuck_entry.h, lag.h and chain_steps.h. */
 #ifndef REPLAY_EXPLAIN_EXPLANATION_H

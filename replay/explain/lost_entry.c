@@ -9,7 +9,7 @@
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include <stdlib.h>
 #include <string.h>
 

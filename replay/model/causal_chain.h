@@ -7,7 +7,7 @@
 #ifndef REPLAY_MODEL_CAUSAL_CHAIN_H
 #define REPLAY_MODEL_CAUSAL_CHAIN_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "replay/model/space_time.h"
 
 enum { CHAIN_MAX = 32 };

@@ -6,8 +6,8 @@
 #ifndef REPLAY_MODEL_CLIENT_OPERATIONS_H
 #define REPLAY_MODEL_CLIENT_OPERATIONS_H
 
-#include "base/events/operation_bar.h"
-#include "base/events/violation.h"
+#include "base/results/violation.h"
+#include "base/words/operation_bar.h"
 #include "replay/record/recording.h"
 
 enum { CLIENT_OPERATIONS = 32 };

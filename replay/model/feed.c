@@ -1,7 +1,7 @@
 /* replay/model/feed.c - merges each new event into an existing line, or adds a line for it. */
 #include "replay/model/feed.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "fault/command_event.h"
 #include "replay/record/entry_texts.h"
 

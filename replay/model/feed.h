@@ -2,7 +2,7 @@
  * votes of three peers for one candidate.
  * Owns   the lines in time order, and the rules for combining events.
  * Leaves reading traces to replay/record/reader.h, and the full description of an event to
- *        base/events/trace_text.h.
+ *        base/words/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
  *              the same event, the line keeps its time. But if that report comes much later, it
  *              gets a new line, and so does a much later write

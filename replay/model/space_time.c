@@ -2,13 +2,13 @@
 #include "replay/model/space_time.h"
 
 #include "base/events/operation_event.h"
-#include "base/events/trace_text.h"
 #include "base/text.h"
+#include "base/words/trace_text.h"
 #include "replay/model/feed.h"
 #include "replay/model/summary/summary.h"
 #include "replay/record/entry_texts.h"
 
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 #include <stdio.h>
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* replay/record/apply_event.c - one function for each kind of change to the state in Figure 2 of
  * the Raft paper. */
 #include "replay/record/apply_event.h"
-#include "base/events/trace_line.h"
 #include "base/exit_code.h"
+#include "base/words/trace_line.h"
 #include "fault/command_event.h"
 
 #include "base/raft/change.h"

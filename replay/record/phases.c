@@ -1,8 +1,8 @@
 /* replay/record/phases.c - begins a phase at each command, and adds measurements to the phases. */
 #include "replay/record/phases.h"
 
-#include "base/events/trace_text.h"
 #include "base/raft/change.h"
+#include "base/words/trace_text.h"
 #include "fault/command_event.h"
 #include "replay/record/timeline.h"
 

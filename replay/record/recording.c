@@ -1,7 +1,7 @@
 /* replay/record/recording.c - stores events in blocks, each of which begins with a keyframe. */
 #include "replay/record/recording_internal.h"
 
-#include "base/events/trace_line.h"
+#include "base/words/trace_line.h"
 #include "replay/record/apply_event.h"
 #include "replay/record/entry_texts.h"
 #include "replay/record/phases.h"

@@ -2,10 +2,10 @@
  * events are rejected, and the trace shows whether each message was received or lost, in live and
  * in simulated clusters. */
 #include "base/events/message_event.h"
-#include "base/events/message_text.h"
-#include "base/events/trace_text.h"
 #include "base/rng.h"
 #include "base/text.h"
+#include "base/words/message_text.h"
+#include "base/words/trace_text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"

@@ -1,6 +1,7 @@
 /* tests/bench/bench_cluster.c - starts a complete cluster: forked peers, logs, the supervisor with
  * its safety checker, and one client process that keeps `outstanding` proposals in flight. */
 #include "tests/bench/bench_cluster.h"
+#include "base/words/violation_text.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -3,6 +3,7 @@
 #include "tests/bench/bench.h"
 
 #include "base/process/spawn.h"
+#include "base/words/violation_text.h"
 #include "host/disk/crash_search.h"
 #include "host/node/virtual_nodes.h"
 

@@ -1,6 +1,7 @@
 /* tests/check/safety_correct_peers_test.c - the safety checker finds no violation if all peers are
  * correct, even if their events arrive out of order or are missed. It also uses little CPU time. */
 #include "base/rng.h"
+#include "base/words/violation_text.h"
 #include "check/safety/safety.h"
 #include "tests/harness/cmocka.h"
 

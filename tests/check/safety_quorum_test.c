@@ -1,6 +1,7 @@
 /* tests/check/safety_quorum_test.c - tests the rules about configurations and pre-votes with the
  * events of peer 1 in term 2. Sets of peers are written as digits: 124 means peers 1, 2 and 4. */
 #include "base/raft/change.h"
+#include "base/words/violation_text.h"
 #include "check/safety/safety.h"
 #include "tests/harness/group.h"
 

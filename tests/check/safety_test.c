@@ -3,6 +3,7 @@
 #include "base/events/state_member.h"
 #include "base/rng.h"
 #include "base/text.h"
+#include "base/words/violation_text.h"
 #include "check/safety/safety.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"

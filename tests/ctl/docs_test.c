@@ -1,11 +1,11 @@
 /* tests/ctl/docs_test.c - checks that the documents match the program: verbs, the plan language,
  * presets, topics and pictures. These tests fail if a table in the code changes and the documents
  * are not updated. REWRITE=1 regenerates the tables of verbs and plan statements. */
-#include "base/events/caveat.h"
-#include "base/events/failure.h"
 #include "base/events/trace_event.h"
 #include "base/raft/preset.h"
 #include "base/raft/raft_types.h"
+#include "base/results/caveat.h"
+#include "base/results/failure.h"
 #include "cluster/live/control/control_request.h"
 #include "cluster/live/control/control_server.h"
 #include "ctl/help.h"
@@ -97,7 +97,7 @@ static void documents_list_every_caveat(void **state)
     UNUSED(state);
     static const struct markup table = { "<!-- ", " -->\n", "\n\n" };
     char *text = help_text(print_caveats);
-    assert_generated("docs/results.md", &table, "base/events/caveat_kind.h", text);
+    assert_generated("docs/results.md", &table, "base/results/caveat_kind.h", text);
     free(text);
 }
 

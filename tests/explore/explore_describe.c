@@ -2,8 +2,9 @@
  * prints the trace events that the core emits. */
 #include "tests/explore/explore_describe.h"
 #include "base/events/message_event.h"
-#include "base/events/message_text.h"
-#include "base/events/trace_text.h"
+#include "base/words/message_text.h"
+#include "base/words/trace_text.h"
+#include "base/words/violation_text.h"
 
 /* Describe a message, for example "1->2 RequestVote: term 1, candidateId 1, ...". */
 static void describe_message(FILE *file, uint64_t word)

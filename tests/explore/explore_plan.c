@@ -4,6 +4,7 @@
 #include "tests/explore/explore_plan.h"
 
 #include "base/text.h"
+#include "base/words/violation_text.h"
 #include "tests/explore/explore_describe.h"
 
 #include <stdlib.h>

@@ -2,6 +2,7 @@
  * states, fingerprints that don't depend on peer numbers, invariants, and the set of visited
  * states. */
 #include "base/rng.h"
+#include "base/words/violation_text.h"
 #include "tests/explore/explore.h"
 #include "tests/explore/fingerprint.h"
 #include "tests/explore/visited.h"

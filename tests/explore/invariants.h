@@ -20,7 +20,7 @@
 #ifndef TESTS_EXPLORE_INVARIANTS_H
 #define TESTS_EXPLORE_INVARIANTS_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "tests/explore/state.h"
 
 /* Check one-vote for a message that a peer sends. The message is encoded as a word

@@ -13,7 +13,7 @@
 #ifndef TESTS_EXPLORE_QUORUM_INVARIANTS_H
 #define TESTS_EXPLORE_QUORUM_INVARIANTS_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "tests/explore/state.h"
 
 /* Store a violation. The result is false, which the check returns. */

@@ -1,6 +1,6 @@
 /* tests/fault/fault_execute_test.c - the trace contains exactly the faults that were injected, and
  * has each one before it takes effect. */
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "fault/execute.h"
 #include "tests/harness/group.h"
 

@@ -1,6 +1,6 @@
 /* tests/fault/interpreter_test.c - runs plans on a fake backend with a manual clock, and checks
  * which operations are called, and when. */
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "fault/plan/interpreter.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/wording.h"

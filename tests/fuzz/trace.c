@@ -1,6 +1,7 @@
 /* tests/fuzz/trace.c - peers write random values to their traces. The monitor and the safety
  * checker read them: reading always terminates, and accepted events are in range. */
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
+#include "base/words/violation_text.h"
 #include "cluster/live/trace_monitor.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"

@@ -1,9 +1,9 @@
 /* tests/harness/wording.c - turns the rows in a pattern into text, or into a regular expression. */
 #include "tests/harness/wording.h"
 
-#include "base/events/trace_words.h"
-#include "base/events/violation_words.h"
 #include "base/text.h"
+#include "base/words/trace_words.h"
+#include "base/words/violation_words.h"
 
 #include <ctype.h>
 #include <regex.h>

@@ -1,6 +1,6 @@
 /* tests/harness/wording.h - lets tests name events and violations instead of quoting them.
  * Owns   the notation <<ROW name=value name='several words' name>>. ROW is an event, one of
- *        the clauses that can follow an event (base/events/trace_words.c), or a violation. The
+ *        the clauses that can follow an event (base/words/trace_words.c), or a violation. The
  *        names are those in its text. A name alone stands for name=1. Values are written as they
  *        are shown, and * in a value stands for any text. The optional part that contains a given
  *        name must be present. `story` or `trace` selects the text for that voice.

@@ -1,7 +1,7 @@
 # tests/harness/wording.sh - lets scripts name a violation instead of quoting it. Source it in the top folder.
 # shellcheck shell=sh
 # One line for each violation: its name, and its text as string literals.
-violations=$(tr -d '\n' <base/events/violation_words.c | sed 's/\[VIOLATION_\([A-Z_]*\)\] = */\n\1 /g' | sed 's/",[^"]*$/"/')
+violations=$(tr -d '\n' <base/words/violation_words.c | sed 's/\[VIOLATION_\([A-Z_]*\)\] = */\n\1 /g' | sed 's/",[^"]*$/"/')
 
 # worded PATTERN: print PATTERN for grep. <<NAME>> alone stands for the rows of VIOLATION_LIST that begin with NAME.
 worded() {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/events/message_event.h"
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 #include "host/node/rpc_fields.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

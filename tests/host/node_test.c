@@ -1,8 +1,8 @@
 /* tests/host/node_test.c - a live cluster of the user's own programs (--node): the programs serve
  * clients, Ringside reports their mistakes, and nothing is left behind. */
 #include "base/events/node_problem.h"
-#include "base/events/trace_text.h"
 #include "base/exit_code.h"
+#include "base/words/trace_text.h"
 #include "host/node/protocol.h"
 #include "host/process/child.h"
 #include "host/shared/node_text.h"

@@ -1,8 +1,8 @@
 /* tests/host/synced_files_test.c - runs generated file operations through the real filter, cuts the
  * power, and compares the files with a model of docs/node-disks.md. Each incarnation has two
  * processes: the node, and a helper that answers its calls and is then killed. */
-#include "base/events/disk_gap.h"
 #include "base/process/descriptor_message.h"
+#include "base/results/disk_gap.h"
 #include "base/rng.h"
 #include "base/text.h"
 #include "host/disk/file_calls.h"

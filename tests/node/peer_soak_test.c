@@ -5,6 +5,7 @@
  *   peer_soak_test            runs the whole test
  *   peer_soak_test SEED [N]   runs N seeds starting with SEED, until one fails
  */
+#include "base/words/violation_text.h"
 #include "check/history/linearizable.h"
 #include "cluster/sim/runner.h"
 #include "cluster/sim/workload.h"

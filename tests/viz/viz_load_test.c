@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

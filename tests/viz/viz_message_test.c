@@ -8,7 +8,7 @@
 #include "tests/harness/viz/sample_recording.h"
 #include "tests/harness/viz/scenes.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "tests/harness/wording.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"

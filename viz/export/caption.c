@@ -1,7 +1,7 @@
 /* viz/export/caption.c - describes an event in a sentence. */
 #include "viz/export/caption.h"
 
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 #include "replay/model/summary/summary.h"
 
 #include <stdio.h>

@@ -5,6 +5,7 @@
 
 #include "base/control_character.h"
 #include "base/suggestion.h"
+#include "base/words/violation_text.h"
 #include "replay/explain/last_steps/failure_story.h"
 #include "replay/record/apply_event.h"
 

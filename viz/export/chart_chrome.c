@@ -1,7 +1,7 @@
 /* viz/export/chart_chrome.c - JSON in the Trace Event Format, for Perfetto and chrome://tracing.
  * Each peer is a process with three tracks: its roles and terms, its messages, and other events.
  * Messages are flows between tracks. */
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "viz/export/chart_internal.h"
 
 #include <jansson.h>

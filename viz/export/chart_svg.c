@@ -1,6 +1,7 @@
 /* viz/export/chart_svg.c - writes the space-time diagram as SVG. Time runs downwards, with one row
  * per event. Messages run from the row where they are sent to the row where they arrive. Colors
  * adapt to the reader's light or dark mode. */
+#include "base/words/violation_text.h"
 #include "viz/export/cells.h"
 #include "viz/export/chart_internal.h"
 #include "viz/paint/paint.h"

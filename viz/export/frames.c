@@ -3,7 +3,8 @@
 #include "viz/export/frames.h"
 
 #include "base/events/operation_event.h"
-#include "base/events/trace_text.h"
+#include "base/words/operation_text.h"
+#include "base/words/trace_text.h"
 #include "replay/explain/last_steps/failure_story.h"
 #include "replay/model/replay.h"
 #include "replay/record/entry_texts.h"

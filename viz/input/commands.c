@@ -2,6 +2,7 @@
 #include "viz/input/commands.h"
 
 #include "base/text.h"
+#include "base/words/operation_text.h"
 #include "check/history/history_event.h"
 #include "replay/explain/election.h"
 #include "replay/model/client.h"

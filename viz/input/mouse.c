@@ -1,7 +1,7 @@
 /* viz/input/mouse.c - turns a click into a selection or a key press. */
 #include "viz/input/mouse.h"
 
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 #include "viz/input/keys.h"
 #include "viz/input/menu_keys.h"
 #include "viz/paint/frame/panes.h"

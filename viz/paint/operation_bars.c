@@ -2,6 +2,7 @@
  * its peer, its bar, and what its client was told. */
 #include "viz/paint/paint.h"
 
+#include "base/words/operation_text.h"
 #include "replay/model/client.h"
 
 #include <string.h>

@@ -3,6 +3,7 @@
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
+#include "base/words/violation_text.h"
 #include "fault/command.h"
 
 #include <ctype.h>

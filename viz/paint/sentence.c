@@ -1,7 +1,8 @@
 /* viz/paint/sentence.c - attaches what the model knows to an event, then fits and draws it. */
 #include "viz/paint/sentence.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
+#include "base/words/violation_text.h"
 #include "fault/command_event.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"

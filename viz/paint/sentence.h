@@ -6,6 +6,7 @@
 #ifndef VIZ_PAINT_SENTENCE_H
 #define VIZ_PAINT_SENTENCE_H
 
+#include "base/words/violation_text.h"
 #include "viz/paint/paint.h"
 
 enum { SENTENCE_MAX = VIOLATION_TEXT + 160 };

@@ -2,7 +2,7 @@
  * JSON. */
 #include "cluster/live/control/control_json.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "node/entry_text.h"
 
 #include <stdio.h>

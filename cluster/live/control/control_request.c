@@ -3,6 +3,7 @@
 #include "cluster/live/control/control_request.h"
 
 #include "base/raft/time_scale.h"
+#include "base/words/violation_text.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/control_json.h"
 #include "cluster/live/control/live_execute.h"

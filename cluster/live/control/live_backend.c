@@ -2,7 +2,7 @@
  * for real processes. */
 #include "cluster/live/control/live_backend.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/live_verdict.h"

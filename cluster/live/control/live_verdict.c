@@ -3,7 +3,7 @@
 #include "cluster/live/control/live_verdict.h"
 
 #include "base/events/node_problem.h"
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 
 #include <unistd.h>
 

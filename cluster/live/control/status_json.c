@@ -1,6 +1,7 @@
 /* cluster/live/control/status_json.c - the state of a cluster as one JSON object. */
 #include "cluster/live/control/status_json.h"
 
+#include "base/words/violation_text.h"
 #include "check/running_verdict.h"
 #include "check/stall/progress.h"
 #include "node/bugs/bug.h"

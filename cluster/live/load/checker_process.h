@@ -9,7 +9,7 @@
 #ifndef CLUSTER_LIVE_LOAD_CHECKER_PROCESS_H
 #define CLUSTER_LIVE_LOAD_CHECKER_PROCESS_H
 
-#include "base/events/violation.h"
+#include "base/results/violation.h"
 #include "check/history/linearizable.h"
 #include <sys/types.h>
 

@@ -49,8 +49,8 @@
 #ifndef CLUSTER_SIM_CHECKS_ORACLE_H
 #define CLUSTER_SIM_CHECKS_ORACLE_H
 
-#include "base/events/file_crash_point.h"
 #include "base/raft/program.h"
+#include "base/results/file_crash_point.h"
 #include "check/safety/safety.h"
 #include "cluster/sim/checks/command_outcomes.h"
 #include "cluster/sim/checks/disk_contents.h"

@@ -1,6 +1,8 @@
 /* cluster/sim/investigate/blame.c - bisects the preemptions of a trial. */
 #include "cluster/sim/investigate/blame.h"
 
+#include "base/words/violation_text.h"
+
 enum { OTHER_ORDERS = 10 };
 
 /* ---- preemptions ---- */

@@ -2,6 +2,7 @@
  * Ringside's own Raft. */
 #include "cluster/sim/investigate/stall_trial.h"
 
+#include "base/words/violation_text.h"
 #include "cluster/sim/investigate/blame.h"
 
 #include <string.h>

@@ -73,7 +73,7 @@ func fail(err error) {
 	}
 }
 
-// A Subject says which steps Ringside shows after a failure (enum failure_subject in base/events/failure.h).
+// A Subject says which steps Ringside shows after a failure (enum failure_subject in base/results/failure.h).
 type Subject struct {
 	Word  string
 	Index int // of an entry, or 0

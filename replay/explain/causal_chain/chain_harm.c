@@ -3,6 +3,8 @@
 #include "replay/explain/causal_chain/chain_harm.h"
 
 #include "base/events/operation_event.h"
+#include "base/words/operation_text.h"
+#include "base/words/violation_text.h"
 #include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/model/summary/summary.h"
 

@@ -10,8 +10,8 @@
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
 
-#include "base/events/message_text.h"
-#include "base/events/message_words.h"
+#include "base/words/message_text.h"
+#include "base/words/message_words.h"
 #include <stdio.h>
 #include <string.h>
 

@@ -2,7 +2,7 @@
  * names. */
 #include "replay/explain/causal_chain/chain_search.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "fault/command_event.h"
 #include "replay/explain/causal_chain/chain_search_internal.h"
 #include "replay/model/counted_vote.h"

@@ -2,7 +2,7 @@
  * last state. A causal chain uses them if the failure names no entry or vote. */
 #include "replay/explain/causal_chain/chain_search_internal.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "fault/command_event.h"
 
 #include <string.h>

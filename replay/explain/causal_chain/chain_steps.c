@@ -1,8 +1,8 @@
 /* replay/explain/causal_chain/chain_steps.c - turns the events of a causal chain into sentences. */
 #include "replay/explain/causal_chain/chain_steps.h"
 
-#include "base/events/trace_text.h"
 #include "base/text.h"
+#include "base/words/trace_text.h"
 #include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/explain/causal_chain/chain_fault.h"
 #include "replay/explain/causal_chain/chain_harm.h"

@@ -13,7 +13,7 @@
 #ifndef REPLAY_EXPLAIN_LAST_STEPS_CHANGE_LIST_H
 #define REPLAY_EXPLAIN_LAST_STEPS_CHANGE_LIST_H
 
-#include "base/events/last_steps.h"
+#include "base/words/last_steps.h"
 
 typedef uint32_t change_kind_set; /* has the bit 1 << kind for each enum step_change_kind */
 

@@ -2,6 +2,7 @@
  * explanation. */
 #include "replay/explain/last_steps/failure_story.h"
 
+#include "base/words/violation_text.h"
 #include "replay/explain/causal_chain/chain_search.h"
 #include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/last_steps/step_search.h"

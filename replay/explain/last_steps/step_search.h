@@ -6,15 +6,15 @@
  * or one log index, and the last steps that have touched this subject are shown. Steps that change
  * nothing count too, because an ignored old vote shows that it was not the cause.
  *
- * Owns   what touches each subject. The subject is in the failure's row (base/events/failure.h).
+ * Owns   what touches each subject. The subject is in the failure's row (base/results/failure.h).
  * Leaves the borders of steps to replay/explain/last_steps/step_reader.h, and their layout to
- *        base/events/last_steps.h.
+ *        base/words/last_steps.h.
  * Always (LS1) the steps depend only on the recording, so a verdict, `play` and `v` show the
  *              same. */
 #ifndef REPLAY_EXPLAIN_LAST_STEPS_STEP_SEARCH_H
 #define REPLAY_EXPLAIN_LAST_STEPS_STEP_SEARCH_H
 
-#include "base/events/last_steps.h"
+#include "base/words/last_steps.h"
 #include "replay/record/recording.h"
 
 /* Fill `steps` for `violation`, which has ended the recording of a user's program, or has marked it

@@ -6,6 +6,7 @@
 #ifndef REPLAY_MODEL_SUMMARY_STALL_REPORT_H
 #define REPLAY_MODEL_SUMMARY_STALL_REPORT_H
 
+#include "base/words/violation_text.h"
 #include "check/stall/progress.h"
 #include "replay/record/state.h"
 

@@ -1,6 +1,6 @@
 /* tests/cluster/live/event_log_test.c - the log of trace events: its topics, missing events, and
  * slow readers that don't delay the cluster. */
-#include "base/events/trace_line.h"
+#include "base/words/trace_line.h"
 #include "cluster/event_log.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"

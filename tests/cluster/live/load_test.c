@@ -1,6 +1,6 @@
 /* tests/cluster/live/load_test.c - load on a live cluster: the recorded history is correct, even if
  * clients are killed at any time. */
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "check/history/linearizable.h"
 #include "cluster/live/control/live_execute.h"
 #include "cluster/live/live_client.h"

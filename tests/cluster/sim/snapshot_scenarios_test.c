@@ -1,5 +1,6 @@
 /* tests/cluster/sim/snapshot_scenarios_test.c - log compaction in virtual time, in cases that
  * other implementations got wrong. The simulator's oracle also checks every turn. */
+#include "base/words/violation_text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/heal_world.h"
 

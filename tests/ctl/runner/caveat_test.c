@@ -1,7 +1,7 @@
 /* tests/ctl/runner/caveat_test.c - each row of the table of caveats has a correct program that
  * needs it, and a broken program that still fails in the same situation. */
-#include "base/events/caveat.h"
 #include "base/exit_code.h"
+#include "base/results/caveat.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

@@ -1,8 +1,8 @@
 /* tests/harness/core/transcript.c - reads blocks, runs their commands on cores, and prints the
  * events. */
 #include "tests/harness/core/transcript.h"
-#include "base/events/trace_text.h"
 #include "base/text.h"
+#include "base/words/trace_text.h"
 #include "tests/harness/core/cores.h"
 #include "tests/harness/core/transcript_format.h"
 

@@ -2,7 +2,7 @@
  * each.
  * Owns   the notation: entries as term/index, logs as terms with the committed part in brackets.
  * Leaves the commands to tests/harness/core/transcript.h, and descriptions of trace events to
- *        base/events/trace_text.h. */
+ *        base/words/trace_text.h. */
 #ifndef TESTS_HARNESS_CORE_TRANSCRIPT_FORMAT_H
 #define TESTS_HARNESS_CORE_TRANSCRIPT_FORMAT_H
 

@@ -2,6 +2,7 @@
  * to packets. */
 #include "tests/harness/lab/lab_sim.h"
 
+#include "base/words/violation_text.h"
 #include "cluster/sim/runner.h"
 #include "node/peer_config.h"
 

@@ -1,7 +1,7 @@
 /* tests/harness/viz/scenes.c - sample clusters for rendering dashboard frames. */
 #include "tests/harness/viz/scenes.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "replay/model/entries.h"
 #include "tests/harness/event_lines.h"
 

@@ -1,6 +1,7 @@
 /* tests/harness/viz/stories.c - simulates plans into recordings, and opens them. */
 #include "tests/harness/viz/stories.h"
 
+#include "base/words/violation_text.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/runner/recorder.h"
 #include "replay/model/replay.h"

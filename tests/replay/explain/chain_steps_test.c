@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/words/violation_text.h"
 #include "replay/explain/causal_chain/chain_cause.h"
 #include "replay/explain/causal_chain/chain_rules.h"
 #include "replay/explain/causal_chain/chain_steps.h"

@@ -1,6 +1,7 @@
 /* tests/replay/explain/narrator_test.c - the tables of texts, and fitting text with spans. */
-#include "base/events/trace_text.h"
-#include "base/events/violation.h"
+#include "base/results/violation.h"
+#include "base/words/trace_text.h"
+#include "base/words/violation_text.h"
 #include "check/stall/finding.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

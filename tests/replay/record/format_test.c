@@ -1,6 +1,7 @@
 /* tests/replay/record/format_test.c - a recording opens only in a version with the same format, and
  * the format's number changes whenever a recorded type does. */
 #include "base/version.h"
+#include "base/words/violation_text.h"
 #include "replay/record/recording_format.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
@@ -25,11 +26,11 @@ static const struct edit {
       "s/bool can_reset;/& bool is_new;/", "struct node_traits" },
     { "swapped members of the same size", "shm/status_page.h",
       "s/next_index, match_index/match_index, next_index/", "struct follower_progress" },
-    { "longer array", "base/events/violation.h", "s/DRAWING_BYTES = /&1/", "DRAWING_BYTES" },
-    { "new row in a table", "base/events/violation_reason.h",
+    { "longer array", "base/results/violation.h", "s/DRAWING_BYTES = /&1/", "DRAWING_BYTES" },
+    { "new row in a table", "base/results/violation_reason.h",
       "s/X(TWO_WINNERS, /X(NEW, ONE_VOTE, USUAL) &/", "enum violation_reason" },
     { "new comment", "shm/status_page.h", "s|uint64_t cluster_ns;|& /* a remark */|", NULL },
-    { "struct that is not recorded", "base/events/violation.h",
+    { "struct that is not recorded", "base/results/violation.h",
       "s/char text.VIOLATION_TEXT.;/& int length;/", NULL },
 };
 

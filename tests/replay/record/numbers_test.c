@@ -2,8 +2,8 @@
  * by hand, and the counters of a simulated cluster. */
 #include <string.h>
 
-#include "base/events/trace_text.h"
 #include "base/rng.h"
+#include "base/words/trace_text.h"
 #include "replay/record/apply_event.h"
 #include "replay/record/numbers.h"
 #include "tests/harness/cmocka.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "check/history/history_event.h"
 #include "replay/model/replay.h"
 #include "replay/record/recording.h"

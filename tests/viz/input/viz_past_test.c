@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "ctl/save/saved_plan.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"

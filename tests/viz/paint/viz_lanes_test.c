@@ -7,7 +7,7 @@
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"

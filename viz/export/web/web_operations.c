@@ -2,6 +2,7 @@
 #include "viz/export/web/web_operations.h"
 
 #include "base/events/operation_event.h"
+#include "base/words/operation_text.h"
 #include "replay/model/client_operations.h"
 #include "viz/export/cells.h"
 

@@ -7,7 +7,8 @@
 #include "viz/export/web/web_page.h"
 
 #include "base/embed.h"
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
+#include "base/words/violation_text.h"
 #include "fault/command_event.h"
 #include "replay/explain/last_steps/failure_story.h"
 #include "replay/explain/lost_entry.h"

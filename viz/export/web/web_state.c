@@ -12,8 +12,10 @@
 #include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 
-#include "base/events/message_text.h"
-#include "base/events/message_words.h"
+#include "base/words/message_text.h"
+#include "base/words/message_words.h"
+#include "base/words/operation_text.h"
+#include "base/words/violation_text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,6 +2,8 @@
  * to each peer that it has asked, and the request or the answer on that wire. */
 #include "viz/paint/diagram/diagram.h"
 
+#include "base/words/operation_text.h"
+
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>

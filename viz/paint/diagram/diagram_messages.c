@@ -3,7 +3,7 @@
 #include "viz/paint/diagram/diagram.h"
 #include "viz/paint/diagram/message_position.h"
 
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 #include <string.h>
 
 /* While a message moves, its label stays at this fraction of the wire. The label is closer to the

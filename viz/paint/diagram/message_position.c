@@ -1,7 +1,7 @@
 /* viz/paint/diagram/message_position.c - computes a message's position in a live cluster, at a
  * recorded event, or during playback. */
 #include "viz/paint/diagram/message_position.h"
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 
 /* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;

@@ -6,8 +6,8 @@
 #include "replay/record/recording.h"
 #include "viz/paint/panes/phase_table.h"
 
-#include "base/events/message_text.h"
-#include "base/events/message_words.h"
+#include "base/words/message_text.h"
+#include "base/words/message_words.h"
 #include <string.h>
 
 enum { TABLE_ROWS = 7 };

@@ -5,8 +5,8 @@
 #include "viz/model/shared_faults.h"
 #include "viz/paint/sentence.h"
 
-#include "base/events/trace_text.h"
 #include "base/text.h"
+#include "base/words/trace_text.h"
 
 #include "replay/model/summary/quorum_text.h"
 #include <inttypes.h>

@@ -4,8 +4,8 @@
 #include "viz/model/peer_card.h"
 #include "viz/paint/paint.h"
 
-#include "base/events/trace_text.h"
 #include "base/text.h"
+#include "base/words/trace_text.h"
 #include "fault/command.h"
 #include "replay/model/summary/quorum_text.h"
 #include "viz/view/sides.h"

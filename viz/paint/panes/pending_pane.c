@@ -1,8 +1,8 @@
 /* viz/paint/panes/pending_pane.c - the pending pane: a list of held messages and running timers. */
-#include "base/events/trace_text.h"
+#include "base/words/trace_text.h"
 #include "viz/paint/frame/panes.h"
 
-#include "base/events/message_text.h"
+#include "base/words/message_text.h"
 #include "fault/command.h"
 #include "replay/record/recording.h"
 #include "viz/model/pending.h"

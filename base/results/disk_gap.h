@@ -1,0 +1,37 @@
+/* base/results/disk_gap.h - the reasons why a disk fault cannot be injected into a user's node. */
+#ifndef BASE_RESULTS_DISK_GAP_H
+#define BASE_RESULTS_DISK_GAP_H
+
+#include "base/results/caveat_kind.h"
+
+/* X(name, name in files and JSON, its caveat, what is not checked), starting with the widest gap */
+#define DISK_GAP_LIST(X)                                                                           \
+    X(FORBIDDEN, "forbidden", CAVEAT_HOST_LIMIT,                                                   \
+      "disk faults, because this host gives Ringside no seccomp listener, or "                     \
+      "RINGSIDE_DISK_FAULTS is off (docs/node-disks.md)")                                          \
+    X(UNKNOWN_CALL, "unknown-call", CAVEAT_UNSEEN_WRITES,                                          \
+      "loss of unsynced data and some other disk faults, because the node uses file "              \
+      "operations that Ringside cannot follow, such as io_uring or AIO")                           \
+    X(UNDECLARED, "undeclared", CAVEAT_SPARED_DISK,                                                \
+      "loss of unsynced data, because init_ok lacks \"ringside\": {\"syncs\": true}")              \
+    X(NO_BACKUP, "no-backup", CAVEAT_HOST_LIMIT,                                                   \
+      "loss of unsynced data, because Ringside could not copy the node's files")                   \
+    X(UNSEEN, "unseen", CAVEAT_UNSEEN_WRITES,                                                      \
+      "disk faults, because Ringside did not see the node write all its data to its directory")    \
+    X(NO_SYNC, "no-sync", CAVEAT_SPARED_DISK,                                                      \
+      "slow disks in at least one run, in which no node synced a file while its disk was slow")    \
+    X(EXEMPT, "exempt", CAVEAT_SPARED_DISK,                                                        \
+      "loss of unsynced data in a file that is also written with O_SYNC or O_DSYNC, because "      \
+      "such a file is exempt from power cuts")
+#define DISK_GAP_ENUM(name, ...) GAP_##name,
+enum disk_gap { DISK_GAP_LIST(DISK_GAP_ENUM) GAP_NONE };
+#undef DISK_GAP_ENUM
+
+struct disk_gap_row {
+    const char *key;
+    enum caveat_kind caveat;
+    const char *text;
+};
+extern const struct disk_gap_row disk_gap_rows[GAP_NONE];
+
+#endif

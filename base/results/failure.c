@@ -1,0 +1,101 @@
+/* base/results/failure.c - looks up the rows of base/results/failure.h. */
+#include "base/results/failure.h"
+
+#include <string.h>
+
+#define FAILURE_ROW(kind, name, rule_name, title, text, logs, subject, chain, additions, mistake,  \
+                    risk)                                                                          \
+    { name,      rule_name, title, text, LOGS_##logs, SUBJECT_##subject, CHAIN_OF_##chain,         \
+      additions, risk },
+static const struct row {
+    const char *name, *rule_name, *title, *text;
+    enum failure_logs logs;
+    enum failure_subject subject;
+    enum failure_chain chain;
+    uint32_t additions;
+    const char *risk;
+} rows[] = { { .name = "?", .title = "rule broken", .text = "unknown" },
+             FAILURE_LIST(FAILURE_ROW) };
+
+static const struct row *row_of(enum failure_kind kind)
+{
+    return &rows[kind < FAILURE_KIND_COUNT ? kind : FAILURE_NONE];
+}
+
+const char *failure_name(enum failure_kind kind)
+{
+    return row_of(kind)->name;
+}
+
+const char *failure_rule_name(enum failure_kind kind)
+{
+    return failure_is_rule(kind) ? row_of(kind)->rule_name : "A safety rule";
+}
+
+const char *failure_title(enum failure_kind kind)
+{
+    return row_of(kind)->title;
+}
+
+const char *failure_text(enum failure_kind kind)
+{
+    return row_of(kind)->text;
+}
+
+enum failure_logs failure_logs(enum failure_kind kind)
+{
+    return row_of(kind)->logs;
+}
+
+enum failure_subject failure_subject(enum failure_kind kind)
+{
+    return row_of(kind)->subject;
+}
+
+enum failure_chain failure_chain(enum failure_kind kind)
+{
+    return row_of(kind)->chain;
+}
+
+const char *failure_risk(enum failure_kind kind)
+{
+    return row_of(kind)->risk;
+}
+
+bool failure_adds(enum failure_kind kind, uint32_t additions)
+{
+    return (row_of(kind)->additions & additions) != 0;
+}
+
+bool failure_is_rule(enum failure_kind kind)
+{
+    return row_of(kind)->rule_name != NULL;
+}
+
+bool failure_is_unmet(enum failure_kind kind)
+{
+    return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_TEST_FAILED;
+}
+
+bool failure_is_found_by_plan(enum failure_kind kind)
+{
+    return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY;
+}
+
+enum failure_kind failure_find(const char *name)
+{
+    for (enum failure_kind kind = 0; kind < FAILURE_KIND_COUNT; kind++)
+        if (strcmp(name, rows[kind].name) == 0) return kind;
+    return FAILURE_NONE;
+}
+
+void failure_add_label(struct out *out, enum failure_kind kind, bool has_name)
+{
+    bool is_in_name = has_name && !failure_is_rule(kind);
+    bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR ||
+                      kind == FAILURE_NODE_FAILED || kind == FAILURE_CRASH ||
+                      kind == FAILURE_DATA_RACE;
+
+    if (has_name) out_add(out, "%s: ", failure_name(kind));
+    if (!is_in_name && !is_in_text) out_add(out, "%s: ", failure_title(kind));
+}

@@ -1,0 +1,13 @@
+/* base/words/operation_text.h - describes the client operation in a CALLED, ANSWERED or CONFLICTING
+ * event. The event may be untrusted. */
+#ifndef BASE_WORDS_OPERATION_TEXT_H
+#define BASE_WORDS_OPERATION_TEXT_H
+
+#include "base/events/operation_event.h"
+
+/* Write "put x 1", or "get x with 1" for an answer. */
+void operation_event_describe(struct out *out, const struct trace_event *event);
+/* The same, with `link` in place of "with". */
+void operation_event_print(struct out *out, const struct trace_event *event, const char *link);
+
+#endif
