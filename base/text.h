@@ -1,6 +1,6 @@
 /* base/text.h - formats text in buffers, and parses numbers and times.
  * Owns   the format of numbers, times and quoted words in plans, commands and messages.
- * Leaves splitting a line into words to fault/line_parser.h. */
+ * Leaves splitting a line into words to fault/syntax/line_parser.h. */
 #ifndef BASE_TEXT_H
 #define BASE_TEXT_H
 

@@ -11,6 +11,7 @@
 #include "ctl/help.h"
 #include "ctl/options/shared_options.h"
 #include "ctl/subcommands.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <errno.h>
 #include <fcntl.h>

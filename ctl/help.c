@@ -5,6 +5,7 @@
 #include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 #include "fault/plan/plan.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <string.h>
 

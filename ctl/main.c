@@ -7,6 +7,7 @@
 #include "ctl/help.h"
 #include "ctl/options/options.h"
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <fcntl.h>
 #include <locale.h>

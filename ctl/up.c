@@ -12,7 +12,7 @@
 #include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
-#include "fault/settings_syntax.h"
+#include "fault/syntax/settings_syntax.h"
 
 #include "base/words/violation_text.h"
 #include "ctl/runner/steps_output.h"

@@ -1,7 +1,7 @@
 /* fault/command.c - the table of verbs, and properties of commands. */
 #include "fault/command.h"
 
-#include <string.h>
+#include "fault/syntax/selector_syntax.h"
 
 const struct verb_row verb_rows[VERB_COUNT] = {
 #define VERB_ROW(name, word, syntax, flags, repaired, arguments, key, line, help, topic, summary,  \
@@ -29,19 +29,9 @@ bool verb_disturbs_writes(enum verb verb)
     return verb_has(verb, DISTURBS_DISK) && verb_can_be_turned_off(verb);
 }
 
-bool verb_is_link_fault(enum verb verb)
-{
-    return verb >= VERB_DROP && verb <= VERB_UNRELIABLE;
-}
-
 bool verb_cuts_links(enum verb verb)
 {
     return verb_has(verb, DISTURBS_NETWORK) && !verb_is_link_fault(verb);
-}
-
-bool command_targets_message(const struct command *command)
-{
-    return command->sequence != 0;
 }
 
 bool verb_is_operation(enum verb verb)
@@ -72,37 +62,6 @@ err_t command_count_new_peers(const struct command *command, uint32_t peers, uin
 
     return err_set(ERR_INPUT, "a new peer takes the next unused ID (expected %d)",
                    __builtin_ctzll(~all & ~peer_bit(PEER_NONE)));
-}
-
-struct kinds_list rule_kinds(const struct link_rule *rule, bool of_delays)
-{
-    struct kinds_list list = { 0 };
-    for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++) {
-        const struct kind_fault *fault = &rule->of_kinds.at[i];
-        if (fault->is_delay == of_delays) list.at[list.count++] = fault->kinds;
-    }
-    return list;
-}
-
-static bool is_word(const char *text, size_t length, const char *word)
-{
-    return length == strlen(word) && memcmp(text, word, length) == 0;
-}
-
-enum verb verb_find(const char *word, size_t length)
-{
-    if (is_word(word, length, "write") || is_word(word, length, "set")) return VERB_PUT;
-    if (is_word(word, length, "read")) return VERB_GET;
-
-    enum verb verb = 0;
-    while (verb < VERB_COUNT && !is_word(word, length, verb_rows[verb].word)) verb++;
-    return verb;
-}
-
-enum verb verb_of_line(const char *line)
-{
-    line += strspn(line, " ");
-    return verb_find(line, strcspn(line, " "));
 }
 
 enum operation_kind verb_operation(enum verb verb)

@@ -1,13 +1,10 @@
 /* fault/command.h - the table of verbs, and commands as values.
- * Owns   the commands that users and plans can give to a cluster: parsing, printing, help, and the
- *        effect of a command on link rules. A verb is the first word of a command, such as `kill`.
- *        The dashboard's keys, the command line and the control socket all use the same table of
- *        verbs. All functions are pure and allocate no memory.
- * Leaves execution to fault/execute.h, times and order to fault/plan/plan.h, words, numbers and
- *        errors to fault/line_parser.h, and peer names to fault/selector.h.
- * Always (CO1) parsing the output of command_print returns the same command
- *        (CO2) a line that does not parse changes nothing; the error contains the column, what was
- *              found and what was expected. */
+ * Owns   the commands that users and plans can give to a cluster, their help, and their effect on
+ *        link rules. A verb is the first word of a command, such as `kill`. The dashboard's keys,
+ *        the command line and the control socket all use the same table of verbs. All functions are
+ *        pure and allocate no memory.
+ * Leaves execution to fault/execute.h, parsing and printing to fault/syntax/command_syntax.h, times
+ *        and order to fault/plan/plan.h, and peer names to fault/selector.h. */
 #ifndef FAULT_COMMAND_H
 #define FAULT_COMMAND_H
 
@@ -21,7 +18,7 @@
 #include "fault/electable.h"
 #include "fault/selector.h"
 
-/* X(name, word, syntax in fault/command_syntax.c, enum verb_flag, enum repaired,
+/* X(name, word, syntax in fault/syntax/command_syntax.c, enum verb_flag, enum repaired,
  *   arguments for the help, dashboard key or 0, line that the key sends, help,
  *   topic in VERB_TOPIC_LIST, summary of at most 48 characters, example of at most 28)
  * A row has all facts about its verb, so other files ask verb_has() instead of listing verbs.
@@ -36,7 +33,7 @@
  *   PEER     one peer: a number, leader, follower, candidate or random
  *   LINKS    `all` (the default), PEERS > PEERS, or PEERS: all links from and to them. The
  *            word `clients` adds the links of clients, which `all` omits, except in `heal`
- *   KINDS    kinds of messages, joined by + (fault/kinds_syntax.h)
+ *   KINDS    kinds of messages, joined by + (fault/syntax/kinds_syntax.h)
  *   PERCENT  0% to 100%, with up to four decimals (skew: with a sign, -99% to +900%)
  *   TIME     300ms, 1.5s, 20us, 2m
  * One line can combine the link faults, from drop to unreliable, such as "drop 5% delay 1ms..20ms
@@ -335,22 +332,6 @@ struct command {
     const char *key, *value, *expected;
 };
 
-/* Write an example of a partition command, such as "partition 1 2 | 3 4 5". `peers` is the size of
- * the cluster, or 0 if it is not known. */
-void partition_example(struct out *out, uint32_t peers);
-/* Parse one line. `peers` is the size of the cluster, or 0 if it is not known yet. Quoted strings
- * are unescaped in place and the command points to them, so `line` must outlive the command. On
- * ERR_INPUT, `error` is filled in and `command` is unchanged. */
-err_t command_parse_line(char *line, uint32_t peers, struct command *command,
-                         struct parse_error *error);
-/* Parse a command that starts at the current word. Return false, without an error, if the word is
- * not a verb. Errors are reported through `line`. */
-bool command_parse(struct line_parser *line, uint32_t peers, struct command *command);
-/* Print the command as a line, truncated to `size`. Return the full length, as snprintf does. */
-size_t command_print(const struct command *command, char *text, size_t size);
-/* Print the given faults of a link, such as "drop 5% delay 1ms..20ms". `fields` has RULE_FIELD
- * bits. */
-void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t fields);
 struct command_effect {
     peer_set peers;     /* the peers that the command affected */
     peer_set leaders;   /* affected peers that were leaders; `timeout` has no effect on them */
@@ -388,11 +369,17 @@ bool verb_can_be_turned_off(enum verb verb);
 /* Return true if the verb acts on a peer's later writes, and not on the data that it has stored. */
 bool verb_disturbs_writes(enum verb verb);
 /* Return true for drop, delay, dup, reorder, corrupt, bandwidth and unreliable. */
-bool verb_is_link_fault(enum verb verb);
+static inline bool verb_is_link_fault(enum verb verb)
+{
+    return verb >= VERB_DROP && verb <= VERB_UNRELIABLE;
+}
 /* Return true for the other verbs that disturb the network, such as partition. */
 bool verb_cuts_links(enum verb verb);
 /* Return true if the command decides what happens to one held or delayed message. */
-bool command_targets_message(const struct command *command);
+static inline bool command_targets_message(const struct command *command)
+{
+    return command->sequence != 0;
+}
 /* Return true for the client operations: put, get, del, append and cas. */
 bool verb_is_operation(enum verb verb);
 /* Return true for add, promote, demote, remove, voters and transfer. */
@@ -406,12 +393,6 @@ bool command_awaits_change(const struct command *command);
 /* Count the peers that `add` or `voters` brings into a cluster that has had `peers` peers so far.
  * Return ERR_INPUT if the command skips an ID. */
 err_t command_count_new_peers(const struct command *command, uint32_t peers, uint32_t *count);
-/* Return the kinds of messages that a rule's losses name, or else its delays. */
-struct kinds_list rule_kinds(const struct link_rule *rule, bool of_delays);
-/* Return the verb with which a line starts, or VERB_COUNT. */
-enum verb verb_of_line(const char *line);
-/* Return the verb with this name or alias (write, set, read), or VERB_COUNT. */
-enum verb verb_find(const char *word, size_t length);
 /* Return the kind of operation that the verb starts. */
 enum operation_kind verb_operation(enum verb verb);
 /* Find the peer that `on PEER` names. `*peer` is 0 if the command has no `on`. Return ERR_DOWN if

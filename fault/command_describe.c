@@ -1,7 +1,8 @@
 /* fault/command_describe.c - describes the effect of a command in a few words, and decides
  * whether the command is a fault and whether it had an effect. */
 #include "fault/command.h"
-#include "fault/line_parser.h"
+#include "fault/syntax/command_syntax.h"
+#include "fault/syntax/line_parser.h"
 
 #include <string.h>
 

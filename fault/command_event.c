@@ -1,6 +1,8 @@
 /* fault/command_event.c - packs the facts of a command into `extra`. */
 #include "fault/command_event.h"
 
+#include "fault/syntax/command_syntax.h"
+
 #include <string.h>
 
 /* The low bits have a step's line, or else two lengths. The verb is stored plus 1, so that 0 means

@@ -8,7 +8,7 @@
 
 #include "base/events/state_member.h"
 #include "base/events/trace_event.h"
-#include "fault/peer_names.h"
+#include "fault/syntax/peer_names.h"
 
 /* X(kind of trace event, word, word for its count, the state that a user's node must report) */
 #define AWAITED_LIST(X)                                                                            \

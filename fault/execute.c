@@ -4,6 +4,8 @@
 #include "fault/execute.h"
 
 #include "fault/command_event.h"
+#include "fault/syntax/command_syntax.h"
+#include "fault/syntax/selector_syntax.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,7 @@
 /* fault/selector.h - peer names in commands: numbers, and words such as `leader`.
  * Owns   the words, and the set of peers that they name at a given moment. All functions are pure.
- * Leaves executing commands on these peers to fault/execute.h. */
+ * Leaves parsing and printing to fault/syntax/selector_syntax.h, and executing commands on these
+ *        peers to fault/execute.h. */
 #ifndef FAULT_SELECTOR_H
 #define FAULT_SELECTOR_H
 
@@ -8,7 +9,7 @@
 #include "base/raft/program.h"
 #include "base/raft/raft_types.h"
 #include "base/rng.h"
-#include "fault/peer_names.h"
+#include "fault/syntax/peer_names.h"
 
 #define SELECT_LIST(X)                                                                             \
     X(SET, "")                                                                                     \
@@ -45,7 +46,7 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_NAMES, SELECT
  *              not named after it
  *   actor      the peer whose event has ended the last `await`. Only plans have one, so lists of
  *              words omit it
- *   a name     the peer that a `name` line of the plan has chosen (fault/peer_names.h) */
+ *   a name     the peer that a `name` line of the plan has chosen (fault/syntax/peer_names.h) */
 struct selector {
     uint32_t words;   /* one bit per enum selector_word; the SELECT_SET bit is never set */
     peer_set peers;   /* the peers given by number */
@@ -89,24 +90,5 @@ uint32_t selector_choose_for_name(const struct selector *selector, uint32_t inde
 /* Resolve the `count` groups of a command into `sets`. */
 void selector_resolve_groups(const struct selector *groups, uint32_t count,
                              const struct cluster_view *view, struct rng *rng, peer_set *sets);
-
-/* Parse one or more names. `peers` has the same meaning as in command_parse_line. `first` is true
- * for a command's first group, which may contain `rest` only if ">" follows. Parsing stops at the
- * end of the line, at "|" or ">", or before any word in `after`. Names that repeat or overlap, as
- * in `2 followers`, set line->doubt. */
-void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
-                    size_t after_count, struct selector *selector);
-/* Parse one end of links: like selector_parse, but also accept `clients`. */
-void selector_parse_link_end(struct line_parser *line, uint32_t peers, bool first,
-                             struct selector *selector);
-/* Parse exactly one name for a single peer: a number, leader, follower, candidate or random. */
-void selector_parse_one(struct line_parser *line, uint32_t peers, struct selector *selector);
-/* Return true if the current word is one such as `leader` or `clients`. */
-bool selector_is_at_word(const struct line_parser *line);
-/* Add names from `table` to the selector. */
-void selector_add_names(struct selector *selector, const struct peer_names *table, name_set names);
-void selector_print(struct out *out, const struct selector *selector);
-/* Print `before` and the selector, unless that is empty. */
-void selector_print_after(struct out *out, const char *before, const struct selector *selector);
 
 #endif

@@ -13,8 +13,8 @@ words() { # arguments: the target's name, then its source files
     shift
     grep -ho '"[a-z][a-z. <|_-]*"' "$@" | sort -u >"$folder/$name.dict"
 }
-words plan fault/command.h fault/plan/plan.h fault/command_syntax.c fault/selector.h base/text.c fault/line_parser.c
-words control fault/command.h cluster/live/control/control_request.c fault/command_syntax.c fault/selector.h base/text.c
+words plan fault/command.h fault/plan/plan.h fault/syntax/command_syntax.c fault/selector.h base/text.c fault/syntax/line_parser.c
+words control fault/command.h cluster/live/control/control_request.c fault/syntax/command_syntax.c fault/selector.h base/text.c
 words history check/history/*.c
 printf '%s\n' "$@" | xargs -P "$jobs" -I{} sh -c '
     work=$folder/corpus/{} log=$folder/{}.log words=$folder/{}.dict

@@ -167,3 +167,13 @@ bool kind_fault_decode(const struct trace_event *event, uint32_t *from, uint32_t
     bool has_link = *from <= PEER_MAX && *to <= PEER_MAX;
     return has_link && kind_fault_is_valid(fault) && !message_kinds_is_empty(&fault->kinds);
 }
+
+struct kinds_list rule_kinds(const struct link_rule *rule, bool of_delays)
+{
+    struct kinds_list list = { 0 };
+    for (uint32_t i = 0; i < kind_faults_count(&rule->of_kinds); i++) {
+        const struct kind_fault *fault = &rule->of_kinds.at[i];
+        if (fault->is_delay == of_delays) list.at[list.count++] = fault->kinds;
+    }
+    return list;
+}

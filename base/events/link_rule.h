@@ -73,5 +73,7 @@ bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t 
                       struct link_rule *rule);
 bool kind_fault_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
                        struct kind_fault *fault);
+/* Return the kinds of messages that a rule's losses name, or else its delays. */
+struct kinds_list rule_kinds(const struct link_rule *rule, bool of_delays);
 
 #endif

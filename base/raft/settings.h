@@ -1,6 +1,7 @@
 /* base/raft/settings.h - the settings that all peers of a cluster share.
  * Owns   their type, and which combinations are allowed.
- * Leaves their defaults to base/raft/preset.h, and their syntax to fault/settings_syntax.h. */
+ * Leaves their defaults to base/raft/preset.h, and their syntax to
+ *        fault/syntax/settings_syntax.h. */
 #ifndef BASE_RAFT_SETTINGS_H
 #define BASE_RAFT_SETTINGS_H
 

@@ -3,6 +3,7 @@
 
 #include "base/raft/preset.h"
 #include "fault/plan/plan.h"
+#include "fault/syntax/selector_syntax.h"
 
 #include <stdio.h>
 #include <stdlib.h>

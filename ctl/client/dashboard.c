@@ -11,6 +11,7 @@
 #include "ctl/save/saved_plan.h"
 #include "fault/command.h"
 #include "fault/plan/pane.h"
+#include "fault/syntax/command_syntax.h"
 #include "viz/model/reply.h"
 
 #include <errno.h>

@@ -7,6 +7,7 @@
 #include "base/suggestion.h"
 #include "ctl/options/usage.h"
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 #include "node/bugs/bug.h"
 
 #include <fnmatch.h>

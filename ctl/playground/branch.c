@@ -1,6 +1,9 @@
 /* ctl/playground/branch.c - edits the text of a plan, so that its comments survive. */
 #include "ctl/playground/branch.h"
 
+#include "fault/syntax/command_syntax.h"
+#include "fault/syntax/selector_syntax.h"
+
 #include <stdlib.h>
 #include <string.h>
 

@@ -9,7 +9,7 @@
 #include "ctl/playground/flights.h"
 #include "ctl/playground/guide.h"
 #include "ctl/playground/moment.h"
-#include "fault/settings_syntax.h"
+#include "fault/syntax/settings_syntax.h"
 #include "node/bugs/bug_story.h"
 #include "replay/model/replay.h"
 #include "replay/plan/plan_writer.h"

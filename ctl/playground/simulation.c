@@ -5,6 +5,7 @@
 #include "ctl/learn/lessons.h"
 #include "ctl/runner/recorder.h"
 #include "fault/node_restrictions.h"
+#include "fault/syntax/command_syntax.h"
 #include "node/kv.h"
 #include "replay/record/entry_texts.h"
 

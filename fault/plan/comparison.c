@@ -2,7 +2,8 @@
 #include "fault/plan/comparison.h"
 
 #include "base/suggestion.h"
-#include "fault/kinds_syntax.h"
+#include "fault/syntax/kinds_syntax.h"
+#include "fault/syntax/selector_syntax.h"
 
 #include <string.h>
 

@@ -1,6 +1,8 @@
 /* fault/plan/fault_log.c - remembers faults, and relates them to a missing write. */
 #include "fault/plan/fault_log.h"
 
+#include "fault/syntax/command_syntax.h"
+
 #include <stdlib.h>
 
 enum { SHOWN_MAX = 6 };

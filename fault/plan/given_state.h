@@ -5,7 +5,7 @@
 #define FAULT_PLAN_GIVEN_STATE_H
 
 #include "base/raft/raft_types.h"
-#include "fault/line_parser.h"
+#include "fault/syntax/line_parser.h"
 
 enum { GIVEN_ENTRIES_MAX = 100, GIVEN_TERM_MAX = 999 };
 

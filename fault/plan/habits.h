@@ -5,7 +5,7 @@
 #ifndef FAULT_PLAN_HABITS_H
 #define FAULT_PLAN_HABITS_H
 
-#include "fault/line_parser.h"
+#include "fault/syntax/line_parser.h"
 
 /* If the word at which `line` has failed shows such a habit, replace the error's text with our own
  * syntax. `source` is the same line as the user wrote it, because parsing changes the line. */

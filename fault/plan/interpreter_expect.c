@@ -2,6 +2,8 @@
  * condition until it holds or its time is over. fault/plan/expect.c evaluates it. */
 #include "fault/plan/interpreter_internal.h"
 
+#include "fault/syntax/selector_syntax.h"
+
 #include <string.h>
 
 /* interval between gets while polling for a value */

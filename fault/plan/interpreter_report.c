@@ -5,6 +5,7 @@
 #include "base/words/trace_text.h"
 #include "base/words/violation_text.h"
 #include "fault/command_event.h"
+#include "fault/syntax/selector_syntax.h"
 
 #include <string.h>
 

@@ -4,7 +4,9 @@
 #include "base/suggestion.h"
 #include "fault/plan/habits.h"
 #include "fault/plan/reachable.h"
-#include "fault/settings_syntax.h"
+#include "fault/syntax/command_syntax.h"
+#include "fault/syntax/selector_syntax.h"
+#include "fault/syntax/settings_syntax.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -2,7 +2,9 @@
  * (fault/plan/plan.h PL1). */
 #include "fault/plan/plan.h"
 
-#include "fault/settings_syntax.h"
+#include "fault/syntax/command_syntax.h"
+#include "fault/syntax/selector_syntax.h"
+#include "fault/syntax/settings_syntax.h"
 
 #include <stdlib.h>
 #include <string.h>

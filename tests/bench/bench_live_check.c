@@ -3,6 +3,7 @@
 #include "tests/bench/bench_cluster.h"
 
 #include "cluster/live/control/live_execute.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <unistd.h>
 

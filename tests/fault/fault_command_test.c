@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 #include "shm/control_page.h"
 #include "tests/fault/fault_equal.h"
 #include "tests/harness/group.h"

@@ -1,5 +1,6 @@
 /* tests/fault/fault_describe_test.c - the reply to each verb says what changed. */
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 
 #include <stdio.h>

@@ -2,6 +2,7 @@
  * has each one before it takes effect. */
 #include "base/words/trace_text.h"
 #include "fault/execute.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 
 #include <stdio.h>

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 
 #define PEERS 5

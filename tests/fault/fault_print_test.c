@@ -7,6 +7,7 @@
 
 #include "base/raft/preset.h"
 #include "fault/plan/plan.h"
+#include "fault/syntax/command_syntax.h"
 #include "shm/control_page.h"
 #include "tests/fault/fault_equal.h"
 #include "tests/harness/cmocka.h"

@@ -2,6 +2,7 @@
  * which operations are called, and when. */
 #include "base/words/trace_text.h"
 #include "fault/plan/interpreter.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/wording.h"
 

@@ -1,5 +1,6 @@
 /* tests/fault/node_restrictions_test.c - commands that do not work with user nodes are rejected. */
 #include "fault/node_restrictions.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 
 #include <string.h>

@@ -4,6 +4,7 @@
 #include "check/safety/safety.h"
 #include "cluster/sim/runner.h"
 #include "fault/command_event.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 
 #include <stdio.h>

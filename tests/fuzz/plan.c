@@ -2,6 +2,7 @@
  * print-and-parse round trip (PL1 of fault/plan/plan.h, CO1 of fault/command.h). Invalid input
  * causes an error with a valid position (CO2). */
 #include "fault/plan/plan.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/fault/fault_equal.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -17,7 +18,7 @@ static void check_error(const struct parse_error *error, const char *text, size_
     CHECK(error->column <= length + 1);
     CHECK(error->text[0] != '\0');
     for (const char *c = error->text; *c != '\0'; c++)
-        /* errors contain only printable characters (N3 of fault/line_parser.h) */
+        /* errors contain only printable characters (N3 of fault/syntax/line_parser.h) */
         CHECK(*c >= ' ' && *c <= '~');
 }
 

@@ -3,6 +3,7 @@
 
 #include "check/history/history_event.h"
 #include "fault/command_event.h"
+#include "fault/syntax/command_syntax.h"
 #include "node/entry_text.h"
 #include <string.h>
 

@@ -4,6 +4,7 @@
 
 #include "base/err.h"
 #include "cluster/live/control/live_execute.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/cmocka.h"
 
 #include <stdio.h>

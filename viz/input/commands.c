@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "base/words/operation_text.h"
 #include "check/history/history_event.h"
+#include "fault/syntax/command_syntax.h"
 #include "replay/explain/election.h"
 #include "replay/model/client.h"
 #include "replay/model/summary/summary.h"

@@ -2,6 +2,7 @@
 #include "viz/input/prompt_keys.h"
 
 #include "base/text.h"
+#include "fault/syntax/command_syntax.h"
 #include "replay/model/summary/summary.h"
 #include "viz/input/split_vote.h"
 #include "viz/view/log_selection.h"

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "check/history/history_event.h"
+#include "fault/syntax/command_syntax.h"
 #include "replay/model/client.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/words/violation_text.h"
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <ctype.h>
 #include <inttypes.h>

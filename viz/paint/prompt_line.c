@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <string.h>
 

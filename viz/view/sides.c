@@ -1,6 +1,7 @@
 /* viz/view/sides.c - chooses and describes the sides of a partition. */
 #include "viz/view/sides.h"
 
+#include "fault/syntax/command_syntax.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
 

@@ -9,6 +9,7 @@
 #include "cluster/live/control/live_execute.h"
 #include "cluster/live/control/status_json.h"
 #include "fault/change_order.h"
+#include "fault/syntax/command_syntax.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -11,6 +11,7 @@
 #include "cluster/live/control/control_socket.h"
 #include "ctl/learn/lessons.h"
 #include "fault/plan/plan.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/tap.h"

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/group.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "fault/command.h"
+#include "fault/syntax/command_syntax.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"

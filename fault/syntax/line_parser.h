@@ -1,5 +1,5 @@
-/* fault/line_parser.h - splits a line of untrusted text into words, numbers and times, and reports
- * errors with their column.
+/* fault/syntax/line_parser.h - splits a line of untrusted text into words, numbers and times, and
+ * reports errors with their column.
  * Owns   quotes, comments, columns and error messages.
  * Leaves the format of numbers and times to base/text.h, and the meaning of words to
  *        fault/command.h and fault/plan/plan.h.
@@ -9,8 +9,8 @@
  *        (N3) error messages contain only printable ASCII characters.
  * Spaces separate words. Unquoted words also end at | > and <. '#' at the start of a word starts a
  * comment. Words in double quotes can contain spaces and \" \\ \n \t \xHH (but not \x00). */
-#ifndef FAULT_LINE_PARSER_H
-#define FAULT_LINE_PARSER_H
+#ifndef FAULT_SYNTAX_LINE_PARSER_H
+#define FAULT_SYNTAX_LINE_PARSER_H
 
 #include "base/text.h"
 
@@ -40,7 +40,7 @@ struct line_parser {
     bool failed; /* true if an error was reported (N2) */
     struct parse_error *error;
     /* the names that earlier lines of a plan have given to peers, or NULL; see
-     * fault/peer_names.h */
+     * fault/syntax/peer_names.h */
     const struct peer_names *names;
 };
 /* Start at the first word of start..end. A final newline, and a CR before it, are ignored. *end

@@ -1,15 +1,15 @@
-/* fault/peer_names.h - the names that a plan gives to peers, as in `name leader as old`.
+/* fault/syntax/peer_names.h - the names that a plan gives to peers, as in `name leader as old`.
  *
  * A word such as `leader` means another peer after each election. A name keeps its peer, whatever
  * happens to it, until another `name` line gives the name to another peer.
  *
  * Owns   the spelling of names, and the peer that each name has during a run.
  * Leaves the words for roles to fault/selector.h, and the statement to fault/plan/plan.h. */
-#ifndef FAULT_PEER_NAMES_H
-#define FAULT_PEER_NAMES_H
+#ifndef FAULT_SYNTAX_PEER_NAMES_H
+#define FAULT_SYNTAX_PEER_NAMES_H
 
 #include "base/raft/raft_types.h"
-#include "fault/line_parser.h"
+#include "fault/syntax/line_parser.h"
 
 enum { NAMES_MAX = 64, NAME_SIZE = 24 };
 typedef uint64_t name_set; /* bit i stands for the name with index i */

@@ -1,15 +1,20 @@
-/* fault/command_syntax.c - parses and prints commands. Each row of VERB_LIST names a syntax, which
- * is a pair of functions. parse_NAME reads the arguments after the verb. print_NAME prints them,
- * each with a leading space, so that parse_NAME accepts them (CO1). */
-#include "fault/command.h"
+/* fault/syntax/command_syntax.c - parses and prints commands. Each row of VERB_LIST names a syntax,
+ * which is a pair of functions. parse_NAME reads the arguments after the verb. print_NAME prints
+ * them, each with a leading space, so that parse_NAME accepts them (CO1). */
+#include "fault/syntax/command_syntax.h"
 
 #include "base/results/file_crash_point.h"
 #include "base/size.h"
-#include "fault/kinds_syntax.h"
+#include "fault/syntax/kinds_syntax.h"
+#include "fault/syntax/selector_syntax.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <string.h>
+
+#define VERB_WORD(name, word, ...) word,
+static const char *const verb_words[VERB_COUNT] = { VERB_LIST(VERB_WORD) };
+#undef VERB_WORD
 
 /* the names of the crash points from CRASH_NOWHERE + 1 to CRASH_OFF */
 static const char *const crash_point_names[] = {
@@ -155,7 +160,7 @@ void partition_example(struct out *out, uint32_t peers)
     bool is_short = peers > 1 && peers < 10;
     peer_set minority =
         peers_up_to(is_short ? MAX_OF(peers - configuration_majority(peers_up_to(peers)), 1) : 2);
-    out_add(out, "%s ", verb_rows[VERB_PARTITION].word);
+    out_add(out, "%s ", verb_words[VERB_PARTITION]);
     out_peers(out, minority);
     out_add(out, is_short ? " | " : " | rest");
     if (is_short) out_peers(out, peers_up_to(peers) & ~minority);
@@ -351,10 +356,10 @@ static void parse_link_faults(struct line_parser *line, uint32_t peers, struct c
         command->verb = MIN_OF(command->verb, verb);
         parse_link_fault(line, verb, &command->rule);
         for (verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++)
-            if (line_is(line, verb_rows[verb].word)) break;
+            if (line_is(line, verb_words[verb])) break;
         if (verb_is_link_fault(verb) && (command->rule_fields & RULE_FIELD(verb)))
-            line_error(line, "'%s' is repeated", verb_rows[verb].word);
-    } while (verb_is_link_fault(verb) && line_accept(line, verb_rows[verb].word));
+            line_error(line, "'%s' is repeated", verb_words[verb]);
+    } while (verb_is_link_fault(verb) && line_accept(line, verb_words[verb]));
 
     bool has_kinds = kind_faults_count(&command->rule.of_kinds) > 0;
     if (line_is(line, "of")) line_error(line, "'of' must follow the amount of `drop` or `delay`");
@@ -372,7 +377,7 @@ void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t f
     const char *separator = "";
     for (enum verb verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++) {
         if (!(fields & RULE_FIELD(verb))) continue;
-        out_add(out, "%s%s", separator, verb_rows[verb].word);
+        out_add(out, "%s%s", separator, verb_words[verb]);
         separator = " ";
         if (verb == VERB_UNRELIABLE) {
             out_add(out, "%s", modes[rule->unreliable % UNRELIABLE_COUNT]);
@@ -798,6 +803,27 @@ static const struct {
 #undef VERB_SYNTAX
 };
 
+static bool is_word(const char *text, size_t length, const char *word)
+{
+    return length == strlen(word) && memcmp(text, word, length) == 0;
+}
+
+enum verb verb_find(const char *word, size_t length)
+{
+    if (is_word(word, length, "write") || is_word(word, length, "set")) return VERB_PUT;
+    if (is_word(word, length, "read")) return VERB_GET;
+
+    enum verb verb = 0;
+    while (verb < VERB_COUNT && !is_word(word, length, verb_words[verb])) verb++;
+    return verb;
+}
+
+enum verb verb_of_line(const char *line)
+{
+    line += strspn(line, " ");
+    return verb_find(line, strcspn(line, " "));
+}
+
 bool command_parse(struct line_parser *line, uint32_t peers, struct command *command)
 {
     *command = (struct command){ 0 };
@@ -817,11 +843,8 @@ err_t command_parse_line(char *line, uint32_t peers, struct command *command,
     struct command parsed;
     CHECK(peers <= PEER_MAX);
     line_open(&cursor, line, line + strlen(line), 1, error);
-    if (!command_parse(&cursor, peers, &parsed)) {
-        const char *words[VERB_COUNT];
-        for (size_t i = 0; i < VERB_COUNT; i++) words[i] = verb_rows[i].word;
-        line_one_of_many(&cursor, "a verb", words, VERB_COUNT, "verbs");
-    }
+    if (!command_parse(&cursor, peers, &parsed))
+        line_one_of_many(&cursor, "a verb", verb_words, VERB_COUNT, "verbs");
     /* a plan only warns of this, because it may be older than the check */
     if (cursor.doubt != NULL && line_at_end(&cursor)) line_error(&cursor, "%s", cursor.doubt);
 
@@ -835,7 +858,7 @@ size_t command_print(const struct command *command, char *text, size_t size)
     struct out out = { text, size, 0 };
     CHECK((unsigned)command->verb < VERB_COUNT);
     if (!verb_is_link_fault(command->verb) || command_targets_message(command))
-        out_add(&out, "%s", verb_rows[command->verb].word);
+        out_add(&out, "%s", verb_words[command->verb]);
     syntaxes[command->verb].print(&out, command);
     return out.length;
 }

@@ -1,5 +1,5 @@
-/* fault/settings_syntax.c - parses and prints the settings of a cluster. */
-#include "fault/settings_syntax.h"
+/* fault/syntax/settings_syntax.c - parses and prints the settings of a cluster. */
+#include "fault/syntax/settings_syntax.h"
 
 /* With shorter timers, peers would do little else than handle them. */
 static const uint64_t TIMER_MIN_NS = NS_PER_MS;

@@ -1,5 +1,5 @@
-/* fault/peer_names.c - parses and prints the names of peers. */
-#include "fault/peer_names.h"
+/* fault/syntax/peer_names.c - parses and prints the names of peers. */
+#include "fault/syntax/peer_names.h"
 
 #include "base/raft/crash_point.h"
 

@@ -1,6 +1,6 @@
-/* fault/line_parser.c - splits a line into words, decodes quoted strings and reports the first
- * error. */
-#include "fault/line_parser.h"
+/* fault/syntax/line_parser.c - splits a line into words, decodes quoted strings and reports the
+ * first error. */
+#include "fault/syntax/line_parser.h"
 
 #include "base/size.h"
 #include "base/suggestion.h"

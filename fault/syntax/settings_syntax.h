@@ -1,12 +1,12 @@
-/* fault/settings_syntax.h - the syntax with which plans and options change single settings of a
- * preset, such as a timeout.
+/* fault/syntax/settings_syntax.h - the syntax with which plans and options change single settings
+ * of a preset, such as a timeout.
  * Owns   the table of settings, and parsing and printing their values.
  * Leaves checking their combination to base/raft/settings.h. */
-#ifndef FAULT_SETTINGS_SYNTAX_H
-#define FAULT_SETTINGS_SYNTAX_H
+#ifndef FAULT_SYNTAX_SETTINGS_SYNTAX_H
+#define FAULT_SYNTAX_SETTINGS_SYNTAX_H
 
 #include "base/raft/preset.h"
-#include "fault/line_parser.h"
+#include "fault/syntax/line_parser.h"
 
 /* SETTING(name, word, value, help) */
 #define SETTING_LIST(X)                                                                            \

@@ -1,5 +1,5 @@
-/* fault/kinds_syntax.c - parses and prints lists of kinds of messages. */
-#include "fault/kinds_syntax.h"
+/* fault/syntax/kinds_syntax.c - parses and prints lists of kinds of messages. */
+#include "fault/syntax/kinds_syntax.h"
 
 #include <string.h>
 
