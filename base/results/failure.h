@@ -85,8 +85,8 @@ enum chain_addition {
       "a peer votes at most once in a term, even if it restarts", AGREE, VOTE, ENTRY_OR_VOTE,      \
       ADDS_SECOND_VOTE, ONE_VOTE, "With two votes from one peer, two leaders could win one term.") \
     X(MONOTONIC_TERM, "monotonic-term", "The term rule", "term too low",                           \
-      "a peer's term never decreases, and it acts in no term behind its log", AGREE, TERM,         \
-      ENTRY_OR_VOTE, 0, UNKNOWN,                                                                   \
+      "a peer's term never decreases, and is never lower than that of its last entry", AGREE,      \
+      TERM, ENTRY_OR_VOTE, 0, UNKNOWN,                                                             \
       "The peer could vote twice in a term, and two leaders could win it.")                        \
     X(LEADER_APPEND_ONLY, "leader-append-only", "Leader Append-Only", "leader lost entries",       \
       "a leader never changes or deletes entries of its own log", MAY_DIFFER, ENTRY,               \
