@@ -53,16 +53,24 @@ struct bench {
     "s/.*\"src\":\"(c[0-9]+)\".*\"msg_id\":([0-9]+).*/"                                            \
     "{\"src\":\"n1\",\"dest\":\"\\1\",\"body\":{\"type\":\"write_ok\",\"in_reply_to\":\\2}}/'"
 
+/* The node for the `bare-turn` and `turn` benchmarks. It answers each line with `idle`, and needs
+ * one read and one write for that. Every Debian system has Perl. */
+#define BENCH_IDLE(time)                                                                           \
+    "{\"src\":\"n1\",\"dest\":\"ringside\",\"body\":{\"type\":\"idle\",\"wake_ms\":" time "}}\n"
+#define BENCH_IDLE_NODE                                                                            \
+    "exec perl -e 'syswrite STDOUT, q(" BENCH_IDLE(").++$n.q(") ") while sysread STDIN, $_, 4096'"
+
 enum { BENCHES_MAX = 64 };
 extern const struct bench benches[]; /* bench_table.c */
 extern const size_t bench_count;
 
 /* bench_lower_bounds.c */
-err_t bench_futex(const struct bench *bench, struct figures *figures);
 err_t bench_ring(const struct bench *bench, struct figures *figures);
 err_t bench_request(const struct bench *bench, struct figures *figures);
 /* Measure requests through a pipe to BENCH_NODE and back. */
 err_t bench_pipe(const struct bench *bench, struct figures *figures);
+/* Measure ticks through a pipe to BENCH_IDLE_NODE and back. */
+err_t bench_bare_turn(const struct bench *bench, struct figures *figures);
 /* Measure synchronous writes in `peers` processes at the same time. */
 err_t bench_sync_write(const struct bench *bench, struct figures *figures);
 /* bench_core.c */
@@ -85,10 +93,8 @@ err_t bench_check(const struct bench *bench, struct figures *figures);
 /* Measure how many one-minute runs the simulator completes per second, and how much faster than
  * real time that is (bench_sim.c). */
 err_t bench_sim(const struct bench *bench, struct figures *figures);
-/* Measure a turn of a trivial node in virtual time, and the same lines in bare pipes
- * (bench_turn.c). */
+/* Measure a turn of BENCH_IDLE_NODE in virtual time (bench_turn.c). */
 err_t bench_turn(const struct bench *bench, struct figures *figures);
-err_t bench_bare_turn(const struct bench *bench, struct figures *figures);
 /* Measure TCP round trips between two peers, or on loopback if `peers` is 0 (bench_tcp.c). */
 err_t bench_tcp(const struct bench *bench, struct figures *figures);
 /* Measure a load's rate while its answers are checked, and the supervisor's memory. `ratio` divides

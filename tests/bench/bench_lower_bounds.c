@@ -1,19 +1,18 @@
 /* tests/bench/bench_lower_bounds.c - measures lower bounds: the best that this machine can do with
- * the same rings, doorbells and disk, but without Raft. */
+ * the same rings, doorbells, pipes and disk, but without Raft. */
 #include "tests/bench/bench.h"
 
 #include "base/process/spawn.h"
 #include "cluster/temporary_files.h"
+#include "host/process/cpu_pin.h"
 #include "shm/region.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/futex.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -40,94 +39,83 @@ static err_t measure(err_t (*step)(void *context), void *context, uint64_t durat
     return err;
 }
 
-/* ---- a futex ---- */
-
-/* Wait for this process's turn, then hand over to the other process. The child takes the odd
- * turns. */
-static void take_turn(_Atomic uint32_t *turn, uint32_t odd)
-{
-    uint32_t seen;
-    while ((seen = atomic_load_explicit(turn, memory_order_acquire)) % 2 != odd)
-        syscall(SYS_futex, turn, FUTEX_WAIT, seen, NULL, NULL, 0);
-    atomic_store_explicit(turn, seen + 1, memory_order_release);
-    syscall(SYS_futex, turn, FUTEX_WAKE, 1, NULL, NULL, 0);
-}
-
-static int take_odd_turns(void *turn)
-{
-    for (;;) take_turn(turn, 1);
-    return 0;
-}
-
-static err_t take_even_turn(void *turn)
-{
-    take_turn(turn, 0);
-    return ERR_OK;
-}
-
-err_t bench_futex(const struct bench *bench, struct figures *figures)
-{
-    UNUSED(bench);
-    _Atomic uint32_t *turn = bench_alloc_shared(sizeof(*turn));
-    pid_t pid;
-    err_t err = process_start("ringside-bench", take_odd_turns, turn, &pid);
-    if (err == ERR_OK) err = measure(take_even_turn, turn, RUN_NS, figures);
-    process_kill(&pid);
-    munmap(turn, sizeof(*turn));
-    return err;
-}
-
 /* ---- a user's node without Ringside ---- */
 
-struct node_pipes {
+struct bare_node {
+    const char *command; /* a shell command that answers each line with one line */
+    const char *request; /* the line that it gets, with its newline */
     int to[2], from[2];
 };
 
 static int run_node(void *context)
 {
-    const struct node_pipes *pipes = context;
-    dup2(pipes->to[0], STDIN_FILENO);
-    dup2(pipes->from[1], STDOUT_FILENO);
+    const struct bare_node *node = context;
+    dup2(node->to[0], STDIN_FILENO);
+    dup2(node->from[1], STDOUT_FILENO);
     process_close_other_fds(NULL, 0);
-    execl("/bin/sh", "sh", "-c", BENCH_NODE, (char *)NULL);
+    execl("/bin/sh", "sh", "-c", node->command, (char *)NULL);
     return EXIT_FAILURE;
 }
 
 static err_t ask_node(void *context)
 {
-    static const char request[] =
-        "{\"src\":\"c130\",\"dest\":\"n1\",\"body\":{\"type\":\"write\",\"msg_id\":11,\"key\":"
-        "\"k1\","
-        "\"value\":\"vvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvv\"}}\n";
-    const struct node_pipes *pipes = context;
+    const struct bare_node *node = context;
+    if (write(node->to[1], node->request, strlen(node->request)) < 0)
+        return err_set(ERR_SYSTEM, "write: %s", strerror(errno));
+
     char reply[4096];
     size_t length = 0;
-    if (write(pipes->to[1], request, sizeof(request) - 1) < 0)
-        return err_set(ERR_SYSTEM, "write: %s", strerror(errno));
     while (length == 0 || reply[length - 1] != '\n') {
-        ssize_t got = read(pipes->from[0], reply + length, sizeof(reply) - length);
-        if (got <= 0) return err_set(ERR_SYSTEM, "the benchmark's node (GNU sed) does not reply");
+        ssize_t got = read(node->from[0], reply + length, sizeof(reply) - length);
+        if (got <= 0) return err_set(ERR_SYSTEM, "the node (GNU sed or perl) does not reply");
         length += (size_t)got;
     }
     return ERR_OK;
 }
 
+/* Measure round trips to a node, with both processes on one CPU. On two CPUs, each line would have
+ * to wake the other CPU, which can take longer than the node's work. Ringside avoids that cost: in
+ * virtual time it also uses one CPU, and in real time it keeps the CPUs awake (shm/doorbell.h). */
+static err_t measure_node(const char *command, const char *request, struct figures *figures)
+{
+    struct bare_node node = { .command = command, .request = request };
+    if (pipe2(node.to, O_CLOEXEC) != 0 || pipe2(node.from, O_CLOEXEC) != 0)
+        /* the first pipe may leak, but the program is about to exit */
+        return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
+
+    struct cpu_pin pin;
+    cpu_pin_open(&pin);
+    cpu_pin_update(&pin); /* the node inherits this CPU */
+
+    pid_t pid;
+    err_t err = process_start("ringside-bench", run_node, &node, &pid);
+    close(node.from[1]);
+    if (err == ERR_OK) err = measure(ask_node, &node, RUN_NS, figures);
+
+    process_kill(&pid);
+    cpu_pin_close(&pin);
+    close(node.to[0]); /* open until now, so that a node that has exited causes no SIGPIPE */
+    close(node.to[1]);
+    close(node.from[0]);
+    return err;
+}
+
 err_t bench_pipe(const struct bench *bench, struct figures *figures)
 {
     UNUSED(bench);
-    struct node_pipes pipes;
-    pid_t pid;
-    if (pipe2(pipes.to, O_CLOEXEC) != 0 || pipe2(pipes.from, O_CLOEXEC) != 0)
-        /* the first pipe may leak, but the program is about to exit */
-        return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
-    err_t err = process_start("ringside-bench", run_node, &pipes, &pid);
-    close(pipes.to[0]);
-    close(pipes.from[1]);
-    if (err == ERR_OK) err = measure(ask_node, &pipes, RUN_NS, figures);
-    process_kill(&pid);
-    close(pipes.to[1]);
-    close(pipes.from[0]);
-    return err;
+    static const char request[] =
+        "{\"src\":\"c130\",\"dest\":\"n1\",\"body\":{\"type\":\"write\",\"msg_id\":11,\"key\":"
+        "\"k1\","
+        "\"value\":\"vvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvvv\"}}\n";
+    return measure_node(BENCH_NODE, request, figures);
+}
+
+err_t bench_bare_turn(const struct bench *bench, struct figures *figures)
+{
+    UNUSED(bench);
+    static const char tick[] = "{\"src\":\"ringside\",\"dest\":\"n1\","
+                               "\"body\":{\"type\":\"tick\",\"ringside\":{\"now_ms\":1}}}\n";
+    return measure_node(BENCH_IDLE_NODE, tick, figures);
 }
 
 /* ---- rings ---- */
@@ -209,8 +197,9 @@ close:
 
 /* ---- a request without Raft ---- */
 
-/* A client sends a request to a leader, which waits for a majority of the peers. All processes
- * sleep until they are woken, as in a real cluster. */
+/* A client sends a request to a leader, which waits for a majority of the peers. A leader
+ * without followers answers at once, as it does for a lease read. All processes wait at doorbells,
+ * as in a real cluster, so they yield their CPU before they sleep. */
 enum { LEADER_ID = 1 };
 
 struct participant { /* one of the processes that exchange messages */

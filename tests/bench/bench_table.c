@@ -7,7 +7,8 @@
 #define CHECK_OF(operations_) .run = bench_check, .operations = (operations_)
 
 const struct bench benches[] = {
-    { "futex", "lower bound: a futex round trip between two processes", bench_futex, .peers = 0 },
+    { "round-trip", "lower bound: a message through a ring to another process, and one back",
+      bench_request, .peers = 1, .bytes = 64, .outstanding = 1 },
     { "request", "lower bound: a client's request to a leader and back, with two followers, but "
                  "without Raft or disks",
       bench_request, .peers = 3, .bytes = 64, .outstanding = 1 },
@@ -17,9 +18,9 @@ const struct bench benches[] = {
     { "sync-write-3", "lower bound: `sync-write` in three processes at the same time",
       bench_sync_write, .peers = 3, .bytes = 4096, .outstanding = 1,
       .durability = SURVIVES_POWER_CUT },
-    { "pipe", "lower bound: a client's request through pipes to `sed` and back",
+    { "pipe", "lower bound: a client's request through pipes to `sed` and back, on one CPU",
       bench_pipe, .bytes = 64, .outstanding = 1 },
-    { "bare-turn", "lower bound: a `tick` through pipes to a trivial node, and `idle` back",
+    { "bare-turn", "lower bound: a `tick` through pipes to a node, and `idle` back, on one CPU",
       bench_bare_turn, .outstanding = 1 },
 
     { "libraft-1", "libraft: commits in memory, with one outstanding",
@@ -57,7 +58,7 @@ const struct bench benches[] = {
     { "read-1024", "ReadIndex reads with 1024 outstanding requests",
       bench_read_index, COMMITS(3, 1024, SURVIVES_CRASH), .reference = "commit-1024" },
     { "lease-1", "lease reads with one outstanding request",
-      bench_lease, COMMITS(3, 1, SURVIVES_CRASH), .reference = "futex" },
+      bench_lease, COMMITS(3, 1, SURVIVES_CRASH), .reference = "round-trip" },
 
     { "ring", "one-way messages through one ring", bench_ring, .bytes = 64 },
     { "core", "Raft's core alone: 3 peers in one process, 64 proposals per round",

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 static void benchmarks_start_a_node_and_the_checker(void **state)
 {
@@ -20,6 +21,33 @@ static void benchmarks_start_a_node_and_the_checker(void **state)
     assert_int_equal(output.code, EXIT_OK);
     assert_contains(output.out, "{\"bench\":\"turn\",");
     assert_contains(output.out, "{\"bench\":\"check-one-key\",");
+}
+
+/* Otherwise, `bare-turn` would pay for waking another CPU, which `turn` never does. */
+static void turn_and_its_lower_bound_use_one_cpu(void **state)
+{
+    UNUSED(state);
+    skip_without_executable_sandbox();
+
+    /* both benchmarks start this `perl`, which notes how many CPUs it may use */
+    char path[2 * PATH_MAX], text[4 * PATH_MAX];
+    snprintf(path, sizeof(path), "%s", getenv("PATH"));
+    snprintf(text, sizeof(text), "#!/bin/sh\nnproc >>'%s'\nPATH='%s' exec perl \"$@\"\n",
+             sandbox_path("counts"), path);
+    assert_int_equal(chmod(sandbox_file("perl", text), 0700), 0);
+
+    snprintf(text, sizeof(text), "%s:%s", sandbox_path(""), path);
+    setenv("PATH", text, 1);
+    struct output output = RUN("--runs", "1", "turn");
+    setenv("PATH", path, 1);
+    assert_int_equal(output.code, EXIT_OK);
+
+    char counts[64] = "";
+    FILE *file = fopen(sandbox_path("counts"), "re");
+    assert_non_null(file);
+    assert_true(fread(counts, 1, sizeof(counts) - 1, file) > 0);
+    fclose(file);
+    assert_string_equal(counts, "1\n1\n");
 }
 
 static void tcp_benchmark_connects_two_networks(void **state)
@@ -84,6 +112,7 @@ int main(void)
 
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(benchmarks_start_a_node_and_the_checker),
+        IN_SANDBOX(turn_and_its_lower_bound_use_one_cpu),
         IN_SANDBOX(tcp_benchmark_connects_two_networks),
         IN_SANDBOX(libraft_is_compared_at_its_best),
         IN_SANDBOX(errors_name_this_program),

@@ -2,81 +2,15 @@
  * encoding, decoding and system calls. The simulated network and the checkers are not included. */
 #include "tests/bench/bench.h"
 
-#include "base/process/spawn.h"
 #include "base/words/violation_text.h"
 #include "host/disk/crash_search.h"
 #include "host/node/virtual_nodes.h"
 
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
 enum { TURNS = 20000 };
 
-#define TICK                                                                                       \
-    "{\"src\":\"ringside\",\"dest\":\"n1\",\"body\":{\"type\":\"tick\",\"ringside\":{\"now_ms\":"  \
-    "1}}}\n"
 #define INIT_OK                                                                                    \
     "{\"src\":\"n1\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\",\"ringside\":{\"clock\":"      \
     "\"virtual\"}}}"
-#define IDLE(time)                                                                                 \
-    "{\"src\":\"n1\",\"dest\":\"ringside\",\"body\":{\"type\":\"idle\",\"wake_ms\":" time "}}\n"
-/* The node needs one read and one write for a turn. Every Debian system has Perl. */
-#define LOOP                                                                                       \
-    "exec perl -e 'syswrite STDOUT, q(" IDLE(").++$n.q(") ") while sysread STDIN, $_, 4096'"
-
-static void summarize(struct samples *samples, uint64_t started_ns, struct figures *figures)
-{
-    figures->ops_per_s = (double)samples->count * NS_PER_S / (double)(real_now_ns() - started_ns);
-    figures->p50_us = samples_percentile(samples, 50);
-    figures->p99_us = samples_percentile(samples, 99);
-    samples_free(samples);
-}
-
-/* ---- bare pipes ---- */
-
-struct pipes {
-    int to[2], from[2];
-};
-
-static int run_node(void *context)
-{
-    const struct pipes *pipes = context;
-    dup2(pipes->to[0], STDIN_FILENO);
-    dup2(pipes->from[1], STDOUT_FILENO);
-    return execl("/bin/sh", "sh", "-c", LOOP, (char *)NULL);
-}
-
-err_t bench_bare_turn(const struct bench *bench, struct figures *figures)
-{
-    UNUSED(bench);
-    struct pipes pipes;
-    pid_t pid = 0;
-    if (pipe(pipes.to) != 0 || pipe(pipes.from) != 0)
-        return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
-    err_t err = process_start("ringside-bench", run_node, &pipes, &pid);
-    close(pipes.from[1]);
-
-    struct samples *samples = samples_new();
-    uint64_t started_ns = real_now_ns();
-    for (int i = 0; i < TURNS && err == ERR_OK; i++) {
-        char line[256];
-        uint64_t before_ns = real_now_ns();
-        bool is_answered = write(pipes.to[1], TICK, strlen(TICK)) > 0 &&
-                           read(pipes.from[0], line, sizeof(line)) > 0;
-        samples_add(samples, real_now_ns() - before_ns);
-        if (!is_answered) err = err_set(ERR_SYSTEM, "this benchmark needs perl");
-    }
-    summarize(samples, started_ns, figures);
-
-    process_kill(&pid);
-    close(pipes.to[0]);
-    close(pipes.to[1]);
-    close(pipes.from[0]);
-    return err;
-}
-
-/* ---- virtual time ---- */
 
 static bool receive_nothing(void *state, struct packet *packet)
 {
@@ -95,7 +29,7 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
 {
     UNUSED(bench);
     struct virtual_nodes *nodes;
-    struct virtual_program program = { .command = "echo '" INIT_OK "'; " LOOP };
+    struct virtual_program program = { .command = "echo '" INIT_OK "'; " BENCH_IDLE_NODE };
     err_t err = virtual_nodes_open(program, &nodes);
     if (err != ERR_OK) return err;
 
@@ -118,8 +52,12 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
         const struct violation *problem = virtual_nodes_problem(nodes);
         if (problem != NULL) err = err_set(ERR_SYSTEM, "%s", violation_describe(problem).text);
     }
-    summarize(samples, started_ns, figures);
 
+    figures->ops_per_s = (double)samples->count * NS_PER_S / (double)(real_now_ns() - started_ns);
+    figures->p50_us = samples_percentile(samples, 50);
+    figures->p99_us = samples_percentile(samples, 99);
+
+    samples_free(samples);
     virtual_nodes_close(nodes);
     return err;
 }
