@@ -3,17 +3,12 @@
 
 #include <string.h>
 
-#define FAILURE_ROW(kind, name, rule_name, title, text, logs, subject, chain, additions, mistake,  \
-                    risk)                                                                          \
-    { name,      rule_name, title, text, LOGS_##logs, SUBJECT_##subject, CHAIN_OF_##chain,         \
-      additions, risk },
+#define FAILURE_ROW(kind, name, rule_name, title, text, logs, subject)                             \
+    { name, rule_name, title, text, LOGS_##logs, SUBJECT_##subject },
 static const struct row {
     const char *name, *rule_name, *title, *text;
     enum failure_logs logs;
     enum failure_subject subject;
-    enum failure_chain chain;
-    uint32_t additions;
-    const char *risk;
 } rows[] = { { .name = "?", .title = "rule broken", .text = "unknown" },
              FAILURE_LIST(FAILURE_ROW) };
 
@@ -50,21 +45,6 @@ enum failure_logs failure_logs(enum failure_kind kind)
 enum failure_subject failure_subject(enum failure_kind kind)
 {
     return row_of(kind)->subject;
-}
-
-enum failure_chain failure_chain(enum failure_kind kind)
-{
-    return row_of(kind)->chain;
-}
-
-const char *failure_risk(enum failure_kind kind)
-{
-    return row_of(kind)->risk;
-}
-
-bool failure_adds(enum failure_kind kind, uint32_t additions)
-{
-    return (row_of(kind)->additions & additions) != 0;
 }
 
 bool failure_is_rule(enum failure_kind kind)

@@ -1,7 +1,8 @@
 /* base/results/failure.h - the safety rules, and the other ways in which a run can fail.
  * Owns   their names and meanings, which docs/verdicts.md lists in the same words, and the facts
- *        that --ignore and the explanations need.
- * Leaves the facts of one failure to base/results/violation.h. */
+ *        that --ignore and the last steps need.
+ * Leaves the facts of one failure to base/results/violation.h, and how a failure of Ringside's own
+ *        Raft is explained to replay/explain/causal_chain/chain_outline.h. */
 #ifndef BASE_RESULTS_FAILURE_H
 #define BASE_RESULTS_FAILURE_H
 
@@ -29,190 +30,116 @@ enum failure_subject {
     SUBJECT_COUNT
 };
 
-/* The events that explain a failure of Ringside's own Raft
- * (replay/explain/causal_chain/chain_search.h). */
-enum failure_chain {
-    CHAIN_OF_ENTRY_OR_VOTE, /* the violation's entry, or without one, its peer's term and vote */
-    CHAIN_OF_ELECTION,      /* the candidates and votes of the violation's term */
-    CHAIN_OF_OPERATIONS,    /* the clients' operations that conflict, and the faults at that time */
-    CHAIN_OF_PLAN,          /* the faults that are in effect, and the peers' last steps */
-    CHAIN_OF_CHECK          /* the last steps of the peer whose internal check has failed */
-};
-/* Further events for that explanation. "The peer" and "the entry" are those of the violation. */
-enum chain_addition {
-    ADDS_VOTES = 1 << 0,           /* the votes for the peer */
-    ADDS_SECOND_VOTE = 1 << 1,     /* the peer's last vote, and the leaders that it has followed */
-    ADDS_REPEATED_COMMIT = 1 << 2, /* a commit that the peer repeats after a restart */
-    ADDS_ACK = 1 << 3,             /* the reply that has set a match index, and its request */
-
-    /* the last append request that the peer has received */
-    ADDS_LAST_REQUEST = 1 << 4,
-    ADDS_REQUEST_WITH_ENTRY = 1 << 5,  /* of those that begin at or before the entry */
-    ADDS_REQUEST_UP_TO_ENTRY = 1 << 6, /* the same, or directly after it */
-
-    /* the features of the thesis */
-    ADDS_CONFIGURATIONS = 1 << 7,
-    ADDS_LOST_QUORUM = 1 << 8,
-    ADDS_READ_ROUND = 1 << 9,
-    ADDS_LEASE = 1 << 10,
-    ADDS_LEASE_IF_USED = 1 << 11, /* only if the cluster reads with leases */
-
-    /* what precedes the violation, if the run has continued past it */
-    ADDS_ELECTION_IF_IGNORED = 1 << 12,
-    ADDS_APPENDS_IF_IGNORED = 1 << 13
-};
-
-/* X(KIND, name, rule_name, title, text, logs, subject, chain, additions, mistake, risk): first the
- * rules that the checkers verify, with the names of [R Fig.3] where it has them, and then the other
- * failures. A row has the facts about its kind, so that other files need not list kinds.
+/* X(KIND, name, rule_name, title, text, logs, subject): first the rules that the checkers verify,
+ * with the names of [R Fig.3] where it has them, and then the other failures. A row has the facts
+ * about its kind, so that other files need not list kinds.
  *   rule_name  can start a sentence; NULL if the failure is not a broken rule
  *   title      says in a few words what went wrong
  *   text       states the rule, or describes the other failure
  *   logs       an enum failure_logs, without LOGS_
- *   subject    an enum failure_subject, without SUBJECT_. This is for users' programs, and the next
- *              four columns are for Ringside's own Raft
- *   chain      an enum failure_chain, without CHAIN_OF_
- *   additions  a mask of enum chain_addition
- *   mistake    the duty that a peer has neglected if it breaks the rule: a name from
- *              replay/explain/causal_chain/chain_rules.h, without MUST_. UNKNOWN if several
- *              mistakes can break it, so that only the events can show which
- *   risk       a sentence about the harm that could follow, or NULL */
+ *   subject    an enum failure_subject, without SUBJECT_ */
 #define FAILURE_LIST(X)                                                                            \
     X(ELECTION_SAFETY, "election-safety", "Election Safety", "invalid leader",                     \
-      "each term has at most one leader, elected by a majority", MAY_DIFFER, VOTE, ELECTION, 0,    \
-      UNKNOWN, "Another candidate could win the same term.")                                       \
+      "each term has at most one leader, elected by a majority", MAY_DIFFER, VOTE)                 \
     X(ONE_VOTE, "one-vote", "The one-vote rule", "vote changed",                                   \
-      "a peer votes at most once in a term, even if it restarts", AGREE, VOTE, ENTRY_OR_VOTE,      \
-      ADDS_SECOND_VOTE, ONE_VOTE, "With two votes from one peer, two leaders could win one term.") \
+      "a peer votes at most once in a term, even if it restarts", AGREE, VOTE)                     \
     X(MONOTONIC_TERM, "monotonic-term", "The term rule", "term too low",                           \
       "a peer's term never decreases, and is never lower than that of its last entry", AGREE,      \
-      TERM, ENTRY_OR_VOTE, 0, UNKNOWN,                                                             \
-      "The peer could vote twice in a term, and two leaders could win it.")                        \
+      TERM)                                                                                        \
     X(LEADER_APPEND_ONLY, "leader-append-only", "Leader Append-Only", "leader lost entries",       \
-      "a leader never changes or deletes entries of its own log", MAY_DIFFER, ENTRY,               \
-      ENTRY_OR_VOTE, 0, APPEND_ONLY, "A write that a client saw succeed could be lost.")           \
+      "a leader never changes or deletes entries of its own log", MAY_DIFFER, ENTRY)               \
     X(LOG_MATCHING, "log-matching", "Log Matching", "logs do not match",                           \
-      "if two logs have the same entry, they are identical up to that entry", MAY_DIFFER, ENTRY,   \
-      ENTRY_OR_VOTE, ADDS_REQUEST_WITH_ENTRY | ADDS_APPENDS_IF_IGNORED, UNKNOWN,                   \
-      "The peers could apply different commands.")                                                 \
+      "if two logs have the same entry, they are identical up to that entry", MAY_DIFFER, ENTRY)   \
     X(LEADER_COMPLETENESS, "leader-completeness", "Leader Completeness", "leader lacks an entry",  \
-      "a new leader has every entry that was committed before", MAY_DIFFER, LEADER_AND_ENTRY,      \
-      ENTRY_OR_VOTE, ADDS_VOTES | ADDS_ELECTION_IF_IGNORED, UNKNOWN,                               \
-      "The leader could overwrite the committed entry on all peers.")                              \
+      "a new leader has every entry that was committed before", MAY_DIFFER, LEADER_AND_ENTRY)      \
     X(STATE_MACHINE_SAFETY, "state-machine-safety", "State Machine Safety", "peers diverge",       \
-      "all peers apply the same entries in the same order, each entry once", MAY_DIFFER, ENTRY,    \
-      ENTRY_OR_VOTE, ADDS_LAST_REQUEST, UNKNOWN, NULL)                                             \
+      "all peers apply the same entries in the same order, each entry once", MAY_DIFFER, ENTRY)    \
     X(SNAPSHOT_MATCHING, "snapshot-matching", "Snapshot matching", "wrong snapshot",               \
       "a snapshot is equal to the entries it replaces, and never rolls a peer back", MAY_DIFFER,   \
-      ENTRY, ENTRY_OR_VOTE, 0, UNKNOWN, "The peers could end up with different data.")             \
+      ENTRY)                                                                                       \
     X(COMMIT_DURABILITY, "commit-durability", "Commit durability", "commit undone",                \
       "the commit index never decreases, and committed entries are never deleted", MAY_DIFFER,     \
-      ENTRY, ENTRY_OR_VOTE, ADDS_LAST_REQUEST, KEEP_COMMITS,                                       \
-      "A write that a client saw succeed could be lost.")                                          \
+      ENTRY)                                                                                       \
     X(COMMIT_QUORUM, "commit-quorum", "The commit rule", "early commit",                           \
       "a leader directly commits only entries of its own term that a majority has stored", AGREE,  \
-      ENTRY, ENTRY_OR_VOTE, ADDS_REPEATED_COMMIT, STORE_BEFORE_COMMIT,                             \
-      "A later leader could lack the entry and overwrite it.")                                     \
+      ENTRY)                                                                                       \
     X(MATCH_INDEX, "match-index", "The matchIndex rule", "wrong match index",                      \
-      "a leader's match index for a follower is correct and never decreases", AGREE, ENTRY,        \
-      ENTRY_OR_VOTE, ADDS_ACK, ACKNOWLEDGE,                                                        \
-      "With a wrong matchIndex, a leader could commit too early or stall.")                        \
+      "a leader's match index for a follower is correct and never decreases", AGREE, ENTRY)        \
     X(STORE_FIRST, "store-first", "The store-first rule", "sent before stored",                    \
       "a peer stores its term, vote and entries before it sends messages that rely on them",       \
-      AGREE, ENTRY, ENTRY_OR_VOTE, ADDS_REQUEST_UP_TO_ENTRY, STORE_FIRST,                          \
-      "After a restart, the peer could vote twice, and two leaders could win one term.")           \
+      AGREE, ENTRY)                                                                                \
     X(LINEARIZABILITY, "linearizability", "Linearizability", "not linearizable",                   \
       "each write takes effect once, and a read sees every write completed before it", MAY_DIFFER, \
-      ANSWER, OPERATIONS, ADDS_LEASE_IF_USED, UNKNOWN, NULL)                                       \
+      ANSWER)                                                                                      \
     X(DEFINITE_FAILURE, "definite-failure", "The promise of an error", "failed command ran",       \
-      "a command that failed never takes effect", AGREE, ENTRY, ENTRY_OR_VOTE, 0, REPORT_UNKNOWN,  \
-      NULL)                                                                                        \
+      "a command that failed never takes effect", AGREE, ENTRY)                                    \
     X(LEADER_STABILITY, "leader-stability", "Leader stability", "needless election",               \
-      "no peer starts an election while the leader works and can be reached", AGREE, VOTE,         \
-      ENTRY_OR_VOTE, ADDS_LAST_REQUEST, UNKNOWN, NULL)                                             \
+      "no peer starts an election while the leader works and can be reached", AGREE, VOTE)         \
     X(CONFIGURATION, "configuration", "The configuration rule", "wrong configuration",             \
       "a peer uses the latest configuration in its log, and leaders change it in safe steps",      \
-      AGREE, PEER, ENTRY_OR_VOTE, ADDS_CONFIGURATIONS, UNKNOWN,                                    \
-      "Two majorities that don't overlap could both commit entries.")                              \
+      AGREE, PEER)                                                                                 \
     X(PRE_VOTE, "pre-vote", "The pre-vote rule", "pre-vote bypassed",                              \
       "an election needs a majority of pre-votes, and a pre-vote changes no term or vote", AGREE,  \
-      VOTE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                                       \
+      VOTE)                                                                                        \
     X(READ_FRESHNESS, "read-freshness", "Read freshness", "unsafe read",                           \
-      "a read sees every entry that was committed before it began", AGREE, PEER, ENTRY_OR_VOTE,    \
-      ADDS_READ_ROUND | ADDS_LEASE_IF_USED, UNKNOWN, NULL)                                         \
+      "a read sees every entry that was committed before it began", AGREE, PEER)                   \
     X(LEASE_SAFETY, "lease-safety", "Lease safety", "lease broken",                                \
-      "no leader is elected while an earlier leader has a lease", AGREE, VOTE, ENTRY_OR_VOTE,      \
-      ADDS_LEASE, UNKNOWN, "The old leader could answer a read with stale data.")                  \
+      "no leader is elected while an earlier leader has a lease", AGREE, VOTE)                     \
     X(CONSISTENT_REPORTS, "consistent-reports", "The report rule", "reports conflict",             \
-      "a node's state reports do not contradict each other", MAY_DIFFER, PEER, ENTRY_OR_VOTE, 0,   \
-      UNKNOWN, NULL)                                                                               \
+      "a node's state reports do not contradict each other", MAY_DIFFER, PEER)                     \
     /* These two rules judge single steps of a user's node that have done no harm yet. */          \
     X(ELECTION_RESTRICTION, "election-restriction", "The election restriction", "wrong vote",      \
       "a peer votes only for a candidate whose log is at least as up to date as its own", AGREE,   \
-      VOTE, ENTRY_OR_VOTE, ADDS_VOTES, UNKNOWN,                                                    \
-      "The candidate could win and overwrite a committed entry.")                                  \
+      VOTE)                                                                                        \
     X(TRUNCATION, "truncation", "The truncation rule", "wrong deletion",                           \
       "a follower deletes an acknowledged entry only if a leader's log conflicts with it", AGREE,  \
-      ENTRY, ENTRY_OR_VOTE, 0, UNKNOWN,                                                            \
-      "The leader could commit an entry that only a minority has.")                                \
+      ENTRY)                                                                                       \
     X(UNMET_EXPECTATION, "unmet-expectation", NULL, "unmet expectation",                           \
-      "an expectation of the plan was not met", MAY_DIFFER, NONE, PLAN, 0, UNKNOWN, NULL)          \
+      "an expectation of the plan was not met", MAY_DIFFER, NONE)                                  \
     X(WRITE_LOST, "write-lost", NULL, "write lost",                                                \
-      "a command that was reported as successful is not committed", MAY_DIFFER, OWN_ENTRY,         \
-      ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                                             \
+      "a command that was reported as successful is not committed", MAY_DIFFER, OWN_ENTRY)         \
     X(REQUEST_REJECTED, "request-rejected", NULL, "request rejected",                              \
-      "a peer rejected a valid request as invalid or stale", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0,   \
-      UNKNOWN, NULL)                                                                               \
+      "a peer rejected a valid request as invalid or stale", MAY_DIFFER, NONE)                     \
     X(CLIENTS_LEFT_WAITING, "clients-left-waiting", NULL, "clients left waiting",                  \
-      "clients wait for a peer that is not the leader", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0,        \
-      UNKNOWN, NULL)                                                                               \
+      "clients wait for a peer that is not the leader", MAY_DIFFER, NONE)                          \
     X(LEADER_WITHOUT_QUORUM, "leader-without-quorum", NULL, "leader without quorum",               \
       "despite check-quorum, a leader stays although it does not hear from a majority",            \
-      MAY_DIFFER, NONE, ENTRY_OR_VOTE, ADDS_LOST_QUORUM, UNKNOWN,                                  \
-      "Its clients could wait forever.")                                                           \
+      MAY_DIFFER, NONE)                                                                            \
     X(ENTRIES_NOT_SENT, "entries-not-sent", NULL, "entries not sent",                              \
-      "a leader has not sent entries that it counts as sent", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0,  \
-      UNKNOWN, NULL)                                                                               \
+      "a leader has not sent entries that it counts as sent", MAY_DIFFER, NONE)                    \
     X(BUSY_LOOP, "busy-loop", NULL, "busy loop", "a peer has nothing to do, but does not sleep",   \
-      MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                           \
+      MAY_DIFFER, NONE)                                                                            \
     X(FAILED_DISK_IGNORED, "failed-disk-ignored", NULL, "failed disk ignored",                     \
-      "a peer receives messages while it cannot write to its disk", MAY_DIFFER, NONE,              \
-      ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                                             \
+      "a peer receives messages while it cannot write to its disk", MAY_DIFFER, NONE)              \
     X(TURN_TOO_LARGE, "turn-too-large", NULL, "turn too large",                                    \
-      "a peer sent or read too many bytes in one turn", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0,        \
-      UNKNOWN, NULL)                                                                               \
+      "a peer sent or read too many bytes in one turn", MAY_DIFFER, NONE)                          \
     X(MESSAGE_TOO_LARGE, "message-too-large", NULL, "message too large",                           \
-      "a peer sent too many bytes in one message", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN,    \
-      NULL)                                                                                        \
+      "a peer sent too many bytes in one message", MAY_DIFFER, NONE)                               \
     X(TOO_MUCH_MEMORY, "too-much-memory", NULL, "too much memory",                                 \
-      "a peer keeps too many bytes of entries in memory", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0,      \
-      UNKNOWN, NULL)                                                                               \
+      "a peer keeps too many bytes of entries in memory", MAY_DIFFER, NONE)                        \
     X(JOURNAL_DIFFERS, "journal-differs", NULL, "journal differs",                                 \
-      "the real journal does not contain what was written", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0,    \
-      UNKNOWN, NULL)                                                                               \
+      "the real journal does not contain what was written", MAY_DIFFER, NONE)                      \
     X(CRASH, "crash", NULL, "node crashed",                                                        \
-      "your own node panicked, failed an assertion or exited", MAY_DIFFER, PEER, ENTRY_OR_VOTE, 0, \
-      UNKNOWN, NULL)                                                                               \
+      "your own node panicked, failed an assertion or exited", MAY_DIFFER, PEER)                   \
     X(NODE_FAILED, "node-failed", NULL, "node failed", "your own node reported a fatal error",     \
-      MAY_DIFFER, PEER, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                           \
+      MAY_DIFFER, PEER)                                                                            \
     X(PROTOCOL_ERROR, "protocol-error", NULL, "protocol error",                                    \
-      "your own node broke the protocol", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)       \
+      "your own node broke the protocol", MAY_DIFFER, NONE)                                        \
     X(MESSAGE_STORM, "message-storm", NULL, "message storm",                                       \
-      "your own nodes exchange a flood of messages without progress", MAY_DIFFER, NONE,            \
-      ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                                             \
+      "your own nodes exchange a flood of messages without progress", MAY_DIFFER, NONE)            \
     X(NOT_DETERMINISTIC, "not-deterministic", NULL, "not deterministic",                           \
-      "two runs with the same seed differ", MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)     \
+      "two runs with the same seed differ", MAY_DIFFER, NONE)                                      \
     X(INTERNAL_ERROR, "internal-error", NULL, "internal error",                                    \
-      "an internal check of Ringside failed", MAY_DIFFER, NONE, CHECK, 0, UNKNOWN, NULL)           \
+      "an internal check of Ringside failed", MAY_DIFFER, NONE)                                    \
     X(SIMULATOR_CRASHED, "simulator-crashed", NULL, "simulator crashed", "the simulator crashed",  \
-      MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                           \
+      MAY_DIFFER, NONE)                                                                            \
     X(SIMULATOR_HUNG, "simulator-hung", NULL, "simulator hung", "the simulator made no progress",  \
-      MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                           \
+      MAY_DIFFER, NONE)                                                                            \
     X(TEST_FAILED, "test-failed", NULL, "test failed", "one of the course's own tests failed",     \
-      MAY_DIFFER, NONE, PLAN, 0, UNKNOWN, NULL)                                                    \
+      MAY_DIFFER, NONE)                                                                            \
     X(DATA_RACE, "data-race", NULL, "data race",                                                   \
       "two goroutines use the same memory without synchronization, and one of them writes",        \
-      MAY_DIFFER, NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)
+      MAY_DIFFER, NONE)
 #define FAILURE_ENUM(kind, ...) FAILURE_##kind,
 enum failure_kind { FAILURE_NONE, FAILURE_LIST(FAILURE_ENUM) FAILURE_KIND_COUNT };
 #undef FAILURE_ENUM
@@ -224,10 +151,6 @@ const char *failure_title(enum failure_kind kind);
 const char *failure_text(enum failure_kind kind);
 enum failure_logs failure_logs(enum failure_kind kind);
 enum failure_subject failure_subject(enum failure_kind kind);
-enum failure_chain failure_chain(enum failure_kind kind);
-const char *failure_risk(enum failure_kind kind); /* may be NULL */
-/* Return true if the kind's row has any of these bits of enum chain_addition. */
-bool failure_adds(enum failure_kind kind, uint32_t additions);
 /* Return true if the kind is a broken rule, and so has a `rule_name`. */
 bool failure_is_rule(enum failure_kind kind);
 /* Return true if a plan or one of the course's tests has failed, which need not concern safety. */

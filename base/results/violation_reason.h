@@ -5,7 +5,7 @@
 #define BASE_RESULTS_VIOLATION_REASON_H
 
 /* X(REASON, KIND, mistake): the ways in which a run can fail, each with the rule that it breaks.
- * `mistake` is like that column of FAILURE_LIST, or USUAL if the rule's own applies. The text of a
+ * `mistake` is like that of struct chain_outline, or USUAL if the rule's own applies. The text of a
  * reason in base/words/violation_words.c shows which members of struct violation it uses. */
 #define VIOLATION_LIST(X)                                                                          \
     X(TWO_WINNERS, ELECTION_SAFETY, USUAL)                                                         \

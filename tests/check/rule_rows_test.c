@@ -5,6 +5,7 @@
 #include "base/words/violation_words.h"
 #include "check/coverage.h"
 #include "replay/explain/causal_chain/chain_cause.h"
+#include "replay/explain/causal_chain/chain_outline.h"
 #include "tests/harness/group.h"
 
 #include <string.h>
@@ -36,8 +37,8 @@ static void check_texts(enum failure_kind kind)
     assert_string_not_equal(failure_title(kind), "");
     assert_string_not_equal(failure_text(kind), "");
 
-    if (failure_risk(kind) == NULL && !exceptions[kind].has_no_risk)
-        fail_msg("the row of %s must say what harm could follow", failure_name(kind));
+    if (chain_outline(kind).risk == NULL && !exceptions[kind].has_no_risk)
+        fail_msg("the outline of %s must say what harm could follow", failure_name(kind));
 }
 
 static void check_reasons(enum failure_kind kind)

@@ -6,6 +6,7 @@
 #include "base/events/state_member.h"
 #include "base/text.h"
 #include "replay/explain/causal_chain/chain_cause_internal.h"
+#include "replay/explain/causal_chain/chain_outline.h"
 #include "replay/explain/causal_chain/chain_reasons.h"
 #include "replay/explain/explanation.h"
 #include "replay/model/counted_vote.h"
@@ -477,19 +478,14 @@ const struct raft_rule *chain_check_stop(const struct recording *recording,
 
 const struct raft_rule *chain_violated_rule(const struct violation *violation)
 {
-    enum { MUST_UNKNOWN = MUST_COUNT, MUST_USUAL };
-#define RULE_MISTAKE(kind, name, rule_name, title, text, logs, subject, chain, additions, mistake, \
-                     risk)                                                                         \
-    MUST_##mistake,
+    enum { MUST_USUAL = MUST_UNKNOWN + 1 };
 #define REASON_MISTAKE(reason, kind, mistake) MUST_##mistake,
-    static const uint8_t of_rules[] = { MUST_UNKNOWN, FAILURE_LIST(RULE_MISTAKE) };
     static const uint8_t of_reasons[] = { MUST_UNKNOWN, VIOLATION_LIST(REASON_MISTAKE) };
 #undef REASON_MISTAKE
-#undef RULE_MISTAKE
     if (violation->reason >= VIOLATION_REASON_COUNT) return NULL; /* files are untrusted */
 
-    uint8_t mistake = of_reasons[violation->reason];
-    if (mistake == MUST_USUAL) mistake = of_rules[violation_kind(violation)];
+    uint32_t mistake = of_reasons[violation->reason];
+    if (mistake == MUST_USUAL) mistake = chain_outline(violation_kind(violation)).mistake;
     return mistake < MUST_COUNT ? &raft_rules[mistake] : NULL;
 }
 
@@ -498,5 +494,5 @@ const char *chain_risk(const struct violation *violation)
     enum failure_kind kind = violation_kind(violation);
     if (kind == FAILURE_STORE_FIRST && violation_index(violation) != 0)
         return "A leader could commit an entry that is not on this peer's disk.";
-    return failure_risk(kind);
+    return chain_outline(kind).risk;
 }

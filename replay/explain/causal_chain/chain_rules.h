@@ -64,7 +64,8 @@ enum {
     MUST_KEEP_PROMISE,
     MUST_GIVE_UP_LEASE,
     MUST_BOUND_DRIFT,
-    MUST_COUNT
+    MUST_COUNT,
+    MUST_UNKNOWN = MUST_COUNT /* for tables: no single duty fits */
 };
 
 /* Both texts cite the paper or the thesis. */

@@ -4,6 +4,7 @@
 
 #include "base/words/trace_text.h"
 #include "fault/command_event.h"
+#include "replay/explain/causal_chain/chain_outline.h"
 #include "replay/explain/causal_chain/chain_search_internal.h"
 #include "replay/model/counted_vote.h"
 #include "replay/model/replay.h"
@@ -18,15 +19,15 @@ static bool is_named(const uint64_t numbers[NAMED_MAX], uint64_t number)
     return false;
 }
 
-static enum failure_chain chain_kind(const struct search *search)
+static enum chain_kind chain_kind(const struct search *search)
 {
-    return failure_chain(violation_kind(search->violation));
+    return chain_outline(violation_kind(search->violation)).kind;
 }
 
 /* Return true if the row of the broken rule asks for any of these further events. */
 static bool adds(const struct search *search, uint32_t additions)
 {
-    return failure_adds(violation_kind(search->violation), additions);
+    return chain_adds(violation_kind(search->violation), additions);
 }
 
 /* For each of the `followers`, add the last reply before position `at` that tells `leader` that
@@ -219,8 +220,8 @@ static void search_recording(struct search *search)
         if (event.kind == TRACE_VOTE_COUNTED) add_vote(search, at, &event);
 
         enum failure_kind ignored = trace_ignored_rule(&event);
-        if (failure_adds(ignored, ADDS_ELECTION_IF_IGNORED)) add_election(search, at);
-        if (failure_adds(ignored, ADDS_APPENDS_IF_IGNORED)) add_last_appends(search, at);
+        if (chain_adds(ignored, ADDS_ELECTION_IF_IGNORED)) add_election(search, at);
+        if (chain_adds(ignored, ADDS_APPENDS_IF_IGNORED)) add_last_appends(search, at);
 
         /* if no leader asked for the deletion, the peer's own change of role caused it */
         if (event.kind == TRACE_TRUNCATED &&
@@ -365,7 +366,7 @@ static void search_ignored_rule(struct search *search, const struct causal_chain
         if (event.kind == TRACE_ON_DISK && event.extra != 0)
             search_add_last(search, at, chain->ignored_at, TRACE_SENT, event.self, 0);
 
-        if (failure_adds(chain->ignored, ADDS_ACK) && event.kind == TRACE_RECEIVED &&
+        if (chain_adds(chain->ignored, ADDS_ACK) && event.kind == TRACE_RECEIVED &&
             message_event_decode(&event, &reply) && reply.kind == MESSAGE_SNAPSHOT_REPLY) {
             search_add(search, at);
             search_add_last(search, 0, at, TRACE_SNAPSHOT_SENDING, reply.to, reply.from);

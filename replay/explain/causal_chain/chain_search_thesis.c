@@ -3,6 +3,8 @@
  * and its moment are known, so each search starts from that moment. */
 #include "replay/explain/causal_chain/chain_search_internal.h"
 
+#include "replay/explain/causal_chain/chain_outline.h"
+
 typedef bool event_filter(const struct trace_event *event);
 
 /* Add and get the last matching event of peer `self` (0: any peer) before position `at`. Return its
@@ -86,11 +88,11 @@ void search_thesis_rule(struct search *search, enum failure_kind rule, uint64_t 
 {
     bool has_leases =
         recording_get_header(search->recording)->settings.features.reads == READS_LEASE;
-    bool needs_lease = failure_adds(rule, ADDS_LEASE | (has_leases ? ADDS_LEASE_IF_USED : 0));
+    bool needs_lease = chain_adds(rule, ADDS_LEASE | (has_leases ? ADDS_LEASE_IF_USED : 0));
 
-    if (failure_adds(rule, ADDS_CONFIGURATIONS)) search_configuration(search, at, peer);
-    if (failure_adds(rule, ADDS_LOST_QUORUM)) search_lost_quorum(search, at);
+    if (chain_adds(rule, ADDS_CONFIGURATIONS)) search_configuration(search, at, peer);
+    if (chain_adds(rule, ADDS_LOST_QUORUM)) search_lost_quorum(search, at);
     if (needs_lease) search_lease(search, at);
-    if (failure_adds(rule, ADDS_READ_ROUND))
+    if (chain_adds(rule, ADDS_READ_ROUND))
         search_add_last(search, 0, at, TRACE_READS_CONFIRMED, peer, 0);
 }

@@ -19,7 +19,7 @@ static bool is_own_raft(const struct recording *recording)
 /* Return the position of the event that marks the failure, or 0 if it is missing. */
 static uint64_t find_end(const struct recording *recording, const struct violation *violation)
 {
-    bool is_plan = failure_chain(violation_kind(violation)) == CHAIN_OF_PLAN;
+    bool is_plan = failure_is_unmet(violation_kind(violation));
     uint64_t end = recording_find(recording, recording_first(recording), false,
                                   is_plan ? FIND_PLAN_FAILED : FIND_UNSAFE);
     struct trace_event event;
