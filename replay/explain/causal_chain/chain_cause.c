@@ -9,6 +9,7 @@
 #include "replay/explain/causal_chain/chain_outline.h"
 #include "replay/explain/causal_chain/chain_reasons.h"
 #include "replay/explain/explanation.h"
+#include "replay/model/client_operations.h"
 #include "replay/model/counted_vote.h"
 #include "replay/model/entries.h"
 #include "replay/model/replay.h"
@@ -16,7 +17,6 @@
 #include "replay/model/summary/summary.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* ---- facts ---- */
 
@@ -333,19 +333,18 @@ static bool answers_alone(const struct suspect *now)
     return false;
 }
 
-/* Return true if `entry` has the write that `answer` confirms. */
-static bool is_answered_write(const struct preview_entry *entry, const struct trace_event *answer)
+/* Return the entry that the clients' record has for an operation, or { 0 } if it has none. */
+static struct entry_id entry_of_operation(const struct recording *recording, uint32_t number)
 {
-    struct operation_event write = operation_event_decode(answer);
-    if (write.op == OPERATION_GET || !preview_is(entry, write.op)) return false;
+    size_t count;
+    struct recorded_operation *list = client_operations_list(recording, &count);
 
-    char arguments[sizeof(entry->text)];
-    struct out out = { arguments, sizeof(arguments), 0 };
-    out_add(&out, "%s", write.key);
-    if (write.op == OPERATION_CAS) out_add(&out, " %s", write.expected);
-    if (write.op != OPERATION_DEL) out_add(&out, " %s", write.value);
+    struct entry_id entry = { 0 };
+    for (size_t i = 0; i < count; i++)
+        if (list[i].operation.bar.call.extra == number) entry = list[i].operation.entry.id;
 
-    return strcmp(entry->text + entry->key_at, arguments) == 0;
+    free(list);
+    return entry;
 }
 
 /* Check a wrong answer of the newest leader: it may have applied the write that it misses. */
@@ -357,6 +356,7 @@ static const struct raft_rule *check_data(const struct suspect *now)
     struct trace_event event = { 0 };
     struct suspect call = *now;
     if (write == NULL || now->chain->ignored != FAILURE_NONE) return NULL;
+    if (operation_event_decode(write).op == OPERATION_GET) return NULL;
 
     while (event.kind != TRACE_CALLED || event.extra != read->extra)
         if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
@@ -365,18 +365,23 @@ static const struct raft_rule *check_data(const struct suspect *now)
     /* the read has gone through the log, so the peer has applied all earlier entries */
     if (suspect_find_last(now, TRACE_PROPOSED, read->self, 0, &event) <= call.position) return NULL;
 
-    uint64_t index = now->state->peer[read->self].page.commit_index;
-    for (uint64_t term; (term = state_term_at(now->state, read->self, index)) != 0; index--) {
-        const struct preview_entry *entry =
-            entries_find(recording_texts(now->recording), read->self, index, term);
-        if (!is_answered_write(entry, write)) continue;
+    struct entry_id entry = entry_of_operation(now->recording, write->extra);
+    if (entry.index == 0) return NULL;
 
-        out_add(now->out, "peer %u has committed entry %llu (", read->self, U(index));
-        explanation_command(now->out, entry);
-        out_add(now->out, "), but its data lacks that write");
-        return &raft_rules[MUST_APPLY_ALL];
+    bool is_in_log = state_term_at(now->state, read->self, entry.index) == entry.term;
+    bool is_committed = entry.index <= now->state->peer[read->self].page.commit_index;
+    if (!is_in_log || !is_committed) return NULL;
+
+    out_add(now->out, "peer %u has committed entry %llu", read->self, U(entry.index));
+    const struct preview_entry *command =
+        entries_find(recording_texts(now->recording), read->self, entry.index, entry.term);
+    if (command != NULL) {
+        out_add(now->out, " (");
+        explanation_command(now->out, command);
+        out_add(now->out, ")");
     }
-    return NULL;
+    out_add(now->out, ", but its data lacks that write");
+    return &raft_rules[MUST_APPLY_ALL];
 }
 
 static const struct raft_rule *check_read(const struct suspect *now)

@@ -389,6 +389,22 @@ static void steps_say_why_each_event_matters(void **state)
     }
 }
 
+/* Events and entries shorten a long value differently, so texts cannot connect the two. */
+static void entry_of_a_missed_write_is_found_despite_a_long_value(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\n"
+                                              "put x a-value-that-no-event-has-room-for\n"
+                                              "wait 300ms\n"
+                                              "kill leader\n"
+                                              "get x\n");
+    const char *path = sandbox_path("a.rec");
+
+    RUN("sim", "--no-shrink", "--bug", "followers-do-not-apply", "--record", path, plan);
+    assert_steps(path, (const char *[]){ "has committed entry 2 (x=a-value",
+                                         "but its data lacks that write", NULL });
+}
+
 static void harm_shows_the_restart_that_loses_a_vote(void **state)
 {
     UNUSED(state);
@@ -614,6 +630,7 @@ int main(void)
         IN_SANDBOX_FAILED(chain_blames_no_request_for_a_rollback),
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
+        IN_SANDBOX_FAILED(entry_of_a_missed_write_is_found_despite_a_long_value),
         IN_SANDBOX_FAILED(harm_shows_the_restart_that_loses_a_vote),
         IN_SANDBOX_FAILED(long_story_opens_with_its_summary_and_merges_steps),
         IN_SANDBOX_FAILED(screens_name_the_rule_and_both_leaders),
