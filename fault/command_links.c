@@ -3,12 +3,78 @@
 
 #include <string.h>
 
+/* Which links a command affects, in terms of its groups of peers. */
+enum link_scope {
+    NO_LINKS,
+    FROM_AND_TO_GROUP, /* each link that has an end in group[0], as in `isolate 1` */
+    FIRST_TO_SECOND,   /* from group[0] to group[1], as in `cut 1 > 2` */
+    BETWEEN_GROUPS     /* both directions between any two groups, as in `partition 1 | 2 | 3` */
+};
+
 /* A command with its groups resolved to peer numbers. */
 struct link_change {
     const struct command *command;
+    enum link_scope scope;
     peer_set group[GROUPS_MAX];
     uint32_t groups;
 };
+
+/* There is no default, so that the compiler asks for the links of a new verb. */
+static enum link_scope scope_of(const struct command *command)
+{
+    switch (command->verb) {
+    case VERB_CUT: return FIRST_TO_SECOND;
+    case VERB_ISOLATE: return FROM_AND_TO_GROUP;
+    case VERB_PARTITION: return BETWEEN_GROUPS;
+
+    case VERB_HEAL:
+    case VERB_DROP:
+    case VERB_DELAY:
+    case VERB_DUP:
+    case VERB_REORDER:
+    case VERB_CORRUPT:
+    case VERB_BANDWIDTH:
+    case VERB_UNRELIABLE: return command->groups == 2 ? FIRST_TO_SECOND : FROM_AND_TO_GROUP;
+
+    case VERB_KILL:
+    case VERB_POWER_CUT:
+    case VERB_RESTART:
+    case VERB_PAUSE:
+    case VERB_RESUME:
+    case VERB_TIMEOUT_NOW:
+    case VERB_SNAPSHOT:
+    case VERB_SLOW_DISK:
+    case VERB_FAIL_DISK:
+    case VERB_CORRUPT_DISK:
+    case VERB_WIPE_DISK:
+    case VERB_SKEW:
+    case VERB_RATE:
+    case VERB_STEP:
+    case VERB_HOLD:
+    case VERB_DELIVER:
+    case VERB_KEEP:
+    case VERB_HEARTBEAT:
+    case VERB_ADD:
+    case VERB_PROMOTE:
+    case VERB_DEMOTE:
+    case VERB_REMOVE:
+    case VERB_VOTERS:
+    case VERB_TRANSFER:
+    case VERB_PROPOSE:
+    case VERB_PUT:
+    case VERB_GET:
+    case VERB_DEL:
+    case VERB_APPEND:
+    case VERB_CAS:
+    case VERB_LOAD:
+    case VERB_ELECTABLE:
+    case VERB_CRASH_POINTS:
+    case VERB_COUNT: break;
+    }
+
+    CHECK(!verb_has(command->verb, DISTURBS_NETWORK));
+    return NO_LINKS;
+}
 
 /* Return the first group that contains `id`, or `groups` if there is none. */
 static uint32_t group_of(const struct link_change *change, uint32_t id)
@@ -18,16 +84,29 @@ static uint32_t group_of(const struct link_change *change, uint32_t id)
     return i;
 }
 
+static bool are_in_different_groups(const struct link_change *change, uint32_t from, uint32_t to)
+{
+    uint32_t from_group = group_of(change, from), to_group = group_of(change, to);
+    bool are_both_named = from_group < change->groups && to_group < change->groups;
+    return are_both_named && from_group != to_group;
+}
+
+/* A link of the clients counts only if the group names `clients`. */
+static bool has_end_in(peer_set group, uint32_t from, uint32_t to)
+{
+    if (from == LINK_CLIENTS || to == LINK_CLIENTS) return peer_in(group, LINK_CLIENTS);
+    return peer_in(group, from) || peer_in(group, to);
+}
+
 static bool affects_link(const struct link_change *change, uint32_t from, uint32_t to)
 {
-    if (change->command->verb == VERB_PARTITION) {
-        uint32_t from_group = group_of(change, from), to_group = group_of(change, to);
-        return from_group != to_group && from_group < change->groups && to_group < change->groups;
+    switch (change->scope) {
+    case FROM_AND_TO_GROUP: return has_end_in(change->group[0], from, to);
+    case FIRST_TO_SECOND: return peer_in(change->group[0], from) && peer_in(change->group[1], to);
+    case BETWEEN_GROUPS: return are_in_different_groups(change, from, to);
+    case NO_LINKS: break;
     }
-    if (change->groups == 2)
-        return peer_in(change->group[0], from) && peer_in(change->group[1], to);
-    if (from == LINK_CLIENTS || to == LINK_CLIENTS) return peer_in(change->group[0], LINK_CLIENTS);
-    return peer_in(change->group[0], from) || peer_in(change->group[0], to);
+    return false;
 }
 
 /* Return true if the command sets the general loss, or else the general delay. */
@@ -91,10 +170,11 @@ uint32_t command_apply_links(const struct command *command, const struct cluster
                              struct rng *rng, struct link_table *table)
 {
     struct link_change change = { .command = command,
+                                  .scope = scope_of(command),
                                   .groups = MIN_OF(command->groups, GROUPS_MAX) };
     uint32_t changed = 0;
     CHECK(view->slots <= PEER_MAX);
-    if (!verb_has(command->verb, DISTURBS_NETWORK) && command->verb != VERB_HEAL) return 0;
+    if (change.scope == NO_LINKS) return 0;
 
     bool is_cut = verb_cuts_links(command->verb);
     selector_resolve_groups(command->group, change.groups, view, rng, change.group);
@@ -124,6 +204,7 @@ err_t command_check_room(const struct command *command, uint32_t slots,
     if (kind_faults_count(&command->rule.of_kinds) == 0) return ERR_OK;
 
     struct link_change change = { command,
+                                  scope_of(command),
                                   { command->group[0].peers, command->group[1].peers },
                                   command->groups };
     for (uint32_t from = 1; from <= slots; from++)
