@@ -285,7 +285,8 @@ static void killed_under_load(struct scene *scene)
     for (int round = 0; round < ROUNDS; round++) {
         put_some(scene, 20);
         uint32_t first = wait_leader(scene, 0), second = other_than(first, first);
-        control_do(scene->control, round % 2 == 0 ? "kill %u" : "kill %u 5", first);
+        bool kills_two = round % 2 == 1 && first != 5;
+        control_do(scene->control, kills_two ? "kill %u 5" : "kill %u", first);
         put_some(scene, 20);
         if (alive(scene, second)) /* at least two of the five peers are still running */
             control_do(scene->control, "kill %u", second);
