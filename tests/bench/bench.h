@@ -67,6 +67,8 @@ extern const size_t bench_count;
 /* bench_lower_bounds.c */
 err_t bench_ring(const struct bench *bench, struct figures *figures);
 err_t bench_request(const struct bench *bench, struct figures *figures);
+/* Measure round trips of `bytes` (1..1023) through two pipes, on any CPUs. */
+err_t bench_pipe_trip(const struct bench *bench, struct figures *figures);
 /* Measure requests through a pipe to BENCH_NODE and back. */
 err_t bench_pipe(const struct bench *bench, struct figures *figures);
 /* Measure ticks through a pipe to BENCH_IDLE_NODE and back. */

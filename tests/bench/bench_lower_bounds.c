@@ -67,25 +67,18 @@ static err_t ask_node(void *context)
     size_t length = 0;
     while (length == 0 || reply[length - 1] != '\n') {
         ssize_t got = read(node->from[0], reply + length, sizeof(reply) - length);
-        if (got <= 0) return err_set(ERR_SYSTEM, "the node (GNU sed or perl) does not reply");
+        if (got <= 0) return err_set(ERR_SYSTEM, "`%.20s` does not reply", node->command);
         length += (size_t)got;
     }
     return ERR_OK;
 }
 
-/* Measure round trips to a node, with both processes on one CPU. On two CPUs, each line would have
- * to wake the other CPU, which can take longer than the node's work. Ringside avoids that cost: in
- * virtual time it also uses one CPU, and in real time it keeps the CPUs awake (shm/doorbell.h). */
-static err_t measure_node(const char *command, const char *request, struct figures *figures)
+static err_t measure_round_trips(const char *command, const char *request, struct figures *figures)
 {
     struct bare_node node = { .command = command, .request = request };
     if (pipe2(node.to, O_CLOEXEC) != 0 || pipe2(node.from, O_CLOEXEC) != 0)
         /* the first pipe may leak, but the program is about to exit */
         return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
-
-    struct cpu_pin pin;
-    cpu_pin_open(&pin);
-    cpu_pin_update(&pin); /* the node inherits this CPU */
 
     pid_t pid;
     err_t err = process_start("ringside-bench", run_node, &node, &pid);
@@ -93,11 +86,34 @@ static err_t measure_node(const char *command, const char *request, struct figur
     if (err == ERR_OK) err = measure(ask_node, &node, RUN_NS, figures);
 
     process_kill(&pid);
-    cpu_pin_close(&pin);
     close(node.to[0]); /* open until now, so that a node that has exited causes no SIGPIPE */
     close(node.to[1]);
     close(node.from[0]);
     return err;
+}
+
+/* Measure round trips to a node, with both processes on one CPU. On two CPUs, each line would have
+ * to wake the other CPU, which can take longer than the node's work. Ringside avoids that cost: in
+ * virtual time it also uses one CPU, and in real time it keeps the CPUs awake (shm/doorbell.h). */
+static err_t measure_node(const char *command, const char *request, struct figures *figures)
+{
+    struct cpu_pin pin;
+    cpu_pin_open(&pin);
+    cpu_pin_update(&pin); /* the node inherits this CPU */
+
+    err_t err = measure_round_trips(command, request, figures);
+    cpu_pin_close(&pin);
+    return err;
+}
+
+err_t bench_pipe_trip(const struct bench *bench, struct figures *figures)
+{
+    char line[1024] = "";
+    CHECK(bench->bytes < sizeof(line));
+    memset(line, 'v', bench->bytes);
+    line[bench->bytes - 1] = '\n';
+
+    return measure_round_trips("exec cat", line, figures);
 }
 
 err_t bench_pipe(const struct bench *bench, struct figures *figures)

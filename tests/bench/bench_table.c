@@ -61,6 +61,8 @@ const struct bench benches[] = {
       bench_lease, COMMITS(3, 1, SURVIVES_CRASH), .reference = "round-trip" },
 
     { "ring", "one-way messages through one ring", bench_ring, .bytes = 64 },
+    { "pipe-trip", "like `round-trip`, but through two pipes",
+      bench_pipe_trip, .bytes = 64, .outstanding = 1, .reference = "round-trip" },
     { "core", "Raft's core alone: 3 peers in one process, 64 proposals per round",
       bench_core, .peers = 3, .outstanding = 64 },
     { "node", "the same request as in `pipe`, through a cluster whose only node runs `sed`",
