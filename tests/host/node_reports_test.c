@@ -512,6 +512,8 @@ static void changes_reach_only_nodes_that_declare_them(void **state)
 {
     UNUSED(state);
     static const char *const modes[] = { "sim", "run" };
+    static const char *const reasons[] = { "`voters 2` needs a program that declares membership",
+                                           "does not support `voters 2`" };
     const char *plan =
         sandbox_file("plan", "cluster 3 voters 2\nadd 2 on 1 expect refusal is-member\nadd 3 on 1\n"
                              "transfer 2 on 1\n");
@@ -526,7 +528,7 @@ static void changes_reach_only_nodes_that_declare_them(void **state)
         assert_contains(RUN(modes[i], "--node", limited, plan).err, "do not declare `transfers`");
 
         struct output refused = RUN(modes[i], "--node", fixed, plan);
-        const char *reason = "does not support `voters 2`";
+        const char *reason = reasons[i];
         assert_int_not_equal(refused.code, EXIT_OK);
         if (strstr(refused.err, reason) == NULL) assert_contains(refused.out, reason);
     }
