@@ -270,15 +270,17 @@ static void documents_list_every_invariant_and_failure(void **state)
     free(verdicts);
 }
 
-/* Every link between documents points to an existing file that `make install` copies. */
+/* Every link between documents points to an existing file that `make install` copies. The two pages
+ * that explain the code may also link to its files. */
 static void links_between_documents_work(void **state)
 {
     UNUSED(state);
     assert_int_equal(system("cd docs && for file in ../*.md *.md; do"
+                            " allowed='^([^/]*[.]md|LICENSE|docs|examples|host/go|plans)(/|$)';"
+                            " case $file in code.md | shared-memory.md) allowed='^[a-zA-Z]';; esac;"
                             " for link in $(grep -o '](\\([^)#:]*\\)[#)]' $file | tr -d '](#)'); do"
                             "  realpath -e --relative-to=.. $(dirname $file)/$link |"
-                            "  grep -Eq '^([^/]*[.]md|LICENSE|docs|examples|host/go|plans)(/|$)' ||"
-                            "  { echo $file: $link; exit 1; };"
+                            "  grep -Eq \"$allowed\" || { echo $file: $link; exit 1; };"
                             " done || exit 1; done"),
                      0);
 }
