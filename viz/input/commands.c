@@ -252,6 +252,14 @@ static bool explain_mere_timeout(struct out *out, const struct command_reply *re
 {
     bool are_voters = (reply->peers & ~state_voters(cluster, PEER_NONE)) == 0;
     if (reply->verb != VERB_TIMEOUT_NOW || reply->peers == 0) return false;
+
+    /* only the clock has jumped so far, and a user's program may not react */
+    if (program_has(cluster->program, RUNS_PROGRAM)) {
+        out_add(out, "The clock has jumped ahead. ");
+        summary_name_peers(out, reply->peers);
+        out_add(out, " should now time out.");
+        return true;
+    }
     if (are_voters && !cluster->features.pre_vote) return false;
 
     summary_name_peers(out, reply->peers);

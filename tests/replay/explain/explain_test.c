@@ -490,6 +490,24 @@ static void replies_describe_the_effect(void **state)
     free(model);
 }
 
+static void timeout_of_a_node_does_not_claim_an_election(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    model->cluster.program = PROGRAM_NODE;
+    struct view *view = new_view(model, true);
+    struct command_reply reply = { COMMAND_EXECUTED, VERB_TIMEOUT_NOW, .peers = 1 << 2 };
+    struct viz_options options = { .send = take, .receive = reply_as_given, .context = &reply };
+
+    type_keys(view, model, ":timeout 2\n");
+    commands_send(view, model, &options);
+    commands_show_replies(view, model, &options);
+    assert_non_null(wcsstr(view->message, L"Peer 2 should now time out."));
+
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -508,6 +526,7 @@ int main(void)
         cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_explanation),
         cmocka_unit_test(replies_describe_the_effect),
+        cmocka_unit_test(timeout_of_a_node_does_not_claim_an_election),
     };
     frames_open();
     int failed = cmocka_run_group_tests_name("explanations", tests, NULL, NULL);
