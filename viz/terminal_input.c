@@ -19,11 +19,14 @@ enum { ESC = '\033' };
 void terminal_ask_background(struct terminal_input *input)
 {
     /* COLORFGBG ends with the background's number: 0 is black, 7 light gray and 15 white */
-    const char *colors = getenv("COLORFGBG"), *last = colors != NULL ? strrchr(colors, ';') : NULL;
-    input->background = BACKGROUND_UNKNOWN;
-    if (last != NULL && strcmp(last, ";0") == 0) input->background = BACKGROUND_DARK;
-    if (last != NULL && (strcmp(last, ";7") == 0 || strcmp(last, ";15") == 0))
-        input->background = BACKGROUND_LIGHT;
+    const char *colors = getenv("COLORFGBG");
+    const char *last = colors != NULL ? strrchr(colors, ';') : NULL;
+    bool is_dark = last != NULL && strcmp(last, ";0") == 0;
+    bool is_light = last != NULL && (strcmp(last, ";7") == 0 || strcmp(last, ";15") == 0);
+
+    if (is_dark) input->background = BACKGROUND_DARK;
+    else if (is_light) input->background = BACKGROUND_LIGHT;
+    else input->background = BACKGROUND_UNKNOWN;
 
     input->query_ns = real_now_ns();
     fputs("\033]11;?\033\\\033[c", stdout);
@@ -43,47 +46,88 @@ bool terminal_reply_is_due(const struct terminal_input *input)
 /* Parse a reply such as "]11;rgb:ffff/ffff/dddd". Each component has 1 to 4 digits. */
 static void parse_background(struct terminal_input *input)
 {
-    static const double weights[] = { 0.299, 0.587, 0.114 };
     char digits[3][5];
+    int components =
+        sscanf(input->sequence, "]11;%*[rgba]:%4[0-9a-fA-F]/%4[0-9a-fA-F]/%4[0-9a-fA-F]", digits[0],
+               digits[1], digits[2]);
+    if (components != 3) return;
+
+    /* how bright red, green and blue look to the eye (ITU-R BT.601) */
+    static const double weights[] = { 0.299, 0.587, 0.114 };
     double brightness = 0;
-    if (sscanf(input->sequence, "]11;%*[rgba]:%4[0-9a-fA-F]/%4[0-9a-fA-F]/%4[0-9a-fA-F]", digits[0],
-               digits[1], digits[2]) != 3)
-        return;
-    for (size_t i = 0; i < COUNT(weights); i++)
-        brightness +=
-            weights[i] * (double)strtoul(digits[i], NULL, 16) / ((1u << 4 * strlen(digits[i])) - 1);
+    for (size_t i = 0; i < COUNT(weights); i++) {
+        unsigned maximum = (1u << 4 * strlen(digits[i])) - 1;
+        brightness += weights[i] * (double)strtoul(digits[i], NULL, 16) / maximum;
+    }
+
     input->background = brightness > 0.5 ? BACKGROUND_LIGHT : BACKGROUND_DARK;
+}
+
+/* Return true if the characters after Esc begin the reply with the color. */
+static bool is_color_reply(const struct terminal_input *input)
+{
+    return input->length > 0 && input->sequence[0] == ']';
+}
+
+/* Return true if the last character was an Esc that the user may have pressed. */
+static bool is_after_esc_key(const struct terminal_input *input)
+{
+    return input->in_sequence && input->length == 0 && input->may_be_key;
+}
+
+/* Return true if `c` belongs to the current sequence, and does not end it. */
+static bool continues_sequence(const struct terminal_input *input, wint_t c)
+{
+    if (input->length == 0) {
+        bool begins_function_key = c == 'O' && input->may_be_key;
+        return c == '[' || c == ']' || begins_function_key;
+    }
+
+    if (is_color_reply(input)) {
+        bool is_ascii = c > 0 && c < 128;
+        return is_ascii && strchr("0123456789abcdefABCDEFrg;:/#", (int)c) != NULL;
+    }
+
+    return c >= ' ' && c < '@'; /* the parameter and intermediate bytes of ECMA-48 */
 }
 
 /* Add a character to the current sequence. Return false if it cannot be a part of it. */
 static bool add_character(struct terminal_input *input, wint_t c)
 {
-    bool is_first = input->length == 0, is_color = !is_first && input->sequence[0] == ']';
-    if (is_first) input->in_sequence = c == '[' || c == ']' || (c == 'O' && input->may_be_key);
-    else if (is_color)
-        input->in_sequence =
-            c > 0 && c < 128 && strchr("0123456789abcdefABCDEFrg;:/#", (int)c) != NULL;
-    else input->in_sequence = c >= ' ' && c < '@';
+    input->in_sequence = continues_sequence(input, c);
     if (input->in_sequence) {
         if (input->length + 1 < sizeof(input->sequence)) input->sequence[input->length++] = (char)c;
         input->sequence[input->length] = '\0';
         return true;
     }
+
     /* skip Alt+key, and the end of a reply */
-    if (is_first) return input->may_be_key || (input->ends_color && c == '\\');
-    if (is_color) parse_background(input);
-    else if (c == '~' && strcmp(input->sequence, PASTE_OPENING) == 0)
-        input->paste = (struct paste){ .is_open = true };
-    else if (input->sequence[1] == '?' && c == 'c') input->query_ns = 0;
-    return is_color ? c == '\a' : c >= '@' && c <= '~';
+    if (input->length == 0) {
+        bool ends_reply = input->ends_color && c == '\\';
+        return input->may_be_key || ends_reply;
+    }
+
+    if (is_color_reply(input)) {
+        parse_background(input);
+        return c == '\a';
+    }
+
+    bool opens_paste = c == '~' && strcmp(input->sequence, PASTE_OPENING) == 0;
+    bool ends_attributes = input->sequence[1] == '?' && c == 'c';
+    if (opens_paste) input->paste = (struct paste){ .is_open = true };
+    else if (ends_attributes) input->query_ns = 0;
+
+    return c >= '@' && c <= '~'; /* the final bytes of ECMA-48 */
 }
 
 /* Begin a sequence. Return true if the previous character was the Esc key. */
 static bool begin_sequence(struct terminal_input *input)
 {
-    bool follows_key = input->in_sequence && input->length == 0 && input->may_be_key;
-    input->ends_color = input->in_sequence && input->length > 0 && input->sequence[0] == ']';
+    bool follows_key = is_after_esc_key(input);
+
+    input->ends_color = input->in_sequence && is_color_reply(input);
     if (input->ends_color) parse_background(input);
+
     input->in_sequence = true;
     input->may_be_key = !input->ends_color;
     input->length = 0;
@@ -94,13 +138,15 @@ static bool begin_sequence(struct terminal_input *input)
  * true if the last character was the Esc key. */
 static bool pause_sequence(struct terminal_input *input)
 {
-    bool is_key = input->in_sequence && input->length == 0 && input->may_be_key;
-    bool is_reply = input->length > 1 && (input->sequence[0] == ']' || input->sequence[1] == '?');
+    bool is_key = is_after_esc_key(input);
+
+    bool is_reply = input->length > 1 && (is_color_reply(input) || input->sequence[1] == '?');
     bool may_be_reply = input->length <= 1 && is_query_newer(input, REPLY_LATE_NS);
     bool may_be_paste =
         input->length > 1 && strncmp(input->sequence, PASTE_OPENING, input->length) == 0;
-    if (!is_reply && !may_be_reply && !may_be_paste && !input->ends_color)
-        input->in_sequence = false;
+    bool may_continue = is_reply || may_be_reply || may_be_paste || input->ends_color;
+    if (!may_continue) input->in_sequence = false;
+
     input->may_be_key = false;
     return is_key;
 }
@@ -108,14 +154,19 @@ static bool pause_sequence(struct terminal_input *input)
 /* Add a pasted character. Return true if it completes the closing bracket (TI3). */
 static bool add_to_paste(struct paste *paste, wchar_t c)
 {
-    paste->closing = c == PASTE_CLOSING[paste->closing] ? paste->closing + 1 : c == ESC;
+    if (c == PASTE_CLOSING[paste->closing]) paste->closing++;
+    else paste->closing = c == ESC ? 1 : 0; /* the bracket may begin anew */
+
     paste->is_open = PASTE_CLOSING[paste->closing] != L'\0';
     if (paste->closing > 0) return !paste->is_open;
 
     bool is_blank = c <= L' ';
     if (is_blank && paste->length == 0) return false;
 
-    paste->has_line_ended |= c == L'\n' || c == L'\r' || paste->length + 1 == COUNT(paste->line);
+    bool is_newline = c == L'\n' || c == L'\r';
+    bool is_full = paste->length + 1 == COUNT(paste->line);
+    paste->has_line_ended |= is_newline || is_full;
+
     if (paste->has_line_ended) paste->has_more |= !is_blank;
     else paste->line[paste->length++] = is_blank ? L' ' : c;
     return false;
@@ -129,6 +180,7 @@ static int read_character(wint_t *key)
     if (code == ERR) return ERR;
     if (code > UCHAR_MAX) return KEY_CODE_YES;
 
+    /* wait for the rest of a multibyte character; mbrlen returns -2 while bytes are missing */
     char bytes[MB_LEN_MAX] = { (char)code };
     size_t count = 1;
     timeout(ESCDELAY);
@@ -158,8 +210,12 @@ int terminal_read_key(struct terminal_input *input, wint_t *key)
             /* Alt and a function key; a resize must not swallow the Esc key before it */
             if (input->length == 0 && *key != KEY_RESIZE) input->in_sequence = false;
             return kind;
-        } else if (!input->in_sequence || !add_character(input, *key)) return OK;
+        } else {
+            bool is_consumed = input->in_sequence && add_character(input, *key);
+            if (!is_consumed) return OK;
+        }
     }
+
     *key = ESC;
     return pause_sequence(input) ? OK : ERR;
 }

@@ -28,10 +28,21 @@ bool strip_is_returning(const struct view *view)
     return view->strip.lesson.page < view->strip.lesson.wanted_page;
 }
 
+/* Return true if the strip has a page, and the lesson is not being replayed up to a later one. */
+static bool is_on_wanted_page(const struct view *view)
+{
+    return strip_is_active(view) && !strip_is_returning(view);
+}
+
 bool strip_is_preparing(const struct view *view)
 {
     if (view->strip.lesson.state == LESSON_NONE || view->is_exported) return false;
-    return !strip_is_active(view) || strip_is_returning(view);
+    return !is_on_wanted_page(view);
+}
+
+static bool is_explaining(const struct view *view)
+{
+    return view->playback.explanation.count != 0;
 }
 
 bool strip_hides_timeline(const struct view *view)
@@ -59,6 +70,7 @@ static void sanitize(struct lesson_page *page)
     text_sanitize(page->solution, sizeof(page->solution));
     for (uint32_t i = 0; i < LESSON_CHOICES; i++)
         text_sanitize(page->choices[i], sizeof(page->choices[i]));
+
     if (page->question_at > strlen(page->text)) page->question_at = 0;
     if (page->right_choice > LESSON_CHOICES) page->right_choice = 0;
     if (page->pane >= PANE_COUNT) page->pane = PANE_CLUSTER;
@@ -68,10 +80,11 @@ static void sanitize(struct lesson_page *page)
 static uint8_t *saved_choice(const struct lesson_strip *strip, const struct lesson_page *page)
 {
     struct what_if *shared = strip->what_if;
-    if (shared == NULL || page->number >= COUNT(shared->choices) ||
-        page->page >= COUNT(shared->choices[0]))
-        return NULL;
-    return &shared->choices[page->number][page->page];
+    if (shared == NULL) return NULL;
+
+    bool has_place =
+        page->number < COUNT(shared->choices) && page->page < COUNT(shared->choices[0]);
+    return has_place ? &shared->choices[page->number][page->page] : NULL;
 }
 
 static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
@@ -81,10 +94,16 @@ static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
         memmove(&strip->pages[0], &strip->pages[1], (STRIP_PAGES - 1) * sizeof(strip->pages[0]));
         strip->count--;
     }
+
     const uint8_t *saved = saved_choice(strip, page);
-    strip->pages[strip->count] =
-        (struct strip_page){ *page, recording, position, saved != NULL ? *saved : 0, false };
-    sanitize(&strip->pages[strip->count++].page);
+    struct strip_page *added = &strip->pages[strip->count++];
+    *added = (struct strip_page){
+        .page = *page,
+        .recording = recording,
+        .position = position,
+        .choice = saved != NULL ? *saved : 0,
+    };
+    sanitize(&added->page);
 }
 
 static void add_previous_part(struct lesson_strip *strip)
@@ -102,8 +121,10 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip)
 
 bool strip_is_on_earlier_page(const struct view *view)
 {
-    return view->strip.back > 0 && view->at == strip_shown(&view->strip)->position &&
-           !view->playback.on && view->playback.explanation.count == 0;
+    if (view->strip.back == 0) return false;
+
+    bool is_at_page = view->at == strip_shown(&view->strip)->position;
+    return is_at_page && !view->playback.on && !is_explaining(view);
 }
 
 const char *strip_label(const struct view *view)
@@ -117,6 +138,7 @@ const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]
         strip_is_active(view) ? &strip_shown(&view->strip)->page : &view->strip.lesson;
     char letter = id - 1 < sizeof(page->peer_letters) ? page->peer_letters[id - 1] : '\0';
     if (letter < 'a' || letter > 'z') return "";
+
     snprintf(label, 4, "(%c)", letter);
     return label;
 }
@@ -124,10 +146,13 @@ const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]
 const char *strip_violation_title(const struct view *view, const struct model *model,
                                   const char *title)
 {
+    if (!strip_is_active(view)) return title;
+
     uint64_t index = model->cluster.log_end;
-    for (uint32_t id = 1; id <= model->cluster.slots && strip_is_active(view); id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         uint64_t term = entries_overwritten_term(model, id, index);
-        if (term != 0 && entries_was_committed(model, index, term)) return "write lost";
+        bool has_lost_commit = term != 0 && entries_was_committed(model, index, term);
+        if (has_lost_commit) return "write lost";
     }
     return title;
 }
@@ -143,6 +168,7 @@ static void select_page_peer(struct view *view, const struct model *model)
 {
     uint64_t id = strip_shown(&view->strip)->page.selected_peer;
     if (id == 0 || id > model->cluster.slots) return;
+
     view->selected = (uint32_t)id;
     view->link_to = 0;
 }
@@ -155,30 +181,47 @@ static void open_pane(struct view *view)
     view->zoom = view->pane == PANE_LOG;
 }
 
+/* Note the time at which the lesson continues, or stops after a long run. */
+static void note_run_times(struct view *view, const struct model *live)
+{
+    struct lesson_strip *strip = &view->strip;
+    bool runs = live->lesson.state == LESSON_RUNS;
+
+    bool has_continued = is_waiting(strip) && runs;
+    if (has_continued) strip->continued_ns = live->view_ns;
+
+    bool has_stopped = strip->lesson.state == LESSON_RUNS && !runs;
+    bool was_long = live->view_ns >= strip->continued_ns + LONG_RUN_NS;
+    if (has_stopped && was_long && strip_is_active(view)) strip->paused_ns = live->view_ns;
+}
+
 void strip_update(struct view *view, const struct model *live)
 {
     struct lesson_strip *strip = &view->strip;
-    uint64_t say_count = strip->lesson.say_count;
     if (live->lesson.state == LESSON_NONE) {
         /* the pages of `ringside up PLAN` disappear when the plan is over */
         if (strip->lesson.state != LESSON_NONE) memset(strip, 0, sizeof(*strip));
         return;
     }
 
-    if (is_waiting(strip) && live->lesson.state == LESSON_RUNS) strip->continued_ns = live->view_ns;
-    if (strip->lesson.state == LESSON_RUNS && live->lesson.state != LESSON_RUNS &&
-        strip_is_active(view) && live->view_ns >= strip->continued_ns + LONG_RUN_NS)
-        strip->paused_ns = live->view_ns;
+    note_run_times(view, live);
+
+    uint64_t old_say_count = strip->lesson.say_count;
     strip->lesson = live->lesson;
     sanitize(&strip->lesson);
     if (!view->past) strip->back = 0;
-    if (strip->lesson.say_count == say_count) return;
+
+    bool has_new_page = strip->lesson.say_count != old_say_count;
+    if (!has_new_page) return;
+
     if (strip->count == 0 && strip->previous_part != NULL) add_previous_part(strip);
-    add_page(strip, &strip->lesson, live->recording,
-             live->recording != NULL ? recording_end(live->recording) - 1 : 0);
+    uint64_t position = live->recording != NULL ? recording_end(live->recording) - 1 : 0;
+    add_page(strip, &strip->lesson, live->recording, position);
     if (strip->lesson.rate_ppm != 0) view->previous_rate_ppm = strip->lesson.rate_ppm;
-    if (strip->back > 0) strip->back++; /* if the user has paged back, stay on that page */
-    else if (!strip->lesson.is_on_hold) {
+
+    if (strip->back > 0) {
+        strip->back++; /* if the user has paged back, stay on that page */
+    } else if (!strip->lesson.is_on_hold) {
         open_pane(view);
         select_page_peer(view, live);
     }
@@ -188,7 +231,8 @@ void strip_update(struct view *view, const struct model *live)
 
 uint32_t strip_choice_count(const struct view *view)
 {
-    if (!strip_is_active(view) || strip_is_returning(view)) return 0;
+    if (!is_on_wanted_page(view)) return 0;
+
     const struct lesson_page *page = &strip_shown(&view->strip)->page;
     uint32_t count = 0;
     while (count < LESSON_CHOICES && page->choices[count][0] != '\0') count++;
@@ -199,15 +243,19 @@ void strip_choose(struct view *view, uint32_t choice)
 {
     struct lesson_strip *strip = &view->strip;
     if (choice > strip_choice_count(view) || !strip_is_active(view)) return;
+
     strip->pages[strip->count - 1 - strip->back].choice = choice;
+
     uint8_t *saved = saved_choice(strip, &strip_shown(strip)->page);
     if (saved != NULL) *saved = (uint8_t)choice;
 }
 
 bool strip_uses_arrows(const struct view *view)
 {
-    return strip_choice_count(view) > 0 && view->pane == strip_shown(&view->strip)->page.pane &&
-           view->playback.explanation.count == 0;
+    if (strip_choice_count(view) == 0) return false;
+
+    bool is_on_page_pane = view->pane == strip_shown(&view->strip)->page.pane;
+    return is_on_page_pane && !is_explaining(view);
 }
 
 bool strip_awaits_choice(const struct view *view)
@@ -221,19 +269,24 @@ bool strip_awaits_choice(const struct view *view)
 const struct strip_page *strip_answered(const struct view *view)
 {
     const struct lesson_strip *strip = &view->strip;
-    if (strip->back + 1 >= strip->count || strip_is_returning(view)) return NULL;
-    const struct strip_page *shown = strip_shown(strip), *before = shown - 1;
+    bool has_page_before = strip->back + 1 < strip->count;
+    if (!has_page_before || strip_is_returning(view)) return NULL;
+
+    const struct strip_page *shown = strip_shown(strip);
+    const struct strip_page *before = shown - 1;
     bool is_next = shown->page.page == before->page.page + 1 && !shown->page.is_on_hold;
-    return is_next && before->page.right_choice != 0 ? before : NULL;
+    bool has_asked = before->page.right_choice != 0;
+    return is_next && has_asked ? before : NULL;
 }
 
 /* ---- exercises ---- */
 
 bool strip_has_solution(const struct view *view)
 {
-    if (!strip_is_active(view) || strip_is_returning(view) || view->is_exported) return false;
-    return strip_shown(&view->strip)->page.solution[0] != '\0' &&
-           view->playback.explanation.count == 0;
+    if (!is_on_wanted_page(view) || view->is_exported) return false;
+
+    bool has_solution = strip_shown(&view->strip)->page.solution[0] != '\0';
+    return has_solution && !is_explaining(view);
 }
 
 void strip_toggle_solution(struct lesson_strip *strip)
@@ -249,6 +302,7 @@ static void show_page(struct view *view, uint32_t back)
     view->strip.back = back;
     const struct strip_page *shown = strip_shown(&view->strip);
     if (shown->recording == NULL) return;
+
     past_show(view, shown->recording, back == 0 ? UINT64_MAX : shown->position);
     if (back > 0) playback_freeze(view, shown->page.time_ns);
     open_pane(view);
@@ -266,14 +320,16 @@ bool strip_uses_enter(const struct view *view)
 
 bool strip_has_just_stopped(const struct view *view, const struct model *model)
 {
-    return view->strip.paused_ns != 0 && !view->past &&
-           model->view_ns < view->strip.paused_ns + REACTION_NS;
+    uint64_t paused_ns = view->strip.paused_ns;
+    bool is_recent = paused_ns != 0 && model->view_ns < paused_ns + REACTION_NS;
+    return is_recent && !view->past;
 }
 
 void strip_forward(struct view *view, const struct model *model)
 {
     struct lesson_strip *strip = &view->strip;
     if (strip_is_returning(view)) return;
+
     if (strip->back > 0) show_page(view, strip->back - 1);
     else if (view->past) show_page(view, 0);
     else if (model->view_ns >= strip->ignores_until_ns) {
@@ -292,6 +348,7 @@ void strip_back(struct view *view)
     uint64_t page = strip_shown(&view->strip)->page.page;
     uint64_t lesson = strip_shown(&view->strip)->page.number;
     if (strip_is_returning(view)) return;
+
     if (view->strip.back + 1 < view->strip.count) show_page(view, view->strip.back + 1);
     else if (lesson == 0) view_show_message(view, false, "this is the first page");
     else if (page > 1) request_page(view, lesson, page - 1);
@@ -302,12 +359,14 @@ void strip_defer_command(struct view *view)
 {
     struct what_if *what_if = view->strip.what_if;
     if (view->strip.back == 0 || what_if == NULL) return;
+
     const struct lesson_page *page = &strip_shown(&view->strip)->page;
     what_if->lesson = page->number;
     what_if->page = page->page;
     what_if->selected = view->selected;
     snprintf(what_if->command, sizeof(what_if->command), "%s", view->outgoing);
     snprintf(what_if->next_command, sizeof(what_if->next_command), "%s", view->next_command);
+
     view->next_command[0] = '\0';
     view->strip.what_if = NULL; /* the command now belongs to the next dashboard */
     request_page(view, page->number, page->page);
@@ -317,15 +376,22 @@ void strip_resume_command(struct view *view)
 {
     struct lesson_strip *strip = &view->strip;
     struct what_if *what_if = strip->what_if;
-    if (what_if == NULL || what_if->page == 0 || strip->lesson.state == LESSON_NONE) return;
+    bool has_command = what_if != NULL && what_if->page != 0;
+    if (!has_command || strip->lesson.state == LESSON_NONE) return;
+
     bool is_same_lesson = strip->lesson.number == what_if->lesson;
-    if (is_same_lesson && (!is_waiting(strip) || strip->lesson.page < what_if->page)) {
+    bool has_reached_page = is_waiting(strip) && strip->lesson.page >= what_if->page;
+    if (is_same_lesson && !has_reached_page) {
         view_show_message(view, true, "replaying the lesson; your command will run on its page");
         return;
     }
-    what_if->lesson = what_if->page = 0;
+
+    /* the command gets only this one chance */
+    what_if->lesson = 0;
+    what_if->page = 0;
     view->message[0] = L'\0';
     if (!is_same_lesson || strip->lesson.is_on_hold) return;
+
     if (view->past) show_page(view, 0);
     view->selected = what_if->selected;
     snprintf(view->outgoing, sizeof(view->outgoing), "%s", what_if->command);

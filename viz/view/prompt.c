@@ -16,26 +16,31 @@ static void set_text(struct prompt *prompt, const wchar_t *text)
 {
     wcsncpy(prompt->text, text, PROMPT_MAX - 1);
     prompt->text[PROMPT_MAX - 1] = L'\0';
-    prompt->length = prompt->cursor = wcslen(prompt->text);
+
+    prompt->length = wcslen(prompt->text);
+    prompt->cursor = prompt->length;
 }
 
 void prompt_open(struct prompt *prompt, wchar_t sign, const char *text)
 {
-    prompt->side = 0;
     wchar_t wide[PROMPT_MAX];
     text_decode(text, wide, COUNT(wide));
     set_text(prompt, wide);
+
     prompt->open = true;
     prompt->sign = sign;
+    prompt->side = 0;
     prompt->history_index = prompt->history_count;
 }
 
 static void insert(struct prompt *prompt, wchar_t c)
 {
     if (prompt->length + 1 >= PROMPT_MAX) return;
+
     wchar_t *at = prompt->text + prompt->cursor;
     wmemmove(at + 1, at, prompt->length - prompt->cursor + 1);
     *at = c;
+
     prompt->length++;
     prompt->cursor++;
 }
@@ -51,6 +56,7 @@ static void delete_range(struct prompt *prompt, size_t from, size_t to)
 {
     CHECK(from <= to);
     CHECK(to <= prompt->length);
+
     wmemmove(prompt->text + from, prompt->text + to, prompt->length - to + 1);
     prompt->length -= to - from;
     prompt->cursor = from;
@@ -61,26 +67,32 @@ static void erase_word(struct prompt *prompt)
     size_t from = prompt->cursor;
     while (from > 0 && prompt->text[from - 1] == L' ') from--;
     while (from > 0 && prompt->text[from - 1] != L' ') from--;
+
     delete_range(prompt, from, prompt->cursor);
 }
 
 static void show_history_line(struct prompt *prompt, uint32_t at)
 {
-    if (prompt->history_index == prompt->history_count) wcscpy(prompt->draft, prompt->text);
+    /* the line that is being typed comes after the history, so that the user can return to it */
+    bool leaves_draft = prompt->history_index == prompt->history_count;
+    if (leaves_draft) wcscpy(prompt->draft, prompt->text);
+
     prompt->history_index = at;
     set_text(prompt, at == prompt->history_count ? prompt->draft : prompt->history[at]);
 }
 
 static void add_to_history(struct prompt *prompt)
 {
-    if (prompt->history_count > 0 &&
-        wcscmp(prompt->history[prompt->history_count - 1], prompt->text) == 0)
-        return;
+    bool repeats_last = prompt->history_count > 0 &&
+                        wcscmp(prompt->history[prompt->history_count - 1], prompt->text) == 0;
+    if (repeats_last) return;
+
     if (prompt->history_count == PROMPT_HISTORY) {
         memmove(prompt->history[0], prompt->history[1],
                 sizeof(prompt->history) - sizeof(prompt->history[0]));
         prompt->history_count--;
     }
+
     wcscpy(prompt->history[prompt->history_count++], prompt->text);
 }
 
@@ -90,32 +102,46 @@ const struct verb_row *prompt_verb(const struct prompt *prompt)
         const char *word = verb_rows[v].word;
         size_t i = 0;
         while (word[i] != '\0' && prompt->text[i] == (wchar_t)word[i]) i++;
-        if (word[i] == '\0' && (prompt->text[i] == L' ' || prompt->text[i] == L'\0'))
-            return &verb_rows[v];
+
+        bool ends_typed_word = prompt->text[i] == L' ' || prompt->text[i] == L'\0';
+        if (word[i] == '\0' && ends_typed_word) return &verb_rows[v];
     }
     return NULL;
 }
 
 void prompt_missing(const struct prompt *prompt, char *text, size_t size)
 {
-    const struct verb_row *verb = prompt->sign == L':' ? prompt_verb(prompt) : NULL;
-    const wchar_t *cursor = prompt->text + prompt->cursor;
     struct out out = { text, size, 0 };
     out_add(&out, "%s", "");
-    if (verb == NULL || (*cursor != L'\0' && wcsncmp(cursor, L" on ", 4) != 0)) return;
+
+    const struct verb_row *verb = prompt->sign == L':' ? prompt_verb(prompt) : NULL;
+    if (verb == NULL) return;
+
+    const wchar_t *cursor = prompt->text + prompt->cursor;
+    bool is_after_arguments = *cursor == L'\0' || wcsncmp(cursor, L" on ", 4) == 0;
+    if (!is_after_arguments) return;
+
+    /* the optional arguments begin at the first bracket */
+    const char *missing = verb->arguments;
+    const char *end = missing + strcspn(missing, "[");
+
+    /* skip one argument in the help text for each word before the cursor */
     const wchar_t *at = prompt->text + strlen(verb->word);
-    const char *missing = verb->arguments, *end = missing + strcspn(missing, "[");
-    while (at < cursor) { /* skip one argument in the help text for each word before the cursor */
+    while (at < cursor) {
         at += wcsspn(at, L" ");
         if (at >= cursor) break;
+
         size_t length = wcscspn(at, L" ");
-        if (verb == &verb_rows[VERB_PUT] && wmemchr(at, L'=', length) != NULL) return; /* x=1 */
-        at += length;
+        bool is_assignment = verb == &verb_rows[VERB_PUT] && wmemchr(at, L'=', length) != NULL;
+        if (is_assignment) return; /* x=1 is both the key and the value */
         /* PEERS can be any number of words, so the next argument is unknown: show no hint */
         if (verb->flags & PEER_GROUPS) return;
+
+        at += length;
         missing += strcspn(missing, " ");
         missing += strspn(missing, " ");
     }
+
     while (end > missing && end[-1] == ' ') end--;
     if (missing < end)
         out_add(&out, "%s%.*s", cursor[-1] == L' ' ? "" : " ", (int)(end - missing), missing);
@@ -129,15 +155,31 @@ struct words {
     char word[WORDS_MAX][WORD_MAX];
 };
 
+static bool begins_with_typed(const char *word, size_t length, const wchar_t *typed)
+{
+    if (wcslen(typed) > length) return false;
+
+    for (size_t i = 0; typed[i] != L'\0'; i++)
+        if (typed[i] != (wchar_t)word[i]) return false;
+    return true;
+}
+
+static bool has_word(const struct words *words, const char *word, size_t length)
+{
+    for (uint32_t i = 0; i < words->count; i++)
+        if (strlen(words->word[i]) == length && strncmp(words->word[i], word, length) == 0)
+            return true;
+    return false;
+}
+
 /* Add a word to the completions if it starts with the typed text. */
 static void add_completion(struct words *words, const wchar_t *typed, const char *word,
                            size_t length)
 {
-    if (length >= WORD_MAX || words->count == WORDS_MAX || wcslen(typed) > length) return;
-    for (size_t i = 0; typed[i] != L'\0'; i++)
-        if (typed[i] != (wchar_t)word[i]) return;
-    for (uint32_t i = 0; i < words->count; i++)
-        if (strlen(words->word[i]) == length && strncmp(words->word[i], word, length) == 0) return;
+    bool fits = length < WORD_MAX && words->count != WORDS_MAX;
+    if (!fits) return;
+    if (!begins_with_typed(word, length, typed) || has_word(words, word, length)) return;
+
     snprintf(words->word[words->count++], WORD_MAX, "%.*s", (int)length, word);
 }
 
@@ -146,6 +188,7 @@ static void add_argument_completions(struct words *words, const wchar_t *typed,
                                      const char *arguments)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyz-";
+
     for (const char *at = arguments; *at != '\0';) {
         size_t length = strspn(at, letters);
         if (length > 1) add_completion(words, typed, at, length);
@@ -160,6 +203,7 @@ static void add_peer_completions(struct words *words, const wchar_t *typed, enum
         SELECT_LIST(SELECT_WORD)
 #undef SELECT_WORD
     };
+
     for (size_t i = 0; i < COUNT(names); i++)
         if (verb_selector_words(verb) & 1u << i)
             add_completion(words, typed, names[i], strlen(names[i]));
@@ -172,16 +216,26 @@ static void find_words(const struct prompt *prompt, struct words *words, const w
     *typed = space == NULL ? prompt->text : space + 1;
     words->count = 0;
     if (prompt->sign != L':') return;
-    for (size_t v = 0; space == NULL && v < VERB_COUNT; v++)
-        add_completion(words, *typed, verb_rows[v].word, strlen(verb_rows[v].word));
-    const struct verb_row *verb = space == NULL ? NULL : prompt_verb(prompt);
+
+    if (space == NULL) {
+        for (size_t v = 0; v < VERB_COUNT; v++)
+            add_completion(words, *typed, verb_rows[v].word, strlen(verb_rows[v].word));
+        return;
+    }
+
+    const struct verb_row *verb = prompt_verb(prompt);
     if (verb == NULL) return;
-    const wchar_t *plus = verb == &verb_rows[VERB_LOAD] ? wcsrchr(*typed, L'+') : NULL;
+
+    /* a load can mix operations, as in put+get, and only the last one is completed */
+    bool is_load = verb == &verb_rows[VERB_LOAD];
+    const wchar_t *plus = is_load ? wcsrchr(*typed, L'+') : NULL;
     if (plus != NULL) *typed = plus + 1;
     else add_argument_completions(words, *typed, verb->arguments);
-    bool is_first = space == prompt->text + strlen(verb->word);
-    for (size_t i = 0; verb == &verb_rows[VERB_LOAD] && is_first && i < OPERATION_COUNT; i++)
-        add_completion(words, *typed, operation_names[i], strlen(operation_names[i]));
+
+    bool is_first_argument = space == prompt->text + strlen(verb->word);
+    if (is_load && is_first_argument)
+        for (size_t i = 0; i < OPERATION_COUNT; i++)
+            add_completion(words, *typed, operation_names[i], strlen(operation_names[i]));
 
     enum verb id = (enum verb)(verb - verb_rows);
     bool is_key_or_value = verb_is_operation(id) && wcsncmp(space - 3, L" on", 3) != 0;
@@ -192,8 +246,9 @@ uint32_t prompt_candidates(const struct prompt *prompt, char *text, size_t size)
 {
     struct words words;
     const wchar_t *typed;
-    struct out out = { .text = text, .size = size };
     find_words(prompt, &words, &typed);
+
+    struct out out = { .text = text, .size = size };
     if (size > 0) text[0] = '\0';
     for (uint32_t i = 0; i < words.count; i++)
         out_add(&out, "%s%s", i > 0 ? " " : "", words.word[i]);
@@ -208,10 +263,12 @@ static void complete(struct prompt *prompt)
     const wchar_t *typed;
     find_words(prompt, &words, &typed);
     if (words.count == 0 || prompt->length == 0) return;
+
     size_t typed_length = wcslen(typed), common_length = strlen(words.word[0]);
     for (uint32_t i = 1; i < words.count; i++)
         for (size_t c = 0; c < common_length; c++)
             if (words.word[i][c] != words.word[0][c]) common_length = c;
+
     prompt->cursor = prompt->length;
     for (size_t i = typed_length; i < common_length; i++) insert(prompt, (wchar_t)words.word[0][i]);
     if (words.count == 1) insert(prompt, L' ');
@@ -225,12 +282,15 @@ static enum prompt_result close_prompt(struct prompt *prompt, enum prompt_result
 
 static enum prompt_result enter(struct prompt *prompt)
 {
+    bool is_blank = wcsspn(prompt->text, L" ") == prompt->length;
+    if (is_blank) return close_prompt(prompt, PROMPT_CANCELED);
+
+    /* missing arguments must be typed first: "put on 2" would set the key "on" to 2 */
     char missing[MISSING_MAX];
-    if (wcsspn(prompt->text, L" ") == prompt->length) return close_prompt(prompt, PROMPT_CANCELED);
     prompt_missing(prompt, missing, sizeof(missing));
-    if (missing[0] != '\0' && prompt->cursor < prompt->length)
-        /* missing arguments must be typed first: "put on 2" would set the key "on" to 2 */
-        return PROMPT_EDITING;
+    bool has_gap_at_cursor = missing[0] != '\0' && prompt->cursor < prompt->length;
+    if (has_gap_at_cursor) return PROMPT_EDITING;
+
     if (prompt->sign == L':') add_to_history(prompt);
     return close_prompt(prompt, PROMPT_ENTERED);
 }
@@ -239,9 +299,15 @@ static enum prompt_result enter(struct prompt *prompt)
  * of these keys. */
 static void edit_key(struct prompt *prompt, wint_t key)
 {
+    bool has_history = prompt->sign == L':'; /* only commands are remembered */
+
     switch (key) {
-    case KEY_LEFT: prompt->cursor -= prompt->cursor > 0; break;
-    case KEY_RIGHT: prompt->cursor += prompt->cursor < prompt->length; break;
+    case KEY_LEFT:
+        if (prompt->cursor > 0) prompt->cursor--;
+        break;
+    case KEY_RIGHT:
+        if (prompt->cursor < prompt->length) prompt->cursor++;
+        break;
     case KEY_HOME: prompt->cursor = 0; break;
     case KEY_END: prompt->cursor = prompt->length; break;
     case KEY_BACKSPACE:
@@ -252,11 +318,11 @@ static void edit_key(struct prompt *prompt, wint_t key)
             delete_range(prompt, prompt->cursor, prompt->cursor + 1);
         break;
     case KEY_UP:
-        if (prompt->history_index > 0 && prompt->sign == L':')
+        if (has_history && prompt->history_index > 0)
             show_history_line(prompt, prompt->history_index - 1);
         break;
     case KEY_DOWN:
-        if (prompt->history_index < prompt->history_count && prompt->sign == L':')
+        if (has_history && prompt->history_index < prompt->history_count)
             show_history_line(prompt, prompt->history_index + 1);
         break;
     default: break;
@@ -286,6 +352,11 @@ enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_
         edit_key(prompt, key);
         return PROMPT_EDITING;
     }
+
+    bool erases_sign = (key == CTRL('H') || key == DEL) && prompt->length == 0;
+    if (erases_sign) return close_prompt(prompt, PROMPT_CANCELED);
+
+    bool is_text = iswprint(key) || key > DEL;
     switch (key) {
     case L'\n':
     case L'\r': return enter(prompt);
@@ -296,13 +367,8 @@ enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_
     case CTRL('U'): delete_range(prompt, 0, prompt->cursor); break;
     case CTRL('W'): erase_word(prompt); break;
     default:
-        if (function_key_for(key) != 0) {
-            if ((key == CTRL('H') || key == DEL) && prompt->length == 0)
-                return close_prompt(prompt, PROMPT_CANCELED);
-            edit_key(prompt, function_key_for(key));
-        } else if (iswprint(key) || key > DEL) {
-            insert(prompt, (wchar_t)key);
-        }
+        if (function_key_for(key) != 0) edit_key(prompt, function_key_for(key));
+        else if (is_text) insert(prompt, (wchar_t)key);
     }
     return PROMPT_EDITING;
 }
