@@ -20,6 +20,11 @@ enum { FEW_MESSAGES = 4 };         /* a link that shows more messages than this 
 #define OVERDUE_NS (NS_PER_S / 10) /* a message that is this late is waiting for its receiver */
 #define STREAM_NS (4 * FLIGHT_NS)  /* the arrowhead of a busy link crosses it in this time */
 
+static bool is_held(const struct transit *transit)
+{
+    return transit->deliver_at_ns == TIME_NEVER;
+}
+
 static bool is_heartbeat(const struct message_event *sent)
 {
     return sent->kind == MESSAGE_APPEND_REQUEST && sent->count == 0;
@@ -34,13 +39,16 @@ static enum ink message_ink(const struct diagram *diagram, const struct drawn_me
 {
     const struct message_event *sent = &message->transit->sent;
     enum ink ink = message->is_lost ? INK_BAD : ink_of_message(sent);
+
     /* a vote has the same color as its symbol in the candidate's box */
-    if (message_words_of(sent)->is_ballot && transit_is_reply(message->transit) &&
-        !message->is_lost)
-        return sent->granted ? INK_GOOD : INK_DEAD;
+    bool is_vote = message_words_of(sent)->is_ballot && transit_is_reply(message->transit);
+    if (is_vote && !message->is_lost) return sent->granted ? INK_GOOD : INK_DEAD;
+
     /* on a projector or a lesson's page, even routine messages must stand out from the wire */
     bool is_page = diagram->is_still && diagram->area->options.spells_out;
-    if (ink == INK_QUIET && (diagram->area->is_big || is_page)) return INK_STRONG;
+    bool must_stand_out = diagram->area->is_big || is_page;
+    if (ink == INK_QUIET && must_stand_out) return INK_STRONG;
+
     bool is_stale = peer_ink(diagram->model, sent->from) == INK_STALE_LEADER;
     return ink == INK_LEADER && is_stale ? INK_STALE_LEADER : ink;
 }
@@ -51,11 +59,15 @@ static bool is_noise(const struct diagram *diagram, const struct transit *transi
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
     const struct message_event *sent = &transit->sent;
-    if (diagram->is_still || diagram->model->past || transit->deliver_at_ns == TIME_NEVER)
-        return false;
+
+    bool is_live_motion = !diagram->is_still && !diagram->model->past;
+    if (!is_live_motion || is_held(transit)) return false;
+
     const struct link_rule *rule = &cluster->link[sent->from][sent->to].rule;
     if (is_acknowledgment(sent)) return link_rule_is_faultless(rule);
-    return is_heartbeat(sent) && (rule->cut || !cluster->peer[sent->to].process.alive);
+
+    bool can_arrive = !rule->cut && cluster->peer[sent->to].process.alive;
+    return is_heartbeat(sent) && !can_arrive;
 }
 
 /* Add a message if it is visible, and a wire for it. */
@@ -64,22 +76,23 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     const struct message_event *sent = &transit->sent;
     const struct model *model = diagram->model;
     uint32_t from = sent->from, to = sent->to, peers = model->cluster.slots;
-    if (from == 0 || to == 0 || from == to) return;
-    if (from > peers || to > peers) return;
+
+    bool has_sender = from != 0 && from <= peers;
+    bool has_receiver = to != 0 && to <= peers;
+    if (!has_sender || !has_receiver || from == to) return;
 
     bool has_ended = transit->end != 0;
-    if (has_ended && !model->past && transit->ended_ns < diagram->view->strip.continued_ns)
-        return; /* the message was lost before the current page of the lesson appeared */
+    bool is_from_earlier_page = has_ended && transit->ended_ns < diagram->view->strip.continued_ns;
+    if (is_from_earlier_page && !model->past) return;
 
     uint32_t requester = transit_is_reply(transit) ? to : from;
-    bool is_held = transit->deliver_at_ns == TIME_NEVER;
     bool is_receiver_alive = model->cluster.peer[to].process.alive;
     bool is_in_focus = diagram->focus == 0 || (requester == diagram->focus && is_receiver_alive);
-    if (!is_in_focus && !is_held) return;
+    if (!is_in_focus && !is_held(transit)) return;
 
     bool is_cut = diagram_rule(diagram, from, to)->cut;
     bool would_cross_wall = is_cut && !peer_in(diagram->wired[from], to);
-    if (would_cross_wall && !is_held) return;
+    if (would_cross_wall && !is_held(transit)) return;
 
     double progress;
     if (is_noise(diagram, transit) || !message_position(model, transit, &progress)) return;
@@ -87,16 +100,19 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     /* Messages to a dead peer disappear when they arrive, and do not reappear when it restarts. */
     bool is_event = model->past && model->play_ppm == 0;
     bool has_reached_dead = !has_ended && !is_receiver_alive && progress >= 1;
-    if (!is_event && (transit->end == TRACE_LOST_DEAD || has_reached_dead)) return;
+    bool is_lost_to_dead = transit->end == TRACE_LOST_DEAD || has_reached_dead;
+    if (!is_event && is_lost_to_dead) return;
+
     /* a message that has really arrived must not seem to leave a dead peer */
-    if (!is_event && has_ended && !model->cluster.peer[from].process.alive) return;
+    bool would_leave_dead = has_ended && !model->cluster.peer[from].process.alive;
+    if (!is_event && would_leave_dead) return;
 
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && progress >= 0.5) return;
 
     bool asks_for_vote = message_words_of(sent)->is_ballot && !transit_is_reply(transit);
-    if (model->past && diagram->is_still && asks_for_vote)
-        progress = MAX_OF(progress, VOTE_PROGRESS);
+    bool is_paused_recording = model->past && diagram->is_still;
+    if (is_paused_recording && asks_for_vote) progress = MAX_OF(progress, VOTE_PROGRESS);
     if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
 
     diagram_add_wires(diagram, from, peer_bit(to));
@@ -113,9 +129,10 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
 static bool is_traffic(const struct drawn_message *message, uint32_t a, uint32_t b)
 {
     const struct message_event *sent = &message->transit->sent;
-    return (sent->kind == MESSAGE_APPEND_REQUEST || sent->kind == MESSAGE_APPEND_REPLY) &&
-           message->transit->deliver_at_ns != TIME_NEVER &&
-           (peer_bit(sent->from) | peer_bit(sent->to)) == (peer_bit(a) | peer_bit(b));
+    bool is_replication =
+        sent->kind == MESSAGE_APPEND_REQUEST || sent->kind == MESSAGE_APPEND_REPLY;
+    bool is_on_link = (peer_bit(sent->from) | peer_bit(sent->to)) == (peer_bit(a) | peer_bit(b));
+    return is_replication && is_on_link && !is_held(message->transit);
 }
 
 /* Add the arrowhead of a busy link. Also add a loss mark, unless the link has a fault mark. The
@@ -125,13 +142,19 @@ static void add_stream(struct diagram *diagram, struct drawn_message request, ui
     uint32_t from = request.transit->sent.from, to = request.transit->sent.to;
     const struct link_rule *rule = diagram_rule(diagram, from, to);
     if (rule->cut || !diagram->model->cluster.peer[to].process.alive) return;
+
+    double progress = (double)(diagram->model->view_ns % STREAM_NS) / (double)STREAM_NS;
     request.is_stream = true;
     request.is_lost = false;
-    request.step = route_step_at(&request.wire,
-                                 (double)(diagram->model->view_ns % STREAM_NS) / (double)STREAM_NS);
+    request.step = route_step_at(&request.wire, progress);
     diagram->message[diagram->messages++] = request;
+
     if (rule->loss_ppm == 0 || room < 2) return;
-    if (diagram_is_faulty(diagram, from, to) || diagram_is_faulty(diagram, to, from)) return;
+
+    bool has_fault_mark =
+        diagram_is_faulty(diagram, from, to) || diagram_is_faulty(diagram, to, from);
+    if (has_fault_mark) return;
+
     request.is_lost = true;
     request.step = diagram_own_step_at(diagram, &request.wire, 0.5);
     diagram->message[diagram->messages++] = request;
@@ -140,17 +163,22 @@ static void add_stream(struct diagram *diagram, struct drawn_message request, ui
 /* If the link between two peers is busy, replace its traffic with a stream. */
 static void merge_traffic(struct diagram *diagram, uint32_t a, uint32_t b)
 {
-    struct drawn_message request = { 0 };
-    uint32_t count = 0, kept = 0;
+    uint32_t count = 0;
     for (uint32_t i = 0; i < diagram->messages; i++)
         count += is_traffic(&diagram->message[i], a, b);
-    if (count <= FEW_MESSAGES && (!diagram->is_busy || diagram->model->past)) return;
+
+    bool is_busy_now = diagram->is_busy && !diagram->model->past;
+    if (count <= FEW_MESSAGES && !is_busy_now) return;
+
+    struct drawn_message request = { 0 };
+    uint32_t kept = 0;
     for (uint32_t i = 0; i < diagram->messages; i++) {
         const struct drawn_message *message = &diagram->message[i];
         if (!is_traffic(message, a, b)) diagram->message[kept++] = *message;
         else if (!transit_is_reply(message->transit)) request = *message;
     }
     diagram->messages = kept;
+
     if (request.transit != NULL) add_stream(diagram, request, COUNT(diagram->message) - kept);
 }
 
@@ -161,7 +189,10 @@ void diagram_add_messages(struct diagram *diagram)
         add_message(diagram, &in_flight->transit[i]);
     for (uint64_t i = MIN_OF(in_flight->ended_count, IN_FLIGHT_ENDED); i > 0; i--)
         add_message(diagram, &in_flight->ended[(in_flight->ended_count - i) % IN_FLIGHT_ENDED]);
-    for (uint32_t a = 1; a <= PLACED_MAX && !diagram->is_still; a++)
+
+    if (diagram->is_still) return; /* a stream only makes sense in motion */
+
+    for (uint32_t a = 1; a <= PLACED_MAX; a++)
         for (uint32_t b = a + 1; b <= PLACED_MAX; b++)
             if (peer_in(diagram->wired[a], b)) merge_traffic(diagram, a, b);
 }
@@ -172,28 +203,35 @@ static struct hit hit_of(const struct message_event *sent)
                          sent->sequence };
 }
 
+static enum glyph arrowhead_of(const struct drawn_message *message)
+{
+    if (message->is_lost) return GLYPH_LINK_CUT;
+
+    const struct transit *transit = message->transit;
+    bool is_copy = transit->is_copy && !is_held(transit) && !message->is_stream;
+    return is_copy ? GLYPH_COPY : route_arrow(&message->wire, message->step, is_held(transit));
+}
+
 void diagram_paint_arrowheads(struct diagram *diagram, bool still)
 {
     for (uint32_t i = 0; i < diagram->messages; i++) {
         struct drawn_message *message = &diagram->message[i];
-        const struct transit *transit = message->transit;
-        bool is_held = !message->is_lost && transit->deliver_at_ns == TIME_NEVER;
-        if ((diagram->is_still || message->is_lost || is_held) != still) continue;
+        bool waits = !message->is_lost && is_held(message->transit);
+        bool is_still = diagram->is_still || message->is_lost || waits;
+        if (is_still != still) continue;
 
         /* at normal speed, one mark stands for all losses at the same place */
-        bool lines_up = diagram->is_still || is_held;
-        int step = message->step, last = lines_up ? MAX_OF(step - QUEUE_MAX, 1) : step;
+        bool lines_up = diagram->is_still || waits;
+        int step = message->step;
+        int last = lines_up ? MAX_OF(step - QUEUE_MAX, 1) : step;
         while (step >= last && !diagram_reserve(diagram, route_cell(&message->wire, step), 1))
             step--;
         if (step < last) continue;
+        message->step = step;
 
-        struct point p = route_cell(&message->wire, message->step = step);
-        bool is_copy = transit->is_copy && !is_held && !message->is_stream;
-        put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
-                  message->is_lost ? GLYPH_LINK_CUT
-                  : is_copy        ? GLYPH_COPY
-                                   : route_arrow(&message->wire, step, is_held));
-        put_hit(diagram->area, p.y, p.x - 1, 1, 3, hit_of(&transit->sent));
+        struct point p = route_cell(&message->wire, step);
+        put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message), arrowhead_of(message));
+        put_hit(diagram->area, p.y, p.x - 1, 1, 3, hit_of(&message->transit->sent));
     }
 }
 
@@ -209,18 +247,19 @@ struct arrow_label {
 static uint32_t count_backlog(const struct diagram *diagram, const struct transit *transit)
 {
     const struct message_event *vote = &transit->sent;
+    bool is_under_way = transit->end == 0 && !is_held(transit);
+    if (vote->kind != MESSAGE_VOTE_REQUEST || !is_under_way) return 0;
+
     uint64_t now_ns = diagram->model->cluster.time_ns;
     uint64_t delay_ns = link_rule_max_delay_ns(diagram_rule(diagram, vote->from, vote->to));
-    uint32_t appends = 0;
-    if (vote->kind != MESSAGE_VOTE_REQUEST || transit->end != 0 ||
-        transit->deliver_at_ns == TIME_NEVER ||
-        now_ns - MIN_OF(vote->time_ns + OVERDUE_NS, now_ns) <= delay_ns)
-        return 0;
+    bool is_overdue = now_ns - MIN_OF(vote->time_ns + OVERDUE_NS, now_ns) > delay_ns;
+    if (!is_overdue) return 0;
 
+    uint32_t appends = 0;
     for (uint32_t i = 0; i < diagram->messages; i++) {
         const struct message_event *sent = &diagram->message[i].transit->sent;
-        appends += sent->kind == MESSAGE_APPEND_REQUEST && sent->from == vote->from &&
-                   sent->to == vote->to;
+        bool is_on_link = sent->from == vote->from && sent->to == vote->to;
+        if (sent->kind == MESSAGE_APPEND_REQUEST && is_on_link) appends++;
     }
     return appends > 0 ? 1 + appends : 0;
 }
@@ -248,7 +287,8 @@ static void paint_message_label(const struct diagram *diagram, struct arrow_labe
 {
     const struct drawn_message *message = label->message;
     const struct transit *transit = message->transit;
-    bool moves = !diagram->is_still && transit->deliver_at_ns != TIME_NEVER;
+
+    bool moves = !diagram->is_still && !is_held(transit);
     int step = moves ? diagram_own_step_at(diagram, &message->wire, LABEL_PROGRESS) : message->step;
     struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, label->text)
                             : route_cell(&message->wire, step);
@@ -261,6 +301,12 @@ static void paint_message_label(const struct diagram *diagram, struct arrow_labe
     label->is_drawn = true;
 }
 
+static bool repeats(const struct arrow_label *label, const struct arrow_label *other)
+{
+    bool has_same_sender = other->message->transit->sent.from == label->message->transit->sent.from;
+    return has_same_sender && strcmp(other->text, label->text) == 0;
+}
+
 /* Draw the labels that cover no wire first. Then draw the others, unless they only repeat a label
  * of the same sender. Held messages and the messages of an explanation always get their labels,
  * because the user has to tell them apart. */
@@ -270,17 +316,15 @@ static void paint_labels(const struct diagram *diagram, struct arrow_label *labe
     for (struct arrow_label *label = labels; label < labels + count; label++) {
         const struct drawn_message *message = label->message;
         struct point at = route_cell(&message->wire, message->step);
-        if (!may_omit || message->transit->deliver_at_ns == TIME_NEVER ||
-            diagram_has_clear_place(diagram, at, label->text))
+        bool is_required = !may_omit || is_held(message->transit);
+        if (is_required || diagram_has_clear_place(diagram, at, label->text))
             paint_message_label(diagram, label);
     }
 
     for (struct arrow_label *label = labels; label < labels + count; label++) {
         bool is_needed = !label->is_drawn;
         for (const struct arrow_label *other = labels; other < labels + count; other++)
-            if (other->is_drawn && strcmp(other->text, label->text) == 0 &&
-                other->message->transit->sent.from == label->message->transit->sent.from)
-                is_needed = false;
+            if (other->is_drawn && repeats(label, other)) is_needed = false;
         if (is_needed) paint_message_label(diagram, label);
     }
 }
@@ -298,13 +342,17 @@ static int importance(const struct drawn_message *message)
 static bool needs_label(const struct diagram *diagram, const struct drawn_message *message)
 {
     const struct message_event *sent = &message->transit->sent;
-    /* messages to dead peers get no label */
-    if (!diagram->model->cluster.peer[sent->to].process.alive) return false;
+    const struct model_peer *receiver = &diagram->model->cluster.peer[sent->to];
+
+    if (!receiver->process.alive) return false;
     if (diagram->is_still) return true;
-    if (diagram->model->cluster.peer[sent->to].page.disk_errno != 0) return false; /* never read */
-    if (message->is_stream || (diagram->is_busy && sent->kind == MESSAGE_APPEND_REQUEST))
-        return false;
-    return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);
+    if (receiver->page.disk_errno != 0) return false; /* the message is never read */
+
+    bool is_under_load = diagram->is_busy && sent->kind == MESSAGE_APPEND_REQUEST;
+    if (message->is_stream || is_under_load) return false;
+
+    bool is_frequent = message->is_lost || is_heartbeat(sent) || is_acknowledgment(sent);
+    return !is_frequent;
 }
 
 void diagram_paint_message_labels(const struct diagram *diagram)
@@ -314,14 +362,17 @@ void diagram_paint_message_labels(const struct diagram *diagram)
         uint32_t count;
     } links[PLACED_MAX + 1][PLACED_MAX + 1] = { 0 }, *link;
 
+    /* each link gets at most one label, for its most important messages */
     uint32_t used = 0;
     for (uint32_t i = 0; i < diagram->messages; i++) {
         const struct drawn_message *message = &diagram->message[i];
         link = &links[message->transit->sent.from][message->transit->sent.to];
+        if (link->count == 0) used++;
+
         int now = importance(message);
         int before = link->count == 0 ? -1 : importance(link->message);
-        used += link->count == 0;
         if (now < before) continue;
+
         link->message = message;
         link->count = now > before ? 1 : link->count + 1;
     }
@@ -329,7 +380,8 @@ void diagram_paint_message_labels(const struct diagram *diagram)
     const struct message_event *previous = NULL;
     bool is_crowded = used > 2 * diagram->model->cluster.slots;
     struct arrow_label labels[COUNT(links) * COUNT(links[0])];
-    size_t count = 0, limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.slots - 1;
+    size_t count = 0;
+    size_t limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.slots - 1;
 
     for (size_t i = 0; i < COUNT(labels) && count < limit; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
@@ -337,14 +389,17 @@ void diagram_paint_message_labels(const struct diagram *diagram)
 
         /* one label is enough for a broadcast that has only just left its sender */
         const struct message_event *sent = &link->message->transit->sent;
-        if (diagram->is_still && link->message->step <= QUEUE_MAX) {
-            if (previous != NULL && previous->from == sent->from && previous->kind == sent->kind &&
-                !transit_is_reply(link->message->transit))
-                continue;
+        bool has_just_left = diagram->is_still && link->message->step <= QUEUE_MAX;
+        if (has_just_left) {
+            bool is_like_previous =
+                previous != NULL && previous->from == sent->from && previous->kind == sent->kind;
+            if (is_like_previous && !transit_is_reply(link->message->transit)) continue;
             previous = sent;
         }
+
         labels[count++] = label_of(diagram, link->message, link->count > 1, is_crowded);
     }
+
     paint_labels(diagram, labels, count);
 }
 
@@ -355,13 +410,18 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
     const struct message_event *sent = &message->transit->sent;
     if (is_acknowledgment(sent) && !diagram->is_still) return;
     if (message->is_stream && message->is_lost) return;
-    bool is_thin =
-        is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy || message->is_stream;
+
     const struct route *wire = &message->wire;
-    int step = message->step, length = TAIL_COLUMNS * (1 + diagram->area->is_big) - 1;
-    if (route_cell(wire, step - 1).x == route_cell(wire, step).x) length /= CELL_ASPECT;
+    int step = message->step;
+    int length = TAIL_COLUMNS * (diagram->area->is_big ? 2 : 1) - 1;
+    bool is_vertical = route_cell(wire, step - 1).x == route_cell(wire, step).x;
+    if (is_vertical) length /= CELL_ASPECT;
+
+    bool is_routine = is_heartbeat(sent) || is_acknowledgment(sent);
+    bool is_under_load = diagram->is_busy || message->is_stream;
+    bool is_thin = (is_routine || is_under_load) && !diagram->area->is_big;
     router_put(diagram->router, wire, step - length, step, message_ink(diagram, message),
-               is_thin && !diagram->area->is_big ? STROKE_THIN : STROKE_HEAVY);
+               is_thin ? STROKE_THIN : STROKE_HEAVY);
 }
 
 void diagram_paint_tails(const struct diagram *diagram)
