@@ -12,8 +12,8 @@ static bool ends_with(const char *value, const char *suffix)
 
 bool operation_only_reads(const struct operation *operation)
 {
-    return operation->op == OPERATION_GET ||
-           (operation->op == OPERATION_CAS && operation->expect == operation->value);
+    bool swaps_same_value = operation->op == OPERATION_CAS && operation->expect == operation->value;
+    return operation->op == OPERATION_GET || swaps_same_value;
 }
 
 static bool may_change(const struct operation *operation)
@@ -21,12 +21,21 @@ static bool may_change(const struct operation *operation)
     return operation_may_write(operation) && !operation_only_reads(operation);
 }
 
+/* Return true if `first` returned before `second` was called. Every linearization keeps that
+ * order. */
+static bool precedes(const struct operation *first, const struct operation *second)
+{
+    return first->return_ns < second->call_ns;
+}
+
 /* Return true if the key could hold this value immediately after the write. Equal strings have the
  * same address (history.h H2). */
 static bool can_produce(const struct operation *write, const char *value)
 {
     if (write->op == OPERATION_APPEND) return value != NULL && ends_with(value, write->value);
-    return (write->op == OPERATION_DEL ? NULL : write->value) == value;
+
+    const char *stored = write->op == OPERATION_DEL ? NULL : write->value;
+    return stored == value;
 }
 
 bool read_answer(const struct operation *suspect, const char **value, bool *is_equal)
@@ -34,13 +43,17 @@ bool read_answer(const struct operation *suspect, const char **value, bool *is_e
     *value = NULL;
     *is_equal = true;
     if (suspect->status != HISTORY_OK) return false;
+
     switch (suspect->op) {
     case OPERATION_GET: *value = suspect->output; return true;
     case OPERATION_CAS:
         *value = suspect->expect;
         *is_equal = suspect->done;
         return true;
-    case OPERATION_DEL: *is_equal = !suspect->done; return suspect->done_known;
+    case OPERATION_DEL:
+        /* a del that did not find the key has seen NULL */
+        *is_equal = !suspect->done;
+        return suspect->done_known;
     case OPERATION_PUT:
     case OPERATION_APPEND: break;
     }
@@ -57,10 +70,13 @@ static const struct operation *last_write(const struct operation *const *operati
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write->status != HISTORY_OK || !may_change(write)) continue;
-        if (write->return_ns >= suspect->call_ns || can_produce(write, value) != produces) continue;
+        bool has_changed = write->status == HISTORY_OK && may_change(write);
+        if (!has_changed || !precedes(write, suspect)) continue;
+
+        if (can_produce(write, value) != produces) continue;
         /* the result of an append depends on the previous value */
         if (produces && write->op == OPERATION_APPEND) continue;
+
         if (last == NULL || write->call_ns > last->call_ns) last = write;
     }
     return last;
@@ -77,9 +93,10 @@ static const struct operation *last_other_read(const struct operation *const *op
         const struct operation *read = operations[i];
         const char *seen;
         bool is_equal;
-        if (!operation_only_reads(read) || !read_answer(read, &seen, &is_equal) || !is_equal)
-            continue;
-        if (read->return_ns >= suspect->call_ns || seen == value) continue;
+        bool has_answer = operation_only_reads(read) && read_answer(read, &seen, &is_equal);
+        bool saw_other_value = has_answer && is_equal && seen != value;
+        if (!saw_other_value || !precedes(read, suspect)) continue;
+
         if (last == NULL || read->call_ns > last->call_ns) last = read;
     }
     return last;
@@ -89,7 +106,8 @@ static const struct operation *last_other_read(const struct operation *const *op
  * which the key may have had the expected value, or NULL if the key was absent from the start. */
 static bool is_before(const struct operation *writer, const struct operation *change)
 {
-    return change != NULL && (writer == NULL || writer->return_ns < change->call_ns);
+    if (change == NULL) return false;
+    return writer == NULL || precedes(writer, change);
 }
 
 /* Among the writes that may have stored the `value` that `reader` saw, return the one that returned
@@ -100,8 +118,9 @@ static const struct operation *last_writer(const struct operation *const *operat
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == reader || !may_change(write) || !can_produce(write, value)) continue;
-        if (write->call_ns > reader->return_ns) continue;
+        bool may_have_stored = write != reader && may_change(write) && can_produce(write, value);
+        if (!may_have_stored || precedes(reader, write)) continue;
+
         if (last == NULL || write->return_ns > last->return_ns) last = write;
     }
     return last;
@@ -115,9 +134,10 @@ static struct reason explain_unwritten(const struct operation *const *operations
     struct reason reason = { .kind = REASON_NEVER_WRITTEN, .suspect = suspect };
     for (size_t i = 0; i < count && reason.kind != REASON_WRITE_FAILED; i++) {
         const struct operation *write = operations[i];
-        if (write == suspect || operation_only_reads(write) || !can_produce(write, value)) continue;
+        bool is_other_write = write != suspect && !operation_only_reads(write);
+        if (!is_other_write || !can_produce(write, value)) continue;
 
-        bool is_later = write->call_ns > suspect->return_ns;
+        bool is_later = precedes(suspect, write);
         reason.kind = is_later ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
         reason.other = is_later ? NULL : write;
     }
@@ -129,20 +149,32 @@ static struct reason explain_equal(const struct operation *const *operations, si
                                    const struct operation *suspect, const char *value)
 {
     struct reason reason = { .suspect = suspect };
+
+    /* NULL needs no writer, because a key is absent at the start */
     const struct operation *writer = last_writer(operations, count, suspect, value);
-    if (writer == NULL && value != NULL)
-        return explain_unwritten(operations, count, suspect, value);
+    bool is_unwritten = writer == NULL && value != NULL;
+    if (is_unwritten) return explain_unwritten(operations, count, suspect, value);
+
+    /* the value is stale if a later write has replaced it, or a later read has seen another one */
     const struct operation *change = last_write(operations, count, suspect, value, false);
     if (!is_before(writer, change)) {
         change = last_other_read(operations, count, suspect, value);
         if (!is_before(writer, change)) return reason;
-        reason.source = last_writer(operations, count, change,
-                                    change->op == OPERATION_GET ? change->output : change->expect);
+
+        const char *seen = change->op == OPERATION_GET ? change->output : change->expect;
+        reason.source = last_writer(operations, count, change, seen);
     }
+
     reason.kind = REASON_OVERWRITTEN;
     reason.other = change;
     reason.before = writer;
     return reason;
+}
+
+/* Return true if another operation, `write`, may have written before `suspect` took effect. */
+static bool may_write_before(const struct operation *write, const struct operation *suspect)
+{
+    return write != suspect && operation_may_write(write) && !precedes(suspect, write);
 }
 
 /* `suspect` reported that it did not see `value`. Look for proof that it must have seen that
@@ -151,15 +183,20 @@ static struct reason explain_different(const struct operation *const *operations
                                        const struct operation *suspect, const char *value)
 {
     struct reason reason = { .suspect = suspect };
+
     const struct operation *last = last_write(operations, count, suspect, value, true);
-    if (last == NULL && value != NULL) return reason;
+    bool was_there = last != NULL || value == NULL; /* a key is absent at the start */
+    if (!was_there) return reason;
+
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == suspect || !operation_may_write(write) || write->call_ns > suspect->return_ns)
-            continue;
-        if (write->op != OPERATION_APPEND && can_produce(write, value)) continue;
-        if (last == NULL || write->return_ns >= last->call_ns) return reason;
+        if (!may_write_before(write, suspect)) continue;
+
+        bool keeps_value = write->op != OPERATION_APPEND && can_produce(write, value);
+        bool may_follow_last = last == NULL || !precedes(write, last);
+        if (!keeps_value && may_follow_last) return reason;
     }
+
     reason.kind = REASON_STILL_THERE;
     reason.other = last;
     return reason;
@@ -170,21 +207,25 @@ static struct reason explain_append(const struct operation *const *operations, s
                                     const struct operation *suspect, const char *value)
 {
     struct reason reason = { .suspect = suspect };
+
     const struct operation *lost = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *append = operations[i];
-        if (append->op != OPERATION_APPEND || append->status != HISTORY_OK) continue;
-        if (append->return_ns >= suspect->call_ns || strstr(value, append->value) != NULL) continue;
+        bool has_appended = append->op == OPERATION_APPEND && append->status == HISTORY_OK;
+        if (!has_appended || !precedes(append, suspect)) continue;
+        if (strstr(value, append->value) != NULL) continue;
+
         if (lost == NULL || append->call_ns > lost->call_ns) lost = append;
     }
     if (lost == NULL) return reason;
+
+    /* any other kind of write between the two may have removed the text */
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == suspect || write->op == OPERATION_APPEND || !operation_may_write(write))
-            continue;
-        if (write->call_ns <= suspect->return_ns && write->return_ns >= lost->call_ns)
-            return reason;
+        bool may_be_between = may_write_before(write, suspect) && !precedes(write, lost);
+        if (write->op != OPERATION_APPEND && may_be_between) return reason;
     }
+
     reason.kind = REASON_APPEND_LOST;
     reason.other = lost;
     return reason;
@@ -200,28 +241,37 @@ static bool can_begin_in(const char *part, const char *value)
     return false;
 }
 
+static bool occurs_twice(const char *part, const char *value)
+{
+    const char *first = strstr(value, part);
+    return first != NULL && strstr(first + strlen(part), part) != NULL;
+}
+
 /* Find an append that occurs twice in the `value` that `suspect` saw, although no other write could
  * have produced the second copy. */
 static struct reason explain_repetition(const struct operation *const *operations, size_t count,
                                         const struct operation *suspect, const char *value)
 {
     struct reason reason = { .suspect = suspect };
+
     const struct operation *repeated = NULL;
     for (size_t i = 0; i < count && repeated == NULL; i++) {
         const struct operation *append = operations[i];
-        if (append->op != OPERATION_APPEND || append->value[0] == '\0') continue;
-        if (append->call_ns > suspect->return_ns) continue;
-        const char *first = operation_may_write(append) ? strstr(value, append->value) : NULL;
-        if (first != NULL && strstr(first + strlen(append->value), append->value) != NULL)
-            repeated = append;
+        bool appends_text = append->op == OPERATION_APPEND && append->value[0] != '\0';
+        if (!appends_text || precedes(suspect, append)) continue;
+
+        if (operation_may_write(append) && occurs_twice(append->value, value)) repeated = append;
     }
     if (repeated == NULL) return reason;
+
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == repeated || write->op == OPERATION_DEL || !operation_may_write(write))
-            continue;
+        bool may_store_text = write->op != OPERATION_DEL && operation_may_write(write);
+        if (write == repeated || !may_store_text) continue;
+
         if (can_begin_in(repeated->value, write->value)) return reason;
     }
+
     reason.kind = REASON_APPEND_REPEATED;
     reason.other = repeated;
     return reason;
@@ -233,10 +283,13 @@ struct reason reason_find(const struct operation *const *operations, size_t coun
     const char *value;
     bool is_equal;
     if (!read_answer(suspect, &value, &is_equal)) return (struct reason){ 0 };
+
     if (!is_equal) return explain_different(operations, count, suspect, value);
     if (value == NULL) return explain_equal(operations, count, suspect, value);
+
     /* try this first, because a value with a repeated append can also look like a stale value */
     struct reason reason = explain_repetition(operations, count, suspect, value);
     if (reason.kind == REASON_NONE) reason = explain_equal(operations, count, suspect, value);
-    return reason.kind != REASON_NONE ? reason : explain_append(operations, count, suspect, value);
+    if (reason.kind == REASON_NONE) reason = explain_append(operations, count, suspect, value);
+    return reason;
 }
