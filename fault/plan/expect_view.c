@@ -56,10 +56,12 @@ uint32_t expect_view_leader(const struct expect_view *view, peer_set among)
     uint32_t newest = 0;
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct peer_facts *peer = &view->peer[id], *best = &view->peer[newest];
+        if (!peer_in(among, id) || !expect_view_leads(view, id)) continue;
+
         bool is_newer = peer->term != best->term ? peer->term > best->term
                                                  : peer->claimed_ns > best->claimed_ns;
-        if (peer_in(among, id) && expect_view_leads(view, id) && (newest == 0 || is_newer))
-            newest = id;
+        bool is_newest_leader = newest == 0 || is_newer;
+        if (is_newest_leader) newest = id;
     }
     return newest;
 }

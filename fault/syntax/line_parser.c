@@ -51,10 +51,12 @@ static struct out error_text(struct line_parser *line)
 void line_error(struct line_parser *line, const char *format, ...)
 {
     if (line->failed) return;
+
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(line->error->text, sizeof(line->error->text), format, arguments);
     va_end(arguments);
+
     fail(line);
 }
 
@@ -62,7 +64,8 @@ void line_error(struct line_parser *line, const char *format, ...)
 static void out_printable(struct out *out, const char *bytes, size_t length)
 {
     for (size_t i = 0; i < length; i++) {
-        if (bytes[i] >= ' ' && bytes[i] <= '~') out_add(out, "%c", bytes[i]);
+        bool is_printable = bytes[i] >= ' ' && bytes[i] <= '~';
+        if (is_printable) out_add(out, "%c", bytes[i]);
         else out_add(out, "\\x%02x", (unsigned char)bytes[i]);
     }
 }
@@ -73,6 +76,7 @@ static void out_found(struct out *out, const struct line_parser *line)
         out_add(out, ", found the end of the line");
         return;
     }
+
     const char *quote = line->kind == WORD_QUOTED ? "\"" : "'";
     out_add(out, ", found %s", quote);
     out_printable(out, line->word, MIN_OF(line->length, FOUND_MAX));
@@ -82,11 +86,13 @@ static void out_found(struct out *out, const struct line_parser *line)
 void line_expected(struct line_parser *line, const char *format, ...)
 {
     if (line->failed) return;
+
     char description[400];
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(description, sizeof(description), format, arguments);
     va_end(arguments);
+
     struct out text = error_text(line);
     out_add(&text, "expected %s", description);
     out_found(&text, line);
@@ -98,7 +104,8 @@ static int hex_digit(char c)
 {
     if (c >= '0' && c <= '9') return c - '0';
     if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
+    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
+    return -1;
 }
 
 /* Decode the escape sequence after a backslash into `to`. Return the position after the sequence,
@@ -106,17 +113,28 @@ static int hex_digit(char c)
  * overwritten (N1). */
 static char *scan_escape(struct line_parser *line, char *p, char *to)
 {
-    char c = p < line->end ? *p++ : '\0';
-    if (c == 'n') *to = '\n';
-    else if (c == 't') *to = '\t';
-    else if (c == '"' || c == '\\') *to = c;
-    else if (c == 'x' && line->end - p >= 2) {
-        int high = hex_digit(p[0]), low = hex_digit(p[1]);
-        if (high < 0 || low < 0 || high + low == 0) return NULL;
-        *to = (char)(high * 16 + low);
-        p += 2;
-    } else return NULL;
-    return p;
+    if (p >= line->end) return NULL;
+
+    char c = *p++;
+    switch (c) {
+    case 'n': *to = '\n'; return p;
+    case 't': *to = '\t'; return p;
+    case '"':
+    case '\\': *to = c; return p;
+    default: break;
+    }
+
+    bool is_hex = c == 'x' && line->end - p >= 2;
+    if (!is_hex) return NULL;
+
+    int high = hex_digit(p[0]), low = hex_digit(p[1]);
+    if (high < 0 || low < 0) return NULL;
+
+    int byte = high * 16 + low;
+    if (byte == 0) return NULL; /* it would end the string */
+
+    *to = (char)byte;
+    return p + 2;
 }
 
 static void scan_quoted(struct line_parser *line, char *p)
@@ -124,6 +142,7 @@ static void scan_quoted(struct line_parser *line, char *p)
     char *to = p;
     line->kind = WORD_QUOTED;
     line->word = p;
+
     while (p < line->end && *p != '"') {
         char *start = p;
         if (*p == '\0') {
@@ -131,10 +150,12 @@ static void scan_quoted(struct line_parser *line, char *p)
             line_error(line, "a string cannot contain a zero byte");
             return;
         }
+
         if (*p != '\\') {
             *to++ = *p++;
             continue;
         }
+
         p = scan_escape(line, p + 1, to++);
         if (p == NULL) {
             line->at = start;
@@ -142,23 +163,33 @@ static void scan_quoted(struct line_parser *line, char *p)
             return;
         }
     }
+
     if (p == line->end) {
         line_error(line, "the closing quote is missing");
         return;
     }
+
     line->length = (size_t)(to - line->word);
     line->next = p + 1;
-    if (line->next < line->end && !is_blank(*line->next)) {
+
+    bool is_separated = line->next >= line->end || is_blank(*line->next);
+    if (!is_separated) {
         line->at = line->next;
         line_error(line, "expected a space after the closing quote");
     }
+}
+
+static bool ends_bare_word(char c)
+{
+    return is_blank(c) || is_operator(c);
 }
 
 static void scan_bare(struct line_parser *line, char *p)
 {
     line->kind = WORD_BARE;
     line->word = p;
-    while (p < line->end && !is_blank(*p) && !is_operator(*p)) {
+
+    while (p < line->end && !ends_bare_word(*p)) {
         if (is_control(*p)) {
             line->at = p;
             line_error(line, "expected text, found the control byte \\x%02x", (unsigned char)*p);
@@ -167,6 +198,7 @@ static void scan_bare(struct line_parser *line, char *p)
         p++;
     }
     if (p == line->word) p++; /* an operator such as > is a separate word */
+
     line->length = (size_t)(p - line->word);
     line->next = p;
 }
@@ -174,10 +206,13 @@ static void scan_bare(struct line_parser *line, char *p)
 void line_next(struct line_parser *line)
 {
     if (line->failed) return;
+
     char *p = line->next;
     while (p < line->end && is_blank(*p)) p++;
     line->at = p;
-    if (p == line->end || *p == '#') end_line(line);
+
+    bool has_word = p != line->end && *p != '#';
+    if (!has_word) end_line(line);
     else if (*p == '"') scan_quoted(line, p + 1);
     else scan_bare(line, p);
 }
@@ -187,10 +222,12 @@ void line_open(struct line_parser *line, char *start, char *end, uint32_t number
 {
     if (end > start && end[-1] == '\n') end--;
     if (end > start && end[-1] == '\r') end--;
+
     *line = (struct line_parser){
         .start = start, .end = end, .next = start, .at = start, .error = error
     };
     *error = (struct parse_error){ .line = number, .column = 1 };
+
     line_next(line);
 }
 
@@ -201,15 +238,17 @@ bool line_at_end(const struct line_parser *line)
 
 bool line_is(const struct line_parser *line, const char *word)
 {
-    return line->kind == WORD_BARE && line->length == strlen(word) &&
-           memcmp(line->word, word, line->length) == 0;
+    if (line->kind != WORD_BARE) return false;
+    return line->length == strlen(word) && memcmp(line->word, word, line->length) == 0;
 }
 
 bool line_is_before(const struct line_parser *line, char operator)
 {
     const char *next = line->next;
     while (next < line->end && is_blank(*next)) next++;
-    return line->kind == WORD_BARE && next < line->end && *next == operator;
+
+    bool has_operator = next < line->end && *next == operator;
+    return line->kind == WORD_BARE && has_operator;
 }
 
 bool line_accept(struct line_parser *line, const char *word)
@@ -222,8 +261,10 @@ bool line_accept(struct line_parser *line, const char *word)
 bool line_split(struct line_parser *line, const char *separator)
 {
     if (line->kind != WORD_BARE) return false;
+
     char *found = memmem(line->word, line->length, separator, strlen(separator));
     if (found == NULL || found == line->word) return false;
+
     line->length = (size_t)(found - line->word);
     line->next = found + strlen(separator);
     return true;
@@ -231,7 +272,9 @@ bool line_split(struct line_parser *line, const char *separator)
 
 void line_end_word_at(struct line_parser *line, const char *signs)
 {
-    for (size_t i = 1; line->kind == WORD_BARE && i < line->length; i++) {
+    if (line->kind != WORD_BARE) return;
+
+    for (size_t i = 1; i < line->length; i++) {
         if (strchr(signs, line->word[i]) == NULL) continue;
 
         line->length = i;
@@ -244,25 +287,34 @@ bool line_at_digit(const struct line_parser *line)
     return line->kind == WORD_BARE && line->word[0] >= '0' && line->word[0] <= '9';
 }
 
+static bool ends_text(char c)
+{
+    return is_blank(c) || is_control(c);
+}
+
 const char *line_text(struct line_parser *line, const char *description, size_t min, size_t max)
 {
     if (line->kind == WORD_NONE) {
         line_expected(line, "%s", description);
         return NULL;
     }
+
     /* operators are ordinary characters in keys and values: put k a|b */
     if (line->kind == WORD_BARE) {
         line->next = line->word;
-        while (line->next < line->end && !is_blank(*line->next) && !is_control(*line->next))
-            line->next++;
+        while (line->next < line->end && !ends_text(*line->next)) line->next++;
         line->length = (size_t)(line->next - line->word);
     }
-    if (line->length < min || line->length >= max) {
+
+    bool fits = line->length >= min && line->length < max;
+    if (!fits) {
         line_expected(line, "%s of %zu to %zu bytes", description, min, max - 1);
         return NULL;
     }
+
     char *text = line->word, *end = text + line->length;
     line->has_parsed_text = true;
+
     /* Advance to the next word before writing the null byte, which may overwrite the separating
      * space. */
     line_next(line);
@@ -273,11 +325,13 @@ const char *line_text(struct line_parser *line, const char *description, size_t 
 uint64_t line_number(struct line_parser *line, const char *description, uint64_t low, uint64_t high)
 {
     uint64_t value = 0;
-    if (line->kind != WORD_BARE || memchr(line->word, '.', line->length) != NULL ||
-        !decimal_parse(line->word, line->length, 1, high, &value) || value < low) {
+    bool may_be_integer = line->kind == WORD_BARE && memchr(line->word, '.', line->length) == NULL;
+    bool is_integer = may_be_integer && decimal_parse(line->word, line->length, 1, high, &value);
+    if (!is_integer || value < low) {
         line_expected(line, "%s (%llu to %llu)", description, U(low), U(high));
         return 0;
     }
+
     line_next(line);
     return value;
 }
@@ -289,15 +343,18 @@ uint64_t line_time(struct line_parser *line, const char *description, uint64_t l
     if (line->kind == WORD_BARE) expected = time_parse_bytes(line->word, line->length, &ns);
     if (expected != NULL) {
         line_expected(line, "%s %s", description, expected);
-    } else if (ns < low_ns) {
+        return 0;
+    }
+
+    if (ns < low_ns) {
         char low[32];
         time_print(low_ns, low, sizeof(low));
         line_expected(line, "%s of %s or more", description, low);
-    } else {
-        line_next(line);
-        return line->failed ? 0 : ns;
+        return 0;
     }
-    return 0;
+
+    line_next(line);
+    return line->failed ? 0 : ns;
 }
 
 uint64_t line_size(struct line_parser *line, uint64_t high)
@@ -308,6 +365,7 @@ uint64_t line_size(struct line_parser *line, uint64_t high)
         line_expected(line, "a size like 500 or 64K (1 to %llu bytes)", U(high));
         return 0;
     }
+
     line_next(line);
     return bytes;
 }
@@ -315,8 +373,11 @@ uint64_t line_size(struct line_parser *line, uint64_t high)
 /* Return the length of the text at `at`, up to the next blank. A comment has the length 0. */
 static size_t text_length(const struct line_parser *line, const char *at)
 {
+    bool is_comment = at < line->end && *at == '#';
+    if (is_comment) return 0;
+
     size_t length = 0;
-    while (at + length < line->end && *at != '#' && !is_blank(at[length])) length++;
+    while (at + length < line->end && !is_blank(at[length])) length++;
     return length;
 }
 
@@ -330,6 +391,7 @@ static const char *skip_text(const struct line_parser *line, const char *at)
 static bool is_keyword(const struct line_parser *line, const char *at)
 {
     static const char *const keywords[] = { "on", "within", "expect" };
+
     size_t length = text_length(line, at);
     for (size_t i = 0; i < COUNT(keywords); i++)
         if (length == strlen(keywords[i]) && memcmp(at, keywords[i], length) == 0) return true;
@@ -345,7 +407,8 @@ bool line_omits_text(const struct line_parser *line, size_t skipped)
     if (text_length(line, at) == 0) return true;
 
     const char *argument = skip_text(line, at);
-    return is_keyword(line, at) && text_length(line, argument) > 0 && !is_keyword(line, argument);
+    bool has_argument = text_length(line, argument) > 0 && !is_keyword(line, argument);
+    return is_keyword(line, at) && has_argument;
 }
 
 void line_split_assignment(struct line_parser *line)
@@ -367,8 +430,9 @@ static struct suggestion nearest_word(const struct line_parser *line, const char
                                       size_t count)
 {
     struct suggestion suggestion = { .typed = line->word, .length = line->length };
-    for (size_t i = 0; line->kind == WORD_BARE && i < count; i++)
-        suggestion_consider(&suggestion, words[i]);
+    if (line->kind != WORD_BARE) return suggestion;
+
+    for (size_t i = 0; i < count; i++) suggestion_consider(&suggestion, words[i]);
     return suggestion;
 }
 
@@ -399,6 +463,7 @@ size_t line_one_of(struct line_parser *line, const char *description, const char
     out_add(&out, "%s (", description);
     for (size_t i = 0; i < count; i++) out_add(&out, "%s%s", i == 0 ? "" : ", ", words[i]);
     out_add(&out, ")");
+
     refuse_word(line, choices, nearest_word(line, words, count), NULL);
     return count;
 }
