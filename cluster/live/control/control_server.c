@@ -66,9 +66,11 @@ static ssize_t send_some(int fd, const char *bytes, size_t length)
 static void queue_output(struct connection *connection, const char *text, size_t length, size_t max)
 {
     if (connection->hung_up) return;
-    if (!output_buffer_append(&connection->output, text, length, max) ||
-        !output_buffer_append(&connection->output, "\n", 1, max + 1))
-        connection->must_close = true; /* disconnect rather than buffer without limit (CS2) */
+
+    /* disconnect rather than buffer without limit (CS2) */
+    bool is_queued = output_buffer_append(&connection->output, text, length, max) &&
+                     output_buffer_append(&connection->output, "\n", 1, max + 1);
+    if (!is_queued) connection->must_close = true;
 }
 
 /* Free each request as soon as supervisor->client no longer uses it. */
@@ -77,7 +79,9 @@ static void free_discarded(struct control_server *server, bool client_closed)
     struct control_request *request, *next;
     DL_FOREACH_SAFE(server->discarded, request, next)
     {
-        if (request->sent && !client_closed) continue;
+        bool is_in_use = request->sent && !client_closed;
+        if (is_in_use) continue;
+
         DL_DELETE(server->discarded, request);
         control_request_free(request);
     }
@@ -89,6 +93,7 @@ static void move_replies(struct control_server *server, struct connection *conne
     while (connection->requests != NULL && connection->requests->reply != NULL) {
         struct control_request *request = connection->requests;
         queue_output(connection, request->reply, request->reply_bytes, SIZE_MAX / 2);
+
         DL_DELETE(connection->requests, request);
         connection->request_count--;
         DL_APPEND(server->discarded, request);
@@ -106,6 +111,7 @@ static void send_requests(struct control_server *server, struct connection *conn
     size_t unread = output_buffer_pending(&connection->output);
     uint32_t sent = 0;
     connection->request_bytes = 0;
+
     for (struct control_request *request = connection->requests; request != NULL;
          request = request->next) {
         bool unanswered = request->reply == NULL;
@@ -117,9 +123,10 @@ static void send_requests(struct control_server *server, struct connection *conn
             server->is_busy |= request->sent;
         }
 
+        bool blocks_later = unanswered && (request->peer == 0 || !request->sent);
+        if (blocks_later) waiting |= peer_bit(request->peer);
+
         sent += request->sent;
-        if (unanswered && (request->peer == 0 || !request->sent))
-            waiting |= peer_bit(request->peer);
         connection->request_bytes += control_request_bytes(request);
         unread += request->reply_bytes;
     }
@@ -143,9 +150,8 @@ static void add_request(struct connection *connection, struct control_request *r
 
 static bool has_room(const struct connection *connection)
 {
-    return connection->request_count < CONTROL_REQUESTS_MAX &&
-           connection->request_bytes + output_buffer_pending(&connection->output) <
-               CONTROL_REPLIES_BYTES;
+    size_t used_bytes = connection->request_bytes + output_buffer_pending(&connection->output);
+    return connection->request_count < CONTROL_REQUESTS_MAX && used_bytes < CONTROL_REPLIES_BYTES;
 }
 
 /* Return the end of the next line, or NULL if it has not arrived. */
@@ -155,6 +161,8 @@ static char *line_end(struct connection *connection)
     if (connection->searched < connection->input_end)
         end = memchr(connection->input + connection->searched, '\n',
                      connection->input_end - connection->searched);
+
+    /* a long line arrives in many pieces, and each is searched only once */
     connection->searched = end != NULL ? (size_t)(end - connection->input) : connection->input_end;
     return end;
 }
@@ -163,6 +171,7 @@ static char *line_end(struct connection *connection)
 static bool execute_next_line(struct control_server *server, struct connection *connection)
 {
     if (connection->fd < 0 || !has_room(connection)) return false;
+
     char *end = line_end(connection);
     if (end == NULL) return false;
 
@@ -170,9 +179,16 @@ static bool execute_next_line(struct control_server *server, struct connection *
     size_t length = (size_t)(end - start);
     if (length > 0 && end[-1] == '\r') length--;
     struct control_request *request = control_request_new(server->supervisor, start, length);
-    connection->input_start = connection->searched = (size_t)(end + 1 - connection->input);
-    server->subscriber_count += request->subscribes && !connection->subscribed;
-    connection->subscribed |= request->subscribes;
+
+    connection->input_start = (size_t)(end + 1 - connection->input);
+    connection->searched = connection->input_start;
+
+    bool is_new_subscriber = request->subscribes && !connection->subscribed;
+    if (is_new_subscriber) {
+        connection->subscribed = true;
+        server->subscriber_count++;
+    }
+
     add_request(connection, request);
     if (request->reply == NULL) send_requests(server, connection);
     move_replies(server, connection);
@@ -186,8 +202,10 @@ static void execute_lines(struct control_server *server)
     for (uint32_t idle_connections = 0; idle_connections < CONTROL_CONNECTIONS_MAX;) {
         struct connection *connection = &server->connections[server->next_turn];
         server->next_turn = (server->next_turn + 1) % CONTROL_CONNECTIONS_MAX;
-        idle_connections = execute_next_line(server, connection) ? 0 : idle_connections + 1;
-        if (idle_connections == 0 && real_now_ns() >= end_ns) return;
+
+        bool has_executed = execute_next_line(server, connection);
+        if (has_executed && real_now_ns() >= end_ns) return;
+        idle_connections = has_executed ? 0 : idle_connections + 1;
     }
 }
 
@@ -200,9 +218,13 @@ static void reserve_input(struct connection *connection)
     connection->searched -= connection->input_start;
     connection->input_start = 0;
     connection->input_end = left;
-    bool large = connection->input_size > KEEP_BYTES && left < READ_BYTES;
-    if (!large && connection->input_size - left > READ_BYTES) return;
-    connection->input_size = left + 2 * READ_BYTES + (large ? 0 : left);
+
+    /* the buffer doubles while a long line arrives, and shrinks again afterwards */
+    bool is_too_large = connection->input_size > KEEP_BYTES && left < READ_BYTES;
+    bool is_too_small = connection->input_size - left <= READ_BYTES;
+    if (!is_too_large && !is_too_small) return;
+
+    connection->input_size = left + 2 * READ_BYTES + (is_too_large ? 0 : left);
     connection->input = xrealloc(connection->input, connection->input_size);
 }
 
@@ -210,10 +232,15 @@ static void reserve_input(struct connection *connection)
  * line instead: the client may have died mid-write. */
 static void end_input(struct connection *connection)
 {
-    struct pollfd state = { .fd = connection->fd };
     connection->input_ended = true;
-    connection->hung_up |= poll(&state, 1, 0) > 0 && (state.revents & (POLLHUP | POLLERR)) != 0;
-    if (connection->hung_up || connection->input_start == connection->input_end) return;
+
+    struct pollfd state = { .fd = connection->fd };
+    bool is_closed = poll(&state, 1, 0) > 0 && (state.revents & (POLLHUP | POLLERR)) != 0;
+    connection->hung_up |= is_closed;
+
+    bool has_input = connection->input_start != connection->input_end;
+    if (connection->hung_up || !has_input) return;
+
     if (connection->input[connection->input_end - 1] != '\n')
         connection->input[connection->input_end++] = '\n';
 }
@@ -222,16 +249,29 @@ static void end_input(struct connection *connection)
 static void receive_input(struct connection *connection)
 {
     reserve_input(connection);
+
     ssize_t received =
         recv(connection->fd, connection->input + connection->input_end, READ_BYTES, MSG_DONTWAIT);
-    if (received < 0 && (errno == EINTR || errno == EAGAIN || errno == EWOULDBLOCK)) return;
-    if (received > 0) connection->input_end += (size_t)received;
-    else if (received == 0) end_input(connection);
-    else connection->input_ended = connection->hung_up = true;
-    if (connection->input_end - connection->input_start < CONTROL_LINE_BYTES) return;
-    if (line_end(connection) != NULL) return;
+    bool must_retry = received < 0 && (errno == EINTR || errno == EAGAIN || errno == EWOULDBLOCK);
+    if (must_retry) return;
+
+    if (received > 0) {
+        connection->input_end += (size_t)received;
+    } else if (received == 0) {
+        end_input(connection);
+    } else {
+        connection->input_ended = true;
+        connection->hung_up = true;
+    }
+
+    size_t waiting_bytes = connection->input_end - connection->input_start;
+    bool is_too_long = waiting_bytes >= CONTROL_LINE_BYTES && line_end(connection) == NULL;
+    if (!is_too_long) return;
+
     add_request(connection, control_request_new_error("the line is longer than 8 MiB"));
-    connection->input_end = connection->input_start = connection->searched = 0;
+    connection->input_start = 0;
+    connection->searched = 0;
+    connection->input_end = 0;
     connection->input_ended = true;
 }
 
@@ -243,6 +283,7 @@ static void close_connection(struct control_server *server, struct connection *c
     close(connection->fd);
     free(connection->input);
     output_buffer_free(&connection->output);
+
     server->connection_count--;
     server->subscriber_count -= connection->subscribed;
     *connection = (struct connection){ .fd = -1 };
@@ -255,16 +296,21 @@ static bool has_spare_descriptors(const struct control_server *server)
     int fd = fcntl(server->socket.listen_fd, F_DUPFD_CLOEXEC, 0);
     if (fd < 0) return false;
     close(fd);
-    struct rlimit limit;
+
     const struct cluster_config *cluster = &server->supervisor->config.cluster;
     uint32_t reserved = cluster->slots + cluster->spares + cluster->clients + SPARE_DESCRIPTORS;
-    return getrlimit(RLIMIT_NOFILE, &limit) != 0 || (rlim_t)fd + reserved < limit.rlim_cur;
+
+    struct rlimit limit;
+    bool knows_limit = getrlimit(RLIMIT_NOFILE, &limit) == 0;
+    return !knows_limit || (rlim_t)fd + reserved < limit.rlim_cur;
 }
 
 static bool is_full(const struct control_server *server)
 {
-    return server->connection_count == CONTROL_CONNECTIONS_MAX ||
-           (server->connection_count > 0 && !has_spare_descriptors(server));
+    if (server->connection_count == CONTROL_CONNECTIONS_MAX) return true;
+
+    /* always allow one connection, or nobody could control the cluster */
+    return server->connection_count > 0 && !has_spare_descriptors(server);
 }
 
 static void refuse_connection(const struct control_server *server, int fd)
@@ -275,6 +321,7 @@ static void refuse_connection(const struct control_server *server, int fd)
         line, sizeof(line),
         "{\"ok\":false,\"error\":\"too many connections: %u open%s; close some\"}\n",
         server->connection_count, is_descriptor_limit ? ", as many as ulimit -n allows" : "");
+
     send_some(fd, line, (size_t)length);
     close(fd);
 }
@@ -283,6 +330,7 @@ static void refuse_connection(const struct control_server *server, int fd)
 static int accept_connection(struct control_server *server)
 {
     int fd = accept4(server->socket.listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+
     /* if the process is out of descriptors, back off, because poll() would keep reporting the
      * listening socket as ready */
     if (fd < 0 && errno != EAGAIN) server->accept_after_ns = real_now_ns() + ACCEPT_RETRY_NS;
@@ -296,6 +344,7 @@ static void add_connection(struct control_server *server, int fd)
 
     struct ucred client = { 0 };
     getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &client, &(socklen_t){ sizeof(client) });
+
     *connection = (struct connection){ .fd = fd, .pid = client.pid };
     server->connection_count++;
 }
@@ -309,6 +358,7 @@ static void accept_connections(struct control_server *server)
         if (fd >= 0) refuse_connection(server, fd);
         return;
     }
+
     for (int i = 0; i < ACCEPTS_MAX && !is_full(server); i++) {
         int fd = accept_connection(server);
         if (fd < 0) return;
@@ -323,6 +373,7 @@ err_t control_server_open(struct supervisor *supervisor, const char *name,
     server->supervisor = supervisor;
     snprintf(server->name, sizeof(server->name), "%s", name);
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX; i++) server->connections[i].fd = -1;
+
     err_t err = control_socket_listen(name, &server->socket);
     if (err != ERR_OK) free(server);
     else *opened = server;
@@ -334,9 +385,11 @@ void control_server_close(struct control_server *server)
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX; i++) {
         struct connection *connection = &server->connections[i];
         if (connection->fd < 0) continue;
+
         output_buffer_flush(&connection->output, connection->fd, send_some);
         close_connection(server, connection);
     }
+
     free_discarded(server, true);
     control_socket_close(server->name, &server->socket);
     free(server);
@@ -351,20 +404,24 @@ static bool has_line(struct connection *connection)
 
 size_t control_server_fds(struct control_server *server, struct pollfd *fds, size_t max)
 {
-    size_t count = 0;
     if (max == 0) return 0;
+
+    size_t count = 0;
     bool listens = real_now_ns() >= server->accept_after_ns;
     fds[count++] =
         (struct pollfd){ .fd = listens ? server->socket.listen_fd : -1, .events = POLLIN };
+
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX && count < max; i++) {
         struct connection *connection = &server->connections[i];
         if (connection->fd < 0) continue;
-        bool in = !connection->input_ended && has_room(connection) && !has_line(connection);
-        bool out = output_buffer_pending(&connection->output) > 0;
+
+        bool needs_input =
+            !connection->input_ended && has_room(connection) && !has_line(connection);
+        bool has_output = output_buffer_pending(&connection->output) > 0;
+        short events = (short)((needs_input ? POLLIN : 0) | (has_output ? POLLOUT : 0));
+
         connection->pollfd_index = (uint32_t)count;
-        fds[count++] =
-            (struct pollfd){ .fd = connection->fd,
-                             .events = (short)((in ? POLLIN : 0) | (out ? POLLOUT : 0)) };
+        fds[count++] = (struct pollfd){ .fd = connection->fd, .events = events };
     }
     return count;
 }
@@ -373,10 +430,12 @@ size_t control_server_fds(struct control_server *server, struct pollfd *fds, siz
 static bool is_finished(struct connection *connection)
 {
     if (connection->must_close) return true;
+
     if (connection->hung_up) {
         bool has_read_all = connection->input_ended && !has_line(connection);
         return has_read_all || !has_room(connection);
     }
+
     if (!connection->input_ended || connection->subscribed) return false;
 
     bool has_input = connection->input_start != connection->input_end;
@@ -389,9 +448,10 @@ static void send_output(struct control_server *server, struct connection *connec
     move_replies(server, connection);
     if (!output_buffer_flush(&connection->output, connection->fd, send_some))
         connection->hung_up = true;
-    if (connection->hung_up ||
-        (output_buffer_pending(&connection->output) == 0 && connection->output.size > KEEP_BYTES))
-        output_buffer_free(&connection->output);
+
+    bool is_too_large =
+        output_buffer_pending(&connection->output) == 0 && connection->output.size > KEEP_BYTES;
+    if (connection->hung_up || is_too_large) output_buffer_free(&connection->output);
 }
 
 static void handle_events(struct control_server *server, struct connection *connection, int events)
@@ -404,33 +464,42 @@ static void handle_events(struct control_server *server, struct connection *conn
 void control_server_poll(struct control_server *server, const struct pollfd *fds, size_t count)
 {
     server->is_busy = false;
+
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX; i++) {
         struct connection *connection = &server->connections[i];
         if (connection->fd < 0) continue;
+
         bool polled =
             connection->pollfd_index < count && fds[connection->pollfd_index].fd == connection->fd;
         handle_events(server, connection, polled ? fds[connection->pollfd_index].revents : 0);
     }
+
     if (server->connection_count > 0) execute_lines(server);
+
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX; i++) {
         struct connection *connection = &server->connections[i];
         if (connection->fd < 0) continue;
+
         send_requests(server, connection);
         send_output(server, connection);
+
         if (is_finished(connection)) close_connection(server, connection);
         else server->is_busy |= has_line(connection);
     }
+
     free_discarded(server, false);
+
     /* accept new connections last, so that they can use the slots that were just freed */
-    if (count > 0 && fds[0].revents != 0) accept_connections(server);
+    bool has_new_connection = count > 0 && fds[0].revents != 0;
+    if (has_new_connection) accept_connections(server);
 }
 
 bool control_server_has_waiting(const struct control_server *server, pid_t except)
 {
     for (size_t i = 0; i < COUNT(server->connections); i++) {
         const struct connection *connection = &server->connections[i];
-        if (connection->fd < 0 || connection->pid == except || connection->requests == NULL)
-            continue;
+        bool has_request = connection->fd >= 0 && connection->requests != NULL;
+        if (!has_request || connection->pid == except) continue;
 
         enum verb verb = connection->requests->command.verb;
         if (verb_is_operation(verb) || verb_is_change(verb)) return true;
@@ -446,9 +515,12 @@ bool control_server_is_busy(const struct control_server *server)
 void control_server_send_event(struct control_server *server, const struct trace_event *event)
 {
     if (server->subscriber_count == 0) return;
+
     char *line = event_json_line(event);
+    if (line == NULL) return;
+
     size_t max = CONTROL_EVENTS_BYTES / server->subscriber_count;
-    for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX && line != NULL; i++) {
+    for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX; i++) {
         struct connection *connection = &server->connections[i];
         if (connection->fd >= 0 && connection->subscribed)
             queue_output(connection, line, strlen(line), max);
