@@ -18,6 +18,7 @@ static enum lane lane_of(const struct model_peer *peer)
 {
     static const enum lane roles[] = { LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER,
                                        LANE_PRE_CANDIDATE };
+
     if (!peer->process.alive) return LANE_DEAD;
     if (peer->process.paused) return LANE_PAUSED;
     return peer->page.role < COUNT(roles) ? roles[peer->page.role] : LANE_FOLLOWER;
@@ -26,8 +27,8 @@ static enum lane lane_of(const struct model_peer *peer)
 bool space_time_has_row(uint32_t kind)
 {
     if (trace_is_operation(kind)) return true;
-    return !trace_is_hidden(kind) && kind != TRACE_PLAN_STEP && kind != TRACE_HELD &&
-           trace_topic(kind) != TOPIC_DROP;
+    if (kind == TRACE_PLAN_STEP || kind == TRACE_HELD) return false;
+    return !trace_is_hidden(kind) && trace_topic(kind) != TOPIC_DROP;
 }
 
 bool space_time_is_rare(const struct trace_event *event)
@@ -44,7 +45,9 @@ bool space_time_is_rare(const struct trace_event *event)
 
 void space_time_clear(struct space_time *diagram)
 {
-    diagram->rows = diagram->kept_rows = diagram->kept_recurring = 0;
+    diagram->rows = 0;
+    diagram->kept_rows = 0;
+    diagram->kept_recurring = 0;
     memset(diagram->received, 0, sizeof(diagram->received));
 }
 
@@ -75,28 +78,38 @@ static bool received_before(struct space_time *diagram, const struct message_eve
     uint64_t slot =
         (message->sequence * 8191 + message->from * 127u + message->to) % SPACE_TIME_ROWS;
     struct received_message *received = &diagram->received[slot];
-    bool before = received->sequence == message->sequence && received->from == message->from &&
-                  received->to == message->to && received->sent_ns == message->detail;
+
+    bool is_same_link = received->from == message->from && received->to == message->to;
+    bool is_same_send =
+        received->sequence == message->sequence && received->sent_ns == message->detail;
+
     *received =
         (struct received_message){ message->sequence, message->detail, message->from, message->to };
-    return before;
+    return is_same_link && is_same_send;
 }
 
 /* Return true if a load can cause many such rows, for example by repairing logs on lossy links. */
 static bool is_recurring(const struct space_time_row *row)
 {
-    return !space_time_is_rare(&row->event) && !operation_event_is_users_write(&row->event) &&
-           !(row->is_cause && row->event.kind == TRACE_RECEIVED);
+    if (space_time_is_rare(&row->event) || operation_event_is_users_write(&row->event))
+        return false;
+
+    bool has_changed_receiver = row->is_cause && row->event.kind == TRACE_RECEIVED;
+    return !has_changed_receiver;
 }
 
 /* Make room in `kept` for a row. A recurring row replaces the oldest recurring one. */
 static void make_room(struct space_time *diagram, const struct space_time_row *row)
 {
     enum { RECURRING_MAX = SPACE_TIME_KEPT / 4 };
+    bool replaces_recurring = diagram->kept_recurring == RECURRING_MAX && is_recurring(row);
+    bool has_room = diagram->kept_rows < SPACE_TIME_KEPT;
+    if (has_room && !replaces_recurring) return;
+
     struct space_time_row *old = diagram->kept;
-    if (diagram->kept_recurring == RECURRING_MAX && is_recurring(row))
+    if (replaces_recurring)
         while (!is_recurring(old)) old++;
-    else if (diagram->kept_rows < SPACE_TIME_KEPT) return;
+
     diagram->kept_recurring -= is_recurring(old);
     diagram->kept_rows--;
     memmove(old, old + 1, (size_t)(diagram->kept + diagram->kept_rows - old) * sizeof(*old));
@@ -108,7 +121,9 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
 {
     enum { BURST_MAX = 16, BURST_GAP_MS = 500 };
     if (space_time_is_replication(row)) return;
-    if (space_time_is_routine(row) && !operation_event_is_users_write(&row->event)) {
+
+    bool is_load = space_time_is_routine(row) && !operation_event_is_users_write(&row->event);
+    if (is_load) {
         bool is_quick = row->first_ns - diagram->client_ns < BURST_GAP_MS * NS_PER_MS;
         diagram->burst = is_quick ? diagram->burst + 1 : 0;
         diagram->client_ns = row->first_ns;
@@ -120,6 +135,17 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
     diagram->kept[diagram->kept_rows++] = *row;
 }
 
+static bool is_sent_or_received(uint32_t kind)
+{
+    return kind == TRACE_SENT || kind == TRACE_RECEIVED;
+}
+
+/* Decode a message. Return true if it is an AppendEntries request. */
+static bool decode_append(const struct trace_event *event, struct message_event *message)
+{
+    return message_event_decode(event, message) && message->kind == MESSAGE_APPEND_REQUEST;
+}
+
 /* A follower rejects a request because its log is too short. Mark the lost request that carried
  * the first missing entry. */
 static void mark_gap(struct space_time *diagram, const struct trace_event *rejection)
@@ -127,11 +153,11 @@ static void mark_gap(struct space_time *diagram, const struct trace_event *rejec
     struct message_event lost;
     for (uint64_t age = 0; age < MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age++) {
         struct space_time_row *row = &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
-        bool is_lost_append = row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED &&
-                              message_event_decode(&row->event, &lost) &&
-                              lost.kind == MESSAGE_APPEND_REQUEST;
-        bool is_on_link =
-            is_lost_append && lost.from == rejection->other && lost.to == rejection->self;
+        bool is_lost_append =
+            !is_sent_or_received(row->event.kind) && decode_append(&row->event, &lost);
+        if (!is_lost_append) continue;
+
+        bool is_on_link = lost.from == rejection->other && lost.to == rejection->self;
         bool leaves_gap = is_on_link && lost.prev_index <= rejection->last_index &&
                           message_event_last_index(&lost) > rejection->last_index;
         if (!leaves_gap) continue;
@@ -170,7 +196,8 @@ static void mark_cause(struct space_time *diagram, const struct trace_event *eff
 
 bool space_time_is_probe(const struct space_time *diagram, const struct message_event *message)
 {
-    if (message->kind != MESSAGE_APPEND_REQUEST || message->count > 0) return false;
+    bool is_empty_append = message->kind == MESSAGE_APPEND_REQUEST && message->count == 0;
+    if (!is_empty_append) return false;
 
     const struct trace_event *back_off = &diagram->backed_off[message->to];
     bool is_same_leader = back_off->self == message->from && back_off->term == message->term;
@@ -186,9 +213,12 @@ bool space_time_is_probe(const struct space_time *diagram, const struct message_
 static void find_entry_terms(struct space_time_row *row, const struct cluster_state *state,
                              const struct message_event *message)
 {
-    if (message->kind != MESSAGE_APPEND_REQUEST || message->count == 0 ||
-        state->peer[message->from].page.term != message->term)
-        return;
+    bool has_entries = message->kind == MESSAGE_APPEND_REQUEST && message->count != 0;
+    if (!has_entries) return;
+
+    bool is_in_same_term = state->peer[message->from].page.term == message->term;
+    if (!is_in_same_term) return;
+
     row->first_term = state_term_at(state, message->from, message->prev_index + 1);
     row->last_term = state_term_at(state, message->from, message_event_last_index(message));
 }
@@ -211,33 +241,36 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
     struct space_time_row *row =
         &diagram->row[(diagram->rows + SPACE_TIME_ROWS - 1) % SPACE_TIME_ROWS];
-    bool new = diagram->rows == 0 || !same_row(row, event);
+    bool is_new = diagram->rows == 0 || !same_row(row, event);
 
-    if (new) {
+    if (is_new) {
         row = &diagram->row[diagram->rows++ % SPACE_TIME_ROWS];
         if (diagram->rows > SPACE_TIME_ROWS) keep_row(diagram, row);
         *row = (struct space_time_row){ .first_ns = event->time_ns };
     }
+
     row->event = *event;
+    row->position = position;
+    row->peers |= peer_bit(self);
+
     row->is_copy = event->kind == TRACE_RECEIVED && !message_is_old(&message) &&
                    received_before(diagram, &message);
     row->is_probe = space_time_is_probe(diagram, &message);
     find_entry_terms(row, state, &message);
-    row->position = position;
-    row->peers |= peer_bit(self);
 
     for (uint32_t id = 1; id <= state->slots; id++) {
         row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
         if (row->lanes[id] == LANE_LEADER && summary_is_stale_leader(state, id))
             row->stale |= peer_bit(id);
     }
-    return new;
+    return is_new;
 }
 
 const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age)
 {
     if (age >= diagram->rows) return NULL;
     if (age < SPACE_TIME_ROWS) return &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
+
     age -= SPACE_TIME_ROWS;
     return age < diagram->kept_rows ? &diagram->kept[diagram->kept_rows - 1 - age] : NULL;
 }
@@ -247,23 +280,31 @@ uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
     enum { PROMPT_MS = 25 }; /* more than the default delay of a link */
     const struct space_time_row *end = space_time_row_at(diagram, age), *row;
     struct message_event message, other;
+
     if (!message_event_decode(&end->event, &message) || message.event == TRACE_SENT) return 0;
     if (message.kind == MESSAGE_VOTE_REQUEST) return 0;
     if (message.time_ns > message.detail + PROMPT_MS * NS_PER_MS) return 0;
 
     while ((row = space_time_row_at(diagram, ++age)) != NULL) {
-        if (!message_event_decode(&row->event, &other) || other.from != message.from ||
-            !peer_in(space_time_receivers(row), message.to))
-            continue;
-        if (other.event == TRACE_RECEIVED && other.sequence > message.sequence) return 0;
+        if (!message_event_decode(&row->event, &other)) continue;
+
+        bool is_on_link =
+            other.from == message.from && peer_in(space_time_receivers(row), message.to);
+        if (!is_on_link) continue;
+
+        bool has_overtaken = other.event == TRACE_RECEIVED && other.sequence > message.sequence;
+        if (has_overtaken) return 0;
+
         bool is_sent_then = other.event == TRACE_SENT && other.time_ns == message.detail;
         bool is_alike = other.kind == message.kind && other.prev_index == message.prev_index &&
                         strcmp(other.type, message.type) == 0;
         if (!is_sent_then || !is_alike) continue;
+
         /* Most elections have votes that arrive just after the win. */
         bool has_same_receiver = row->lanes[message.to] == end->lanes[message.to] ||
                                  end->lanes[message.to] == LANE_LEADER;
-        return has_same_receiver && row->lanes[message.from] == end->lanes[message.from] ? age : 0;
+        bool has_same_sender = row->lanes[message.from] == end->lanes[message.from];
+        return has_same_receiver && has_same_sender ? age : 0;
     }
     return 0;
 }
@@ -279,22 +320,28 @@ static bool decode_arrival(const struct space_time *diagram, uint64_t age, uint8
     return message->kind == kind && message->count > 0;
 }
 
+static bool acknowledges(const struct message_event *ack, const struct message_event *append)
+{
+    bool is_from_receiver = ack->from == append->to && ack->term == append->term;
+    if (!is_from_receiver) return false;
+
+    /* the replies of a user's node have no indexes */
+    return ack->is_from_node || message_event_last_index(append) == message_event_last_index(ack);
+}
+
 uint64_t space_time_round_trips(const struct space_time *diagram, int count,
                                 bool is_chosen[SPACE_TIME_ROWS])
 {
     struct message_event ack, append;
     uint64_t end = 0, chosen_ns[PEER_MAX + 1] = { 0 };
+
     for (uint64_t age = 0; age < SPACE_TIME_ROWS && count > 0; age++) {
         if (!decode_arrival(diagram, age, MESSAGE_APPEND_REPLY, &ack) || !ack.granted) continue;
         if (chosen_ns[ack.from] == ack.detail) continue; /* leave room for other followers */
 
         for (uint64_t older = age + 1; older < SPACE_TIME_ROWS; older++) {
-            bool reaches_follower =
-                decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append) &&
-                append.to == ack.from && append.term == ack.term;
-            if (!reaches_follower || (!ack.is_from_node && message_event_last_index(&append) !=
-                                                               message_event_last_index(&ack)))
-                continue;
+            if (!decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append)) continue;
+            if (!acknowledges(&ack, &append)) continue;
 
             is_chosen[age] = is_chosen[older] = true;
             chosen_ns[ack.from] = ack.detail;
@@ -313,22 +360,24 @@ peer_set space_time_receivers(const struct space_time_row *row)
 
 bool space_time_is_routine(const struct space_time_row *row)
 {
-    struct message_event message;
     if (row->is_cause) return false;
     if (row->event.kind == TRACE_CALLED || row->event.kind == TRACE_ANSWERED) return true;
+
+    struct message_event message;
     if (!message_event_decode(&row->event, &message)) return trace_is_routine(row->event.kind);
-    if (row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED) return false;
-    return message.kind == MESSAGE_APPEND_REQUEST ||
-           (message.kind == MESSAGE_APPEND_REPLY && message.granted);
+    if (!is_sent_or_received(row->event.kind)) return false;
+
+    bool is_acknowledgment = message.kind == MESSAGE_APPEND_REPLY && message.granted;
+    return message.kind == MESSAGE_APPEND_REQUEST || is_acknowledgment;
 }
 
 bool space_time_is_replication(const struct space_time_row *row)
 {
+    bool is_about_client = trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED;
+    if (is_about_client || row->is_cause) return false;
+
     struct message_event message;
-    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED || row->is_cause)
-        return false;
-    return space_time_is_routine(row) ||
-           (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
+    return space_time_is_routine(row) || decode_append(&row->event, &message);
 }
 
 /* ---- text ---- */
@@ -358,6 +407,7 @@ static void describe_message(struct spans *spans, const struct space_time_row *r
 {
     bool is_sent = message->event == TRACE_SENT, has_several = peer_count(row->peers) > 1;
     bool is_parallel = is_sent && has_several && message->kind == MESSAGE_VOTE_REQUEST;
+
     struct out *out = spans_next(spans, (struct span){ 0 });
     out_add(out, "%u > ", message->from);
     summary_list_peers(out, is_sent || has_several ? row->peers : peer_bit(message->to));
@@ -393,8 +443,8 @@ void space_time_describe(struct spans *spans, const struct space_time_row *row, 
     }
 
     struct out *out = spans_next(spans, (struct span){ 0 });
-    if (peer_in(row->peers, 0) && trace_ignored_rule(event) == FAILURE_NONE)
-        out_add(out, "%s", feed_label(event->kind));
+    bool needs_label = peer_in(row->peers, 0) && trace_ignored_rule(event) == FAILURE_NONE;
+    if (needs_label) out_add(out, "%s", feed_label(event->kind));
     summary_list_peers(out, row->peers);
     if (out->length > 0) out_add(out, " ");
 
@@ -415,8 +465,7 @@ void space_time_add_fields(struct spans *spans, const struct trace_event *event,
 {
     const struct span plain = { .with = SPAN_MORE, .without = SPAN_PREV_NAMES };
     struct message_event message;
-    if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
-    if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
+    if (!decode_append(event, &message) || !is_sent_or_received(message.event)) return;
 
     if (message.prev_index == 0) spans_add(spans, SPAN_MORE, " (start of the log");
     else {

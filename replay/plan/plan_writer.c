@@ -442,7 +442,8 @@ static void print_expectations(const struct writer *writer, const struct cluster
     bool has_leader = state_has_quorum(state, state->leader, find_supporters(state));
 
     /* an election that happens to be under way is nothing that a test should demand */
-    if (!has_leader && is_healed(state) && state_has_timers(state) && writer->count > 0) {
+    bool will_elect_leader = !has_leader && is_healed(state) && state_has_timers(state);
+    if (will_elect_leader && writer->count > 0) {
         enum { ELECTIONS_S = 30 }; /* the preset `watch` needs 3 s for each attempt */
         print_expectation(
             writer, (struct step){ .expect = EXPECT_LEADER, .within_ns = ELECTIONS_S * NS_PER_S });

@@ -11,8 +11,8 @@
 bool state_is_lost_silently(const struct cluster_state *state, const struct message_event *message)
 {
     const struct model_peer *receiver = &state->peer[message->to];
-    return message->event == TRACE_SENT && receiver->published && !receiver->process.alive &&
-           !state->is_simulated;
+    bool has_died = receiver->published && !receiver->process.alive;
+    return message->event == TRACE_SENT && has_died && !state->is_simulated;
 }
 
 void state_count_loss(struct cluster_state *state, const struct message_event *message,
@@ -36,21 +36,37 @@ static void count_request(struct model_peer *peer, const struct trace_event *eve
 static void count_pre_vote_reply(struct model_peer *peer, const struct trace_event *event)
 {
     struct message_event reply;
-    if (message_event_decode(event, &reply) && reply.kind == MESSAGE_PRE_VOTE_REPLY &&
-        !reply.granted)
-        peer->pre_vote_rejections |= peer_bit(reply.from);
+    if (!message_event_decode(event, &reply)) return;
+
+    bool is_rejection = reply.kind == MESSAGE_PRE_VOTE_REPLY && !reply.granted;
+    if (is_rejection) peer->pre_vote_rejections |= peer_bit(reply.from);
 }
 
 void state_count_vote(struct cluster_state *state, const struct trace_event *event)
 {
     struct model_peer *peer = &state->peer[event->self];
-    if (event->kind == TRACE_SENT || event->kind == TRACE_LOST_FULL) count_request(peer, event);
+
+    bool is_sending = event->kind == TRACE_SENT || event->kind == TRACE_LOST_FULL;
+    if (is_sending) count_request(peer, event);
     if (event->kind == TRACE_RECEIVED) count_pre_vote_reply(peer, event);
-    if (event->kind == TRACE_BECAME_PRE_CANDIDATE) peer->pre_vote_rejections = peer->late = 0;
-    if (event->kind != TRACE_VOTE_REJECTION_RECEIVED && event->kind != TRACE_VOTE_LATE) return;
-    if (peer->vote_term != event->term) peer->rejections = peer->late = 0;
-    peer->vote_term = event->term;
-    *(event->kind == TRACE_VOTE_LATE ? &peer->late : &peer->rejections) |= peer_bit(event->other);
+    if (event->kind == TRACE_BECAME_PRE_CANDIDATE) {
+        peer->pre_vote_rejections = 0;
+        peer->late = 0;
+    }
+
+    /* the peer's page has only the votes that it has counted */
+    bool is_uncounted_reply =
+        event->kind == TRACE_VOTE_REJECTION_RECEIVED || event->kind == TRACE_VOTE_LATE;
+    if (!is_uncounted_reply) return;
+
+    if (peer->vote_term != event->term) {
+        peer->vote_term = event->term;
+        peer->rejections = 0;
+        peer->late = 0;
+    }
+
+    if (event->kind == TRACE_VOTE_LATE) peer->late |= peer_bit(event->other);
+    else peer->rejections |= peer_bit(event->other);
 }
 
 peer_set state_votes(const struct model_peer *peer)
@@ -123,10 +139,11 @@ enum standing state_standing(const struct cluster_state *state, uint32_t id)
 
 bool state_has_quorum(const struct cluster_state *state, uint32_t id, peer_set set)
 {
-    struct configuration configuration = state_configuration(state, id);
     bool is_leader = id <= state->slots && state->peer[id].page.role == LEADER;
-    return configuration_can_commit(&configuration, set,
-                                    is_leader && coverage_has_half_commits(state_coverage(state)));
+    bool commits_with_half = is_leader && coverage_has_half_commits(state_coverage(state));
+
+    struct configuration configuration = state_configuration(state, id);
+    return configuration_can_commit(&configuration, set, commits_with_half);
 }
 
 uint32_t state_shortfall(const struct cluster_state *state, uint32_t id, peer_set set)
@@ -185,9 +202,10 @@ bool state_is_outdated(const struct cluster_state *state, uint32_t id)
     peer_set newer = 0;
     for (uint32_t other = 1; other <= state->slots; other++) {
         const struct model_peer *peer = &state->peer[other];
-        if (peer->published && peer->page.term > state->peer[id].page.term)
-            newer |= peer_bit(other);
+        bool has_newer_term = peer->published && peer->page.term > state->peer[id].page.term;
+        if (has_newer_term) newer |= peer_bit(other);
     }
+
     return state_has_quorum(state, id, newer);
 }
 
@@ -201,7 +219,8 @@ void state_derive(struct cluster_state *state)
 {
     state->term = 0;
     state->leader = 0;
-    state->commit_index = state->log_end = 0;
+    state->commit_index = 0;
+    state->log_end = 0;
 
     for (uint32_t i = 1; i <= state->slots; i++) {
         const struct model_peer *peer = &state->peer[i];
@@ -214,8 +233,10 @@ void state_derive(struct cluster_state *state)
 
         state->term = MAX_OF(state->term, peer->page.term);
         bool leads = peer->page.role == LEADER && !state_is_outdated(state, i);
-        if (leads && (state->leader == 0 || state_has_newer_claim(state, i, state->leader)))
-            state->leader = i;
+        if (!leads) continue;
+
+        bool is_newest = state->leader == 0 || state_has_newer_claim(state, i, state->leader);
+        if (is_newest) state->leader = i;
     }
 }
 
@@ -252,6 +273,7 @@ const char *state_number(const struct model_peer *peer, enum state_member member
                          char text[32])
 {
     if (!state_peer_knows(peer, member)) return "?";
+
     snprintf(text, 32, "%llu", U(value));
     return text;
 }
@@ -259,8 +281,11 @@ const char *state_number(const struct model_peer *peer, enum state_member member
 void state_track_leader(struct cluster_state *state, const struct trace_event *event)
 {
     bool had_leader = state->leader != 0;
+
     enum topic topic = trace_topic(event->kind);
-    if (topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT) state_derive(state);
+    bool may_change_leader = topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT;
+    if (may_change_leader) state_derive(state);
+
     if (had_leader || state->leader != 0) state->last_leader_ns = state->time_ns;
 }
 
@@ -273,28 +298,34 @@ int64_t state_skew_ppm(const struct model_peer *peer)
 
 const char *state_peer_fault(const struct model_peer *peer)
 {
-    int64_t skew_ppm = state_skew_ppm(peer);
     if (peer->control_page.slow_disk_ns > 0) return "slow disk";
-    return skew_ppm > 0 ? "fast clock" : skew_ppm < 0 ? "slow clock" : NULL;
+
+    int64_t skew_ppm = state_skew_ppm(peer);
+    if (skew_ppm > 0) return "fast clock";
+    if (skew_ppm < 0) return "slow clock";
+    return NULL;
 }
 
 bool state_has_failed_disk(const struct model_peer *peer)
 {
-    return peer->process.alive && (peer->page.disk_errno != 0 || peer->control_page.fail_disk != 0);
+    bool is_failing = peer->page.disk_errno != 0 || peer->control_page.fail_disk != 0;
+    return peer->process.alive && is_failing;
 }
 
 bool state_is_entry_blocked(const struct model_peer *peer, uint64_t index)
 {
-    return peer->page.durable_index < index &&
-           (peer->page.disk_errno != 0 || peer->control_page.slow_disk_ns > 0);
+    bool is_disk_stuck = peer->page.disk_errno != 0 || peer->control_page.slow_disk_ns > 0;
+    return peer->page.durable_index < index && is_disk_stuck;
 }
 
 bool state_is_vote_blocked(const struct model_peer *peer)
 {
     const struct status_page *page = &peer->page;
+    if (page->disk_errno != 0) return true;
+
     bool is_unstored = page->has_disk_state &&
                        (page->disk_term != page->term || page->disk_vote != page->voted_for);
-    return page->disk_errno != 0 || (is_unstored && peer->control_page.slow_disk_ns > 0);
+    return is_unstored && peer->control_page.slow_disk_ns > 0;
 }
 
 bool state_has_timers(const struct cluster_state *state)
@@ -335,14 +366,18 @@ enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, u
                              uint64_t *term)
 {
     const struct status_page *page = &state->peer[peer].page;
-    if (!state->peer[peer].published || index > page->last_index)
-        return index <= state->log_end ? ENTRY_MISSING : ENTRY_PAST_END;
+    bool is_beyond_log = !state->peer[peer].published || index > page->last_index;
+    if (is_beyond_log) return index <= state->log_end ? ENTRY_MISSING : ENTRY_PAST_END;
+
     if (index < page->first_index) {
+        /* a snapshot keeps only the term of its last entry */
         *term = index + 1 == page->first_index ? page->base_term : 0;
         return ENTRY_COMPACTED;
     }
+
     for (uint64_t i = page->term_run_count; i > 0; i--) {
         if (page->term_runs[i - 1].first_index > index) continue;
+
         *term = page->term_runs[i - 1].term;
         return ENTRY_PRESENT;
     }
@@ -357,15 +392,19 @@ uint64_t state_behind(const struct cluster_state *state, uint32_t id)
     for (uint32_t other = 2; other <= state->slots; other++)
         if (state->peer[other].page.commit_index > state->peer[best].page.commit_index)
             best = other;
+
     const struct status_page *page = &state->peer[id].page;
     uint64_t commit = state->peer[best].page.commit_index;
     uint64_t low = MIN_OF(page->commit_index, commit), high = MIN_OF(page->last_index, commit);
+
     /* if two logs match at an index, they match at all earlier ones [R §5.3] */
     while (low < high) {
-        uint64_t middle = high - (high - low) / 2, ours, theirs;
-        bool differs = state_entry(state, id, middle, &ours) == ENTRY_PRESENT &&
-                       state_entry(state, best, middle, &theirs) == ENTRY_PRESENT && ours != theirs;
-        if (differs) high = middle - 1;
+        uint64_t middle = high - (high - low) / 2;
+        uint64_t ours, theirs;
+        bool is_in_both = state_entry(state, id, middle, &ours) == ENTRY_PRESENT &&
+                          state_entry(state, best, middle, &theirs) == ENTRY_PRESENT;
+
+        if (is_in_both && ours != theirs) high = middle - 1;
         else low = middle;
     }
     return commit - high;
@@ -378,13 +417,16 @@ static uint64_t common_term(const struct cluster_state *state, uint64_t index, p
     uint64_t seen = 0;
     bool differ = false;
     *missing = 0;
+
     for (uint32_t id = 1; id <= state->slots; id++) {
-        uint64_t term = 0;
         if (!state->peer[id].published) continue;
+
+        uint64_t term = 0;
         enum entry_state found = state_entry(state, id, index, &term);
         if (found == ENTRY_MISSING) *missing |= peer_bit(id);
         if (found != ENTRY_PRESENT) continue;
-        differ = differ || (seen != 0 && seen != term);
+
+        if (seen != 0 && seen != term) differ = true;
         seen = term;
     }
     return differ ? 0 : seen;
@@ -397,13 +439,18 @@ static bool logs_diverge_at(const struct cluster_state *state, uint64_t index)
     peer_set missing, missing_before = 0;
     uint64_t term = common_term(state, index, &missing);
     uint64_t term_before = index > 1 ? common_term(state, index - 1, &missing_before) : 1;
-    return (term == 0 && term_before != 0) || (missing & ~missing_before) != 0;
+
+    bool begins_conflict = term == 0 && term_before != 0;
+    bool ends_log = (missing & ~missing_before) != 0;
+    return begins_conflict || ends_log;
 }
 
 uint64_t state_term_at(const struct cluster_state *state, uint32_t peer, uint64_t index)
 {
+    bool is_peer = peer >= 1 && peer <= state->slots;
+    if (!is_peer || index == 0) return 0;
+
     uint64_t term;
-    if (peer < 1 || peer > state->slots || index == 0) return 0;
     return state_entry(state, peer, index, &term) == ENTRY_PRESENT ? term : 0;
 }
 
@@ -412,13 +459,16 @@ uint64_t state_divergence(const struct cluster_state *state, uint64_t after)
     uint64_t found = 0;
     for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
+        if (!state->peer[id].published) continue;
+
         /* logs can begin to differ only where a run of equal terms starts or a log ends */
-        for (uint64_t i = 0; state->peer[id].published && i <= page->term_run_count; i++) {
+        for (uint64_t i = 0; i <= page->term_run_count; i++) {
             uint64_t index = i < page->term_run_count ? page->term_runs[i].first_index
                                                       : MIN_OF(page->last_index, INDEX_MAX) + 1;
-            if (index == 0 || index <= after || index > state->log_end) continue;
-            if (found != 0 && index >= found) continue;
-            if (logs_diverge_at(state, index)) found = index;
+
+            bool is_in_range = index > after && index <= state->log_end;
+            bool is_earliest = found == 0 || index < found;
+            if (is_in_range && is_earliest && logs_diverge_at(state, index)) found = index;
         }
     }
     return found;
@@ -426,19 +476,25 @@ uint64_t state_divergence(const struct cluster_state *state, uint64_t after)
 
 uint64_t state_conflict(const struct cluster_state *state)
 {
-    peer_set missing;
-    for (uint64_t index = 0; (index = state_divergence(state, index)) != 0;)
-        for (uint32_t id = 1; id <= state->slots; id++)
-            if (state_term_at(state, id, index) != 0 && common_term(state, index, &missing) == 0)
-                return index;
+    uint64_t index = 0;
+    while ((index = state_divergence(state, index)) != 0) {
+        for (uint32_t id = 1; id <= state->slots; id++) {
+            if (state_term_at(state, id, index) == 0) continue;
+
+            /* this peer knows the entry's term, so 0 can only mean that the peers disagree */
+            peer_set missing;
+            if (common_term(state, index, &missing) == 0) return index;
+        }
+    }
     return 0;
 }
 
 uint64_t state_timer_length_ns(const struct model_peer *peer)
 {
     uint64_t start = peer->page.timer_started_ns, end = peer->page.timer_deadline_ns;
-    bool is_running = peer->published && peer->process.alive && end != TIME_NEVER && end > start;
-    return is_running ? end - start : 0;
+    bool is_up = peer->published && peer->process.alive;
+    bool is_set = end != TIME_NEVER && end > start;
+    return is_up && is_set ? end - start : 0;
 }
 
 bool state_has_reconfigured(const struct cluster_state *state, uint32_t id)
@@ -454,15 +510,19 @@ bool state_has_reconfigured(const struct cluster_state *state, uint32_t id)
 uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id)
 {
     const struct status_page *page = &state->peer[id].page;
-    if (page->role != FOLLOWER || page->voted_for == 0 || page->voted_for > state->slots) return 0;
+    bool has_voted = page->voted_for != 0 && page->voted_for <= state->slots;
+    if (page->role != FOLLOWER || !has_voted) return 0;
+
     const struct status_page *chosen = &state->peer[page->voted_for].page;
-    return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
+    bool is_still_candidate = chosen->role == CANDIDATE && chosen->term == page->term;
+    return is_still_candidate ? (uint32_t)page->voted_for : 0;
 }
 
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer)
 {
     const struct status_page *page = &state->peer[peer].page;
     if (state_timer_length_ns(&state->peer[peer]) == 0) return 0;
+
     uint64_t now = MAX_OF(state->time_ns, page->timer_started_ns);
     return page->timer_deadline_ns - MIN_OF(now, page->timer_deadline_ns);
 }
@@ -476,9 +536,12 @@ bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint
     /* a timer can take longer than election_max_ns if the peer's clock is slow */
     for (uint32_t id = 1; id <= state->slots; id++)
         longest = MAX_OF(longest, state_timer_length_ns(&state->peer[id]));
+
     /* a peer whose disk has failed waits for it, and does not time out */
-    if (state_timer_length_ns(&state->peer[peer]) == 0 || state->peer[peer].page.disk_errno != 0)
-        return false;
+    bool can_time_out =
+        state_timer_length_ns(&state->peer[peer]) != 0 && state->peer[peer].page.disk_errno == 0;
+    if (!can_time_out) return false;
+
     *left_ppm = (uint32_t)((double)state_timer_left_ns(state, peer) / (double)longest * PPM);
     return true;
 }
