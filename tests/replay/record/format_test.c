@@ -30,8 +30,8 @@ static const struct edit {
     { "new row in a table", "base/results/violation_reason.h",
       "s/X(TWO_WINNERS, /X(NEW, ONE_VOTE, USUAL) &/", "enum violation_reason" },
     { "new comment", "shm/status_page.h", "s|uint64_t cluster_ns;|& /* a remark */|", NULL },
-    { "struct that is not recorded", "base/results/violation.h",
-      "s/char text.VIOLATION_TEXT.;/& int length;/", NULL },
+    { "struct that is not recorded", "base/events/operation_event.h",
+      "s/^struct operation_entry {/& int length;/", NULL },
 };
 
 /* Edit a copy of the headers. Even `make rewrite` must not accept a change without a new number. */
