@@ -239,7 +239,8 @@ static bool keeps_leader(const struct step *step)
     if (step_limits_elections(step)) return true;
 
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
-                           step->expect == EXPECT_TERM || step->comparison.field == FIELD_TERM;
+                           step->expect == EXPECT_TERM ||
+                           step_comparison(step)->field == FIELD_TERM;
     return is_about_leader && step->for_ns > 0;
 }
 

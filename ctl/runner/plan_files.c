@@ -60,9 +60,11 @@ static err_t check_step(const struct plan *plan, const struct step *step, struct
                        "with --server, `expect` accepts only value, linearizable, dead "
                        "and elections, because the status is polled; `wait leader` works");
 
-    if (!program_has(program, RUNS_PROGRAM) && comparison_refuse_types(&step->comparison) != ERR_OK)
+    if (!program_has(program, RUNS_PROGRAM) &&
+        comparison_refuse_types(step_comparison(step)) != ERR_OK)
         return ERR_INPUT;
-    if (node_restrictions_check_kinds(&step->comparison.kinds, program) != ERR_OK) return ERR_INPUT;
+    if (node_restrictions_check_kinds(&step_comparison(step)->kinds, program) != ERR_OK)
+        return ERR_INPUT;
 
     if (step->command == NULL) return ERR_OK;
     if (node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)

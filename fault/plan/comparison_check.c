@@ -178,7 +178,7 @@ static bool can_read(const struct expect_view *view, const struct comparison *co
 static bool check_fields(const struct expect_view *view, const struct step *step,
                          struct out *observed)
 {
-    const struct comparison *comparison = &step->comparison;
+    const struct comparison *comparison = step_comparison(step);
     peer_set peers = step->on.peers != 0 ? step->on.peers : view->live;
     if (!can_read(view, comparison, peers, observed)) return false;
 
@@ -240,9 +240,9 @@ static bool has_pre_candidate(const struct expect_view *view, peer_set peers)
 static struct count count_events(const struct expect_view *view, const struct step *step,
                                  const struct expect_counts *since)
 {
-    uint32_t events = step->comparison.events;
+    uint32_t events = step_comparison(step)->events;
     peer_set peers = or_all(view, &step->on);
-    if (counts_terms(view, &step->comparison, since)) return exactly(count_terms(view, since));
+    if (counts_terms(view, step_comparison(step), since)) return exactly(count_terms(view, since));
 
     uint64_t seen = 0;
     for (enum awaited event = 0; event < AWAITED_COUNT; event++)
@@ -288,7 +288,7 @@ static bool may_hide(const struct expect_view *view, rpc_set wanted, struct mess
 
 static bool may_have_unread_messages(const struct expect_view *view, const struct step *step)
 {
-    const struct kinds_list *kinds = &step->comparison.kinds;
+    const struct kinds_list *kinds = &step_comparison(step)->kinds;
     if (program_has(view->coverage.program, SHOWS_ALL_STATE)) return false;
 
     rpc_set wanted = 0;
@@ -308,7 +308,7 @@ static bool may_have_unread_messages(const struct expect_view *view, const struc
 static struct count count_messages(const struct expect_view *view, const struct step *step,
                                    const struct expect_counts *since)
 {
-    const struct comparison *comparison = &step->comparison;
+    const struct comparison *comparison = step_comparison(step);
     uint64_t seen =
         tallies_count_messages(since->tallies, view, &comparison->kinds, or_all(view, &step->on),
                                or_all(view, &comparison->other));
@@ -322,7 +322,7 @@ static struct count count_messages(const struct expect_view *view, const struct 
 static struct count count_measure(const struct expect_view *view, const struct step *step,
                                   const struct expect_counts *since)
 {
-    switch (step->comparison.measure) {
+    switch (step_comparison(step)->measure) {
     case MEASURE_EVENTS: return count_events(view, step, since);
     case MEASURE_MESSAGES: return count_messages(view, step, since);
     case MEASURE_COMMITS: return exactly(view->counts.commits - since->commits);
@@ -336,7 +336,7 @@ static void describe_events(struct out *out, const struct expect_view *view,
                             const struct step *step, const struct expect_counts *since,
                             uint64_t count)
 {
-    const struct comparison *comparison = &step->comparison;
+    const struct comparison *comparison = step_comparison(step);
     enum awaited event = (enum awaited)__builtin_ctz(comparison->events);
     bool is_one = count == 1;
 
@@ -356,7 +356,7 @@ static void describe_count(struct out *out, const struct expect_view *view, cons
     bool is_one = count == 1;
     out_add(out, "%llu ", U(count));
 
-    switch (step->comparison.measure) {
+    switch (step_comparison(step)->measure) {
     case MEASURE_EVENTS: describe_events(out, view, step, since, count); break;
     case MEASURE_MESSAGES:
         out_add(out, "such %s sent", is_one ? "message was" : "messages were");
@@ -390,7 +390,7 @@ static enum truth judge_count(const struct comparison *comparison, struct count 
 enum truth comparison_check(const struct expect_view *view, const struct step *step,
                             const struct expect_counts *since, struct out *observed)
 {
-    const struct comparison *comparison = &step->comparison;
+    const struct comparison *comparison = step_comparison(step);
     if (!comparison_is_count(comparison))
         return check_fields(view, step, observed) ? TRUTH_MET : TRUTH_UNMET;
 

@@ -457,7 +457,7 @@ static bool shows_each_snapshot(const struct expect_view *view)
 static state_set inferred_members(const struct expect_view *view, const struct step *step)
 {
     struct coverage coverage = view->coverage;
-    const struct comparison *comparison = &step->comparison;
+    const struct comparison *comparison = step_comparison(step);
     enum expectation expect = step->expect;
 
     bool is_polled = !program_has(coverage.program, REPORTS_EACH_CHANGE);
@@ -483,7 +483,7 @@ static state_set inferred_members(const struct expect_view *view, const struct s
 
 state_set expect_reads(const struct step *step)
 {
-    if (step->expect == EXPECT_COMPARISON) return comparison_reads(&step->comparison);
+    if (step->expect == EXPECT_COMPARISON) return comparison_reads(step_comparison(step));
 
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
     bool needs_leader = is_about_leader && !selector_is_empty(&step->on);

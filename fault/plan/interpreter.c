@@ -196,7 +196,7 @@ static void run_name(struct interpreter *run, const struct step *step)
 static bool chooses_by_role(const struct step *step)
 {
     const struct command *command = step->command;
-    uint32_t words = step->chosen.words | step->on.words | step->comparison.other.words;
+    uint32_t words = step->chosen.words | step->on.words | step_comparison(step)->other.words;
     if (command == NULL) return (words & SELECT_BY_ROLE) != 0;
 
     for (uint32_t i = 0; i < command->groups; i++)
@@ -299,7 +299,7 @@ static bool expects_answers(const struct plan *plan)
 static bool counts_messages(const struct plan *plan)
 {
     for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++)
-        if (step->comparison.measure == MEASURE_MESSAGES) return true;
+        if (step_comparison(step)->measure == MEASURE_MESSAGES) return true;
     return false;
 }
 

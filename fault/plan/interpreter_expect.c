@@ -158,13 +158,13 @@ static struct question question_of_failure(struct interpreter *run, const struct
         question.keeps_leader = step->for_ns > 0 || view.counts.term > step->number;
         break;
     case EXPECT_COMPARISON:
-        if (comparison_needs_growth(&step->comparison)) {
+        if (comparison_needs_growth(step_comparison(step))) {
             question.needs_load = run->has_load;
             break;
         }
         question.needs_no_commit = true;
         question.keeps_leader = step_limits_elections(step) || step->for_ns > 0 ||
-                                view.counts.term > step->comparison.number;
+                                view.counts.term > step_comparison(step)->number;
         break;
     case EXPECT_CANDIDATE: question.needs_no_commit = true; break;
     case EXPECT_VOTERS:
@@ -239,7 +239,7 @@ static void check_after_turn(void *context)
 
     /* The line after a comparison sees the state that has met it. Other expectations keep the
      * timing that existing plans rely on. */
-    bool is_comparison = step->expect == EXPECT_COMPARISON && !step->comparison.is_old_form;
+    bool is_comparison = step->expect == EXPECT_COMPARISON && !step_comparison(step)->is_old_form;
     run->backend->watch->is_decided = run->is_decided && is_comparison && !must_last;
 }
 
@@ -318,7 +318,7 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
 
 static bool expects_stall(const struct step *step)
 {
-    const struct comparison *comparison = &step->comparison;
+    const struct comparison *comparison = step_comparison(step);
     bool expects_no_commit = comparison->measure == MEASURE_COMMITS &&
                              comparison_is_absence(comparison) && comparison->number <= 1;
     return step->kind == STEP_EXPECT && (step->expect == EXPECT_NO_LEADER || expects_no_commit);
@@ -341,7 +341,7 @@ static bool has_named_peers(struct interpreter *run, const struct step *step)
 {
     const struct named_peers *named = &run->backend->watch->named;
     name_set used = step->names.number | step->names.peers;
-    used |= step->on.names | step->comparison.other.names;
+    used |= step->on.names | step_comparison(step)->other.names;
 
     for (; used != 0; used &= used - 1) {
         int index = __builtin_ctzll(used);
@@ -388,15 +388,20 @@ static bool choose_peers(struct interpreter *run, const struct step *step)
     resolved->peers |= named_peers_resolve(named, step->names.peers);
     if (step->names.number != 0)
         resolved->number = named->peer[__builtin_ctzll(step->names.number)];
-    if (selector_is_empty(&step->on) && selector_is_empty(&step->comparison.other)) return true;
+    if (selector_is_empty(&step->on) && selector_is_empty(&step_comparison(step)->other))
+        return true;
 
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     peer_set all = peers_up_to(view.slots);
-    peer_set usable = comparison_is_count(&step->comparison) ? all : view.live | view.starting;
+    peer_set usable = comparison_is_count(step_comparison(step)) ? all : view.live | view.starting;
 
     if (!select_peers(run, &resolved->on, 0, usable)) return false;
-    return select_peers(run, &resolved->comparison.other, resolved->on.peers, all);
+    if (step->comparison == NULL) return true;
+
+    run->comparison = *step->comparison;
+    resolved->comparison = &run->comparison;
+    return select_peers(run, &run->comparison.other, resolved->on.peers, all);
 }
 
 static uint64_t time_limit_ns(const struct interpreter *run, const struct step *step)

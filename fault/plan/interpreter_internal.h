@@ -64,7 +64,8 @@ struct interpreter {
     bool has_step_begun;
     uint64_t step_start_ns;
     struct step expectation; /* the step, with the numbers of the peers in place of their names */
-    bool has_expectation;    /* it has been set */
+    struct comparison comparison; /* likewise; `expectation` may point to it */
+    bool has_expectation;         /* it has been set */
     struct tallies step_start_tallies;
     /* totals at the start of `for` or of an expectation about all logs; see keeps_up() */
     struct expect_counts step_start_counts;

@@ -330,7 +330,7 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step)
 
     /* Without faults, a limit such as `elections < 2` is meant for a cluster that works. */
     bool is_hindered = run->result.tolerance.is_disturbed && run->conditions.is_harsh;
-    uint64_t limit = MAX_OF(step->number, step->comparison.number);
+    uint64_t limit = MAX_OF(step->number, step_comparison(step)->number);
     bool is_mere_limit = step->kind == STEP_EXPECT && limit > 1 && !is_hindered;
     if (expects_absence(step) && !is_mere_limit && could_elect(run))
         run->expects_no_election = true;
@@ -351,7 +351,7 @@ void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, cons
 
 void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason)
 {
-    if (step->expect == EXPECT_COMPARISON && !step->comparison.is_old_form) {
+    if (step->expect == EXPECT_COMPARISON && !step_comparison(step)->is_old_form) {
         run->has_unknown_measure = true;
         interpreter_fail_step(run, step, reason);
         return;
@@ -498,7 +498,7 @@ static const char *find_late_lack(const struct interpreter *run, const struct st
 /* Return true if a count of messages has passed only because a node never sends such a type. */
 static bool counts_unknown_type(const struct step *step, const struct expect_view *view)
 {
-    const struct kinds_list *kinds = &step->comparison.kinds;
+    const struct kinds_list *kinds = &step_comparison(step)->kinds;
     for (uint32_t i = 0; i < kinds->count; i++) {
         struct kinds_list single = { 1, { kinds->at[i] } };
         if (kinds->at[i].rpcs == 0 && !tallies_have_seen(view, &single)) return true;

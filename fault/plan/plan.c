@@ -47,6 +47,7 @@ const char *const pane_titles[PANE_COUNT] = { PANE_LIST(ROW_VALUE) };
 struct parser {
     struct plan plan;
     size_t step_capacity, command_count, command_capacity;
+    size_t comparison_count, comparison_capacity;
     uint32_t depth; /* number of open repeats */
     /* for each depth, the index of the `repeat` that is still open */
     uint32_t open[REPEAT_DEPTH_MAX];
@@ -97,7 +98,7 @@ static void add_step(struct parser *parser, struct step step)
     plan->steps[plan->count++] = step;
 }
 
-/* Add the command of the current step. The command array may still be reallocated, so link_commands
+/* Add the command of the current step. The command array may still be reallocated, so link_steps
  * sets the pointers later: the n-th step with a command gets the n-th command. */
 static void add_command(struct parser *parser, const struct command *command)
 {
@@ -112,12 +113,28 @@ static void add_command(struct parser *parser, const struct command *command)
     if (!parser->line.failed) plan->commands[parser->command_count++] = *command;
 }
 
-static void link_commands(struct plan *plan)
+/* Like add_command. Return the copy, which is valid until the next call, or NULL after an error. */
+static const struct comparison *add_comparison(struct parser *parser,
+                                               const struct comparison *comparison)
+{
+    struct plan *plan = &parser->plan;
+    plan->comparisons = grow(parser, plan->comparisons, parser->comparison_count,
+                             &parser->comparison_capacity, sizeof(*plan->comparisons));
+    if (parser->line.failed) return NULL;
+
+    plan->comparisons[parser->comparison_count] = *comparison;
+    return &plan->comparisons[parser->comparison_count++];
+}
+
+static void link_steps(struct plan *plan)
 {
     const struct command *command = plan->commands;
-    for (size_t i = 0; i < plan->count; i++)
-        if (plan->steps[i].kind == STEP_COMMAND || plan->steps[i].kind == STEP_EVERY)
-            plan->steps[i].command = command++;
+    const struct comparison *comparison = plan->comparisons;
+
+    for (struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        if (step->kind == STEP_COMMAND || step->kind == STEP_EVERY) step->command = command++;
+        if (step->expect == EXPECT_COMPARISON) step->comparison = comparison++;
+    }
 }
 
 /* The words after `cluster N`. The settings come first. */
@@ -353,13 +370,15 @@ static bool accept_comparison(struct parser *parser, struct step *step)
     struct line_parser *line = &parser->line, start = *line;
     uint32_t peers = known_peers(parser);
 
-    if (!comparison_parse_old(line, peers, &step->comparison, &step->on)) {
+    struct comparison comparison = { 0 };
+    if (!comparison_parse_old(line, peers, &comparison, &step->on)) {
         if (!comparison_is_next(line) || is_at_other_expectation(*line)) return false;
 
         parser->is_in_comparison = true;
-        step->comparison = comparison_parse(line, peers, &step->on);
+        comparison = comparison_parse(line, peers, &step->on);
     }
     step->expect = EXPECT_COMPARISON;
+    step->comparison = add_comparison(parser, &comparison);
 
     if (step->kind == STEP_WAIT && !line->failed && !step_has(step, IS_WAITABLE)) {
         *line = start;
@@ -638,7 +657,7 @@ err_t plan_parse(const char *text, size_t length, struct plan *plan, struct pars
         plan_free(&parser.plan);
         return err;
     }
-    link_commands(&parser.plan);
+    link_steps(&parser.plan);
     *plan = parser.plan;
     return ERR_OK;
 }
@@ -649,6 +668,7 @@ void plan_free(struct plan *plan)
     free(plan->names);
     free(plan->steps);
     free(plan->commands);
+    free(plan->comparisons);
     free(plan->text);
     *plan = (struct plan){ 0 };
 }
@@ -742,10 +762,16 @@ static unsigned traits_of_comparison(const struct comparison *comparison)
     return traits;
 }
 
+const struct comparison *step_comparison(const struct step *step)
+{
+    static const struct comparison none;
+    return step->comparison != NULL ? step->comparison : &none;
+}
+
 bool step_has(const struct step *step, enum expect_trait trait)
 {
     if (step->expect == EXPECT_COMPARISON)
-        return (traits_of_comparison(&step->comparison) & trait) != 0;
+        return (traits_of_comparison(step_comparison(step)) & trait) != 0;
     return (expect_rows[step->expect].traits & trait) != 0;
 }
 
@@ -757,12 +783,12 @@ bool step_may_fail(const struct step *step)
 
 bool step_limits_elections(const struct step *step)
 {
-    return step->kind == STEP_EXPECT && comparison_limits_elections(&step->comparison);
+    return step->kind == STEP_EXPECT && comparison_limits_elections(step_comparison(step));
 }
 
 const char *step_expectation_words(const struct step *step)
 {
-    if (step->expect == EXPECT_COMPARISON) return comparison_word(&step->comparison);
+    if (step->expect == EXPECT_COMPARISON) return comparison_word(step_comparison(step));
     return expect_rows[step->expect].words;
 }
 

@@ -244,7 +244,8 @@ struct step {
     peer_set peers; /* the argument of EXPECT_VOTERS */
     /* the peers whose own state an expectation is about; empty for the cluster */
     struct selector on;
-    struct comparison comparison; /* for EXPECT_COMPARISON */
+    /* For EXPECT_COMPARISON; otherwise NULL. Like a command, it is too large for every step. */
+    const struct comparison *comparison;
     /* The names that an expectation has in place of `number`, and beside `peers`. */
     struct {
         name_set number, peers;
@@ -264,6 +265,8 @@ struct step {
     enum lesson_direction direction; /* for WITH; its argument is `value` or `number` */
     const struct given_peer *given; /* for LOG: the state of peer `number`, in the plan's `given` */
 };
+/* Return the step's comparison. If it has none, return a zeroed one, which names nothing. */
+const struct comparison *step_comparison(const struct step *step);
 /* Return true if the step's expectation has the trait. */
 bool step_has(const struct step *step, enum expect_trait trait);
 /* Return true if the step is an operation that may end without success. */
@@ -289,8 +292,9 @@ struct plan {
     struct peer_names *names; /* NULL without `name` statements */
     struct step *steps;
     size_t count;
-    struct command *commands; /* the commands that the steps point to */
-    char *text;               /* the source text, which contains the keys and values */
+    struct command *commands;       /* the commands that the steps point to */
+    struct comparison *comparisons; /* likewise */
+    char *text;                     /* the source text, which contains the keys and values */
 };
 /* Parse `length` bytes of untrusted input. If it is invalid, fill `error` and return ERR_INPUT.
  * Return ERR_SYSTEM if out of memory. On success, call plan_free later. On an error, the plan is

@@ -44,7 +44,7 @@ static void out_named_expectation(struct out *out, const struct step *step)
 
 static void out_expectation(struct out *out, const struct step *step)
 {
-    if (step->expect == EXPECT_COMPARISON) comparison_print(out, &step->comparison, &step->on);
+    if (step->expect == EXPECT_COMPARISON) comparison_print(out, step_comparison(step), &step->on);
     else out_named_expectation(out, step);
 
     uint64_t usual_ns = step->kind == STEP_WAIT ? WITHIN_DEFAULT : 0;

@@ -279,7 +279,7 @@ static bool expects_harm(const struct step *step)
     case EXPECT_NO_LEADER:
     case EXPECT_CANDIDATE:
     case EXPECT_TERM: return true;
-    case EXPECT_COMPARISON: return comparison_expects_harm(&step->comparison);
+    case EXPECT_COMPARISON: return comparison_expects_harm(step_comparison(step));
     case EXPECT_LEADER: return step->number != PEER_NONE || step->names.number != 0;
     case EXPECT_ONE_LEADER:
     case EXPECT_VOTERS:

@@ -50,7 +50,7 @@ static inline bool step_equal(const struct step *a, const struct step *b)
            a->within_ns == b->within_ns && a->for_ns == b->for_ns && a->no_answer == b->no_answer &&
            a->any_result == b->any_result && a->expect == b->expect && a->match == b->match &&
            selector_equal(&a->on, &b->on) && a->ending == b->ending &&
-           comparison_equal(&a->comparison, &b->comparison) && a->peers == b->peers &&
+           comparison_equal(step_comparison(a), step_comparison(b)) && a->peers == b->peers &&
            a->outcomes == b->outcomes && a->number == b->number && text_equal(a->key, b->key) &&
            text_equal(a->value, b->value) && a->pane == b->pane;
 }

@@ -240,9 +240,9 @@ static void random_field_value(struct rng *rng, struct comparison *comparison)
     }
 }
 
-static void random_comparison(struct rng *rng, struct step *step)
+static void random_comparison(struct rng *rng, struct comparison *comparison, struct step *step)
 {
-    struct comparison *comparison = &step->comparison;
+    step->comparison = comparison;
     comparison->measure = (enum measure)below(rng, MEASURE_REQUESTS + 1);
     comparison->relation = (enum relation)below(rng, RELATION_GREATER + 1);
     comparison->other_field = FIELD_COUNT;
@@ -263,16 +263,17 @@ static void random_comparison(struct rng *rng, struct step *step)
     }
 }
 
-static void random_expectation(struct rng *rng, char (*space)[TEXT], struct step *step)
+static void random_expectation(struct rng *rng, char (*space)[TEXT], struct comparison *comparison,
+                               struct step *step)
 {
     bool waits = step->kind == STEP_WAIT;
     step->expect = (enum expectation)below(rng, waits ? EXPECT_LINEARIZABLE : EXPECT_COUNT);
     const struct expect_row *row = &expect_rows[step->expect];
-    if (step->expect == EXPECT_COMPARISON) random_comparison(rng, step);
+    if (step->expect == EXPECT_COMPARISON) random_comparison(rng, comparison, step);
     else if (expect_on_help[step->expect] != NULL && below(rng, 2))
         step->on = selector(rng, GROUPS_MAX, 0, true);
 
-    if (waits && !step_has(step, IS_WAITABLE)) step->comparison.relation = RELATION_GREATER;
+    if (waits && !step_has(step, IS_WAITABLE)) comparison->relation = RELATION_GREATER;
     if (waits) step->within_ns = WITHIN_DEFAULT;
     if (step_has(step, IS_WAITABLE) && below(rng, 2)) step->within_ns = number(rng, 0, TIME_MAX_NS);
     else if (!waits && step->expect != EXPECT_VALUE && step->expect != EXPECT_LINEARIZABLE)
@@ -312,13 +313,14 @@ static void random_outcome(struct rng *rng, struct step *step)
     if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
 }
 
-/* Create a random plan. The caller frees its steps, commands and text. */
+/* Create a random plan. The caller calls plan_free. */
 static struct plan random_plan(struct rng *rng)
 {
     struct plan plan = { .peers = (uint32_t)rng_range(rng, GROUPS_MAX, PEER_MAX),
                          .seed = number(rng, 0, UINT64_MAX),
                          .steps = calloc(STEPS, sizeof(struct step)),
                          .commands = calloc(STEPS, sizeof(struct command)),
+                         .comparisons = calloc(STEPS, sizeof(struct comparison)),
                          .text = calloc(STEPS, 3 * TEXT) };
     uint32_t open[REPEAT_DEPTH_MAX], depth = 0;
     uint64_t last[REPEAT_DEPTH_MAX + 1] = { 0 };
@@ -355,7 +357,7 @@ static struct plan random_plan(struct rng *rng)
         case STEP_EXPECT:
             if (step->kind == STEP_WAIT && below(rng, 2))
                 step->time_ns = number(rng, 1, TIME_MAX_NS);
-            else random_expectation(rng, space, step);
+            else random_expectation(rng, space, &plan.comparisons[i], step);
             break;
         case STEP_SAY:
             step->value = text(rng, 0, space[0]);

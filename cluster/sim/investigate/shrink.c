@@ -175,7 +175,7 @@ static bool needs_progress(const struct step *step)
     case EXPECT_VOTERS:
     case EXPECT_LOGS_EQUAL:
     case EXPECT_CAUGHT_UP: return true;
-    case EXPECT_COMPARISON: return comparison_needs_growth(&step->comparison);
+    case EXPECT_COMPARISON: return comparison_needs_growth(step_comparison(step));
     case EXPECT_NO_LEADER:
     case EXPECT_CANDIDATE:
     case EXPECT_DEAD:
@@ -747,8 +747,11 @@ static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
     for (size_t i = 0; i < plan->count; i++) {
         struct command *command = command_of(&plan->steps[i]);
         plan->steps[i].peers = set_without(plan->steps[i].peers, first, count);
-        struct selector *other = &plan->steps[i].comparison.other;
-        other->peers = set_without(other->peers, first, count);
+        if (plan->steps[i].comparison != NULL) {
+            struct selector *other =
+                &plan->comparisons[plan->steps[i].comparison - plan->comparisons].other;
+            other->peers = set_without(other->peers, first, count);
+        }
         plan->steps[i].on.peers = set_without(plan->steps[i].on.peers, first, count);
         plan->steps[i].chosen.peers = set_without(plan->steps[i].chosen.peers, first, count);
         for (uint32_t group = 0; command != NULL && group < command->groups; group++)
