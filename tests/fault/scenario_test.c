@@ -175,7 +175,8 @@ static void scenarios_work_with_etcd(void **state)
     buggify_points_add(&program.buggify.enabled, "unapplied-change");
     assert_int_equal(virtual_nodes_open(program, &nodes), ERR_OK);
 
-    check_scenarios(nodes, repaired, 450, 12);
+    /* a rare scenario needs this many seeds, or chance decides whether it reaches PERCENT_MIN */
+    check_scenarios(nodes, repaired, 900, 12);
     virtual_nodes_close(repaired);
     virtual_nodes_close(nodes);
 }

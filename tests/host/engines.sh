@@ -29,7 +29,7 @@ new_lmdb_file_keeps_one_of_two_pages() {
     needs_package python3-lmdb
     ! sim 'databases.py lmdb-unsynced' --seeds 1..30 || fail 'the unsynced file survives'
     says 'MDB_INVALID'
-    says 'from 8192 to 4096 bytes'
+    says 'torn, with the first 4096 unsynced bytes'
 }
 
 segments() {
