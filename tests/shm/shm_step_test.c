@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CAPACITY = 256, BYTES = 24, WORDS = 24 };
+enum { CAPACITY = 256, BYTES = 24, WORDS = 12 }; /* few enough to test every instruction */
 
 struct world { /* the memory that the killed process shares with the test */
     struct ring_producer producer;
