@@ -313,8 +313,8 @@ static void random_outcome(struct rng *rng, struct step *step)
     if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
 }
 
-/* Create a random plan. The caller calls plan_free. */
-static struct plan random_plan(struct rng *rng)
+/* Return a plan with random settings, and with room for its steps. */
+static struct plan empty_plan(struct rng *rng)
 {
     struct plan plan = { .peers = (uint32_t)rng_range(rng, GROUPS_MAX, PEER_MAX),
                          .seed = number(rng, 0, UINT64_MAX),
@@ -322,9 +322,16 @@ static struct plan random_plan(struct rng *rng)
                          .commands = calloc(STEPS, sizeof(struct command)),
                          .comparisons = calloc(STEPS, sizeof(struct comparison)),
                          .text = calloc(STEPS, 3 * TEXT) };
+    plan.settings = random_settings(rng, plan.peers);
+    return plan;
+}
+
+/* Create a random plan. The caller calls plan_free. */
+static struct plan random_plan(struct rng *rng)
+{
+    struct plan plan = empty_plan(rng);
     uint32_t open[REPEAT_DEPTH_MAX], depth = 0;
     uint64_t last[REPEAT_DEPTH_MAX + 1] = { 0 };
-    plan.settings = random_settings(rng, plan.peers);
     size_t wanted = below(rng, STEPS + 1);
     while (plan.count + depth < wanted) {
         uint32_t i = (uint32_t)plan.count;
