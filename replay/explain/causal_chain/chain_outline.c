@@ -66,21 +66,20 @@
     X(TEST_FAILED, PLAN, 0, UNKNOWN, NULL)                                                         \
     X(DATA_RACE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)
 
-/* This is a switch instead of an array, so that the compiler asks for the row of a new failure. */
+#define DEFINE_OUTLINE(failure, kind, additions, mistake, risk)                                    \
+    static const struct chain_outline outline_of_##failure = { CHAIN_OF_##kind, additions,         \
+                                                               MUST_##mistake, risk };
+OUTLINE_LIST(DEFINE_OUTLINE)
+DEFINE_OUTLINE(NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)
+
+/* This table comes from FAILURE_LIST, so a new failure does not compile without its outline. */
+#define OUTLINE_ADDRESS(failure, ...) &outline_of_##failure,
+static const struct chain_outline *const outlines[] = { &outline_of_NONE,
+                                                        FAILURE_LIST(OUTLINE_ADDRESS) };
+
 struct chain_outline chain_outline(enum failure_kind failure)
 {
-#define OUTLINE_CASE(name, kind, additions, mistake, risk)                                         \
-    case FAILURE_##name:                                                                           \
-        return (struct chain_outline){ CHAIN_OF_##kind, additions, MUST_##mistake, risk };
-
-    switch (failure) {
-        OUTLINE_LIST(OUTLINE_CASE)
-    case FAILURE_NONE:
-    case FAILURE_KIND_COUNT: break;
-    }
-#undef OUTLINE_CASE
-
-    return (struct chain_outline){ .kind = CHAIN_OF_ENTRY_OR_VOTE, .mistake = MUST_UNKNOWN };
+    return *outlines[failure < FAILURE_KIND_COUNT ? failure : FAILURE_NONE];
 }
 
 bool chain_adds(enum failure_kind failure, uint32_t additions)
