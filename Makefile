@@ -130,7 +130,7 @@ kills: all
 	@sed 's/^repeat .*/repeat 30/; s/^kill /power-cut /' plans/kills.plan | $(PROGRAM) sim -
 
 # Regenerate known seeds, expected transcripts, screens, and the pictures and tables in docs/; review the diff.
-REWRITES := format museum docs transcript safety viz viz_sliders viz_in_flight viz_play viz_client
+REWRITES := recorded_numbers museum docs transcript safety viz viz_sliders viz_in_flight viz_play viz_client
 rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
 	@REWRITE=1 tests/host/mutants.sh hardest_are_found

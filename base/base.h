@@ -18,6 +18,12 @@
 #define UNUSED(x) ((void)(x))
 /* Expand each row X(NAME, value) of an X macro to its value, to initialize an array. */
 #define ROW_VALUE(name, value) value,
+/* Do the same for rows X(NAME, number, value). Files store these numbers, so a row keeps its number
+ * wherever it stands in the list, and a new row takes the next unused one. */
+#define NUMBERED_VALUE(name, number, value) [number] = (value),
+/* The number of rows of an X macro, as a constant. */
+#define ROW_COUNT(list) ((int)sizeof((char[]){ list(ROW_ONE) }))
+#define ROW_ONE(...) 1,
 
 #define NS_PER_US 1000ull
 #define NS_PER_MS 1000000ull

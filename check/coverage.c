@@ -272,7 +272,7 @@ const char *coverage_describe_in_full(struct coverage coverage, char text[COVERA
 
 /* ---- JSON ---- */
 
-#define PROBLEM_KEY(name, text) #name,
+#define PROBLEM_KEY(name, number, text) [number] = #name,
 static const char *const problem_keys[] = { NODE_PROBLEM_LIST(PROBLEM_KEY) };
 
 static json_t *members_json(state_set members)

@@ -21,7 +21,7 @@ struct failure_id failure_id_make(enum failure_kind kind, const char *variant)
 
 struct failure_id failure_id_of(const struct violation *violation)
 {
-#define REASON_NAME(reason, ...) #reason,
+#define REASON_NAME(reason, number, ...) [number] = #reason,
     static const char *const reasons[] = { "", VIOLATION_LIST(REASON_NAME) };
     enum failure_kind kind = violation_kind(violation);
     if (violation->signature == 0) return failure_id_make(kind, reasons[violation->reason]);

@@ -4,10 +4,11 @@
 #include "fault/syntax/selector_syntax.h"
 
 const struct verb_row verb_rows[VERB_COUNT] = {
-#define VERB_ROW(name, word, syntax, flags, repaired, arguments, key, line, help, topic, summary,  \
-                 example)                                                                          \
-    { word,    arguments, flags, REPAIRED_##repaired, key, line, help, VERB_TOPIC_##topic,         \
-      summary, example },
+#define VERB_ROW(name, number, word, syntax, flags, repaired, arguments, key, line, help, topic,   \
+                 summary, example)                                                                 \
+    [number] = { word,    arguments, flags, REPAIRED_##repaired,                                   \
+                 key,     line,      help,  VERB_TOPIC_##topic,                                    \
+                 summary, example },
     VERB_LIST(VERB_ROW)
 #undef VERB_ROW
 };
@@ -66,7 +67,7 @@ err_t command_count_new_peers(const struct command *command, uint32_t peers, uin
 
 enum operation_kind verb_operation(enum verb verb)
 {
-#define SAME_ORDER(name, text)                                                                     \
+#define SAME_ORDER(name, ...)                                                                      \
     _Static_assert(VERB_##name - (int)VERB_PUT == (int)OPERATION_##name, "same order");
     OPERATION_LIST(SAME_ORDER)
 #undef SAME_ORDER

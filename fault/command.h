@@ -18,12 +18,12 @@
 #include "fault/electable.h"
 #include "fault/selector.h"
 
-/* X(name, word, syntax in fault/syntax/command_syntax.c, enum verb_flag, enum repaired,
+/* X(name, number, word, syntax in fault/syntax/command_syntax.c, enum verb_flag, enum repaired,
  *   arguments for the help, dashboard key or 0, line that the key sends, help,
  *   topic in VERB_TOPIC_LIST, summary of at most 48 characters, example of at most 28)
  * A row has all facts about its verb, so other files ask verb_has() instead of listing verbs.
- * The link faults, the changes and the operations must each stay together, because they are
- * recognized by their positions.
+ * Recordings store the numbers, so a new row takes the next unused one. The link faults, the
+ * changes and the operations are recognized by their ranges of numbers.
  * Keys that cause faults are capital letters. In the line, %m is the marked peers, %p the marked
  * peers or else the selected one, %u > %o the selected link, and %h the selected message in the
  * pending pane. %n is the selected peer if it is a live outsider, or else the next new ID.
@@ -40,164 +40,164 @@
  * on leader > rest". Each of them sets its own field of the rule and leaves the others unchanged. 0
  * (or off) removes the fault. `unreliable` is described by enum unreliable_mode. */
 #define VERB_LIST(X)                                                                               \
-    X(KILL, "kill", kill, FAULT | ON_PEERS | DISTURBS_PROCESS | NEEDS_LIVE_PEER | HAS_OWN_EVENT,   \
-      BY_RESTART,                                                                                  \
+    X(KILL, 0, "kill", kill,                                                                       \
+      FAULT | ON_PEERS | DISTURBS_PROCESS | NEEDS_LIVE_PEER | HAS_OWN_EVENT, BY_RESTART,           \
       "PEERS [before-write|after-write|before-send|after-send|after-raft-commit|during-snapshot|"  \
       "after-snapshot|during-transfer|during-install|off]",                                        \
       'K', "kill %p",                                                                              \
       "kill peers with SIGKILL: now, or when they reach the given point; off cancels a pending "   \
       "kill",                                                                                      \
       PEERS, "kill peers, now or at a crash point", "kill leader")                                 \
-    X(POWER_CUT, "power-cut", power_cut,                                                           \
+    X(POWER_CUT, 1, "power-cut", power_cut,                                                        \
       FAULT | ON_PEERS | DISTURBS_PROCESS | DISTURBS_DISK | HAS_OWN_EVENT, BY_RESTART,             \
       "PEERS [zeros]", 0, NULL,                                                                    \
       "kill peers; simulated disks also lose the data that was not synced, and with `zeros` "      \
       "keep zeros in its place",                                                                   \
       PEERS, "kill peers, and lose data that was not synced", "power-cut all")                     \
-    X(RESTART, "restart", peers, REPAIRS | ON_PEERS, NO_FAULT, "PEERS", 'r', "restart %p",         \
+    X(RESTART, 2, "restart", peers, REPAIRS | ON_PEERS, NO_FAULT, "PEERS", 'r', "restart %p",      \
       "restart dead peers from their disks", PEERS, "restart dead peers from their disks",         \
       "restart all")                                                                               \
-    X(PAUSE, "pause", peers,                                                                       \
+    X(PAUSE, 3, "pause", peers,                                                                    \
       FAULT | ON_PEERS | DISTURBS_PROCESS | NEEDS_LIVE_PEER | HAS_OWN_EVENT, BY_RESUME, "PEERS",   \
       'Z', "pause %p", "stop peers with SIGSTOP", PEERS, "stop peers without killing them",        \
       "pause leader")                                                                              \
-    X(RESUME, "resume", peers, REPAIRS | ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS", 'c',       \
+    X(RESUME, 4, "resume", peers, REPAIRS | ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS", 'c',    \
       "resume %p", "continue paused peers", PEERS, "continue paused peers", "resume all")          \
-    X(TIMEOUT_NOW, "timeout", peers,                                                               \
+    X(TIMEOUT_NOW, 5, "timeout", peers,                                                            \
       FAULT | ON_PEERS | DISTURBS_CLOCK | NEEDS_LIVE_PEER | HAS_OWN_EVENT, BY_ITSELF, "PEERS",     \
       'T', "timeout %p", "make election timers expire now; several at once can split the vote",    \
       RAFT, "make election timers expire now", "timeout 2")                                        \
-    X(SNAPSHOT, "snapshot", snapshot, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS [nowait]", 0,   \
-      "snapshot %p",                                                                               \
+    X(SNAPSHOT, 6, "snapshot", snapshot, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS [nowait]",   \
+      0, "snapshot %p",                                                                            \
       "take a snapshot, and delete the log entries that it contains; a plan waits for that, "      \
       "unless it says nowait",                                                                     \
       RAFT, "take a snapshot, and shorten the log", "snapshot leader")                             \
-    X(CUT, "cut", cut, FAULT | PEER_GROUPS | DISTURBS_NETWORK, BY_HEAL, "PEERS > PEERS", 'X',      \
+    X(CUT, 7, "cut", cut, FAULT | PEER_GROUPS | DISTURBS_NETWORK, BY_HEAL, "PEERS > PEERS", 'X',   \
       "cut %u > %o", "cut links in one direction", NETWORK, "cut links in one direction",          \
       "cut 1 > 2")                                                                                 \
-    X(ISOLATE, "isolate", peers, FAULT | DISTURBS_NETWORK, BY_HEAL, "PEERS", 'I', "isolate %p",    \
+    X(ISOLATE, 8, "isolate", peers, FAULT | DISTURBS_NETWORK, BY_HEAL, "PEERS", 'I', "isolate %p", \
       "cut all links from and to peers", NETWORK, "cut all links from and to peers",               \
       "isolate leader")                                                                            \
-    X(PARTITION, "partition", partition, FAULT | PEER_GROUPS | DISTURBS_NETWORK, BY_HEAL,          \
+    X(PARTITION, 9, "partition", partition, FAULT | PEER_GROUPS | DISTURBS_NETWORK, BY_HEAL,       \
       "PEERS | PEERS [| PEERS...]", 'P', "partition %m | rest",                                    \
       "cut links between groups; cuts add up until heal", NETWORK, "cut links between groups",     \
       "partition 1 2 | 3 4 5")                                                                     \
-    X(HEAL, "heal", heal, REPAIRS, NO_FAULT, "[cuts] [PEERS [> PEERS]]", 'H', "heal",              \
+    X(HEAL, 10, "heal", heal, REPAIRS, NO_FAULT, "[cuts] [PEERS [> PEERS]]", 'H', "heal",          \
       "remove all faults of links, or with `cuts` only the cuts; PEERS limits this to some "       \
       "peers' links, and PEERS > PEERS to one direction",                                          \
       NETWORK, "remove cuts and other faults of links", "heal")                                    \
-    X(DROP, "drop", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                           \
+    X(DROP, 11, "drop", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                       \
       "PERCENT [of KINDS] [on LINKS] | PEER > PEER message N", 'D', "drop %h",                     \
       "drop some messages, or one held message", NETWORK,                                          \
       "drop some messages, or only some kinds", "drop 10% on leader")                              \
-    X(DELAY, "delay", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                              \
+    X(DELAY, 12, "delay", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                          \
       "TIME[..TIME] [of KINDS] [on LINKS]", 'L', NULL, "delay messages", NETWORK,                  \
       "delay messages, or only some kinds", "delay 5ms..50ms")                                     \
-    X(DUP, "dup", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                             \
+    X(DUP, 13, "dup", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                         \
       "PERCENT [old] [on LINKS] | PEER > PEER message N", 'U', "dup %h",                           \
       "deliver some messages twice, or duplicate one held message", NETWORK,                       \
       "deliver some messages twice", "dup 10%")                                                    \
-    X(REORDER, "reorder", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL, "[PERCENT] [on LINKS]",  \
-      0, NULL, "let later messages overtake earlier ones (default: 100%)", NETWORK,                \
-      "let later messages overtake earlier ones", "reorder 50%")                                   \
-    X(CORRUPT, "corrupt", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                     \
+    X(REORDER, 14, "reorder", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                      \
+      "[PERCENT] [on LINKS]", 0, NULL, "let later messages overtake earlier ones (default: 100%)", \
+      NETWORK, "let later messages overtake earlier ones", "reorder 50%")                          \
+    X(CORRUPT, 15, "corrupt", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                 \
       "PERCENT [on LINKS] | PEER > PEER message N", 'C', "corrupt %h",                             \
       "flip a bit in some messages, or in one held message", NETWORK,                              \
       "flip a bit in some messages", "corrupt 1%")                                                 \
-    X(BANDWIDTH, "bandwidth", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                      \
+    X(BANDWIDTH, 16, "bandwidth", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                  \
       "RATE|off [on LINKS]", 0, NULL,                                                              \
       "limit each link to a RATE such as 500kB/s or 10Mbit/s; messages queue for up to 2s",        \
       NETWORK, "limit the rate of each link", "bandwidth 500kB/s")                                 \
-    X(UNRELIABLE, "unreliable", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                    \
+    X(UNRELIABLE, 17, "unreliable", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                \
       "[long|off] [on LINKS]", 0, NULL,                                                            \
       "drop 10% and delay requests by up to 26ms; long: also delay replies by up to 2.2s",         \
       NETWORK, "drop and delay, as the tests of MIT's lab do", "unreliable")                       \
-    X(SLOW_DISK, "slow-disk", slow_disk, FAULT | ON_PEERS | DISTURBS_DISK | HAS_OWN_EVENT, BY_OFF, \
-      "TIME [for writes|applies|snapshots] [on PEERS]", 0, NULL,                                   \
+    X(SLOW_DISK, 18, "slow-disk", slow_disk, FAULT | ON_PEERS | DISTURBS_DISK | HAS_OWN_EVENT,     \
+      BY_OFF, "TIME [for writes|applies|snapshots] [on PEERS]", 0, NULL,                           \
       "add TIME to every disk write, or to one kind of work that a node defers; 0 removes the "    \
       "delay",                                                                                     \
       DISKS, "make disk writes slow", "slow-disk 50ms on leader")                                  \
-    X(FAIL_DISK, "fail-disk", fail_disk, FAULT | ON_PEERS | DISTURBS_DISK, BY_OFF_AND_POWER_CUT,   \
-      "eio|enospc|off [after N] [on PEERS]", 0, NULL,                                              \
+    X(FAIL_DISK, 19, "fail-disk", fail_disk, FAULT | ON_PEERS | DISTURBS_DISK,                     \
+      BY_OFF_AND_POWER_CUT, "eio|enospc|off [after N] [on PEERS]", 0, NULL,                        \
       "make every disk write fail with EIO or ENOSPC: now, or after N more writes or syncs",       \
       DISKS, "make disk writes fail", "fail-disk eio on 2")                                        \
-    X(CORRUPT_DISK, "corrupt-disk", corrupt_disk, FAULT | ON_PEERS | DISTURBS_DISK, BY_NOTHING,    \
-      "PEERS [log|snapshot]", 0, NULL,                                                             \
+    X(CORRUPT_DISK, 20, "corrupt-disk", corrupt_disk, FAULT | ON_PEERS | DISTURBS_DISK,            \
+      BY_NOTHING, "PEERS [log|snapshot]", 0, NULL,                                                 \
       "change a byte of the log (default) or snapshot; a peer stops when it reads the damage",     \
       DISKS, "change a byte of the log or the snapshot", "corrupt-disk 2")                         \
-    X(WIPE_DISK, "wipe-disk", peers,                                                               \
+    X(WIPE_DISK, 21, "wipe-disk", peers,                                                           \
       FAULT | ON_PEERS | DISTURBS_PROCESS | DISTURBS_DISK | HAS_OWN_EVENT, BY_RESTART, "PEERS", 0, \
       NULL, "kill peers and erase their data; Ringside's own peers then refuse to restart", DISKS, \
       "kill peers and erase their data", "wipe-disk 2")                                            \
-    X(SKEW, "skew", skew, ON_PEERS | DISTURBS_CLOCK | HAS_OWN_EVENT, BY_OFF, "PERCENT [on PEERS]", \
-      0, NULL, "make a peer's clock run fast (+5%) or slow (-5%)", TIME,                           \
+    X(SKEW, 22, "skew", skew, ON_PEERS | DISTURBS_CLOCK | HAS_OWN_EVENT, BY_OFF,                   \
+      "PERCENT [on PEERS]", 0, NULL, "make a peer's clock run fast (+5%) or slow (-5%)", TIME,     \
       "make a peer's clock run fast or slow", "skew +5% on leader")                                \
-    X(RATE, "rate", rate, NO_PEERS | PACES_CLUSTER, NO_FAULT, "FACTOR", 0, NULL,                   \
+    X(RATE, 23, "rate", rate, NO_PEERS | PACES_CLUSTER, NO_FAULT, "FACTOR", 0, NULL,               \
       "set the speed of the cluster clock: 1 is real time, 0 stops it, 100 is the maximum", TIME,  \
       "slow down, speed up or stop the cluster's clock", "rate 0.1")                               \
-    X(STEP, "step", step, NO_PEERS, NO_FAULT, "[TIME]", 0, NULL,                                   \
+    X(STEP, 24, "step", step, NO_PEERS, NO_FAULT, "[TIME]", 0, NULL,                               \
       "advance a stopped clock by TIME, or to the next timeout or delivery", TIME,                 \
       "advance a stopped clock", "step 10ms")                                                      \
-    X(HOLD, "hold", hold, NO_PEERS | PACES_CLUSTER, NO_FAULT, "on|off", 0, NULL,                   \
+    X(HOLD, 25, "hold", hold, NO_PEERS | PACES_CLUSTER, NO_FAULT, "on|off", 0, NULL,               \
       "hold all messages between peers until you deliver or drop them", TIME,                      \
       "hold all messages between peers", "hold on")                                                \
-    X(DELIVER, "deliver", message, ONE_PEER, NO_FAULT, "PEER > PEER message N", 0, NULL,           \
+    X(DELIVER, 26, "deliver", message, ONE_PEER, NO_FAULT, "PEER > PEER message N", 0, NULL,       \
       "deliver a held message now", TIME, "deliver a held message now", "deliver 1 > 2 message 1") \
-    X(KEEP, "keep", message, ONE_PEER, NO_FAULT, "PEER > PEER message N", 'h', "keep %h",          \
+    X(KEEP, 27, "keep", message, ONE_PEER, NO_FAULT, "PEER > PEER message N", 'h', "keep %h",      \
       "hold a delayed message until you deliver or drop it", TIME, "hold a delayed message",       \
       "keep 1 > 2 message 1")                                                                      \
-    X(HEARTBEAT, "heartbeat", peers, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS", 0, NULL,       \
+    X(HEARTBEAT, 28, "heartbeat", peers, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS", 0, NULL,   \
       "make leaders send heartbeats now", RAFT, "make leaders send heartbeats now",                \
       "heartbeat leader")                                                                          \
-    X(ADD, "add", change, 0, NO_FAULT, "PEERS [as learner] [on PEER] [nowait]", 'A', "add %n",     \
+    X(ADD, 29, "add", change, 0, NO_FAULT, "PEERS [as learner] [on PEER] [nowait]", 'A', "add %n", \
       "add peers as learners, and then promote them, except with `as learner`", MEMBERS,           \
       "add peers, as voters or as learners", "add 6")                                              \
-    X(PROMOTE, "promote", change, 0, NO_FAULT, "PEERS [on PEER] [nowait]", 0, NULL,                \
+    X(PROMOTE, 30, "promote", change, 0, NO_FAULT, "PEERS [on PEER] [nowait]", 0, NULL,            \
       "turn learners into voters when they have caught up", MEMBERS, "turn learners into voters",  \
       "promote 5")                                                                                 \
-    X(DEMOTE, "demote", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 0, NULL,          \
+    X(DEMOTE, 31, "demote", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 0, NULL,      \
       "turn voters into learners", MEMBERS, "turn voters into learners", "demote 5")               \
-    X(REMOVE, "remove", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 'E', "remove %p", \
-      "remove peers from the configuration; they keep running", MEMBERS,                           \
+    X(REMOVE, 32, "remove", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 'E',          \
+      "remove %p", "remove peers from the configuration; they keep running", MEMBERS,              \
       "remove peers from the configuration", "remove 5")                                           \
-    X(VOTERS, "voters", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 0, NULL,          \
+    X(VOTERS, 33, "voters", change, 0, NO_FAULT, "PEERS [force] [on PEER] [nowait]", 0, NULL,      \
       "replace the voters with PEERS, through joint consensus", MEMBERS,                           \
       "replace the voters, through joint consensus", "voters 1 2 3")                               \
-    X(TRANSFER, "transfer", change, ONE_PEER, NO_FAULT, "[PEER] [on PEER] [nowait]", 'G',          \
+    X(TRANSFER, 34, "transfer", change, ONE_PEER, NO_FAULT, "[PEER] [on PEER] [nowait]", 'G',      \
       "transfer %u", "hand the leadership to PEER, or to any other voter", MEMBERS,                \
       "hand the leadership to another voter", "transfer 2")                                        \
-    X(PROPOSE, "propose", propose, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "VALUE [on PEERS]", 0,    \
-      NULL, "ask leaders to append an entry, without waiting for the result", CLIENTS,             \
+    X(PROPOSE, 35, "propose", propose, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "VALUE [on PEERS]",   \
+      0, NULL, "ask leaders to append an entry, without waiting for the result", CLIENTS,          \
       "append an entry, without waiting for the result", "propose hello")                          \
-    X(PUT, "put", operation, ONE_PEER, NO_FAULT, "KEY VALUE [on PEER]", 'w', NULL,                 \
+    X(PUT, 36, "put", operation, ONE_PEER, NO_FAULT, "KEY VALUE [on PEER]", 'w', NULL,             \
       "write a value", CLIENTS, "write a value", "put color red")                                  \
-    X(GET, "get", operation, ONE_PEER, NO_FAULT, "KEY [on PEER]", 'a', NULL, "read a value",       \
+    X(GET, 37, "get", operation, ONE_PEER, NO_FAULT, "KEY [on PEER]", 'a', NULL, "read a value",   \
       CLIENTS, "read a value", "get color")                                                        \
-    X(DEL, "del", operation, ONE_PEER, NO_FAULT, "KEY [on PEER]", 0, NULL, "delete a key",         \
+    X(DEL, 38, "del", operation, ONE_PEER, NO_FAULT, "KEY [on PEER]", 0, NULL, "delete a key",     \
       CLIENTS, "delete a key", "del color")                                                        \
-    X(APPEND, "append", operation, ONE_PEER, NO_FAULT, "KEY VALUE [on PEER]", 0, NULL,             \
+    X(APPEND, 39, "append", operation, ONE_PEER, NO_FAULT, "KEY VALUE [on PEER]", 0, NULL,         \
       "append to a value", CLIENTS, "append to a value", "append list a")                          \
-    X(CAS, "cas", operation, ONE_PEER, NO_FAULT, "KEY EXPECTED VALUE [on PEER]", 0, NULL,          \
+    X(CAS, 40, "cas", operation, ONE_PEER, NO_FAULT, "KEY EXPECTED VALUE [on PEER]", 0, NULL,      \
       "replace a value if it equals EXPECTED", CLIENTS,                                            \
       "replace a value if it is the expected one", "cas color red blue")                           \
-    X(LOAD, "load", load, NO_PEERS, NO_FAULT,                                                      \
+    X(LOAD, 41, "load", load, NO_PEERS, NO_FAULT,                                                  \
       "[OPS] [RATE/s] [keys N|burst N] [clients N] [bytes N] | off", 0, NULL,                      \
       "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
       "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
       "16 clients, 16 keys, 16-byte values). The value `c3-4;` comes from operation 4 of "         \
       "client 3. A burst ends when one operation has succeeded on each of N keys",                 \
       CLIENTS, "start or stop clients with random operations", "load 50/s")                        \
-    X(ELECTABLE, "electable", nothing, NO_PEERS, NO_FAULT, "", 0, NULL,                            \
+    X(ELECTABLE, 42, "electable", nothing, NO_PEERS, NO_FAULT, "", 0, NULL,                        \
       "say which peers could win an election with their logs, and why the others cannot", RAFT,    \
       "say which peers could win an election", "electable")                                        \
-    X(CRASH_POINTS, "crash-points", crash_points,                                                  \
+    X(CRASH_POINTS, 43, "crash-points", crash_points,                                              \
       FAULT | ON_PEERS | DISTURBS_PROCESS | DISTURBS_DISK | HAS_OWN_EVENT, BY_OFF,                 \
       "on|off|after CALL before CALL [skip N] [on PEERS]", 0, NULL,                                \
       "in `sim`, crash and restart nodes at each new point between two file operations, or only "  \
       "once between these two",                                                                    \
       DISKS, "crash nodes between their file operations", "crash-points on")
-#define VERB_ENUM(name, ...) VERB_##name,
-enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
+#define VERB_ENUM(name, number, ...) VERB_##name = (number),
+enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT = ROW_COUNT(VERB_LIST) };
 #undef VERB_ENUM
 
 enum verb_flag {
@@ -272,7 +272,7 @@ static inline bool verb_has(enum verb verb, uint32_t flags)
  * by the code that enforces that limit. */
 #define TEXT_MAX (2u << 20)
 
-#define LOAD_ENUM(name, text) LOAD_##name = 1 << OPERATION_##name,
+#define LOAD_ENUM(name, ...) LOAD_##name = 1 << OPERATION_##name,
 enum load_op { OPERATION_LIST(LOAD_ENUM) };
 #undef LOAD_ENUM
 #define LOAD_KEYS 16u /* default settings of the `load` verb */

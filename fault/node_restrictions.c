@@ -14,7 +14,7 @@ static const char *const reasons[VERB_COUNT] = {
     [VERB_HEARTBEAT] = "nodes have their own heartbeat timers",
 };
 
-static const char *const crash_point_reasons[CRASH_OFF + 1] = {
+static const char *const crash_point_reasons[CRASH_POINT_COUNT] = {
     [CRASH_DURING_SNAPSHOT] = "only the node knows when it writes a snapshot",
     [CRASH_AFTER_SNAPSHOT] = "only the node knows when it writes a snapshot",
     [CRASH_DURING_TRANSFER] = "only the node knows when it sends a snapshot",

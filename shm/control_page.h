@@ -10,10 +10,10 @@
 /* The actions that a user can apply to a held message. */
 enum manual_action {
     MANUAL_DELIVER = 1,
-    MANUAL_DROP,
-    MANUAL_DUP,
-    MANUAL_CORRUPT,
-    MANUAL_HOLD /* hold the message until the next command */
+    MANUAL_DROP = 2,
+    MANUAL_DUP = 3,
+    MANUAL_CORRUPT = 4,
+    MANUAL_HOLD = 5 /* hold the message until the next command */
 };
 struct manual_command {
     uint64_t action; /* enum manual_action */

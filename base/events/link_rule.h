@@ -14,7 +14,12 @@
  *               other
  *   LONG        additionally, 2 in 3 replies are delayed by 200 + r ms, where r is random in 0..u
  *               and u is random in 0..1999 */
-enum unreliable_mode { UNRELIABLE_OFF, UNRELIABLE_ON, UNRELIABLE_LONG, UNRELIABLE_COUNT };
+enum unreliable_mode {
+    UNRELIABLE_OFF = 0,
+    UNRELIABLE_ON = 1,
+    UNRELIABLE_LONG = 2,
+    UNRELIABLE_COUNT
+};
 #define UNRELIABLE_LOSS_PPM (PPM / 10)
 #define UNRELIABLE_REQUEST_MS 26u
 #define UNRELIABLE_HOLD_PPM (PPM / 3 * 2)

@@ -8,20 +8,22 @@
 #include "base/events/trace_event.h"
 
 #define NODE_PROBLEM_LIST(X)                                                                       \
-    X(NONE, "has no problem")                                                                      \
-    X(NOT_JSON, "writes a line that is not JSON")                                                  \
-    X(TOO_LONG, "writes a line longer than 1 MiB")                                                 \
-    X(NOT_A_MESSAGE, "writes an invalid message")                                                  \
-    X(NO_SUCH_DEST, "sends to a node or client that does not exist")                               \
-    X(NO_SUCH_REQUEST, "sends a reply that fits no request")                                       \
-    X(BAD_REPORT, "writes an invalid state report")                                                \
-    X(TOO_EARLY, "writes a message before init_ok")                                                \
-    X(TOO_FAST, "writes faster than other nodes read")                                             \
-    X(SILENT, "does not react to its input")                                                       \
-    X(LOG_WITHDRAWN, "no longer shows its log")                                                    \
-    X(UNWATCHED, "is no longer watched")
-#define NODE_PROBLEM_ENUM(name, text) PROBLEM_##name,
-enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
+    X(NONE, 0, "has no problem")                                                                   \
+    X(NOT_JSON, 1, "writes a line that is not JSON")                                               \
+    X(TOO_LONG, 2, "writes a line longer than 1 MiB")                                              \
+    X(NOT_A_MESSAGE, 3, "writes an invalid message")                                               \
+    X(NO_SUCH_DEST, 4, "sends to a node or client that does not exist")                            \
+    X(NO_SUCH_REQUEST, 5, "sends a reply that fits no request")                                    \
+    X(BAD_REPORT, 6, "writes an invalid state report")                                             \
+    X(TOO_EARLY, 7, "writes a message before init_ok")                                             \
+    X(TOO_FAST, 8, "writes faster than other nodes read")                                          \
+    X(SILENT, 9, "does not react to its input")                                                    \
+    X(LOG_WITHDRAWN, 10, "no longer shows its log")                                                \
+    X(UNWATCHED, 11, "is no longer watched")
+#define NODE_PROBLEM_ENUM(name, number, ...) PROBLEM_##name = (number),
+enum node_problem {
+    NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT = ROW_COUNT(NODE_PROBLEM_LIST)
+};
 #undef NODE_PROBLEM_ENUM
 const char *node_problem_text(unsigned problem); /* returns "?" for an unknown problem */
 

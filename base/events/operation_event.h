@@ -21,10 +21,10 @@ bool operation_event_is_users_write(const struct trace_event *event);
 
 /* What the logs show of an operation. It says nothing about what the client was told. */
 enum entry_fate {
-    FATE_UNKNOWN, /* no entry is known to be the operation's */
-    FATE_OPEN,    /* its entry is neither committed nor replaced yet */
-    FATE_COMMITTED,
-    FATE_REPLACED /* it can never be committed, but a retry may still cause a new entry */
+    FATE_UNKNOWN = 0, /* no entry is known to be the operation's */
+    FATE_OPEN = 1,    /* its entry is neither committed nor replaced yet */
+    FATE_COMMITTED = 2,
+    FATE_REPLACED = 3 /* it can never be committed, but a retry may still cause a new entry */
 };
 struct operation_entry {
     enum entry_fate fate;

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-const char *const rpc_words[RPC_COUNT] = { RPC_LIST(ROW_VALUE) };
+const char *const rpc_words[RPC_COUNT] = { RPC_LIST(NUMBERED_VALUE) };
 
 /* What follows the name of an RPC, and the kinds that this names for RPC number 0. A wider name
  * comes before the narrower ones that it includes. */

@@ -12,22 +12,23 @@
 #include "base/raft/raft_types.h"
 #include "base/text.h"
 
-/* X(name, word): the RPCs of the paper [R Fig.2, 13] and of the thesis [T §3.10, §6.4, §9.6] */
+/* X(name, number, word): the RPCs of the paper [R Fig.2, 13] and of the thesis [T §3.10, §6.4,
+ * §9.6] */
 #define RPC_LIST(X)                                                                                \
-    X(REQUEST_VOTE, "RequestVote")                                                                 \
-    X(APPEND_ENTRIES, "AppendEntries")                                                             \
-    X(INSTALL_SNAPSHOT, "InstallSnapshot")                                                         \
-    X(PRE_VOTE, "PreVote")                                                                         \
-    X(TIMEOUT_NOW, "TimeoutNow")                                                                   \
-    X(READ_INDEX, "ReadIndex")
-#define RPC_ENUM(name, word) RPC_##name,
-enum rpc { RPC_LIST(RPC_ENUM) RPC_COUNT };
+    X(REQUEST_VOTE, 0, "RequestVote")                                                              \
+    X(APPEND_ENTRIES, 1, "AppendEntries")                                                          \
+    X(INSTALL_SNAPSHOT, 2, "InstallSnapshot")                                                      \
+    X(PRE_VOTE, 3, "PreVote")                                                                      \
+    X(TIMEOUT_NOW, 4, "TimeoutNow")                                                                \
+    X(READ_INDEX, 5, "ReadIndex")
+#define RPC_ENUM(name, number, ...) RPC_##name = (number),
+enum rpc { RPC_LIST(RPC_ENUM) RPC_COUNT = ROW_COUNT(RPC_LIST) };
 #undef RPC_ENUM
 extern const char *const rpc_words[RPC_COUNT];
 
 /* The parts of an RPC. PART_REPLY is a reply whose result Ringside cannot read, or that has none,
  * such as the request for the next chunk of a snapshot. */
-enum rpc_part { PART_REQUEST, PART_GRANTED, PART_REFUSED, PART_REPLY, PART_COUNT };
+enum rpc_part { PART_REQUEST = 0, PART_GRANTED = 1, PART_REFUSED = 2, PART_REPLY = 3, PART_COUNT };
 
 /* A kind is a number below RPC_KIND_COUNT. RPC_UNRECOGNIZED is no part of any of these RPCs. */
 #define RPC_KIND(rpc, part) ((uint8_t)((rpc)*PART_COUNT + (part)))

@@ -3,4 +3,4 @@
 
 #include "base/base.h"
 
-const char *const state_member_names[STATE_MEMBER_COUNT] = { STATE_MEMBER_LIST(ROW_VALUE) };
+const char *const state_member_names[STATE_MEMBER_COUNT] = { STATE_MEMBER_LIST(NUMBERED_VALUE) };

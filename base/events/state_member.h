@@ -10,43 +10,45 @@
 #include <stdint.h>
 
 #define STATE_MEMBER_LIST(X)                                                                       \
-    X(TERM, "term")                                                                                \
-    X(ROLE, "role")                                                                                \
-    X(VOTED_FOR, "voted_for")                                                                      \
-    X(LEADER, "leader")                                                                            \
-    X(COMMIT, "commit")                                                                            \
-    X(APPLIED, "applied")                                                                          \
-    X(FIRST, "first")                                                                              \
-    X(LAST, "last")                                                                                \
-    X(LOG, "log")                                                                                  \
-    X(ENTRIES, "entries")                                                                          \
-    X(SNAPSHOT, "snapshot")                                                                        \
-    X(DURABLE, "durable")                                                                          \
-    X(STORING_SNAPSHOT, "storing_snapshot")                                                        \
-    X(VOTERS, "voters")                                                                            \
-    X(OLD_VOTERS, "old_voters")                                                                    \
-    X(LEARNERS, "learners")                                                                        \
-    X(CONFIGURATION, "configuration")                                                              \
-    X(PRE_VOTES, "pre_votes")                                                                      \
-    X(TIMEOUT_NOW, "timeout_now")                                                                  \
-    X(SINGLE_CHANGES, "single_changes")                                                            \
-    X(LEARNER_CHANGES, "learner_changes")                                                          \
-    X(JOINT_CHANGES, "joint_changes")                                                              \
-    X(TRANSFERS, "transfers")                                                                      \
-    X(THESIS_MEMBERSHIP, "thesis_membership")                                                      \
-    X(PRE_VOTE, "pre_vote")                                                                        \
-    X(RETRIES, "retries")                                                                          \
-    X(HALF_COMMITS, "half_commits")                                                                \
-    X(SNAPSHOTS, "snapshots")                                                                      \
-    X(DEFERS_WRITES, "defers_writes")                                                              \
-    X(DEFERS_APPLIES, "defers_applies")                                                            \
-    X(DEFERS_SNAPSHOTS, "defers_snapshots")                                                        \
-    X(CHECKS_APPLIES, "checks_applies")                                                            \
-    X(MATCH_INDEX, "match_index")                                                                  \
-    X(NEXT_INDEX, "next_index")                                                                    \
-    X(STATE_HASH, "state_hash")
-#define STATE_MEMBER_ENUM(name, text) STATE_##name,
-enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
+    X(TERM, 0, "term")                                                                             \
+    X(ROLE, 1, "role")                                                                             \
+    X(VOTED_FOR, 2, "voted_for")                                                                   \
+    X(LEADER, 3, "leader")                                                                         \
+    X(COMMIT, 4, "commit")                                                                         \
+    X(APPLIED, 5, "applied")                                                                       \
+    X(FIRST, 6, "first")                                                                           \
+    X(LAST, 7, "last")                                                                             \
+    X(LOG, 8, "log")                                                                               \
+    X(ENTRIES, 9, "entries")                                                                       \
+    X(SNAPSHOT, 10, "snapshot")                                                                    \
+    X(DURABLE, 11, "durable")                                                                      \
+    X(STORING_SNAPSHOT, 12, "storing_snapshot")                                                    \
+    X(VOTERS, 13, "voters")                                                                        \
+    X(OLD_VOTERS, 14, "old_voters")                                                                \
+    X(LEARNERS, 15, "learners")                                                                    \
+    X(CONFIGURATION, 16, "configuration")                                                          \
+    X(PRE_VOTES, 17, "pre_votes")                                                                  \
+    X(TIMEOUT_NOW, 18, "timeout_now")                                                              \
+    X(SINGLE_CHANGES, 19, "single_changes")                                                        \
+    X(LEARNER_CHANGES, 20, "learner_changes")                                                      \
+    X(JOINT_CHANGES, 21, "joint_changes")                                                          \
+    X(TRANSFERS, 22, "transfers")                                                                  \
+    X(THESIS_MEMBERSHIP, 23, "thesis_membership")                                                  \
+    X(PRE_VOTE, 24, "pre_vote")                                                                    \
+    X(RETRIES, 25, "retries")                                                                      \
+    X(HALF_COMMITS, 26, "half_commits")                                                            \
+    X(SNAPSHOTS, 27, "snapshots")                                                                  \
+    X(DEFERS_WRITES, 28, "defers_writes")                                                          \
+    X(DEFERS_APPLIES, 29, "defers_applies")                                                        \
+    X(DEFERS_SNAPSHOTS, 30, "defers_snapshots")                                                    \
+    X(CHECKS_APPLIES, 31, "checks_applies")                                                        \
+    X(MATCH_INDEX, 32, "match_index")                                                              \
+    X(NEXT_INDEX, 33, "next_index")                                                                \
+    X(STATE_HASH, 34, "state_hash")
+#define STATE_MEMBER_ENUM(name, number, ...) STATE_##name = (number),
+enum state_member {
+    STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT = ROW_COUNT(STATE_MEMBER_LIST)
+};
 #undef STATE_MEMBER_ENUM
 
 /* A set of members has these bits. An event's `unreported` has room only for the first 32. */

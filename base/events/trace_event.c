@@ -22,8 +22,8 @@ enum topic topic_find(const char *name)
 
 const struct trace_row *trace_row(uint32_t kind)
 {
-#define TRACE_ROW(name, topic, weight, merging, traits)                                            \
-    { #name, TOPIC_##topic, WEIGHT_##weight, MERGE_##merging, traits },
+#define TRACE_ROW(name, number, topic, weight, merging, traits)                                    \
+    [number] = { #name, TOPIC_##topic, WEIGHT_##weight, MERGE_##merging, traits },
     static const struct trace_row rows[] = { TRACE_LIST(TRACE_ROW) };
 #undef TRACE_ROW
     static const struct trace_row unknown = { .name = "?", .topic = TOPIC_COUNT };

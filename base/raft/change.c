@@ -1,8 +1,8 @@
 /* base/raft/change.c - describes changes and their outcomes. */
 #include "base/raft/change.h"
 
-#define OUTCOME_WORD(name, word, text) word,
-#define OUTCOME_TEXT(name, word, text) text,
+#define OUTCOME_WORD(name, number, word, text) [number] = (word),
+#define OUTCOME_TEXT(name, number, word, text) [number] = (text),
 
 const char *const change_outcome_words[CHANGE_OUTCOME_COUNT] = { CHANGE_OUTCOME_LIST(
     OUTCOME_WORD) };

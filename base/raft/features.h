@@ -8,9 +8,9 @@
 
 /* How a peer answers a read: through the log [R §8], with ReadIndex [T §6.4], or with a lease
  * [T §6.4.1]. */
-#define READ_MODE_LIST(X) X(LOG, "log") X(INDEX, "index") X(LEASE, "lease")
-#define READ_MODE_ENUM(name, word) READS_##name,
-enum read_mode { READ_MODE_LIST(READ_MODE_ENUM) READ_MODE_COUNT };
+#define READ_MODE_LIST(X) X(LOG, 0, "log") X(INDEX, 1, "index") X(LEASE, 2, "lease")
+#define READ_MODE_ENUM(name, number, ...) READS_##name = (number),
+enum read_mode { READ_MODE_LIST(READ_MODE_ENUM) READ_MODE_COUNT = ROW_COUNT(READ_MODE_LIST) };
 #undef READ_MODE_ENUM
 
 /* Leases are safe only if the rate of every clock is within this bound of true time. */

@@ -1,7 +1,7 @@
 /* base/raft/operation.c - the names of operations and outcomes. */
 #include "base/raft/operation.h"
 
-const char *const operation_names[OPERATION_COUNT] = { OPERATION_LIST(ROW_VALUE) };
+const char *const operation_names[OPERATION_COUNT] = { OPERATION_LIST(NUMBERED_VALUE) };
 
 const char *const outcome_names[] = {
 #define OUTCOME_NAME(name, text) text,

@@ -8,11 +8,11 @@
 #include "base/base.h"
 
 #define OPERATION_LIST(X)                                                                          \
-    X(PUT, "put") X(GET, "get") X(DEL, "del") X(APPEND, "append") X(CAS, "cas")
-#define OPERATION_ENUM(name, text) OPERATION_##name,
+    X(PUT, 0, "put") X(GET, 1, "get") X(DEL, 2, "del") X(APPEND, 3, "append") X(CAS, 4, "cas")
+#define OPERATION_ENUM(name, number, ...) OPERATION_##name = (number),
 enum operation_kind { OPERATION_LIST(OPERATION_ENUM) };
 #undef OPERATION_ENUM
-enum { OPERATION_COUNT = OPERATION_CAS + 1 };
+enum { OPERATION_COUNT = ROW_COUNT(OPERATION_LIST) };
 extern const char *const operation_names[OPERATION_COUNT];
 /* Return the operation's name, or "?" for an unknown number. */
 const char *operation_name(uint32_t operation);

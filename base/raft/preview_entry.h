@@ -8,11 +8,11 @@
 #include "base/raft/operation.h"
 
 enum preview_kind {
-    PREVIEW_OTHER,
-    PREVIEW_NOOP,
-    PREVIEW_OPERATION,
-    PREVIEW_QUOTED, /* bytes from a test program, in double quotes */
-    PREVIEW_CONFIGURATION
+    PREVIEW_OTHER = 0,
+    PREVIEW_NOOP = 1,
+    PREVIEW_OPERATION = 2,
+    PREVIEW_QUOTED = 3, /* bytes from a test program, in double quotes */
+    PREVIEW_CONFIGURATION = 4
 };
 struct preview_entry {
     uint64_t index, term; /* the index is 0 if there is no entry */

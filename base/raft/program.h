@@ -9,11 +9,11 @@
 /* In the order of what Ringside can see: the most comes first. Where only a node's reports or a
  * file are at hand, PROGRAM_NODE also stands for the two kinds that are built into a node. */
 enum program_kind {
-    PROGRAM_OWN, /* Ringside's own Raft */
-    PROGRAM_NODE,
-    PROGRAM_COURSE,
-    PROGRAM_GO,
-    PROGRAM_SERVER,
+    PROGRAM_OWN = 0, /* Ringside's own Raft */
+    PROGRAM_NODE = 1,
+    PROGRAM_COURSE = 2,
+    PROGRAM_GO = 3,
+    PROGRAM_SERVER = 4,
     PROGRAM_KIND_COUNT
 };
 

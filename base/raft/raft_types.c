@@ -3,13 +3,13 @@
 
 const char *role_name(uint32_t role)
 {
-    static const char *const names[] = { ROLE_LIST(ROW_VALUE) };
+    static const char *const names[] = { ROLE_LIST(NUMBERED_VALUE) };
     return role < COUNT(names) ? names[role] : "?";
 }
 
 const char *message_kind_name(uint32_t kind)
 {
-    static const char *const names[] = { MESSAGE_LIST(ROW_VALUE) };
+    static const char *const names[] = { MESSAGE_LIST(NUMBERED_VALUE) };
     return kind < COUNT(names) ? names[kind] : "?";
 }
 

@@ -8,10 +8,10 @@
 #include "base/base.h"
 
 #define ROLE_LIST(X)                                                                               \
-    X(FOLLOWER, "follower")                                                                        \
-    X(CANDIDATE, "candidate") X(LEADER, "leader") X(PRE_CANDIDATE, "pre-candidate")
-#define ROLE_ENUM(name, text) name,
-enum role { ROLE_LIST(ROLE_ENUM) ROLE_COUNT };
+    X(FOLLOWER, 0, "follower")                                                                     \
+    X(CANDIDATE, 1, "candidate") X(LEADER, 2, "leader") X(PRE_CANDIDATE, 3, "pre-candidate")
+#define ROLE_ENUM(name, number, ...) name = (number),
+enum role { ROLE_LIST(ROLE_ENUM) ROLE_COUNT = ROW_COUNT(ROLE_LIST) };
 #undef ROLE_ENUM
 const char *role_name(uint32_t role);
 static inline bool role_is_campaigning(uint64_t role)
@@ -23,31 +23,31 @@ static inline bool role_is_campaigning(uint64_t role)
  * five are from the thesis. NODE is a message between two of the user's nodes
  * (host/node/bridge.h). Clients and the supervisor use the kinds after NODE. */
 #define MESSAGE_LIST(X)                                                                            \
-    X(VOTE_REQUEST, "vote?")                                                                       \
-    X(VOTE_REPLY, "vote")                                                                          \
-    X(APPEND_REQUEST, "append")                                                                    \
-    X(APPEND_REPLY, "ack")                                                                         \
-    X(SNAPSHOT_REQUEST, "snapshot")                                                                \
-    X(SNAPSHOT_REPLY, "snapshot-ack")                                                              \
-    X(TIMEOUT_NOW, "timeout-now")                                                                  \
-    X(PRE_VOTE_REQUEST, "pre-vote?")                                                               \
-    X(PRE_VOTE_REPLY, "pre-vote")                                                                  \
-    X(READ_INDEX_REQUEST, "read-index?")                                                           \
-    X(READ_INDEX_REPLY, "read-index")                                                              \
-    X(NODE, "message")                                                                             \
-    X(CLIENT_REQUEST, "request")                                                                   \
-    X(CLIENT_REPLY, "reply")                                                                       \
-    X(START_REQUEST, "start")                                                                      \
-    X(START_REPLY, "started")                                                                      \
-    X(APPLIED_QUERY, "applied?")                                                                   \
-    X(APPLIED_REPLY, "applied")                                                                    \
-    X(TAKE_SNAPSHOT_REQUEST, "take-snapshot")                                                      \
-    X(TAKE_SNAPSHOT_REPLY, "snapshot-taken")                                                       \
-    X(CHANGE_REQUEST, "change")                                                                    \
-    X(CHANGE_REPLY, "changed")                                                                     \
-    X(HEARTBEAT_NOW, "heartbeat-now")
-#define MESSAGE_ENUM(name, text) MESSAGE_##name,
-enum message_kind { MESSAGE_LIST(MESSAGE_ENUM) MESSAGE_KIND_COUNT };
+    X(VOTE_REQUEST, 0, "vote?")                                                                    \
+    X(VOTE_REPLY, 1, "vote")                                                                       \
+    X(APPEND_REQUEST, 2, "append")                                                                 \
+    X(APPEND_REPLY, 3, "ack")                                                                      \
+    X(SNAPSHOT_REQUEST, 4, "snapshot")                                                             \
+    X(SNAPSHOT_REPLY, 5, "snapshot-ack")                                                           \
+    X(TIMEOUT_NOW, 6, "timeout-now")                                                               \
+    X(PRE_VOTE_REQUEST, 7, "pre-vote?")                                                            \
+    X(PRE_VOTE_REPLY, 8, "pre-vote")                                                               \
+    X(READ_INDEX_REQUEST, 9, "read-index?")                                                        \
+    X(READ_INDEX_REPLY, 10, "read-index")                                                          \
+    X(NODE, 11, "message")                                                                         \
+    X(CLIENT_REQUEST, 12, "request")                                                               \
+    X(CLIENT_REPLY, 13, "reply")                                                                   \
+    X(START_REQUEST, 14, "start")                                                                  \
+    X(START_REPLY, 15, "started")                                                                  \
+    X(APPLIED_QUERY, 16, "applied?")                                                               \
+    X(APPLIED_REPLY, 17, "applied")                                                                \
+    X(TAKE_SNAPSHOT_REQUEST, 18, "take-snapshot")                                                  \
+    X(TAKE_SNAPSHOT_REPLY, 19, "snapshot-taken")                                                   \
+    X(CHANGE_REQUEST, 20, "change")                                                                \
+    X(CHANGE_REPLY, 21, "changed")                                                                 \
+    X(HEARTBEAT_NOW, 22, "heartbeat-now")
+#define MESSAGE_ENUM(name, number, ...) MESSAGE_##name = (number),
+enum message_kind { MESSAGE_LIST(MESSAGE_ENUM) MESSAGE_KIND_COUNT = ROW_COUNT(MESSAGE_LIST) };
 #undef MESSAGE_ENUM
 const char *message_kind_name(uint32_t kind);
 /* Return true for messages between the Raft cores of two peers (node/core/message.h). */

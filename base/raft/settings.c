@@ -1,7 +1,7 @@
 /* base/raft/settings.c - checks the settings of a cluster. */
 #include "base/raft/settings.h"
 
-const char *const read_mode_names[READ_MODE_COUNT] = { READ_MODE_LIST(ROW_VALUE) };
+const char *const read_mode_names[READ_MODE_COUNT] = { READ_MODE_LIST(NUMBERED_VALUE) };
 
 static err_t check_heartbeat(const struct settings *settings)
 {

@@ -2,29 +2,31 @@
 #ifndef BASE_RESULTS_DISK_GAP_H
 #define BASE_RESULTS_DISK_GAP_H
 
+#include "base/base.h"
 #include "base/results/caveat_kind.h"
 
-/* X(name, name in files and JSON, its caveat, what is not checked), starting with the widest gap */
+/* X(name, number, name in files and JSON, its caveat, what is not checked), starting with the
+ * widest gap */
 #define DISK_GAP_LIST(X)                                                                           \
-    X(FORBIDDEN, "forbidden", CAVEAT_HOST_LIMIT,                                                   \
+    X(FORBIDDEN, 0, "forbidden", CAVEAT_HOST_LIMIT,                                                \
       "disk faults, because this host gives Ringside no seccomp listener, or "                     \
       "RINGSIDE_DISK_FAULTS is off (docs/node-disks.md)")                                          \
-    X(UNKNOWN_CALL, "unknown-call", CAVEAT_UNSEEN_WRITES,                                          \
+    X(UNKNOWN_CALL, 1, "unknown-call", CAVEAT_UNSEEN_WRITES,                                       \
       "loss of unsynced data and some other disk faults, because the node uses file "              \
       "operations that Ringside cannot follow, such as io_uring or AIO")                           \
-    X(UNDECLARED, "undeclared", CAVEAT_SPARED_DISK,                                                \
+    X(UNDECLARED, 2, "undeclared", CAVEAT_SPARED_DISK,                                             \
       "loss of unsynced data, because init_ok lacks \"ringside\": {\"syncs\": true}")              \
-    X(NO_BACKUP, "no-backup", CAVEAT_HOST_LIMIT,                                                   \
+    X(NO_BACKUP, 3, "no-backup", CAVEAT_HOST_LIMIT,                                                \
       "loss of unsynced data, because Ringside could not copy the node's files")                   \
-    X(UNSEEN, "unseen", CAVEAT_UNSEEN_WRITES,                                                      \
+    X(UNSEEN, 4, "unseen", CAVEAT_UNSEEN_WRITES,                                                   \
       "disk faults, because Ringside did not see the node write all its data to its directory")    \
-    X(NO_SYNC, "no-sync", CAVEAT_SPARED_DISK,                                                      \
+    X(NO_SYNC, 5, "no-sync", CAVEAT_SPARED_DISK,                                                   \
       "slow disks in at least one run, in which no node synced a file while its disk was slow")    \
-    X(EXEMPT, "exempt", CAVEAT_SPARED_DISK,                                                        \
+    X(EXEMPT, 6, "exempt", CAVEAT_SPARED_DISK,                                                     \
       "loss of unsynced data in a file that is also written with O_SYNC or O_DSYNC, because "      \
       "such a file is exempt from power cuts")
-#define DISK_GAP_ENUM(name, ...) GAP_##name,
-enum disk_gap { DISK_GAP_LIST(DISK_GAP_ENUM) GAP_NONE };
+#define DISK_GAP_ENUM(name, number, ...) GAP_##name = (number),
+enum disk_gap { DISK_GAP_LIST(DISK_GAP_ENUM) GAP_NONE = ROW_COUNT(DISK_GAP_LIST) };
 #undef DISK_GAP_ENUM
 
 struct disk_gap_row {

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#define FAILURE_ROW(kind, name, rule_name, title, text, logs, subject)                             \
-    { name, rule_name, title, text, LOGS_##logs, SUBJECT_##subject },
+#define FAILURE_ROW(kind, number, name, rule_name, title, text, logs, subject)                     \
+    [number] = { name, rule_name, title, text, LOGS_##logs, SUBJECT_##subject },
 static const struct row {
     const char *name, *rule_name, *title, *text;
     enum failure_logs logs;

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <xxhash.h>
 
-#define REASON_KIND(reason, kind, mistake) FAILURE_##kind,
+#define REASON_KIND(reason, number, kind, mistake) [number] = FAILURE_##kind,
 static const enum failure_kind kinds[] = { FAILURE_NONE, VIOLATION_LIST(REASON_KIND) };
 
 /* ---- making violations ---- */

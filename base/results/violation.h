@@ -22,12 +22,12 @@ struct named_entry {
 
 /* What is known about the clocks, on which leases depend. */
 enum clock_verdict {
-    CLOCKS_IRRELEVANT,
-    CLOCKS_WITHIN_BOUND,
-    CLOCK_SKEWED,
-    CLOCK_JUMPED,    /* by `timeout` */
-    CLOCK_DISTURBED, /* by any other verb with DISTURBS_CLOCK */
-    CLOCK_BYPASSED   /* the leader has told a peer to start an election without waiting */
+    CLOCKS_IRRELEVANT = 0,
+    CLOCKS_WITHIN_BOUND = 1,
+    CLOCK_SKEWED = 2,
+    CLOCK_JUMPED = 3,    /* by `timeout` */
+    CLOCK_DISTURBED = 4, /* by any other verb with DISTURBS_CLOCK */
+    CLOCK_BYPASSED = 5   /* the leader has told a peer to start an election without waiting */
 };
 struct clock_finding {
     uint16_t state; /* enum clock_verdict */

@@ -23,7 +23,7 @@ const char *errno_name(uint64_t error)
 
 const char *node_problem_text(unsigned problem)
 {
-    static const char *const texts[] = { NODE_PROBLEM_LIST(ROW_VALUE) };
+    static const char *const texts[] = { NODE_PROBLEM_LIST(NUMBERED_VALUE) };
     return problem < COUNT(texts) ? texts[problem] : "?";
 }
 

@@ -22,7 +22,7 @@
     X(NOT_LEADER, "replies saying that the peer is not the leader")                                \
     X(LEADERSHIP_LOST, "replies saying that the peer lost its leadership")                         \
     X(LARGE_VALUE, "values above 256 KiB written")
-#define KILLED_ENUM(point, word) COUNT_KILLED_##point,
+#define KILLED_ENUM(point, number, word) COUNT_KILLED_##point = RARE_COUNT_FIRST + (number),
 enum rare_count {
     RARE_COUNT_FIRST = COUNT_PRINTED - 1,
     CRASH_POINT_LIST(KILLED_ENUM) /* one counter for each crash point */

@@ -13,7 +13,7 @@
 #include "fault/execute.h"
 
 /* The simulator can also crash a peer between two sends, which enum crash_point does not cover. */
-enum { CRASH_AMONG_SENDS = CRASH_OFF + 1, CRASH_POINTS };
+enum { CRASH_AMONG_SENDS = CRASH_POINT_COUNT, CRASH_POINTS };
 
 /* Write to the disk of a peer that has never started. */
 void machine_prepare_disk(struct machine *machine, const struct disk_save *save);

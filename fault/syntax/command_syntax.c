@@ -12,14 +12,14 @@
 #include <errno.h>
 #include <string.h>
 
-#define VERB_WORD(name, word, ...) word,
+#define VERB_WORD(name, number, word, ...) [number] = (word),
 static const char *const verb_words[VERB_COUNT] = { VERB_LIST(VERB_WORD) };
 #undef VERB_WORD
 
-/* the names of the crash points from CRASH_NOWHERE + 1 to CRASH_OFF */
+/* the names of the crash points from CRASH_NOWHERE + 1 on */
 static const char *const crash_point_names[] = {
-#define CRASH_POINT_WORD(name, word) word,
-    CRASH_POINT_LIST(CRASH_POINT_WORD) "off"
+#define CRASH_POINT_WORD(name, number, word) [(number)-1] = (word),
+    CRASH_POINT_LIST(CRASH_POINT_WORD) CRASH_POINT_WORD(OFF, CRASH_OFF, "off")
 #undef CRASH_POINT_WORD
 };
 
@@ -798,7 +798,7 @@ static const struct {
     void (*parse)(struct line_parser *line, uint32_t peers, struct command *command);
     void (*print)(struct out *out, const struct command *command);
 } syntaxes[VERB_COUNT] = {
-#define VERB_SYNTAX(name, word, syntax, ...) { parse_##syntax, print_##syntax },
+#define VERB_SYNTAX(name, number, word, syntax, ...) [number] = { parse_##syntax, print_##syntax },
     VERB_LIST(VERB_SYNTAX)
 #undef VERB_SYNTAX
 };

@@ -10,7 +10,9 @@
 /* Return true if the word can follow a peer, so that such a name would be ambiguous. */
 static bool is_reserved(const struct line_parser *line)
 {
-    static const char *const crash_points[] = { CRASH_POINT_LIST(ROW_VALUE) "off" };
+#define POINT_WORD(name, number, word) word,
+    static const char *const crash_points[] = { CRASH_POINT_LIST(POINT_WORD) "off" };
+#undef POINT_WORD
     static const char *const keywords[] = { "as",    "cuts",     "expect",  "for",
                                             "force", "log",      "message", "nowait",
                                             "on",    "snapshot", "within",  "zeros" };

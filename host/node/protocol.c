@@ -24,7 +24,7 @@ enum { ENDPOINT_BITS = 7, SLOT_BITS = 11, GENERATION_BITS = 18, OP_BITS = 2, NAM
 enum node_op { OP_CHANGE, OP_READ, OP_WRITE, OP_CAS };
 static const char *const op_types[] = { "change", "read", "write", "cas" };
 static const char *const op_replies[] = { "change_ok", "read_ok", "write_ok", "cas_ok" };
-#define WORK_WORD(name, plural, word) word,
+#define WORK_WORD(name, number, plural, word) [number] = (word),
 static const char *const work_words[WORK_COUNT] = { "", DISK_WORK_LIST(WORK_WORD) };
 
 static uint64_t low_bits(uint64_t number, unsigned bits)

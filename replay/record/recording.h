@@ -57,11 +57,11 @@ enum event_search {
 };
 /* The texts that tell how to repeat a run. */
 enum reproducer_part {
-    REPRODUCER_COMMAND,   /* for a shell */
-    REPRODUCER_FILE_NAME, /* of the plan that the command runs */
-    REPRODUCER_PLAN,      /* the contents of that file */
-    REPRODUCER_LOG,       /* the text of a live cluster's command log (shm/command_log.h) */
-    REPRODUCER_OPTIONS,   /* that log's options */
+    REPRODUCER_COMMAND = 0,   /* for a shell */
+    REPRODUCER_FILE_NAME = 1, /* of the plan that the command runs */
+    REPRODUCER_PLAN = 2,      /* the contents of that file */
+    REPRODUCER_LOG = 3,       /* the text of a live cluster's command log (shm/command_log.h) */
+    REPRODUCER_OPTIONS = 4,   /* that log's options */
     REPRODUCER_PART_COUNT
 };
 struct recording;

@@ -34,7 +34,14 @@ struct model_peer {
     uint64_t inbox_bytes; /* number of bytes queued in this peer's incoming rings */
 };
 /* The causes of a lost message, in the order of TRACE_LOST_LOSS .. TRACE_LOST_DEAD. */
-enum loss_cause { LOSS_DROP, LOSS_CUT, LOSS_CORRUPT, LOSS_FULL, LOSS_DOWN, LOSS_CAUSES };
+enum loss_cause {
+    LOSS_DROP = 0,
+    LOSS_CUT = 1,
+    LOSS_CORRUPT = 2,
+    LOSS_FULL = 3,
+    LOSS_DOWN = 4,
+    LOSS_CAUSES
+};
 _Static_assert(TRACE_LOST_DEAD - TRACE_LOST_LOSS == LOSS_DOWN, "each kind of loss has a cause");
 struct model_link {
     struct link_rule rule;

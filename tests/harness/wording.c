@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define REASON_NAME(reason, ...) #reason,
+#define REASON_NAME(reason, number, ...) [number] = #reason,
 static const char *const reason_names[] = { "", VIOLATION_LIST(REASON_NAME) };
 #define CLAUSE_NAME(name) #name,
 static const char *const clause_names[] = { CLAUSE_LIST(CLAUSE_NAME) };

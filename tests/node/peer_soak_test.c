@@ -390,7 +390,7 @@ static void add(struct sum *sum, uint64_t seed)
 
 static void show(const struct sum *sum)
 {
-#define KILLED_TEXT(point, word) "kills " word,
+#define KILLED_TEXT(point, number, word) "kills " word,
 #define TEXT(name, text) text,
     static const char *const rare[] = { CRASH_POINT_LIST(KILLED_TEXT) RARE_COUNT_LIST(TEXT) };
 #undef TEXT

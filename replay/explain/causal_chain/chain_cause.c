@@ -484,7 +484,7 @@ const struct raft_rule *chain_check_stop(const struct recording *recording,
 const struct raft_rule *chain_violated_rule(const struct violation *violation)
 {
     enum { MUST_USUAL = MUST_UNKNOWN + 1 };
-#define REASON_MISTAKE(reason, kind, mistake) MUST_##mistake,
+#define REASON_MISTAKE(reason, number, kind, mistake) [number] = MUST_##mistake,
     static const uint8_t of_reasons[] = { MUST_UNKNOWN, VIOLATION_LIST(REASON_MISTAKE) };
 #undef REASON_MISTAKE
     if (violation->reason >= VIOLATION_REASON_COUNT) return NULL; /* files are untrusted */

@@ -73,7 +73,7 @@ OUTLINE_LIST(DEFINE_OUTLINE)
 DEFINE_OUTLINE(NONE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)
 
 /* This table comes from FAILURE_LIST, so a new failure does not compile without its outline. */
-#define OUTLINE_ADDRESS(failure, ...) &outline_of_##failure,
+#define OUTLINE_ADDRESS(failure, number, ...) [number] = &outline_of_##failure,
 static const struct chain_outline *const outlines[] = { &outline_of_NONE,
                                                         FAILURE_LIST(OUTLINE_ADDRESS) };
 

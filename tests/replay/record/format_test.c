@@ -27,8 +27,6 @@ static const struct edit {
     { "swapped members of the same size", "shm/status_page.h",
       "s/next_index, match_index/match_index, next_index/", "struct follower_progress" },
     { "longer array", "base/results/violation.h", "s/DRAWING_BYTES = /&1/", "DRAWING_BYTES" },
-    { "new row in a table", "base/results/violation_reason.h",
-      "s/X(TWO_WINNERS, /X(NEW, ONE_VOTE, USUAL) &/", "enum violation_reason" },
     { "new comment", "shm/status_page.h", "s|uint64_t cluster_ns;|& /* a remark */|", NULL },
     { "struct that is not recorded", "base/events/operation_event.h",
       "s/^struct operation_entry {/& int length;/", NULL },

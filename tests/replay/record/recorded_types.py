@@ -15,12 +15,6 @@ import sys
 FORMAT_HEADER = "replay/record/recording_format.h"
 # What the sections of a file contain. The types of their members are found from here.
 STRUCTS = ["file_header", "section", "keyframe", "keyframe_link", "model_peer", "transit", "entry_text", "trace_event"]
-# Recorded structs store these as plain numbers, so no member has their type.
-ENUMS = ["section_kind", "reproducer_part", "trace_kind", "message_kind", "verb", "violation_reason", "failure_kind",
-         "clock_verdict", "state_member", "node_problem", "program_kind", "preview_kind", "operation_kind", "answer_kind",
-         "role", "change_kind", "change_outcome", "disk_work", "disk_gap", "crash_point", "commit_flag",
-         "proposal_kind", "pre_vote_decision", "configuration_source", "read_basis", "manual_action",
-         "entry_fate", "failure_subject", "step_change_kind", "quote_kind"]
 HEADERS = [FORMAT_HEADER, "replay/record/recording_internal.h", "replay/record/entry_texts.h", "fault/command.h",
            "base/events/operation_event.h", "base/events/step_event.h", "base/raft/change.h"]
 
@@ -59,7 +53,7 @@ def find_definitions(tokens):
         elif token == "enum" and tokens[at + 1] == "{":
             for constant in " ".join(body_at(tokens, at + 1)[1:-1]).split(","):
                 words = constant.split()
-                if words:
+                if words and words[0].isidentifier():
                     definitions[words[0]] = words[1:]
         elif token == "typedef":
             end = tokens.index(";", at)
@@ -69,7 +63,7 @@ def find_definitions(tokens):
 
 def hash_recorded_types(definitions):
     hashes = {}
-    pending = [f"struct {name}" for name in STRUCTS] + [f"enum {name}" for name in ENUMS]
+    pending = [f"struct {name}" for name in STRUCTS]
     while pending:
         name = pending.pop()
         if name in hashes:
@@ -78,7 +72,7 @@ def hash_recorded_types(definitions):
         body = definitions[name]
         hashes[name] = hashlib.sha256(" ".join(body).encode()).hexdigest()[:12]
         used = body + [f"{keyword} {tag}" for keyword, tag in zip(body, body[1:])]
-        pending += [other for other in used if other in definitions]
+        pending += [other for other in used if other in definitions and not other.startswith("enum ")]
     return hashes
 
 
