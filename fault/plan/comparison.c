@@ -14,7 +14,6 @@ const struct field_row field_rows[FIELD_COUNT] = { FIELD_LIST(FIELD_ROW) };
 
 static const char relation_signs[] = "=<>";
 static const char *const after_peers[] = { "within", "for", "to" };
-enum { SNAPSHOT_EVENTS = 1 << AWAITED_SNAPSHOT_TAKEN | 1 << AWAITED_SNAPSHOT_INSTALLED };
 
 /* ---- the measure ---- */
 
@@ -27,7 +26,8 @@ static bool is_word(const char *text, size_t length, const char *word)
 static bool find_measure(const char *word, size_t length, struct comparison *comparison)
 {
     for (enum field field = 0; field < FIELD_COUNT; field++) {
-        if (!is_word(word, length, field_rows[field].word)) continue;
+        bool is_synonym = field == FIELD_LENGTH && is_word(word, length, "log");
+        if (!is_synonym && !is_word(word, length, field_rows[field].word)) continue;
 
         comparison->measure = MEASURE_FIELD;
         comparison->field = field;
@@ -45,7 +45,7 @@ static bool find_measure(const char *word, size_t length, struct comparison *com
         if (!is_singular && !is_word(word, length, awaited_plurals[event])) continue;
 
         comparison->measure = MEASURE_EVENTS;
-        comparison->events = 1u << event;
+        comparison->event = event;
         return true;
     }
     return false;
@@ -55,7 +55,7 @@ const char *comparison_word(const struct comparison *comparison)
 {
     switch (comparison->measure) {
     case MEASURE_FIELD: return field_rows[comparison->field].word;
-    case MEASURE_EVENTS: return awaited_plurals[__builtin_ctz(comparison->events)];
+    case MEASURE_EVENTS: return awaited_plurals[comparison->event];
     case MEASURE_COMMITS: return "commits";
     case MEASURE_REQUESTS: return "requests";
     case MEASURE_MESSAGES: break;
@@ -103,6 +103,7 @@ bool comparison_is_next(const struct line_parser *line)
 static void refuse_misspelled_measure(struct line_parser *line)
 {
     if (rpc_set_find(line->word, line->length) != 0) return;
+    if (line_is(line, "rpcs")) line_error(line, "unknown measure 'rpcs'; write `requests < N`");
 
     struct suggestion suggestion = { .typed = line->word, .length = line->length };
     for (enum field field = 0; field < FIELD_COUNT; field++)
@@ -245,12 +246,6 @@ struct comparison comparison_parse(struct line_parser *line, uint32_t peers, str
     parse_relation(line, &comparison);
     parse_value(line, peers, &comparison);
     parse_subject(line, peers, &comparison, on);
-
-    /* these two limits have not changed their spelling */
-    bool is_old_count =
-        comparison.measure == MEASURE_COMMITS || comparison_limits_elections(&comparison);
-    comparison.is_old_form =
-        is_old_count && comparison.relation == RELATION_LESS && selector_is_empty(on);
     return comparison;
 }
 
@@ -287,80 +282,12 @@ static void print_measure(struct out *out, const struct comparison *comparison)
     kinds_print(out, &comparison->kinds, true);
 }
 
-/* ---- the forms of version 2.0 ---- */
-
-static const struct old_form {
-    const char *word;
-    bool has_less_sign, needs_on;
-    uint64_t low;
-    struct comparison meaning; /* with RELATION_GREATER, the old number is the lowest that passes */
-} old_forms[] = {
-    { "term", .needs_on = true, .meaning = { .field = FIELD_TERM, .relation = RELATION_EQUAL } },
-    { "commit", .needs_on = true, .low = 1,
-      .meaning = { .field = FIELD_COMMIT, .relation = RELATION_GREATER } },
-    { "snapshots", .low = 1,
-      .meaning = { MEASURE_EVENTS, .events = SNAPSHOT_EVENTS, .relation = RELATION_GREATER } },
-    { "log", true, .low = 1, .meaning = { .field = FIELD_LENGTH, .relation = RELATION_LESS } },
-    { "rpcs", true, .meaning = { MEASURE_REQUESTS, .relation = RELATION_LESS } },
-};
-
-/* Look ahead in a copy of the parser. It must not reach a quoted word, which it would change. */
-static bool is_at_old_form(struct line_parser line, const struct old_form *form)
-{
-    if (!line_is(&line, form->word)) return false;
-    if (form->has_less_sign) return true;
-    if (comparison_is_next(&line)) return false;
-    if (!form->needs_on) return true;
-    if (memchr(line.next, '"', strcspn(line.next, "#\n")) != NULL) return false;
-
-    line_next(&line);
-    line_next(&line);
-    return line_is(&line, "on");
-}
-
-bool comparison_parse_old(struct line_parser *line, uint32_t peers, struct comparison *comparison,
-                          struct selector *on)
-{
-    const struct old_form *form = old_forms, *end = old_forms + COUNT(old_forms);
-    while (form < end && !is_at_old_form(*line, form)) form++;
-    if (form == end) return false;
-
-    line_next(line);
-    if (form->has_less_sign && !line_accept(line, "<")) line_expected(line, "'<'");
-    uint64_t number = line_number(line, "a number", form->low, INT64_MAX);
-    if (form->needs_on && line_accept(line, "on")) parse_peers(line, peers, true, on);
-
-    *comparison = form->meaning;
-    comparison->number = form->meaning.relation == RELATION_GREATER ? number - 1 : number;
-    comparison->other_field = FIELD_COUNT;
-    comparison->is_old_form = true;
-    return true;
-}
-
-/* Return NULL unless the comparison has an old spelling. */
-static const struct old_form *old_form_of(const struct comparison *comparison)
-{
-    for (const struct old_form *form = old_forms; form < old_forms + COUNT(old_forms); form++) {
-        bool is_same = form->meaning.measure == comparison->measure &&
-                       form->meaning.field == comparison->field &&
-                       form->meaning.events == comparison->events;
-        if (is_same && comparison->is_old_form) return form;
-    }
-    return NULL;
-}
-
 void comparison_print(struct out *out, const struct comparison *comparison,
                       const struct selector *on)
 {
-    const struct old_form *old = old_form_of(comparison);
-    if (old != NULL) {
-        uint64_t number = comparison->number + (comparison->relation == RELATION_GREATER);
-        out_add(out, "%s %s%llu", old->word, old->has_less_sign ? "< " : "", U(number));
-    } else {
-        print_measure(out, comparison);
-        out_add(out, " %c", relation_signs[comparison->relation]);
-        print_value(out, comparison);
-    }
+    print_measure(out, comparison);
+    out_add(out, " %c", relation_signs[comparison->relation]);
+    print_value(out, comparison);
 
     bool has_links = comparison->measure == MEASURE_MESSAGES;
     selector_print_after(out, has_links ? " from " : " on ", on);
@@ -369,7 +296,7 @@ void comparison_print(struct out *out, const struct comparison *comparison,
 
 /* ---- what it demands ---- */
 
-static bool is_upper_limit(const struct comparison *comparison)
+bool comparison_is_limit(const struct comparison *comparison)
 {
     bool is_zero = comparison->relation == RELATION_EQUAL && comparison->number == 0;
     return comparison_is_count(comparison) && (is_zero || comparison->relation == RELATION_LESS);
@@ -377,12 +304,14 @@ static bool is_upper_limit(const struct comparison *comparison)
 
 bool comparison_limits_elections(const struct comparison *comparison)
 {
-    return comparison->events == 1u << AWAITED_BECAME_LEADER && is_upper_limit(comparison);
+    bool counts_elections =
+        comparison->measure == MEASURE_EVENTS && comparison->event == AWAITED_BECAME_LEADER;
+    return counts_elections && comparison_is_limit(comparison);
 }
 
 bool comparison_is_absence(const struct comparison *comparison)
 {
-    if (comparison_is_count(comparison)) return is_upper_limit(comparison);
+    if (comparison_is_count(comparison)) return comparison_is_limit(comparison);
     if (comparison->field == FIELD_ROLE) return comparison->number != LEADER;
 
     return comparison->field == FIELD_TERM && comparison->relation != RELATION_GREATER;
@@ -395,7 +324,9 @@ bool comparison_needs_growth(const struct comparison *comparison)
 
     switch (comparison->measure) {
     case MEASURE_FIELD: return comparison->field >= FIELD_LAST;
-    case MEASURE_EVENTS: return (comparison->events & SNAPSHOT_EVENTS) != 0;
+    case MEASURE_EVENTS:
+        return comparison->event == AWAITED_SNAPSHOT_TAKEN ||
+               comparison->event == AWAITED_SNAPSHOT_INSTALLED;
     case MEASURE_COMMITS: return true;
     case MEASURE_MESSAGES:
     case MEASURE_REQUESTS: break;

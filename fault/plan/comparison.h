@@ -6,7 +6,7 @@
  *   installs > 0 on 3               a count of events since the plan or the round has begun
  *   AppendEntries = 4 from 1 to 2   a count of the messages that were sent
  *
- * Owns   the measures, their syntax, and that of the older expectations which they have replaced.
+ * Owns   the measures and their syntax. `log` is a synonym of `length`, which saved plans contain.
  * Leaves the values to fault/plan/comparison_check.h, and time limits to fault/plan/plan.h. */
 #ifndef FAULT_PLAN_COMPARISON_H
 #define FAULT_PLAN_COMPARISON_H
@@ -60,7 +60,7 @@ struct compared_terms {
 struct comparison {
     enum measure measure;
     enum field field;        /* for MEASURE_FIELD */
-    uint32_t events;         /* for MEASURE_EVENTS: a bit for each enum awaited */
+    enum awaited event;      /* for MEASURE_EVENTS */
     struct kinds_list kinds; /* for MEASURE_MESSAGES */
     enum relation relation;
 
@@ -70,10 +70,6 @@ struct comparison {
     enum field other_field;      /* FIELD_COUNT unless the value is a field */
     /* The peer after `of`, the peer of a vote, or the receivers of messages. It can be empty. */
     struct selector other;
-
-    /* It was written as version 2.0 had it, such as `commit 3 on 2`. Such a line keeps its meaning:
-     * if a program does not report the measure, that is only a warning. */
-    bool is_old_form;
 };
 
 /* Return true if the current word is followed by =, < or >, and so can only be a measure. */
@@ -81,10 +77,6 @@ bool comparison_is_next(const struct line_parser *line);
 /* Parse a comparison, and put the peers after `on` or `from` into the zeroed `on`. `peers` is the
  * size of the cluster. Errors are reported through `line`. */
 struct comparison comparison_parse(struct line_parser *line, uint32_t peers, struct selector *on);
-/* Parse `snapshots N`, `log < N`, `rpcs < N`, `term N on PEERS` or `commit N on PEERS`. Return
- * false, and consume nothing, if the line has none of them. */
-bool comparison_parse_old(struct line_parser *line, uint32_t peers, struct comparison *comparison,
-                          struct selector *on);
 void comparison_print(struct out *out, const struct comparison *comparison,
                       const struct selector *on);
 
@@ -101,6 +93,8 @@ static inline bool comparison_is_count(const struct comparison *comparison)
 {
     return comparison->measure != MEASURE_FIELD;
 }
+/* Return true for a count with `< N` or `= 0`. Waiting cannot make it true, because counts grow. */
+bool comparison_is_limit(const struct comparison *comparison);
 /* Return true for a limit on the elections, as in `elections < 2`, which needs a lasting leader. */
 bool comparison_limits_elections(const struct comparison *comparison);
 /* Return true if it says that something does not happen, or happens only rarely. */

@@ -24,10 +24,7 @@ state_set comparison_reads(const struct comparison *comparison)
         if (comparison->other_field != FIELD_COUNT)
             reads |= field_rows[comparison->other_field].reads;
         return reads | field_rows[comparison->field].reads;
-    case MEASURE_EVENTS:
-        for (enum awaited event = 0; event < AWAITED_COUNT; event++)
-            if (comparison->events >> event & 1) reads |= awaited_reads[event];
-        return reads;
+    case MEASURE_EVENTS: return reads | awaited_reads[comparison->event];
     case MEASURE_COMMITS: return READS_LOGS | STATE_BIT(COMMIT);
     case MEASURE_MESSAGES:
     case MEASURE_REQUESTS: break;
@@ -214,13 +211,17 @@ static peer_set or_all(const struct expect_view *view, const struct selector *se
     return selector->peers != 0 ? selector->peers : peers_up_to(view->slots);
 }
 
-/* Each term has at most one leader, so terms can stand in for a limit on the elections. */
-static bool counts_terms(const struct expect_view *view, const struct comparison *comparison,
+bool comparison_may_count_terms(const struct step *step)
+{
+    return comparison_limits_elections(step_comparison(step)) && selector_is_empty(&step->on);
+}
+
+static bool counts_terms(const struct expect_view *view, const struct step *step,
                          const struct expect_counts *since)
 {
     bool is_blind =
         !coverage_has(view->coverage, STATE_BIT(ROLE)) || view->counts.missed != since->missed;
-    return is_blind && comparison->is_old_form && comparison_limits_elections(comparison);
+    return is_blind && comparison_may_count_terms(step);
 }
 
 static uint64_t count_terms(const struct expect_view *view, const struct expect_counts *since)
@@ -240,19 +241,16 @@ static bool has_pre_candidate(const struct expect_view *view, peer_set peers)
 static struct count count_events(const struct expect_view *view, const struct step *step,
                                  const struct expect_counts *since)
 {
-    uint32_t events = step_comparison(step)->events;
+    enum awaited event = step_comparison(step)->event;
     peer_set peers = or_all(view, &step->on);
-    if (counts_terms(view, step_comparison(step), since)) return exactly(count_terms(view, since));
+    if (counts_terms(view, step, since)) return exactly(count_terms(view, since));
 
-    uint64_t seen = 0;
-    for (enum awaited event = 0; event < AWAITED_COUNT; event++)
-        if (events >> event & 1)
-            seen += tallies_count_events(since->tallies, view, (enum tally)event, peers);
+    uint64_t seen = tallies_count_events(since->tallies, view, (enum tally)event, peers);
     if (view->counts.missed != since->missed)
         return (struct count){ seen, UINT64_MAX, "Ringside has missed some events" };
 
-    bool may_repeat = events == 1u << AWAITED_BECAME_PRE_CANDIDATE &&
-                      program_has(view->coverage.program, RUNS_PROGRAM);
+    bool may_repeat =
+        event == AWAITED_BECAME_PRE_CANDIDATE && program_has(view->coverage.program, RUNS_PROGRAM);
     if (may_repeat && (seen > 0 || has_pre_candidate(view, peers)))
         return (struct count){ seen, UINT64_MAX,
                                "a node's reports do not show when a pre-candidate starts over; "
@@ -260,10 +258,8 @@ static struct count count_events(const struct expect_view *view, const struct st
 
     static const char doubt[] = "the reports do not show whether a snapshot was taken or installed";
     uint64_t unclear = tallies_count_events(since->tallies, view, TALLY_UNCLEAR_SNAPSHOTS, peers);
-    if (events == 1u << AWAITED_SNAPSHOT_TAKEN)
-        return (struct count){ seen - unclear, seen, doubt };
-    if (events == 1u << AWAITED_SNAPSHOT_INSTALLED)
-        return (struct count){ seen, seen + unclear, doubt };
+    if (event == AWAITED_SNAPSHOT_TAKEN) return (struct count){ seen - unclear, seen, doubt };
+    if (event == AWAITED_SNAPSHOT_INSTALLED) return (struct count){ seen, seen + unclear, doubt };
     return exactly(seen);
 }
 
@@ -336,17 +332,15 @@ static void describe_events(struct out *out, const struct expect_view *view,
                             const struct step *step, const struct expect_counts *since,
                             uint64_t count)
 {
-    const struct comparison *comparison = step_comparison(step);
-    enum awaited event = (enum awaited)__builtin_ctz(comparison->events);
+    enum awaited event = step_comparison(step)->event;
     bool is_one = count == 1;
 
-    if (counts_terms(view, comparison, since) && coverage_has(view->coverage, STATE_BIT(ROLE)))
+    if (counts_terms(view, step, since) && coverage_has(view->coverage, STATE_BIT(ROLE)))
         out_add(out, "%s may have been elected", is_one ? "leader" : "leaders");
-    else if (counts_terms(view, comparison, since))
+    else if (counts_terms(view, step, since))
         out_add(out, "%s begun", is_one ? "term has" : "terms have");
     else if (event == AWAITED_BECAME_LEADER)
         out_add(out, "%s elected", is_one ? "leader was" : "leaders were");
-    else if (comparison->is_old_form) out_add(out, "snapshots were taken or installed");
     else out_add(out, "%s so far", is_one ? awaited_words[event] : awaited_plurals[event]);
 }
 

@@ -14,5 +14,8 @@ state_set comparison_reads(const struct comparison *comparison);
  * holds, append what was found instead to `observed`. */
 enum truth comparison_check(const struct expect_view *view, const struct step *step,
                             const struct expect_counts *since, struct out *observed);
+/* Return true if the terms that have begun can stand in for the elections that the step limits.
+ * Each term has at most one leader, but terms don't show which peer it was. */
+bool comparison_may_count_terms(const struct step *step);
 
 #endif

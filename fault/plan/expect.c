@@ -463,10 +463,9 @@ static state_set inferred_members(const struct expect_view *view, const struct s
     bool is_polled = !program_has(coverage.program, REPORTS_EACH_CHANGE);
     bool has_applied = coverage_has(coverage, STATE_BIT(APPLIED));
     bool is_term = expect == EXPECT_TERM || comparison->field == FIELD_TERM;
-    bool is_commit =
-        expect == EXPECT_COMMIT || (comparison->is_old_form && comparison->field == FIELD_COMMIT);
-    bool is_about_progress = expect == EXPECT_LOGS_EQUAL || expect == EXPECT_CAUGHT_UP || is_commit;
-    bool may_count_terms = comparison->is_old_form && comparison_limits_elections(comparison);
+    bool is_about_progress =
+        expect == EXPECT_LOGS_EQUAL || expect == EXPECT_CAUGHT_UP || expect == EXPECT_COMMIT;
+    bool may_count_terms = comparison_may_count_terms(step);
 
     state_set inferred = 0;
     if (is_polled && !is_term) inferred |= STATE_BIT(TERM);

@@ -23,6 +23,9 @@ static const char assignment[] =
 static const char dashes[] = "write the words without dashes, as in `cluster 3 seed 7`";
 static const char shell[] = "write only the verb and its arguments, as in `kill leader`";
 static const char peer[] = "name a peer only by its number, as in `kill 1`";
+static const char term[] = "compare the term of peers as in `term = 3 on 2`";
+static const char commit[] = "for a commit index of at least 3 on peer 2, write `commit > 2 on 2`";
+static const char snapshots[] = "for at least 3 snapshots, write `snapshots > 2`";
 
 /* The first row that matches decides. Both patterns are for fnmatch(). */
 static const struct habit {
@@ -64,6 +67,10 @@ static const struct habit {
     { "*", "--[a-z]*", dashes, false },
     { "", "ringside", shell, false },
     { "", "do", shell, false },
+    { "* term [0-9]*", "on", term, false },
+    { "* commit [0-9]*", "on", commit, false },
+    { "*expect ", "snapshots", snapshots, false },
+    { "wait ", "snapshots", snapshots, false },
     { "cluster *", "*", NULL, false }, /* `cluster 3 nodes` names no peer */
     { "?*", "[ns][0-9]*", peer, false },
     { "?*", "node*", peer, false },

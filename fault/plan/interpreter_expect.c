@@ -239,7 +239,7 @@ static void check_after_turn(void *context)
 
     /* The line after a comparison sees the state that has met it. Other expectations keep the
      * timing that existing plans rely on. */
-    bool is_comparison = step->expect == EXPECT_COMPARISON && !step_comparison(step)->is_old_form;
+    bool is_comparison = step->expect == EXPECT_COMPARISON;
     run->backend->watch->is_decided = run->is_decided && is_comparison && !must_last;
 }
 

@@ -351,15 +351,16 @@ void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, cons
 
 void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason)
 {
-    if (step->expect == EXPECT_COMPARISON && !step_comparison(step)->is_old_form) {
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool is_inspected = program_has(view.coverage.program, IS_INSPECTED);
+
+    /* a correct lab may keep its state where Ringside cannot read it, and must still be graded */
+    if (step->expect == EXPECT_COMPARISON && !is_inspected) {
         run->has_unknown_measure = true;
         interpreter_fail_step(run, step, reason);
         return;
     }
-
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    bool is_inspected = program_has(view.coverage.program, IS_INSPECTED);
 
     /* the key is not the line, so that a range of random plans gets few warnings */
     char name[160], key[16];

@@ -368,21 +368,18 @@ static bool is_at_other_expectation(struct line_parser line)
 static bool accept_comparison(struct parser *parser, struct step *step)
 {
     struct line_parser *line = &parser->line, start = *line;
-    uint32_t peers = known_peers(parser);
+    if (!comparison_is_next(line) || is_at_other_expectation(*line)) return false;
 
-    struct comparison comparison = { 0 };
-    if (!comparison_parse_old(line, peers, &comparison, &step->on)) {
-        if (!comparison_is_next(line) || is_at_other_expectation(*line)) return false;
-
-        parser->is_in_comparison = true;
-        comparison = comparison_parse(line, peers, &step->on);
-    }
+    parser->is_in_comparison = true;
+    struct comparison comparison = comparison_parse(line, known_peers(parser), &step->on);
     step->expect = EXPECT_COMPARISON;
     step->comparison = add_comparison(parser, &comparison);
 
-    if (step->kind == STEP_WAIT && !line->failed && !step_has(step, IS_WAITABLE)) {
-        *line = start;
-        line_error(line, "a count only grows, so a plan cannot wait for a limit; write `expect`");
+    bool waits = step->kind == STEP_WAIT || line_is(line, "within");
+    if (waits && !line->failed && comparison_is_limit(&comparison)) {
+        if (step->kind == STEP_WAIT) *line = start;
+        line_error(line, "a count only grows, so a limit holds at once or never; to check it over "
+                         "a period, write `expect ... for TIME`");
     }
     parse_within_or_for(line, step);
     return true;
@@ -752,13 +749,10 @@ err_t plan_load(const char *path, struct plan *plan, struct parse_error *error)
 
 static unsigned traits_of_comparison(const struct comparison *comparison)
 {
-    bool is_limit = comparison_is_count(comparison) && comparison->relation == RELATION_LESS;
-    bool is_about_term = comparison->is_old_form && comparison->field == FIELD_TERM;
-    bool needs_stability = comparison_limits_elections(comparison) || is_about_term;
-
-    unsigned traits = is_limit ? 0 : IS_WAITABLE;
+    unsigned traits = comparison_is_limit(comparison) ? 0 : IS_WAITABLE;
     if (comparison_is_absence(comparison)) traits |= IS_ABSENCE;
-    if (needs_stability || comparison_needs_growth(comparison)) traits |= NEEDS_PROGRESS;
+    if (comparison_limits_elections(comparison) || comparison_needs_growth(comparison))
+        traits |= NEEDS_PROGRESS;
     return traits;
 }
 

@@ -288,7 +288,7 @@ static void print_slow_return(struct plan_generator *plan)
 
     uint32_t entries = 2 * plan->log_limit / ENTRY_BYTES_MIN + plan->load_rate + PENDING_MAX;
     if (plan->log_limit != 0 && !has(plan, CHANGES))
-        emit(plan, "expect log < %u within 20s", entries);
+        emit(plan, "expect length < %u within 20s", entries);
 }
 
 /* Without load, a follower misses only the last one or two entries of a snapshot. */

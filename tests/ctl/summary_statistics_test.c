@@ -24,7 +24,7 @@ static const struct row {
       "put_unknown: 1\n" },
     { "skew applies to a paused peer",
       "cluster 3 election 1s..1.1s\ntimeout 1\nwait leader 1 on 2\nisolate 2\npause 2\nskew -99% "
-      "on 2\nwait 1.2s\nskew -98% on 2\nresume 2\nexpect term 1 on 2 for 100ms\n",
+      "on 2\nwait 1.2s\nskew -98% on 2\nresume 2\nexpect term = 1 on 2 for 100ms\n",
       EXIT_OK, "" },
     { "within sees a brief leader", BRIEF_LEADER "expect leader 1 within 10s\n", EXIT_OK, "" },
     { "within rejects another leader",

@@ -18,7 +18,7 @@ static inline bool selector_equal(const struct selector *a, const struct selecto
 
 static inline bool comparison_equal(const struct comparison *a, const struct comparison *b)
 {
-    return a->measure == b->measure && a->field == b->field && a->events == b->events &&
+    return a->measure == b->measure && a->field == b->field && a->event == b->event &&
            memcmp(&a->kinds, &b->kinds, sizeof(a->kinds)) == 0 && a->relation == b->relation &&
            a->number == b->number && memcmp(&a->terms, &b->terms, sizeof(a->terms)) == 0 &&
            a->other_field == b->other_field && selector_equal(&a->other, &b->other);

@@ -61,20 +61,24 @@ static const struct good_row {
       HEADER "wait leader within 30s\n" },
     { "expect statements",
       "expect leader\nexpect one leader\nexpect no leader within 0\nexpect value k v\n"
-      "expect commit 7 within 1s\nexpect rpcs < 30\nexpect rpcs<0\nexpect linearizable\n"
+      "expect commit 7 within 1s\nexpect requests < 30\nexpect requests<1\nexpect linearizable\n"
       "expect logs equal within 1s",
-      HEADER "expect leader\nexpect one leader\nexpect no leader\nexpect value k v\n"
-             "expect commit 7 within 1s\nexpect rpcs < 30\nexpect rpcs < 0\nexpect linearizable\n"
-             "expect logs equal within 1s\n" },
+      HEADER
+      "expect leader\nexpect one leader\nexpect no leader\nexpect value k v\n"
+      "expect commit 7 within 1s\nexpect requests < 30\nexpect requests < 1\nexpect linearizable\n"
+      "expect logs equal within 1s\n" },
+    { "the log of a saved plan is its length", "expect log < 90 within 20s",
+      HEADER "expect length < 90 within 20s\n" },
     { "negative expectations",
       "put a 1 expect no answer\ncas a 1 2 expect no answer for 2s\nput expect no expect no "
       "answer\n"
-      "expect elections<2\nexpect term 0 for 1s\nexpect commits < 1 for 1500ms\nexpect rpcs < 9 "
+      "expect elections<2\nexpect term 0 for 1s\nexpect commits < 1 for 1500ms\nexpect requests < "
+      "9 "
       "for "
       "1s\nwait term 2\nexpect no leader for 1m",
       HEADER "put a 1 expect no answer\ncas a 1 2 expect no answer for 2s\n"
              "put expect no expect no answer\nexpect elections < 2\nexpect term 0 for 1s\n"
-             "expect commits < 1 for 1.5s\nexpect rpcs < 9 for 1s\nwait term 2\n"
+             "expect commits < 1 for 1.5s\nexpect requests < 9 for 1s\nwait term 2\n"
              "expect no leader for 1m\n" },
     { "keywords as keys and values", "put within 1s\nexpect value value within within 2s",
       HEADER "put within 1s\nexpect value value within within 2s\n" },
@@ -213,6 +217,10 @@ static void each_step_can_be_printed(void **unused)
 #define HELP(topic) " (for a list: ringside help " topic ")"
 #define NO_VERB(found) "expected a verb" found HELP("verbs")
 #define NO_STATEMENT(found) "expected a verb or statement" found HELP("plans")
+#define AT_LEAST_3_SNAPSHOTS "for at least 3 snapshots, write `snapshots > 2`"
+#define LIMIT_CANNOT_WAIT                                                                          \
+    "a count only grows, so a limit holds at once or never; to check it over a period, write "     \
+    "`expect ... for TIME`"
 #define NO_EXPECTATION(found) "expected an expectation" found HELP("plans")
 #define FOUND_END ", found the end of the line"
 
@@ -269,14 +277,25 @@ static const struct bad_row {
     { "expect leadr", 1, 8, NO_EXPECTATION(", found 'leadr'; did you mean 'leader'?") },
     { "expect logs", 1, 12, "expected 'equal', found the end of the line" },
     { "expect one oracle", 1, 12, "expected 'leader', found 'oracle'" },
-    { "expect rpcs 5", 1, 13, "expected '<', found '5'" },
-    { "expect rpcs < many", 1, 15, "expected a number (0 to 9223372036854775807), found 'many'" },
+    { "expect rpcs < 5", 1, 8, "unknown measure 'rpcs'; write `requests < N`" },
+    { "expect term 3 on 2", 1, 15,
+      "unexpected 'on'; compare the term of peers as in `term = 3 on 2`" },
+    { "wait commit 3 on 2", 1, 15,
+      "unexpected 'on'; for a commit index of at least 3 on peer 2, write `commit > 2 on 2`" },
+    { "expect snapshots 3", 1, 8, "unexpected 'snapshots'; " AT_LEAST_3_SNAPSHOTS },
+    { "wait snapshots 3", 1, 6, "unexpected 'snapshots'; " AT_LEAST_3_SNAPSHOTS },
+    { "expect requests < many", 1, 19,
+      "expected a number (1 to 9223372036854775807), found 'many'" },
     { "expect leader in 2s", 1, 15,
       "expected 'within' or 'for' and a time, or the end of the line, found 'in'" },
     { "wait leader for 2s", 1, 13,
       "expected 'within' and a time, or the end of the line, found 'for'" },
-    { "expect elections < 2 within 2s", 1, 22,
-      "expected 'for' and a time, or the end of the line, found 'within'" },
+    { "expect elections < 2 within 2s", 1, 22, LIMIT_CANNOT_WAIT },
+    { "expect step-downs = 0 within 3s", 1, 23, LIMIT_CANNOT_WAIT },
+    { "expect RequestVote = 0 from 1 within 3s", 1, 31, LIMIT_CANNOT_WAIT },
+    { "expect commits = 0 within 3s", 1, 20, LIMIT_CANNOT_WAIT },
+    { "wait requests = 0", 1, 6, LIMIT_CANNOT_WAIT },
+    { "wait votes < 2", 1, 6, LIMIT_CANNOT_WAIT },
     { "expect elections < 0", 1, 20, "expected a number (1 to 9223372036854775807), found '0'" },
     { "expect commit 0", 1, 15, "expected a commit index (1 to 9223372036854775807), found '0'" },
     { "expect leader for 0s", 1, 19, "expected a time of 1ns or more, found '0s'" },

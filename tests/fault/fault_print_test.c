@@ -255,8 +255,8 @@ static void random_comparison(struct rng *rng, struct comparison *comparison, st
         random_field_value(rng, comparison);
     } else if (comparison->measure == MEASURE_EVENTS) {
         /* `commits` counts entries, and not these events */
-        do comparison->events = 1u << below(rng, AWAITED_COUNT);
-        while (comparison->events == 1u << AWAITED_COMMITTED);
+        do comparison->event = (enum awaited)below(rng, AWAITED_COUNT);
+        while (comparison->event == AWAITED_COMMITTED);
     } else if (comparison->measure == MEASURE_MESSAGES) {
         comparison->kinds = (struct kinds_list){ 1, { random_kinds(rng) } };
         if (below(rng, 2)) comparison->other = selector(rng, GROUPS_MAX, 0, false);

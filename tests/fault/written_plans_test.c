@@ -82,13 +82,11 @@ static const struct comparison_row {
     { "RequestVote-granted = 1", "RequestVote-refused > 0", "0 such messages were sent" },
     { "leader on leader", "leader on followers", "peer 3 is a follower in term 0" },
     { "term = 1 on leader", "term = 1 on candidate", "no running peer matches 'candidate'" },
-
-    /* the forms of version 2.0 */
-    { "commit 1 on 1 2", "commit 1 on all", "peer 3 has commit 0" },
-    { "term 1 on leader", "term 1 on followers", "peer 3 has term 0" },
-    { "log < 3", "log < 2", "peer 1 has length 2" },
+    { "commit > 0 on 1 2", "commit > 0 on all", "peer 3 has commit 0" },
+    { "term = 1 on leader", "term = 1 on followers", "peer 3 has term 0" },
+    { "length < 3", "length < 2", "peer 1 has length 2" },
     { "elections < 2", "elections < 1", "1 leader was elected" },
-    { "rpcs < 100", "rpcs < 1", "RPCs" },
+    { "requests < 100", "requests < 1", "RPCs" },
 };
 
 static void comparison_can_hold_and_fail(void **state)

@@ -134,7 +134,7 @@ hidden() {
     variant "$hide"
     passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan" "$plans/d4-short-logs.plan"
     expect '^unchecked: .*log-matching'
-    expect 'warning: not checked: line .*expect log < 100'
+    expect 'warning: not checked: line .*expect length < 100'
     [ "$(grep -c RingsideState table)" = 1 ]
     expect '^the score is provisional'
 

@@ -58,7 +58,7 @@ static const struct row {
       VARIANT "flawed claims-transfers to-another-peer transfers=true", TRANSFER, EXIT_UNMET,
       "the target has not taken over", NULL },
     { "whole logs show that there was no snapshot", VARIANT "flawed reports-first",
-      "cluster 3\nput x 1\nexpect snapshots 1\n", EXIT_UNMET, "0 snapshots were taken", "SKIP" },
+      "cluster 3\nput x 1\nexpect snapshots > 0\n", EXIT_UNMET, "0 snapshots so far", "SKIP" },
     { "another peer's snapshot does not count", COMPACTS("200ms"),
       "cluster 3\nwait 100ms\nsnapshot 2\nwait 3s\n", EXIT_UNMET,
       "snapshot 2: no peer has reported a new snapshot", NULL },

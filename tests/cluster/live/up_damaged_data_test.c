@@ -244,21 +244,23 @@ static const struct plan_row {
     { "a damaged log is found at the restart",
       BEGIN "corrupt-disk 1\ncorrupt-disk 1\nkill 1\nrestart 1\n" END, 0 },
     { "a damaged snapshot is found at the restart",
-      BEGIN "snapshot 1\nwait snapshots 1\nkill 1\ncorrupt-disk 1 snapshot\nrestart 1\n" END, 0 },
+      BEGIN "snapshot 1\nwait snapshots > 0\nkill 1\ncorrupt-disk 1 snapshot\nrestart 1\n" END, 0 },
     { "a damaged snapshot is not copied",
-      BEGIN "snapshot 1\nwait snapshots 1\ncorrupt-disk 1 snapshot\nput b 2\nwait logs "
+      BEGIN "snapshot 1\nwait snapshots > 0\ncorrupt-disk 1 snapshot\nput b 2\nwait logs "
             "equal\nsnapshot 1\n" END,
       0 },
     { "a lookup does not find the damage in a snapshot",
-      BEGIN "snapshot 2\nwait snapshots 1\ncorrupt-disk 2 snapshot\nput b 2\nput c 3\nwait 200ms\n"
-            "snapshot 2\nexpect dead 2 within 20s\n",
+      BEGIN
+      "snapshot 2\nwait snapshots > 0\ncorrupt-disk 2 snapshot\nput b 2\nput c 3\nwait 200ms\n"
+      "snapshot 2\nexpect dead 2 within 20s\n",
       0 },
     { "a damaged snapshot is not sent",
-      BEGIN "isolate 3\nput b 2\nsnapshot 1\nwait snapshots 1\ncorrupt-disk 1 "
+      BEGIN "isolate 3\nput b 2\nsnapshot 1\nwait snapshots > 0\ncorrupt-disk 1 "
             "snapshot\nheal\npropose x on 1\n" END,
       0 },
     { "a damaged entry is not applied",
-      BEGIN "kill 3\nrestart 3\nwait log < 9\ncorrupt-disk 3\nput b 2\nexpect dead 3 within 20s\n",
+      BEGIN
+      "kill 3\nrestart 3\nwait length < 9\ncorrupt-disk 3\nput b 2\nexpect dead 3 within 20s\n",
       0 },
     { "a wiped peer does not return", BEGIN "wipe-disk 1\nrestart 1\n" END, 0 },
     { "a missing snapshot cannot be damaged", BEGIN "corrupt-disk 1 snapshot\n", 2 },

@@ -82,7 +82,8 @@ static const struct plan_row {
     { "a follower answers a read", LED_BY_1 "get a on 2\nexpect commits < 3\n", EXIT_OK,
       "value: 1" },
     { "heartbeats are sent by hand",
-      "cluster 3 preset hand\nisolate 3\ntimeout 1\nput a 1\nwait 1s\nheal\nexpect rpcs < 1 for "
+      "cluster 3 preset hand\nisolate 3\ntimeout 1\nput a 1\nwait 1s\nheal\nexpect requests < 1 "
+      "for "
       "1s\nheartbeat all\nwait logs equal\n",
       EXIT_OK, ": heartbeat 1\n" },
     { "settings override a later preset",

@@ -33,8 +33,9 @@ static void snapshot_arrives(void **state)
     snprintf(plan, sizeof(plan),
              "cluster 3 %s\ntimeout 1\nwait leader 1\nkill 3\n"
              "load put %u/s keys %u bytes 8000\nwait 1s\nload off\nexpect linearizable\n"
-             "wait caught up\nsnapshot all\nwait log < 2\n%s on 3\nrestart 3\n"
-             "expect caught up within %s\nexpect snapshots 3\nexpect elections < %d\n",
+             "wait caught up\nsnapshot all\nwait length < 2\n%s on 3\nrestart 3\n"
+             "expect caught up within %s\nexpect snapshots > 1\nexpect installs > 0\nexpect "
+             "elections < %d\n",
              row->settings, 3 * row->keys, row->keys, row->link, row->limit, row->is_tiny ? 5 : 2);
 
     const char *path = sandbox_file("a.plan", plan);

@@ -19,7 +19,7 @@ static const struct row {
     uint64_t low, high;
 } rows[] = {
     { "one transfer is enough, because the later entries are kept",
-      SLOW_RETURN "expect caught up within 10s\nwait 5s\nexpect log < 20 within 1s\n",
+      SLOW_RETURN "expect caught up within 10s\nwait 5s\nexpect length < 20 within 1s\n",
       COUNT_SNAPSHOTS_INSTALLED, 1, 1 },
     { "a transfer survives round trips that exceed the election timeout",
       SLOW_RETURN "delay 900ms on 3 > 1\nexpect caught up within 30s\nwait 1s\nheal\nwait 3s\n",
@@ -32,15 +32,15 @@ static const struct row {
     { "duplicates do not multiply", SLOW_RETURN "dup 100% on 3\nexpect caught up within 10s\n",
       COUNT_RPCS, 1, 1500 },
     { "a follower that dies during a transfer keeps no entries",
-      SLOW_RETURN "wait 500ms\nkill 3\nwait 3s\nexpect log < 20 for 3s\n",
+      SLOW_RETURN "wait 500ms\nkill 3\nwait 3s\nexpect length < 20 for 3s\n",
       COUNT_SNAPSHOTS_INSTALLED, 0, 0 },
     { "a follower whose disk fails causes no busy loop, and keeps no entries forever",
       LEADER_1("3 log-limit 2000") "kill 3\nload put 20/s\nwait 5s\nfail-disk eio on 3\nrestart "
-                                   "3\nexpect log < 400 for 40s\n",
+                                   "3\nexpect length < 400 for 40s\n",
       COUNT_RPCS, 1, 6000 },
     { "a transfer keeps a limited amount of entries",
       LEADER_1("3 log-limit 8000000") "kill 3\nload put 40/s keys 16 bytes 500000\nwait 2s\ndelay "
-                                      "1s on 3 > 1\nrestart 3\nexpect log < 320 for 9s\n",
+                                      "1s on 3 > 1\nrestart 3\nexpect length < 320 for 9s\n",
       COUNT_SNAPSHOTS_INSTALLED, 0, 0 },
     { "a client opens a new session, and its command is applied once",
       LEADER_1("1") "put a 1\nrepeat 2200\nload put 4000/s clients 16\nwait 5ms\nend\nload "

@@ -101,8 +101,8 @@ static const struct unmet_row {
     { "leader 2 on 2", "peer 2 is a follower in term 1, and follows 1" },
     { "no leader on 1", "peer 1 is a leader in term 1" },
     { "no leader on 3 4", "peer 4 is not running" },
-    { "term 1 on 2 3", "peer 3 has term 0" },
-    { "commit 1 on 1 3", "peer 3 has commit 0" },
+    { "term = 1 on 2 3", "peer 3 has term 0" },
+    { "commit > 0 on 1 3", "peer 3 has commit 0" },
     { "voters 1 2 on 1 3", "peer 3 uses voters 1 2 3" },
 };
 

@@ -90,7 +90,7 @@ static const struct row {
       EXIT_UNMET,
       NO_LEADER },
     { "a limit on messages needs no election if faults prevent it",
-      "cluster 3\nkill 1 2\nexpect rpcs < 1000 for 5s\n",
+      "cluster 3\nkill 1 2\nexpect requests < 1000 for 5s\n",
       { "--strict" },
       EXIT_OK,
       "" },

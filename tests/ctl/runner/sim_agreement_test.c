@@ -15,7 +15,7 @@ static const struct agreement_row {
 } agreement_rows[] = {
     { "a power cut counts as a kill", "cluster 1\nput a 1\npower-cut 1\n", 0, "\n  kills: 1\n" },
     { "a crash point counts as a kill, and keeps the events of its turn",
-      "cluster 1\nput a 1\nkill 1 after-snapshot\nsnapshot 1\nwait dead 1\nwait snapshots 1\n", 0,
+      "cluster 1\nput a 1\nkill 1 after-snapshot\nsnapshot 1\nwait dead 1\nwait snapshots > 0\n", 0,
       "\n  kills: 1\n" },
     { "a dead peer can lose power", "cluster 1\nput a 1\nkill 1\nwait dead 1\npower-cut 1\n", 0,
       "\n  kills: 1\n" },

@@ -468,7 +468,7 @@ static void seed_gives_the_same_timeouts_in_both_worlds(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_file(
-        "a.plan", WATCH "rate 0\nstep\nexpect term 1 on 2 within 20s\nrate 1\nwait leader\n");
+        "a.plan", WATCH "rate 0\nstep\nexpect term = 1 on 2 within 20s\nrate 1\nwait leader\n");
     assert_passes(RUN("run", path));
     assert_passes(RUN("sim", sandbox_file("b.plan", WATCH "at 1.8s expect leader 2\n")));
 }
