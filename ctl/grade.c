@@ -466,15 +466,15 @@ const struct syntax grade_syntax = {
     .reads = FILE_PLAN,
 };
 
-/* Until version 1.5, --json took no value, so a submission may follow it. If that is a broken link,
- * the student must not get to choose which file Ringside creates. */
+/* If the value of --json was forgotten, a submission takes its place. If that is a broken link, the
+ * student must not get to choose which file Ringside creates. */
 static bool check_json_path(struct test_options *options, bool is_first_mistake)
 {
     const char *path = options->json_path;
     if (path == NULL || strcmp(path, "-") == 0 || !is_folder(path)) return true;
 
     options->json_path = NULL;
-    err_set(ERR_INPUT, "--json %.512s: a broken link; to print the JSON, write --json -", path);
+    err_set(ERR_INPUT, "--json %.512s: a broken link (expected a file to write)", path);
     if (is_first_mistake) subcommand_fail("grade");
     return false;
 }

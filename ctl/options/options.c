@@ -309,22 +309,11 @@ const struct option_row *options_find(const struct option_list *list, const char
     return NULL;
 }
 
-/* Until version 1.5, `grade --json` took no value, and printed its result. */
-static err_t add_output_advice(const struct option_row *row)
-{
-    if (row->type != OPTION_OUTPUT || strcmp(row->name, "json") != 0) return ERR_INPUT;
-
-    char error[1024];
-    snprintf(error, sizeof(error), "%s", err_context());
-    return err_set(ERR_INPUT, "%s; to print the JSON, write --json -", error);
-}
-
 /* `next` is the option that stands in the place of the value, or NULL. */
 static err_t refuse_missing_value(const struct option_row *row, const char *next)
 {
-    err_set(ERR_INPUT, "--%s lacks its value (expected %s%s%.64s)", row->name, row->value,
-            next != NULL ? " before " : "", next != NULL ? next : "");
-    return add_output_advice(row);
+    return err_set(ERR_INPUT, "--%s lacks its value (expected %s%s%.64s)", row->name, row->value,
+                   next != NULL ? " before " : "", next != NULL ? next : "");
 }
 
 /* ---- parsing ---- */
@@ -398,7 +387,7 @@ static err_t take_option(struct parser *parser, size_t index, char **argv)
     void *variable = parser->target + row->offset;
     err_t err = set_variable(row, optarg, variable);
     parser->values[index] = row->type == OPTION_OUTPUT ? *(const char **)variable : optarg;
-    return err == ERR_OK ? ERR_OK : add_output_advice(row);
+    return err;
 }
 
 /* Handle what getopt has read, which began in `word`. */
@@ -477,7 +466,6 @@ static bool check_outputs(const struct parser *parser)
     for (size_t i = output_count; i-- > 0;) {
         if (output_guard_check(&outputs[i], outputs, output_count, inputs, input_count) == ERR_OK)
             continue;
-        add_output_advice(rows[i]);
         *(const char **)(parser->target + rows[i]->offset) = NULL;
         are_safe = false;
     }

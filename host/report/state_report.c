@@ -160,19 +160,14 @@ static bool decode_member(enum state_member member, json_t *json, uint32_t peers
 
 err_t state_report_decode(uint32_t peers, const json_t *body, struct state_report *report)
 {
-    state_set ignored = 0;
     for (enum state_member member = 0; member < STATE_MEMBER_COUNT; member++) {
         json_t *json = json_object_get(body, state_member_names[member]);
         if (json == NULL || (STATE_DECLARATIONS >> member & 1)) continue;
 
-        /* version 1.0 has ignored the later members, so its nodes may have them in any form */
-        if (decode_member(member, json, peers, report)) report->members |= 1ull << member;
-        else if (STATE_FOLLOWER_INDEXES >> member & 1) ignored = STATE_FOLLOWER_INDEXES;
-        else if (!(STATE_LATER_MEMBERS >> member & 1))
+        if (!decode_member(member, json, peers, report))
             return err_set(ERR_INPUT, "invalid member '%s'", state_member_names[member]);
+        report->members |= 1ull << member;
     }
-
-    report->members &= ~ignored;
     return ERR_OK;
 }
 

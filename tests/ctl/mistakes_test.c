@@ -57,10 +57,9 @@ static const struct mistake {
     { "option without dashes", "node=x", "is not a plan", "did you mean --node=x?" },
     { "single dash", "-node ./raft.py", "unknown option '-node'", "did you mean --node?" },
     { "option of another command", "--at 1s", "unknown option", "ringside play" },
-    { "--json as a flag", "--json --node ./raft.py", "lacks its value", "write --json -" },
-    { "--json before a plan", "--node ./raft.py --json good.plan", "would replace",
-      "write --json -" },
-    { "--json before a folder", "--json 'my dir'", "Is a directory", "write --json -" },
+    { "--json as a flag", "--json --node ./raft.py", "lacks its value", "expected FILE" },
+    { "--json before a plan", "--node ./raft.py --json good.plan", "would replace", "good.plan" },
+    { "--json before a folder", "--json 'my dir'", "Is a directory", "my dir" },
 };
 
 static void all_commands_say_the_same(void **state)
@@ -124,7 +123,7 @@ static const struct use {
       EXIT_INPUT, "exited with code 1" },
     { "--json follows no broken link in grade",
       "ln -s victim two; ! $R grade --course one --json two && test ! -e victim", EXIT_OK,
-      "write --json -" },
+      "--json two: a broken link" },
     { "value that is not UTF-8",
       "printf 'cluster 1\\nput x \"\\\\xff\"\\n' | $R sim --no-shrink --node ./raft.py -",
       EXIT_UNMET, "in UTF-8" },

@@ -249,7 +249,7 @@ static const struct script steps[] = {
     { SCRIPTED "high-bits-differ", "00000000 and 10000000000" },
     { SCRIPTED "hashes-64-bits", "numbers must be below 2^62" },
     { SCRIPTED "hashes-late", NULL },
-    { SCRIPTED "hashes-in-own-way", NULL },
+    { SCRIPTED "hashes-in-own-way", "invalid member 'state_hash'" },
     { SCRIPTED "ignores-change thesis_membership", "<<VOTERS_DIFFER peer=2 other=1>>" },
     { SCRIPTED "ignores-change", NULL },
     { SCRIPTED "follows-change-in-next-line thesis_membership", NULL },

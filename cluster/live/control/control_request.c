@@ -653,31 +653,10 @@ const struct control_command control_commands[] = {
 };
 const size_t control_command_count = COUNT(control_commands);
 
-/* Return true if the line is `snapshot PEER INDEX DATA`, the old form of `compact`. If all
- * arguments are peers, the line is the `snapshot PEERS` verb. */
-static bool is_old_compact(const struct supervisor *supervisor, const char *line)
-{
-    unsigned peer;
-    unsigned long long index;
-    char blank;
-    if (sscanf(line, "snapshot %u %llu%c", &peer, &index, &blank) != 3 || blank != ' ')
-        return false;
-    struct command command;
-    struct parse_error error;
-    char *copy = xstrdup(line); /* a copy, because the parser modifies quoted text */
-    err_t err = command_parse_line(copy, supervisor->cluster->peers, &command, &error);
-    free(copy);
-    return err != ERR_OK;
-}
-
 static void execute_request(struct supervisor *supervisor, struct control_request *request)
 {
     char *word = request->line + strspn(request->line, " \t");
     size_t length = strcspn(word, " \t");
-    if (is_old_compact(supervisor, word)) {
-        on_compact(supervisor, request, word + length + strspn(word + length, " \t"));
-        return;
-    }
     for (size_t i = 0; i < control_command_count; i++) {
         const struct control_command *row = &control_commands[i];
         if (strlen(row->word) != length || strncmp(row->word, word, length) != 0) continue;

@@ -51,6 +51,7 @@ static const struct line_row {
     { LINE("start 1"), "expected a command after the peer: start PEER COMMAND" },
     { LINE("start 0 x"), "expected a peer (1..3), found '0 x'" },
     { LINE("compact 4 1 x"), "expected a peer (1..3), found '4 1 x'" },
+    { LINE("snapshot 1 2 data"), "column 14: expected a peer" },
     { LINE("compact 1 x"), "expected an index and data: compact PEER INDEX DATA" },
     { LINE("compact 1 2"), "expected an index and data: compact PEER INDEX DATA" },
     { LINE("compact 1 -2 x"), "expected an index and data: compact PEER INDEX DATA" },
@@ -165,16 +166,14 @@ static void assert_next_error(const char *status, const char *error)
     json_decref(answer);
 }
 
-/* `snapshot 1 2 3` names three peers. It is not `snapshot PEER INDEX DATA`, the old form of
- * `compact`. */
-static void snapshot_is_a_verb_if_all_arguments_are_peers(void **unused)
+static void compact_takes_data_and_snapshot_only_peers(void **unused)
 {
     UNUSED(unused);
     uint32_t leader;
     WAIT_UNTIL((leader = ringside_leader(&cluster, 0)) != 0);
     for (int i = 0; i < 3; i++) control_do(control, "start %u x", leader);
     WAIT_UNTIL(ringside_peer_number(&cluster, 1, "last_applied") >= 3);
-    control_do(control, "snapshot 1 1 \"a\\\\b\"");
+    control_do(control, "compact 1 1 \"a\\\\b\"");
     json_t *answer = control_ask_ok(control, "applied 1 1");
     json_t *first = json_array_get(json_object_get(answer, "applied"), 0);
     assert_string_equal(json_text(first, "command"), "\"a\\\\b\"");
@@ -568,7 +567,7 @@ int main(int argc, char **argv)
         TEST(verbs_report_their_effect),
         TEST(lines_may_arrive_in_pieces),
         TEST(last_line_needs_no_newline),
-        TEST(snapshot_is_a_verb_if_all_arguments_are_peers),
+        TEST(compact_takes_data_and_snapshot_only_peers),
         TEST(result_is_unknown_if_the_peer_was_killed),
         TEST(request_without_a_reply_has_an_unknown_outcome),
         TEST(operation_without_an_answer_names_the_peers_that_cannot_reply),
