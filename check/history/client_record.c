@@ -32,6 +32,7 @@ struct write_text {
 /* What the peers had applied when they refused an operation (CLR2). */
 struct refusals {
     uint32_t last_peer;        /* 0 if there was no refusal */
+    bool cover_each_copy;      /* the client has ended the operation, and no copy is left */
     peer_set unjudged;         /* the events that precede their refusals may still be missing */
     uint64_t applied;          /* the highest index that any peer had applied at the last refusal */
     struct entry_id unapplied; /* its own leader has refused before it had applied this entry */
@@ -323,6 +324,13 @@ void client_record_refusal(struct client_record *record, uint32_t number, uint32
     record->has_news = true;
 }
 
+void client_record_each_copy_refused(struct client_record *record, uint32_t number)
+{
+    struct followed *followed;
+    DL_SEARCH_SCALAR(record->operations, followed, number, number);
+    if (followed != NULL) followed->refusals.cover_each_copy = true;
+}
+
 void client_record_answer(struct client_record *record, const struct operation *operation,
                           uint64_t now_ns)
 {
@@ -330,7 +338,7 @@ void client_record_answer(struct client_record *record, const struct operation *
     DL_SEARCH_SCALAR(record->operations, followed, number, operation->number);
     if (followed == NULL) return;
 
-    followed->status = operation->status;
+    followed->status = followed->refusals.cover_each_copy ? HISTORY_FAIL : operation->status;
     followed->answering_peer = operation->peer;
     followed->answer_ns = now_ns;
     record->has_news = true;

@@ -58,6 +58,9 @@ void client_record_call(struct client_record *record, const struct operation *op
 /* Note that `peer` (1..PEER_MAX) has answered one copy of a request with a definite error. The
  * client may still retry, and succeed. Unknown numbers are ignored. */
 void client_record_refusal(struct client_record *record, uint32_t number, uint32_t peer);
+/* Note that every copy of a write was refused, before its answer is noted. Its entry is then judged
+ * as that of a failed write, even if the history has an unknown outcome. */
+void client_record_each_copy_refused(struct client_record *record, uint32_t number);
 /* Note the `status`, and the answering `peer`, of an operation. Unknown numbers are ignored. */
 void client_record_answer(struct client_record *record, const struct operation *operation,
                           uint64_t now_ns);

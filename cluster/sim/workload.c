@@ -391,6 +391,9 @@ static void handle_result(struct workload *workload, const struct client_result 
         oracle_report(&workload->world->oracle,
                       violation_set_detail(&violation, reply_text(result->reply)));
     }
+
+    if (result->is_each_copy_refused)
+        client_record_each_copy_refused(workload->world->client_record, client->operation.number);
     switch (result->status) {
     case RESULT_OK: end_successful(workload, client, result); break;
     case RESULT_FAIL: end_failed(workload, client, result); break;

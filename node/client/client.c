@@ -18,6 +18,8 @@ static const uint64_t QUIET_ROUND_NS = USUAL_ELECTION_MS * NS_PER_MS;
 /* how long an error may explain a stall */
 static const uint64_t ERROR_MEMORY_NS = COMMAND_GIVE_UP_NS + 2 * NS_PER_S;
 
+enum { COPIES_UNCLEAR = UINT8_MAX };
+
 struct slot {
     bool is_used, is_command;
     /* true for a write that must not be retried, because a user's node could apply it twice
@@ -35,6 +37,9 @@ struct slot {
     enum operation_kind op;
     bool is_write;
     uint32_t sends;
+    /* for each peer, the copies that it has not refused yet. COPIES_UNCLEAR stays, and means that
+     * the peer has had too many, or has sent more refusals than it got copies */
+    uint8_t open_copies[PEER_MAX + 1];
     uint64_t duplicates_before; /* the result of count_duplicates before the first send */
     peer_set awaited; /* peers to which the command was sent, and which may still answer (CL3) */
     peer_set tried;   /* peers to which the command was sent in this round (CL4) */
@@ -184,6 +189,17 @@ static bool may_take_effect(const struct client *client, const struct slot *slot
            config->count_duplicates(config->net.state) != slot->duplicates_before;
 }
 
+/* Return true if each peer has refused a write exactly as often as it was sent there. */
+static bool is_each_copy_refused(const struct client *client, const struct slot *slot)
+{
+    const struct client_config *config = &client->config;
+    if (!slot->is_command || !slot->is_write || slot->sends == 0) return false;
+
+    for (uint32_t peer = 1; peer <= config->peers; peer++)
+        if (slot->open_copies[peer] != 0) return false;
+    return config->count_duplicates(config->net.state) == slot->duplicates_before;
+}
+
 /* ---- sending ---- */
 
 static void update_deadline(struct client *client, const struct slot *slot)
@@ -234,6 +250,7 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
     slot->last_receiver = peer;
     slot->uncertain_sends++;
     slot->sends++;
+    if (slot->open_copies[peer] != COPIES_UNCLEAR) slot->open_copies[peer]++;
     slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
     send_to(client, slot, peer, MESSAGE_CLIENT_REQUEST, 0);
 }
@@ -523,20 +540,26 @@ static bool renew_session(struct client *client, struct slot *slot, uint64_t now
     kv_set_client(slot->bytes, slot->session);
     slot->generation++;
     slot->uncertain_sends = 0;
+    memset(slot->open_copies, 0, sizeof(slot->open_copies));
     slot->awaited = slot->tried = 0;
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     return true;
 }
 
-static void note_refusal(const struct client *client, const struct slot *slot,
-                         const struct frame *frame)
+static void note_refusal(const struct client *client, struct slot *slot, const struct frame *frame)
 {
     const struct refusal_watch *watch = &client->refusal_watch;
     bool is_refusal =
         frame->client.status == REPLY_NOT_LEADER || frame->client.status == REPLY_REFUSED;
     bool is_from_peer = frame->from >= 1 && frame->from <= client->config.peers;
-    if (watch->note != NULL && is_refusal && is_from_peer)
-        watch->note(watch->context, slot->tag, frame->from);
+    if (!is_refusal || !is_from_peer) return;
+
+    uint8_t *copies = &slot->open_copies[frame->from];
+    *copies = *copies == 0 || *copies == COPIES_UNCLEAR ? COPIES_UNCLEAR : *copies - 1;
+
+    /* the refusal of a retry says nothing about an earlier copy that this peer has accepted */
+    bool may_have_copy = *copies != 0 && *copies != COPIES_UNCLEAR;
+    if (watch->note != NULL && !may_have_copy) watch->note(watch->context, slot->tag, frame->from);
 }
 
 /* Return true if the operation continues after this reply. */
@@ -588,6 +611,9 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
         result->status = RESULT_UNKNOWN;
     else if (slot->is_command && frame->client.status != REPLY_OK) result->status = RESULT_FAIL;
     else result->status = RESULT_OK;
+
+    result->is_each_copy_refused =
+        (is_rejected || is_refused) && is_each_copy_refused(client, slot);
     free_slot(client, slot);
 }
 
@@ -787,6 +813,7 @@ static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns
                                           .session = slot->session,
                                           .sequence = slot->sequence };
         result->status = may_take_effect(client, slot, 0) ? RESULT_UNKNOWN : RESULT_FAIL;
+        result->is_each_copy_refused = is_each_copy_refused(client, slot);
         if (slot->is_command && slot->send_once && result->status == RESULT_UNKNOWN)
             result->lone_receiver = slot->last_receiver;
         free_slot(client, slot);

@@ -66,6 +66,9 @@ struct client_result {
     uint64_t session;
     /* true if no leader answered in time, or if the requested peer follows a different leader */
     bool unanswered;
+    /* true if the peers have refused a write as often as they got it. A node's retried write still
+     * has the result UNKNOWN, because its refusals don't say which copy they mean */
+    bool is_each_copy_refused;
     /* the silent peer that got a write which must not be repeated (CL6), or 0 */
     uint32_t lone_receiver;
     /* the reply; NULL if the operation timed out. Valid until the next client_poll */
@@ -156,7 +159,8 @@ void client_messages_lost(struct client *client, uint32_t peer);
  * deduplicate commands. */
 void client_allow_repeats(struct client *client);
 /* A result does not show the refusals that the client has answered with a retry. So `note` gets
- * each reply to a command that promises no effect, with the request's tag, before any result. */
+ * each reply to a command that promises no effect, with the request's tag, before any result. It
+ * gets none while the peer may still have another copy. */
 struct refusal_watch {
     void (*note)(void *context, void *tag, uint32_t peer);
     void *context;

@@ -17,6 +17,16 @@
 #define INHERITED                                                                                  \
     BEGIN "cut followers > old\nput x 2 on old nowait\nwait 50ms\nisolate old\nwait 1s\n"          \
           "put y 2 on leader\nheal\nwait 1s\n"
+/* The same, but the old leader knows no successor for a while, so its client sends more copies. */
+#define RETRIED(faults)                                                                            \
+    BEGIN "cut followers > old\n" faults                                                           \
+          "put x 2 on old nowait\nwait 50ms\nisolate old\nwait 1s\nheal\nput y 3\nwait 9s\n"
+/* The old leader refuses retries before it applies the first copy, and then answers that one. */
+#define ANSWERED_LATE                                                                              \
+    BEGIN "cut followers > old\nput x 2 on old nowait\nwait 50ms\nisolate old\nwait 1s\nput y 3\n" \
+          "drop 100% of AppendEntries on all > old\nheal cuts\nwait 60ms\nskew -99% on old\n"      \
+          "cut clients > old\nheal cuts\nwait 55ms\npause old\nheal\nwait 60ms\nresume old\nwait " \
+          "1s\n"
 #define TO_FOLLOWER BEGIN "wait 200ms\nput x 2 on follower expect any result\nwait 200ms\n"
 /* A late copy of the first forwarded write overwrites the second one. */
 #define DUPLICATED                                                                                 \
@@ -35,6 +45,15 @@ static const struct answer_row {
     { "it must not abort", "sim", ANSWERS "refuses-when-deposed aborts", INHERITED,
       "<<REFUSED_ENTRY_APPLIED>>" },
     { "it may be silent", "sim", ANSWERS, INHERITED, NULL },
+    { "a node with retries must not refuse every copy", "sim",
+      ANSWERS "retries refuses-when-deposed", RETRIED(""), "<<REFUSED_ENTRY_APPLIED>>" },
+    { "it may refuse all copies but one", "sim", ANSWERS "retries", RETRIED(""), NULL },
+    { "it may be unsure of one copy", "sim", ANSWERS "retries refuses-when-deposed is-unsure",
+      RETRIED(""), NULL },
+    { "it may refuse duplicates", "sim", ANSWERS "retries", RETRIED("dup 100% on old > clients\n"),
+      NULL },
+    { "its state machine may refuse the last copy", "sim",
+      ANSWERS "retries answers-when-deposed aborts-writes-of-2", ANSWERED_LATE, NULL },
     { "a follower may forward", "sim", ANSWERS "forwards", TO_FOLLOWER, NULL },
     { "it must not also refuse", "sim", ANSWERS "forwards refuses-too", TO_FOLLOWER,
       "<<REFUSED_ENTRY_APPLIED>>" },

@@ -477,6 +477,8 @@ void live_record_result(struct supervisor *supervisor, struct peer_request *peer
     operation.output = output;
     if (result->status != RESULT_UNKNOWN)
         trace_operation(supervisor, &operation, TRACE_ANSWERED, peer_request);
+    if (result->is_each_copy_refused)
+        client_record_each_copy_refused(supervisor->clients.record, operation.number);
     client_record_answer(supervisor->clients.record, &operation,
                          cluster_now_ns(supervisor->cluster));
     if (number != 0) history_file_add_return(&supervisor->history, number, &operation);

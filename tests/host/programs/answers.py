@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -BS
-"""The template without retries, and with the ways of answering clients that the arguments name."""
+"""The template with the ways of answering clients that the arguments name. Only `retries` keeps that declaration."""
 import json
 import os
 import sys
@@ -7,11 +7,12 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
 import raft
 
-REFUSAL = 14 if "aborts" in sys.argv else 11
+REFUSAL = 14 if "aborts" in sys.argv else 13 if "is-unsure" in sys.argv else 11
 
 
 class Raft(raft.Raft):
     postponed = None
+    accepted = frozenset()
 
     def on_request(self, client, operation, msg_id, **arguments):
         if "postpones-writes" in sys.argv and operation == "write":
@@ -25,6 +26,8 @@ class Raft(raft.Raft):
             self.send(self.leader, "forward", term=self.current_term, request=[client, operation, msg_id, arguments])
             if "refuses-too" not in sys.argv:
                 return
+        if self.role == raft.LEADER:
+            self.accepted |= {(client, msg_id)}
         super().on_request(client, operation, msg_id, **arguments)
 
     def on_forward(self, src, term, request):
@@ -43,17 +46,22 @@ class Raft(raft.Raft):
         if "forgets-requests" in sys.argv:
             self.answers.clear()
         super().apply(term, command)
+        *_, client, msg_id = json.loads(command)
+        if "answers-when-deposed" in sys.argv and (client, msg_id) in self.accepted and self.role != raft.LEADER:
+            self.send(client, in_reply_to=msg_id, **self.answers[client, msg_id])
 
     def execute(self, operation, key, **values):
         if "keeps-first-value" in sys.argv and operation == "write" and key in self.store:
             return {"type": "error", "code": 21, "text": "the key exists"}
+        if "aborts-writes-of-2" in sys.argv and values.get("value") == 2:
+            return {"type": "error", "code": 14, "text": "aborted"}
         if "drops-zero" in sys.argv and self.store.get(key) == 0:
             del self.store[key]
         return super().execute(operation, key, **values)
 
 
 def write_message(src, dest, body, write=raft.write_message):
-    if body["type"] == "init_ok":
+    if body["type"] == "init_ok" and "retries" not in sys.argv:
         del body["ringside"]["retries"]
     write(src, dest, body)
 
