@@ -429,7 +429,8 @@ static const struct option_row option_rows[] = {
     { JOBS_OPTION(grade, options.workers,
                   "number of tests that run at once (default: one per allowed CPU)") },
     { "no-extra-seeds", 0, NULL,
-      "do not search for a broken safety rule with 100 more seeds after all tests have passed",
+      "do not search for a broken safety rule or a crash with 100 more seeds after all tests have "
+      "passed",
       .brief = "skip the search that follows if all tests pass", SETS_FLAG(grade, no_extra_seeds) },
     { INCLUDES(grade, options, test_options, test_option_rows) },
     { "verbose", 'v', NULL, "print a table with the time of each test, and all notes",

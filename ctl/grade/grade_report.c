@@ -277,7 +277,7 @@ void grade_report_add_extra(struct grade_report *report, const struct grade_test
                             const struct grade_result *result, const struct shared_options *options)
 {
     struct grade_submission *submission = &report->submission;
-    if (result->is_unsafe) name_command(submission, result, options);
+    if (result->verdict == GRADE_FAILED) name_command(submission, result, options);
 
     /* warnings count only in the tests, which have already shown theirs */
     struct totals *totals = xmalloc(sizeof(*totals));
@@ -404,7 +404,7 @@ static void print_totals(struct grade_report *report, const struct summary *summ
                          const int *total)
 {
     bool counts_from_zero = program_has(report->program->kind, COUNTS_FROM_ZERO);
-    bool has_failed = total[GRADE_FAILED] > 0 || report->submission.is_unsafe;
+    bool has_failed = report->submission.worst == GRADE_FAILED;
     if (counts_from_zero && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
     print_races(report, summary);

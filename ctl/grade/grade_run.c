@@ -55,6 +55,21 @@ static bool has_broken_safety(const struct run_result *result)
     return failure_is_rule(kind) || kind == FAILURE_WRITE_LOST || result->violation.is_unsafe;
 }
 
+/* An invalid line also ends the node, but a silent node has only stalled. */
+static bool has_crashed(const struct run_result *result)
+{
+    if (!run_result_has_failed(result) || run_result_is_hang(result)) return false;
+
+    enum failure_kind kind = violation_kind(&result->violation);
+    return kind == FAILURE_CRASH || kind == FAILURE_NODE_FAILED || kind == FAILURE_PROTOCOL_ERROR;
+}
+
+/* The extra seeds are harsher than the course, so a correct lab may be too slow for them. */
+static bool counts_in_extra_seeds(const struct run_result *result)
+{
+    return has_broken_safety(result) || has_crashed(result);
+}
+
 /* ---- virtual time ----
  * These functions return false if the nodes do not support it. */
 
@@ -100,8 +115,9 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     }
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
-    if (runner->test->is_extra && !has_broken_safety(result)) {
-        if (result->end != PLAN_DONE) skip(outcome, "its failure is not a broken safety rule");
+    if (runner->test->is_extra && !counts_in_extra_seeds(result)) {
+        if (result->end != PLAN_DONE)
+            skip(outcome, "its failure is neither a broken safety rule nor a crash");
         return true;
     }
 
@@ -126,11 +142,12 @@ static bool simulate_seed(const struct grade_runner *runner, uint64_t seed,
 {
     if (!runner->traits.is_virtual) return false;
 
+    enum program_kind program = options_of(runner)->program.kind;
     struct plan_run plan_run;
-    plan_run_parse(random_plan_for_nodes(seed, &runner->traits), &plan_run);
+    plan_run_parse(random_plan_for_program(seed, program, runner->traits, false, 0), &plan_run);
     bool is_virtual = simulate(runner, &plan_run.plan, NULL, outcome);
 
-    bool needs_command = runner->test->is_extra && has_broken_safety(&outcome->result);
+    bool needs_command = runner->test->is_extra && counts_in_extra_seeds(&outcome->result);
     if (needs_command && !runner->has_traits_of_sim)
         artifact_save_beside(NULL, "seed", ".plan", plan_run.text, outcome->artifacts.plan);
 
@@ -305,7 +322,7 @@ struct grade_result grade_result_of_extra(const struct grade_suite *suite,
     /* a seed that hangs or kills its worker ends the search, but shows no broken rule */
     if (has_failed || !is_complete) {
         struct grade_result result = grade_result_of(suite, summary, 0, worst);
-        if (result.is_unsafe) return result;
+        if (result.failed != NULL && counts_in_extra_seeds(result.failed)) return result;
 
         result.verdict = GRADE_NOT_CHECKED;
         result.code = has_failed ? EXIT_UNMET : EXIT_INPUT;

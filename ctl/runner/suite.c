@@ -97,13 +97,8 @@ char *suite_plan_text(const struct suite *suite, const struct test *test, uint64
         return text;
     }
 
-    bool has_traits = program_has(suite->options->shared.program.kind, RUNS_PROGRAM);
-    struct node_traits known = suite->traits;
-    known.replies_once = program_has(suite->options->shared.program.kind, REPLIES_ONCE);
-    known.must_be_fast = program_has(suite->options->shared.program.kind, MEETS_COURSE_LIMITS);
-
-    return random_plan_of_size(seed, has_traits ? &known : NULL, suite->mode->is_real_time,
-                               suite->options->peers);
+    return random_plan_for_program(seed, suite->options->shared.program.kind, suite->traits,
+                                   suite->mode->is_real_time, suite->options->peers);
 }
 
 /* Append the plan's path. If its file cannot be read again, save a copy first. */

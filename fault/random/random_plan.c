@@ -474,6 +474,16 @@ char *random_plan_of_size(uint64_t seed, const struct node_traits *traits, bool 
     return generate_for_nodes(seed, &usable, extra, peers);
 }
 
+char *random_plan_for_program(uint64_t seed, enum program_kind program, struct node_traits traits,
+                              bool is_real_time, uint32_t peers)
+{
+    traits.replies_once = program_has(program, REPLIES_ONCE);
+    traits.must_be_fast = program_has(program, MEETS_COURSE_LIMITS);
+
+    bool has_traits = program_has(program, RUNS_PROGRAM);
+    return random_plan_of_size(seed, has_traits ? &traits : NULL, is_real_time, peers);
+}
+
 char *random_plan(uint64_t seed)
 {
     return random_plan_of_size(seed, NULL, false, 0);

@@ -24,6 +24,7 @@
 
 #include "base/base.h"
 #include "base/raft/node_traits.h"
+#include "base/raft/program.h"
 
 /* Return the random plan for a seed. The caller frees it. */
 char *random_plan(uint64_t seed);
@@ -37,5 +38,9 @@ enum { RANDOM_PEERS_MAX = 9 };
  * reading all keys. */
 char *random_plan_of_size(uint64_t seed, const struct node_traits *traits, bool is_real_time,
                           uint32_t peers);
+/* The same, with the traits that follow from the kind of program added to those that it has shown.
+ * All subcommands call this, so that a seed means the same plan in each of them. */
+char *random_plan_for_program(uint64_t seed, enum program_kind program, struct node_traits traits,
+                              bool is_real_time, uint32_t peers);
 
 #endif

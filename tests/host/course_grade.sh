@@ -46,7 +46,7 @@ correct() {
 }
 
 extra_seeds() {
-    # Slow timers stall some extra seeds, but only safety counts there.
+    # Slow timers stall some extra seeds, but stalls do not count there.
     variant 's/= 400 \*/= 1000 */; s/= 100 \*/= 150 */'
     passes --part A
     expect 'passed .*extra-seeds-1..100'
@@ -62,6 +62,28 @@ extra_seeds() {
     command=$(sed -n 's/^ *ringside \(sim .*\)/\1/p' table)
     eval "exits 3 \"\$bin/ringside\" $command --no-shrink"
     expect commit-quorum
+}
+
+# No test has a cluster of four peers.
+crash_in_extra_seeds() {
+    variant '/^func Make(/,/{$/{/{$/a if len(peers) == 4 { panic("four peers") }
+}'
+    exits 3 "$bin/ringside" grade $sandbox --part A --json scores --course lab
+    expect '^total +4 +0 +0 +failed$'
+    grep -q '"verdict":"failed","unsafe":false.*"extra_seeds":{.*"failure_id":"node-failed' scores
+
+    command=$(sed -n 's/^ *ringside \(sim .*\)/\1/p' table)
+    eval "exits 3 \"\$bin/ringside\" $command --no-shrink"
+    expect "four peers"
+}
+
+extra_seeds_are_those_of_sim() {
+    unset HARNESS_ACTIVE # only the text for people has the totals of the extra seeds
+    variant ''
+    grade --part A
+    graded=$(sed -n 's/^.*extra-seeds-1..100: //p' table)
+    "$bin/ringside" sim --course lab --part A --seeds 1..100 >table
+    expect "seeds 1..100: ${graded:?}"
 }
 
 incomplete() {
@@ -209,5 +231,5 @@ END
     passes --part A "$plans/a1-first-election.plan"
 }
 
-[ $# -gt 0 ] || set -- correct extra_seeds incomplete size applies state hidden submissions
+[ $# -gt 0 ] || set -- correct extra_seeds crash_in_extra_seeds extra_seeds_are_those_of_sim incomplete size applies state hidden submissions
 run_tests needs_go "$@"
