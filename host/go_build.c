@@ -70,7 +70,7 @@ _Noreturn static void exec_script(const struct script *script)
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
-    close_range(STDERR_FILENO + 1, ~0u, 0);
+    closefrom(STDERR_FILENO + 1);
     if (chdir(script->directory) != 0) _exit(EXIT_FAILURE);
     if (script->sandbox != NULL) sandbox_exec(script->sandbox, script->directory, text);
     execl("/bin/sh", "sh", "-c", text, NULL);

@@ -23,7 +23,7 @@ static void write_page(const char *path, struct recording *recording, int fd)
     dup2(null_fd, STDIN_FILENO);
     dup2(fd, STDOUT_FILENO);
     dup2(null_fd, STDERR_FILENO);
-    close_range(3, ~0u, 0);
+    closefrom(STDERR_FILENO + 1);
     err_t err = web_page_write(path, &recording, 1, &selection);
     if (err != ERR_OK) dprintf(STDOUT_FILENO, "%s", err_context());
     else if (selection.to_ns == TIME_NEVER && selection.detail < DETAIL_ENTRIES)

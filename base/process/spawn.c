@@ -48,18 +48,21 @@ bool process_find_program(const char *name, char path[PATH_MAX])
     return false;
 }
 
+static bool is_kept(int fd, const int *keep, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (keep[i] == fd) return true;
+    return false;
+}
+
 void process_close_other_fds(const int *keep, size_t count)
 {
-    int low = 3;
-    for (;;) { /* close the ranges between the descriptors that are kept, in ascending order */
-        int next = -1;
-        for (size_t i = 0; i < count; i++)
-            if (keep[i] >= low && (next < 0 || keep[i] < next)) next = keep[i];
-        if (next < 0) break;
-        if (next > low) close_range((unsigned)low, (unsigned)next - 1, 0);
-        low = next + 1;
-    }
-    close_range((unsigned)low, ~0u, 0);
+    int highest = STDERR_FILENO;
+    for (size_t i = 0; i < count; i++) highest = MAX_OF(highest, keep[i]);
+
+    for (int fd = STDERR_FILENO + 1; fd < highest; fd++)
+        if (!is_kept(fd, keep, count)) close(fd);
+    closefrom(highest + 1); /* unlike close_range, this also works before Linux 5.9 */
 }
 
 err_t process_start(const char *name, int (*run)(void *context), void *context, pid_t *pid)

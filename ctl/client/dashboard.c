@@ -297,7 +297,7 @@ pid_t dashboard_fork(const struct dashboard_options *options)
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
-    close_range(3, ~0u, 0);
+    closefrom(STDERR_FILENO + 1);
     if (options->slow_motion != NULL) atomic_store(&options->slow_motion->dashboard, getpid());
 
     int code = show(options);

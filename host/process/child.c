@@ -104,7 +104,7 @@ _Noreturn static void exec_program(const struct child_config *config, const int 
         int fd = fcntl(ends[i], F_DUPFD, 10 + i);
         dup2(fd, i);
     }
-    close_range(3, ~0u, 0);
+    closefrom(STDERR_FILENO + 1);
     for (int number = 1; number < NSIG; number++)
         if (number != SIGKILL && number != SIGSTOP) signal(number, SIG_DFL);
     sigset_t none;

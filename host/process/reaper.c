@@ -63,7 +63,7 @@ _Noreturn static void exit_like_program(int status)
 static void close_others(const int keep[2])
 {
     for (int i = 0; i < 2; i++) keep[i] > 0 ? dup2(keep[i], i) : close(i);
-    close_range(2, ~0u, 0);
+    closefrom(STDERR_FILENO);
 }
 
 pid_t reaper_fork(bool joins_group, const int keep[2])

@@ -60,7 +60,8 @@ bool watchdog_start(uint64_t memory_bytes)
 
     prctl(PR_SET_NAME, "node-watchdog");
     setpgid(0, 0); /* keep watching while the group is paused */
-    close_range(STDIN_FILENO, STDOUT_FILENO, 0);
+    close(STDIN_FILENO);
+    close(STDOUT_FILENO);
     wait_for_excess(group, memory_bytes);
 
     /* If the node has filled the pipe, the alarm interrupts the write. */

@@ -105,7 +105,7 @@ static void run_chromium(int in, int out)
     out = fcntl(out, F_DUPFD, 10);
     dup2(in, 3);
     dup2(out, 4);
-    close_range(5, ~0u, 0);
+    closefrom(5);
     /* Chromium's sandbox does not work as root. */
     execlp("chromium", "chromium", "--headless", "--disable-gpu", "--disable-dev-shm-usage",
            "--disable-background-networking", "--disable-component-update", "--disable-sync",
