@@ -12,6 +12,12 @@
 
 /* ---- the format: MDB_page, MDB_node, MDB_db and MDB_meta in LMDB's source ---- */
 
+/* Previews of LMDB 1.0 are numbered from 0.9.90, and already have its larger page header. */
+#define IS_KNOWN_VERSION(major, minor, patch) ((major) == 0 && (minor) == 9 && (patch) < 90)
+#define VERSION_ADVICE "Ringside checks snapshots in the file format of LMDB 0.9; install that"
+_Static_assert(IS_KNOWN_VERSION(MDB_VERSION_MAJOR, MDB_VERSION_MINOR, MDB_VERSION_PATCH),
+               "unknown version of LMDB: " VERSION_ADVICE);
+
 enum { PAGE_BRANCH = 1, PAGE_LEAF = 2, PAGE_OVERFLOW = 4, NODE_OVERFLOW = 1 };
 
 struct page { /* followed by the 16-bit offsets of its nodes, by a large value, or by struct meta */
@@ -42,6 +48,15 @@ struct meta {
     struct tree free, records;
     size_t last_page, transaction;
 };
+
+err_t database_layout_check_library(void)
+{
+    int major = 0, minor = 0, patch = 0;
+    mdb_version(&major, &minor, &patch);
+    if (IS_KNOWN_VERSION(major, minor, patch)) return ERR_OK;
+
+    return err_set(ERR_SYSTEM, "unknown LMDB %d.%d.%d: " VERSION_ADVICE, major, minor, patch);
+}
 
 /* ---- the walk ---- */
 

@@ -7,9 +7,12 @@
 #define NODE_STORAGE_DATABASE_LAYOUT_H
 
 #include "base/base.h"
+#include "base/err.h"
 
 enum { DATABASE_META_PAGES = 2, DATABASE_DEPTH_MAX = 32 };
 
+/* Return ERR_SYSTEM if the LMDB library that is loaded may write another format. */
+err_t database_layout_check_library(void);
 /* Check that all headers and counts fit the contents, and that each page is either free or used
  * exactly once. Return 0 or an errno value, which is EDAMAGED if the check fails. */
 int database_layout_check(int fd, uint64_t bytes);
