@@ -4,6 +4,7 @@
 #include "replay/model/client.h"
 #include "replay/model/replay.h"
 #include "replay/record/wrong_answer.h"
+#include "viz/export/redaction.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
@@ -637,6 +638,14 @@ err_t viz_run(const struct viz_options *options)
     return err;
 }
 
+static void redact_frame(const struct recording *recording, struct model *model, struct view *view)
+{
+    struct redaction *redaction = redaction_new(recording);
+    redact_model(redaction, model);
+    redact_explanation(redaction, &view->playback.explanation);
+    redaction_free(redaction);
+}
+
 /* Draw one frame as it would look after pressing dump->keys. */
 static void dump_scene(const struct viz_options *options, const struct viz_dump *dump,
                        WINDOW *frame, FILE *file)
@@ -661,7 +670,10 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
     if (dump->view != NULL) view_show_pane(view, pane_named(dump->view));
     for (const char *key = dump->keys; key != NULL && *key != '\0'; key++)
         keys_handle(view, current_model(&scene, view), false, (wint_t)(unsigned char)*key);
-    paint_frame(frame, current_model(&scene, view), view, NULL);
+
+    struct model *model = current_model(&scene, view);
+    if (dump->svg || scene.live == NULL) redact_frame(scene.recording, model, view);
+    paint_frame(frame, model, view, NULL);
     if (dump->svg) frame_svg(frame, file);
     else frame_write(frame, file);
     free(view);

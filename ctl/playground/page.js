@@ -52,8 +52,12 @@ function showText(plan) {
   update(byId("error"));
 }
 
+/* A saved plan has its command in a comment, and that can contain the user's secrets. */
+const withoutCommands = plan => plan.replace(/^[ \t]*#.*\s--(node|server|go|course)\b.*$/gm, "#");
+
 function updateAddress() {
-  const {run: {plan, bug}, course, detour} = page;
+  const {run: {bug}, course, detour} = page;
+  const plan = withoutCommands(page.run.plan);
   const own = course?.number ? {} : bug ? {bug, plan} : {plan};
   try {
     history.replaceState(

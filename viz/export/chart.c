@@ -8,6 +8,7 @@
 #include "base/words/violation_text.h"
 #include "replay/explain/last_steps/failure_story.h"
 #include "replay/record/apply_event.h"
+#include "viz/export/redaction.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -222,9 +223,8 @@ void chart_event(struct chart *chart, const struct trace_event *event)
 }
 
 /* The title is the command that repeats the run, or else the name of the cluster. */
-static void write_title(struct chart *chart, const struct recording *recording)
+static void write_title(struct chart *chart, const struct recording *recording, const char *command)
 {
-    const char *command = recording_reproducer(recording, REPRODUCER_COMMAND);
     const struct recording_header *header = recording_get_header(recording);
     struct out out = { chart->title, sizeof(chart->title), 0 };
     if (command[0] != '\0') out_add(&out, "%s", command);
@@ -242,8 +242,12 @@ void chart_recording(struct chart *chart, const struct recording *recording)
     struct trace_event event;
     chart->events = recording_first(recording);
     failure_story_mark(recording, &chart->chain);
-    if (chart->path[0] != '\0') write_title(chart, recording);
-    chart->violation = *recording_violation(recording);
+
+    struct redaction *redaction = redaction_new(recording);
+    if (chart->path[0] != '\0') write_title(chart, recording, redaction_command(redaction));
+    chart->violation = redacted_violation(redaction);
+    redaction_free(redaction);
+
     for (uint64_t position = recording_first(recording); position < recording_end(recording);
          position++)
         if (recording_event(recording, position, &event)) chart_event(chart, &event);

@@ -9,6 +9,7 @@
 #include "replay/model/replay.h"
 #include "replay/record/entry_texts.h"
 #include "viz/export/caption.h"
+#include "viz/export/redaction.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
@@ -29,6 +30,7 @@ enum { HEARTBEATS_PER_EVENT = 4 }; /* the frames of heartbeats repeat, so they c
 
 struct painter {
     struct recording *recording;
+    struct redaction *redaction;
     struct model *model;
     struct view *view;
     uint64_t tick_ns;       /* maximum cluster time between frames */
@@ -83,6 +85,7 @@ static void paint(struct painter *painter, uint64_t time_ns)
     frame->position = painter->view->at;
     follow_plan(painter);
     playback_show(painter->view, painter->model);
+    redact_model(painter->redaction, painter->model);
 
     struct layout layout = paint_frame(frame->window, painter->model, painter->view, NULL);
     find_rows(frame, &layout);
@@ -176,9 +179,11 @@ static void paint_row(struct painter *painter, uint64_t back)
     write_brief(&painter->frame);
     mark_write(painter, row->event);
     if (painter->frame.mark == FRAME_MARK_FAILURE &&
-        recording_failure(painter->recording) != FAILURE_NONE)
+        recording_failure(painter->recording) != FAILURE_NONE) {
+        struct violation violation = redacted_violation(painter->redaction);
         text_failure(&(struct out){ painter->frame.caption, sizeof(painter->frame.caption), 0 },
-                     recording_violation(painter->recording));
+                     &violation);
+    }
 
     paint(painter, row->event.time_ns);
     painter->hold_ms = hold_ms[selection_detail_of(&row->event)];
@@ -285,6 +290,7 @@ static void open_painter(struct painter *painter, const struct selection *select
     uint64_t from_ns = MAX_OF(first.time_ns, selection->from_ns);
     uint64_t to_ns = MAX_OF(MIN_OF(last.time_ns, selection->to_ns), from_ns);
 
+    painter->redaction = redaction_new(recording);
     painter->model = recording_model(recording);
     painter->model->recording = recording;
     painter->model->texts = recording_texts(recording);
@@ -324,6 +330,7 @@ err_t frames_paint(struct recording *recording, struct selection *selection, boo
     skip_pages(&painter, selection->from_ns);
     paint_all(&painter, selection);
 
+    redaction_free(painter.redaction);
     model_free(painter.model);
     free(painter.view);
     setlocale(LC_CTYPE, locale);

@@ -20,6 +20,7 @@
 #include "viz/export/export_file.h"
 #include "viz/export/frames.h"
 #include "viz/export/phase_report.h"
+#include "viz/export/redaction.h"
 #include "viz/export/web/chapters.h"
 #include "viz/export/web/web_operations.h"
 #include "viz/export/web/web_state.h"
@@ -49,6 +50,7 @@ static const char *const mark_names[] = {
 
 struct page {
     const struct recording *first; /* the first recording, which the header describes */
+    struct redaction *redaction;   /* for that recording */
     FILE *text;                    /* the JSON object, before compression */
     uint64_t frames;               /* the number of frames so far */
     uint64_t begin_ms, end_ms;     /* playback times of this recording's first and newest frame */
@@ -351,19 +353,21 @@ static void put_verdict(FILE *file, const struct recording *recording)
 }
 
 /* Write the summary of a failure's explanation, which names the mistake. */
-static void put_cause(FILE *file, const struct recording *recording)
+static void put_cause(FILE *file, const struct page *page)
 {
     struct explanation steps = { 0 };
-    if (!failure_story_explain(recording, &steps, 0) || !steps.has_summary) return;
+    if (!failure_story_explain(page->first, &steps, 0) || !steps.has_summary) return;
+
+    redact_explanation(page->redaction, &steps);
     fputs("<p id=cause>", file);
     put_escaped(file, steps.step[0].text);
     fputs("</p>", file);
 }
 
 /* Write the statement that failed, if there is one, the cause and the reason. */
-static void put_failure(FILE *file, const struct recording *recording)
+static void put_failure(FILE *file, const struct page *page)
 {
-    const struct violation *violation = recording_violation(recording);
+    const struct violation shown = redacted_violation(page->redaction), *violation = &shown;
     enum failure_kind kind = violation_kind(violation);
     if (kind == FAILURE_NONE) return;
 
@@ -379,7 +383,7 @@ static void put_failure(FILE *file, const struct recording *recording)
     fprintf(file, is_step ? "<h2 data-line=%u>" : "<h2>", violation->line);
     put_escaped(file, heading);
     fputs("</h2>", file);
-    put_cause(file, recording);
+    put_cause(file, page);
     fputs(is_step ? "<p class=lines>" : "<p>", file);
     put_escaped(file,
                 is_step || is_history ? violation->detail : violation_describe(violation).text);
@@ -397,10 +401,12 @@ static void put_verbatim(FILE *file, const char *text)
         else fputc(*text, file);
 }
 
-/* Write the JSON that explains a failure, or else a stuck entry or the last lost write at
- * `to_ns`. */
-static void put_explanation(FILE *file, const struct recording *recording, uint64_t to_ns)
+/* Write the JSON that explains a failure, or else a stuck entry or the last lost write at the
+ * page's end. */
+static void put_explanation(FILE *file, const struct page *page)
 {
+    const struct recording *recording = page->first;
+    uint64_t to_ns = page->selection->to_ns;
     struct explanation steps = { 0 };
     bool has_failed = recording_failure(recording) != FAILURE_NONE;
     if (!failure_story_explain(recording, &steps, 0) && !has_failed) {
@@ -417,6 +423,7 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
         free(shown);
     }
 
+    redact_explanation(page->redaction, &steps);
     /* the summary has its own place; see put_cause */
     json_t *json = web_state_explanation(recording, &steps, steps.has_summary);
     char *text = json_dumps(json, JSON_COMPACT);
@@ -463,16 +470,14 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strcmp(name, "name") == 0) put_title(file, page);
     else if (strcmp(name, "about") == 0) put_summary(file, page->first);
     else if (strcmp(name, "verdict") == 0) put_verdict(file, page->first);
-    else if (strcmp(name, "failure") == 0) put_failure(file, page->first);
-    else if (strcmp(name, "explanation") == 0)
-        put_explanation(file, page->first, page->selection->to_ns);
+    else if (strcmp(name, "failure") == 0) put_failure(file, page);
+    else if (strcmp(name, "explanation") == 0) put_explanation(file, page);
     else if (strcmp(name, "operations") == 0) web_operations_write(file, page->first);
     else if (strcmp(name, "phases") == 0)
         phase_report_write_html(file, page->first, page->selection);
     else if (strcmp(name, "omitted") == 0) put_omitted(file, page->selection);
     else if (strcmp(name, "ignored") == 0) put_ignored_rule(file, page->first);
-    else if (strcmp(name, "command") == 0)
-        put_verbatim(file, recording_reproducer(page->first, REPRODUCER_COMMAND));
+    else if (strcmp(name, "command") == 0) put_verbatim(file, redaction_command(page->redaction));
     else if (strcmp(name, "file") == 0)
         put_verbatim(file, recording_reproducer(page->first, REPRODUCER_FILE_NAME));
     else if (strcmp(name, "plan") == 0)
@@ -535,7 +540,10 @@ err_t web_page_write(const char *path, struct recording *const *recordings, size
     CHECK_ALLOCATED(page.text);
     err = add_recordings(&page, recordings, count, selection);
     fclose(page.text);
+
+    page.redaction = redaction_new(page.first);
     if (err == ERR_OK) put_page(file, &page, text, size);
+    redaction_free(page.redaction);
     for (int y = 0; y < FRAME_ROWS; y++) free(page.row[y]);
     free(text);
 
