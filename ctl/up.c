@@ -70,6 +70,13 @@ static const char *option_against_plan(const struct up *up)
     return up->config.cluster.log_limit != 0 ? "log-limit" : NULL;
 }
 
+static const struct command *find_damage(const struct plan *plan)
+{
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++)
+        if (step->command != NULL && cluster_is_damaged_by(step->command)) return step->command;
+    return NULL;
+}
+
 /* Load the plan at `path`, and take the cluster's size and settings from it. */
 static err_t load_plan(struct up *up, char *path)
 {
@@ -100,6 +107,7 @@ static err_t load_plan(struct up *up, char *path)
     cluster->seed = plan->seed;
     cluster->settings = plan->settings;
     cluster->given = plan->given;
+    cluster->planned_damage = find_damage(plan);
     cluster->log_limit = plan->log_limit;
     return ERR_OK;
 }
@@ -422,8 +430,8 @@ static const struct option_row option_rows[] = {
       "lost, and the other peers cannot rejoin",
       SETS_NUMBER(up, config.cluster.survivor, 1, PEER_MAX) },
     { "accept-data-loss", 0, NULL,
-      "allow --force-new-cluster even if a majority is intact or another peer has a newer log, "
-      "and start even if DIR/cluster is lost",
+      "allow wipe-disk and corrupt-disk on an earlier run's data, a start without DIR/cluster or "
+      "a node's files, and --force-new-cluster despite an intact majority or a newer log",
       SETS_FLAG(up, config.cluster.accepts_data_loss) },
     { .heading = "Raft settings" },
     { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",

@@ -14,6 +14,7 @@
 #include "cluster/sim/given_disk.h"
 #include "cluster/temporary_files.h"
 #include "node/bugs/bug.h"
+#include "node/storage/database_layout.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -375,21 +376,52 @@ static void stop_removed_peers(struct cluster *cluster)
         if (peer_in(needless, id)) cluster_kill_peer(cluster, id, false);
 }
 
+bool cluster_is_damaged_by(const struct command *command)
+{
+    return command->verb == VERB_WIPE_DISK || command->verb == VERB_CORRUPT_DISK;
+}
+
+err_t cluster_protect_data(const struct cluster *cluster, const struct command *command)
+{
+    if (!cluster_is_damaged_by(command)) return ERR_OK;
+    return data_directory_allow_damage(&cluster->directory, verb_rows[command->verb].word);
+}
+
+/* The size is stored before any peer's directory exists, so a kill cannot leave a smaller one. */
+static err_t open_program_files(struct cluster *cluster, const struct cluster_size *size)
+{
+    struct data_directory *directory = &cluster->directory;
+    struct data_marks marks = { .owner = OWNER_PROGRAM,
+                                .peers = size->peers,
+                                .voters = size->voters };
+    if (!directory->found.has_owner && marks.voters == 0) marks.voters = size->peers;
+
+    err_t err = data_directory_write_marks(directory, &marks);
+    if (err != ERR_OK) return err;
+
+    struct node_root root = { directory->request.path, directory->lock.fd };
+    return node_files_open(root.path != NULL ? &root : NULL, size->peers, &cluster->node_files);
+}
+
 /* Open the peers' files. An existing data directory determines the size of the cluster. */
 static err_t open_data(struct cluster *cluster)
 {
     struct cluster_config *config = &cluster->config;
-    struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size,
-                                 config->accepts_data_loss };
-    /* users' nodes create their own data files */
-    err_t err = program_has(config->program.kind, USES_STORE)
-                    ? peer_stores_open(&cluster->stores, &size, config->data_dir,
-                                       config->scratch_dir, config->durable)
-                    : node_files_open(config->data_dir, config->slots, &cluster->node_files);
+    bool uses_store = program_has(config->program.kind, USES_STORE);
+    struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size };
+    struct data_request request = { config->data_dir, uses_store ? OWNER_OWN_RAFT : OWNER_PROGRAM,
+                                    config->accepts_data_loss };
+
+    err_t err = data_directory_open(&cluster->directory, &request, &size);
+    if (err == ERR_OK && config->planned_damage != NULL)
+        err = cluster_protect_data(cluster, config->planned_damage);
+    if (err != ERR_OK) return err;
 
     cluster->peers = size.peers;
     config->settings.voters = size.voters != 0 ? size.voters : size.peers;
-    return err;
+    if (!uses_store) return open_program_files(cluster, &size);
+    return peer_stores_open(&cluster->stores, &size, &cluster->directory, config->scratch_dir,
+                            config->durable);
 }
 
 static err_t store_given_peer(const struct store_config *store, const struct given_peer *peer)
@@ -413,6 +445,8 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
 {
     if (!program_has(config->program.kind, OBEYS_SETTINGS) && config->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
+    if (program_has(config->program.kind, USES_STORE) && database_layout_check_library() != ERR_OK)
+        return ERR_SYSTEM;
     if (config->given != NULL) CHECK(program_has(config->program.kind, USES_STORE));
     if (config->given != NULL) CHECK(config->data_dir == NULL);
     if (config->survivor != PEER_NONE) {
@@ -518,10 +552,7 @@ err_t cluster_add_peers(struct cluster *cluster, uint32_t count)
 void cluster_stop(struct cluster *cluster)
 {
     cluster_kill_all(cluster);
-    if (program_has(cluster->config.program.kind, USES_STORE)) {
-        if (cluster->clock_started_ns != 0) peer_stores_mark(&cluster->stores);
-        peer_stores_close(&cluster->stores);
-    }
+    peer_stores_close(&cluster->stores);
     if (cluster->stderr_fd >= 0) {
         cluster_copy_stderr(cluster);
         close(cluster->stderr_fd);
@@ -530,6 +561,7 @@ void cluster_stop(struct cluster *cluster)
     if (cluster->eventfd >= 0) close(cluster->eventfd);
     if (cluster->region != NULL) region_close(cluster->region);
     node_files_close(&cluster->node_files);
+    data_directory_close(&cluster->directory);
     exit_errors_free(cluster->last_errors);
     free(cluster);
 }

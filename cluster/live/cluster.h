@@ -37,7 +37,9 @@ struct cluster_config {
     /* directory for the peers' data, or NULL to use unnamed files */
     const char *data_dir;
     uint32_t survivor; /* if not 0, make this peer the only voter (cluster/live/forced_cluster.h) */
-    bool accepts_data_loss; /* use `survivor` despite better peers, and data despite lost marks */
+    bool accepts_data_loss; /* --accept-data-loss */
+    /* a command of the cluster's plan that destroys stored data, or NULL */
+    const struct command *planned_damage;
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
     const char *scratch_dir; /* directory for unnamed files, or NULL for $TMPDIR or /tmp */
     struct settings settings;
@@ -81,6 +83,7 @@ struct cluster {
     struct cluster_config config;
     uint32_t peers; /* peers 1..peers have been started; the other slots are spares */
     struct region *region;
+    struct data_directory directory;
     /* files of users' nodes; not used with Ringside's own Raft */
     struct node_files node_files;
     struct child packet_switch; /* only for servers */
@@ -109,6 +112,10 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **cluste
 /* Start `count` peers with the next IDs, outside the configuration, and wait until they run. Return
  * ERR_INPUT if there are too few spare slots. */
 err_t cluster_add_peers(struct cluster *cluster, uint32_t count);
+/* Return ERR_INPUT if the command would destroy data that an earlier run has stored. */
+err_t cluster_protect_data(const struct cluster *cluster, const struct command *command);
+/* Return true for the commands that destroy stored data. */
+bool cluster_is_damaged_by(const struct command *command);
 /* Kill and reap all processes and free everything. */
 void cluster_stop(struct cluster *cluster);
 

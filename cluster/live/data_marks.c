@@ -4,15 +4,21 @@
 #include <unistd.h>
 #include <xxhash.h>
 
+enum { FORMAT = 1 }; /* format 0 has zeros in `owner` and `voters` */
+
+/* Every format keeps `format` and `checksum` in their places, so that a later format cannot be
+ * taken for damage. */
 struct sector {
     uint64_t cluster;
-    uint32_t peers;
+    uint16_t peers;
+    uint8_t owner, voters;
     uint32_t low[PEER_MAX]; /* the two parts of each number of transactions */
-    uint16_t reserved;
+    uint16_t format;
     uint16_t high[PEER_MAX];
     uint64_t checksum;
 };
-_Static_assert(sizeof(struct sector) <= 512, "a disk writes one sector atomically");
+_Static_assert(offsetof(struct sector, format) == 264, "stored files have the number here");
+_Static_assert(sizeof(struct sector) == 400, "stored files have this length, within one sector");
 
 static uint64_t checksum_of(const struct sector *sector)
 {
@@ -27,6 +33,13 @@ err_t data_marks_read(const struct data_file *file, struct data_marks *marks)
     if (error == 0 && checksum_of(&sector) != sector.checksum) error = EDAMAGED;
     if (error != 0) return data_file_result(file, error);
 
+    if (sector.format > FORMAT)
+        return err_set(ERR_INPUT,
+                       "%s has format %u (expected at most %u); use a later version of Ringside",
+                       file->path, sector.format, FORMAT);
+
+    marks->owner = sector.owner == OWNER_OWN_RAFT ? OWNER_OWN_RAFT : OWNER_PROGRAM;
+    marks->voters = MIN_OF(sector.voters, PEER_MAX);
     marks->cluster = sector.cluster;
     marks->peers = MIN_OF(sector.peers, PEER_MAX);
     for (uint32_t id = 1; id <= PEER_MAX; id++)
@@ -36,7 +49,11 @@ err_t data_marks_read(const struct data_file *file, struct data_marks *marks)
 
 err_t data_marks_write(const struct data_file *file, const struct data_marks *marks)
 {
-    struct sector sector = { .cluster = marks->cluster, .peers = marks->peers };
+    struct sector sector = { .cluster = marks->cluster,
+                             .peers = (uint16_t)marks->peers,
+                             .owner = (uint8_t)marks->owner,
+                             .voters = (uint8_t)marks->voters,
+                             .format = FORMAT };
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
         sector.low[id - 1] = (uint32_t)marks->transactions[id];
         sector.high[id - 1] = (uint16_t)(marks->transactions[id] >> 32);

@@ -112,6 +112,16 @@ void node_files_delete(const char *directory)
     remove(directory);
 }
 
+bool node_files_is_empty(const char *directory)
+{
+    DIR *entries = opendir(directory);
+    if (entries == NULL) return false;
+
+    bool is_empty = next_name(entries) == NULL;
+    closedir(entries);
+    return is_empty;
+}
+
 uint64_t node_files_bytes(const char *directory)
 {
     char *roots[] = { xstrdup(directory), NULL };
@@ -163,14 +173,14 @@ static void clean_up(const void *context, bool keeps_files)
     else delete_backups(files);
 }
 
-static err_t open_root(const char *data, const char *default_temporary, struct node_files *files)
+static err_t open_root(const struct node_root *data, const char *default_temporary,
+                       struct node_files *files)
 {
     const char *temporary = getenv("TMPDIR");
     char path[PATH_MAX];
     if (temporary == NULL || temporary[0] == '\0') temporary = default_temporary;
-    if (data != NULL) snprintf(path, sizeof(path), "%s", data);
+    if (data != NULL) snprintf(path, sizeof(path), "%s", data->path);
     else snprintf(path, sizeof(path), "%s/ringside-nodes-XXXXXX", temporary);
-    if (data != NULL && make_directory(path) != ERR_OK) return ERR_STORAGE;
     if (data == NULL && mkdtemp(path) == NULL)
         return err_set(ERR_STORAGE, "%s: cannot create the directory: %s", path, strerror(errno));
     files->janitor = (struct janitor){ .fd = -1 };
@@ -184,11 +194,12 @@ static err_t open_root(const char *data, const char *default_temporary, struct n
     if (strlen(files->root) > ROOT_BYTES_MAX)
         return err_set(ERR_STORAGE, "%.64s...: %s", files->root, strerror(ENAMETOOLONG));
     delete_backups(files);
-    struct janitor_task task = { "node-janitor", clean_up, files, .kept_fd = -1 };
+    struct janitor_task task = { "node-janitor", clean_up, files,
+                                 .kept_fd = data != NULL ? data->lock_fd : -1 };
     return janitor_start(&task, &files->janitor);
 }
 
-err_t node_files_open(const char *data, uint32_t peers, struct node_files *files)
+err_t node_files_open(const struct node_root *data, uint32_t peers, struct node_files *files)
 {
     err_t err = open_root(data, "/tmp", files);
     return err == ERR_OK ? make_directories(files, peers) : err;
@@ -225,7 +236,7 @@ err_t node_files_check_room(const struct node_files *files, bool has_enospc)
 void node_files_paths(const struct node_files *files, uint32_t peer, struct node_paths *paths)
 {
     snprintf(paths->directory, PATH_MAX, "%.*s/peer-%u", ROOT_BYTES_MAX, files->root, peer);
-    snprintf(paths->files, PATH_MAX, "%.*s/files", PATH_MAX - 16, paths->directory);
+    snprintf(paths->files, PATH_MAX, "%.*s/" NODE_FILES_FOLDER, PATH_MAX - 16, paths->directory);
     snprintf(paths->panic, PATH_MAX, "%.*s/panic", PATH_MAX - 16, paths->directory);
     snprintf(paths->failure, PATH_MAX, "%.*s/" NODE_DISK_FOLDER "/%u.end", ROOT_BYTES_MAX,
              files->root, peer);

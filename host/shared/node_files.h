@@ -17,6 +17,7 @@
 
 /* the directory in `root` for Ringside's own files, as of node_disk.h; it is always deleted */
 #define NODE_DISK_FOLDER ".ringside-disks"
+#define NODE_FILES_FOLDER "files" /* in each peer's directory, for the node's own data */
 
 struct node_files {
     char *root; /* absolute path of the directory, or NULL if there are no nodes */
@@ -41,8 +42,14 @@ struct node_failure {
     struct last_words words;
 };
 
+/* An existing directory whose files outlive the cluster. */
+struct node_root {
+    const char *path;
+    int lock_fd; /* the janitor keeps it open, so that no other cluster starts before it is done */
+};
+
 /* Create a directory for each peer in `data`, or in a new temporary directory if `data` is NULL. */
-err_t node_files_open(const char *data, uint32_t peers, struct node_files *files);
+err_t node_files_open(const struct node_root *data, uint32_t peers, struct node_files *files);
 /* Create an empty temporary directory. Unless TMPDIR is set, it is in memory if there is room. */
 err_t node_files_open_in_memory(struct node_files *files);
 /* Return ERR_STORAGE if the nodes' file system is nearly full, or is small and a node has got a
@@ -65,6 +72,8 @@ void node_files_close(struct node_files *files);
 void node_files_clear(const char *directory);
 /* Delete a directory and everything in it. */
 void node_files_delete(const char *directory);
+/* Return true if a directory can be read, and has no entries. */
+bool node_files_is_empty(const char *directory);
 /* Return the total size of the files below a directory, including their names. */
 uint64_t node_files_bytes(const char *directory);
 /* Return true if `path` is `directory` or lies below it. Both must be real paths. */

@@ -60,14 +60,19 @@ static err_t create_directories(const struct data_file *file, const char *path)
 
 /* Lock the file. Retry for up to a second, because the peers of a supervisor that was just killed
  * may still be exiting. */
-static bool lock_file(int fd)
+static err_t lock_file(const struct data_file *file)
 {
     static const struct timespec pause = { 0, 10 * 1000 * 1000 };
-    for (int tries = 0; flock(fd, LOCK_EX | LOCK_NB) != 0; tries++) {
-        if (errno != EWOULDBLOCK || tries == LOCK_TRIES) return false;
+    for (int tries = 0; flock(file->fd, LOCK_EX | LOCK_NB) != 0; tries++) {
+        if (errno != EWOULDBLOCK)
+            return err_set(ERR_STORAGE, "%s: cannot lock the file: %s", file->path,
+                           strerror(errno));
+        if (tries == LOCK_TRIES)
+            return storage_error(file->path, "in use by another process (perhaps paused)");
+
         nanosleep(&pause, NULL);
     }
-    return true;
+    return ERR_OK;
 }
 
 /* Set the file's path, and check its length. The paths of the parent directories are shorter, so
@@ -97,19 +102,19 @@ static err_t open_locked(const struct store_config *config, const char *name, in
         return error == ENOENT ? ERR_EMPTY : ERR_STORAGE;
     }
     struct stat status;
-    err_t err;
+    err_t err = ERR_OK;
     if (fstat(file->fd, &status) != 0) err = storage_error(file->path, strerror(errno));
     else if (!S_ISREG(status.st_mode)) err = storage_error(file->path, "not a regular file");
-    else if (config->read_only || config->ignores_lock || lock_file(file->fd)) {
-        /* from here on, the path is only used in error messages */
-        if (config->directory == NULL)
-            snprintf(file->path, sizeof(file->path), "%s (a temporary file)", name);
-        return ERR_OK;
-    } else if (errno == EWOULDBLOCK)
-        err = storage_error(file->path, "in use by another process (perhaps paused)");
-    else err = err_set(ERR_STORAGE, "%s: cannot lock the file: %s", file->path, strerror(errno));
-    data_file_close(file);
-    return err;
+    else if (!config->read_only && !config->ignores_lock) err = lock_file(file);
+    if (err != ERR_OK) {
+        data_file_close(file);
+        return err;
+    }
+
+    /* from here on, the path is only used in error messages */
+    if (config->directory == NULL)
+        snprintf(file->path, sizeof(file->path), "%s (a temporary file)", name);
+    return ERR_OK;
 }
 
 err_t data_file_open(const struct store_config *config, const char *name, int unnamed_fd,
@@ -127,6 +132,21 @@ err_t data_file_create(const struct store_config *config, const char *name, int 
         err = create_directories(file, config->directory);
     if (err == ERR_OK) err = open_locked(config, name, O_CREAT, file);
     if (err == ERR_OK && config->directory != NULL) err = sync_directory(file, config->directory);
+    if (err != ERR_OK) data_file_close(file);
+    return err;
+}
+
+err_t data_file_lock_directory(const struct store_config *config, struct data_file *file)
+{
+    err_t err = init_file(config, "", -1, file);
+    if (err == ERR_OK) err = create_directories(file, config->directory);
+    if (err != ERR_OK) return err;
+
+    snprintf(file->path, sizeof(file->path), "%s", config->directory);
+    file->fd = open(file->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (file->fd < 0) return storage_error(file->path, strerror(errno));
+
+    err = lock_file(file);
     if (err != ERR_OK) data_file_close(file);
     return err;
 }

@@ -65,6 +65,8 @@ err_t data_file_open(const struct store_config *config, const char *name, int un
  * config->durable is set, their names survive a power failure. */
 err_t data_file_create(const struct store_config *config, const char *name, int unnamed_fd,
                        struct data_file *file);
+/* Create config->directory if it is missing, and lock it as data_file_open locks a file. */
+err_t data_file_lock_directory(const struct store_config *config, struct data_file *file);
 void data_file_close(struct data_file *file);
 /* Set the error context to "PATH: REASON", and return ERR_STORAGE. */
 err_t storage_error(const char *path, const char *reason);

@@ -421,6 +421,11 @@ static void journal_close(void *state)
     free(journal);
 }
 
+static bool has_magic(const struct journal_header *header)
+{
+    return memcmp(header->magic, JOURNAL_MAGIC, sizeof(header->magic)) == 0;
+}
+
 /* Read and check the header page. Return ERR_EMPTY if the file is too short to contain one. */
 static err_t header_read(struct journal *journal)
 {
@@ -433,8 +438,7 @@ static err_t header_read(struct journal *journal)
         storage_error(journal->file.path, "the file is empty, so the peer's log is lost");
         return ERR_EMPTY;
     }
-    if (memcmp(header->magic, JOURNAL_MAGIC, sizeof(header->magic)) != 0)
-        return storage_error(journal->file.path, "not a Ringside log");
+    if (!has_magic(header)) return storage_error(journal->file.path, "not a Ringside log");
     if (header->format != JOURNAL_FORMAT)
         return err_set(ERR_STORAGE, "%s: the file has format %u, but this build reads format %u",
                        journal->file.path, header->format, JOURNAL_FORMAT);
@@ -454,6 +458,7 @@ err_t journal_identify(const struct store_config *config, struct journal_identit
 
     identity->is_used = lseek(journal.file.fd, 0, SEEK_END) > (off_t)JOURNAL_HEADER_BYTES;
     err = header_read(&journal);
+    identity->has_magic = has_magic(&journal.header);
     identity->peer = journal.header.peer;
     identity->peers = journal.header.peers;
     identity->cluster = journal.header.cluster;

@@ -35,6 +35,7 @@ struct journal_identity {
     uint32_t peer, peers;
     uint64_t cluster;
     uint64_t transactions; /* the log has at least so many synced transactions */
+    bool has_magic;        /* the file begins as a log does, even if its header is damaged */
     bool is_used;          /* false if nothing has ever been saved to this log */
 };
 /* Find out which cluster a log belongs to. Return ERR_EMPTY if there is no log, or its creation was

@@ -354,6 +354,7 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     live.loses_writes = !program_has(cluster->config.program.kind, USES_STORE);
     struct execute_target target = { &live, supervisor, &cluster->links, &cluster->rng };
     err_t err = node_restrictions_check(command, status_coverage(cluster), false);
+    if (err == ERR_OK) err = cluster_protect_data(cluster, command);
     if (err != ERR_OK) return err;
 
     struct command_moment moment = command_logger_moment(cluster);

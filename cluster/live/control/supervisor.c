@@ -11,7 +11,6 @@
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -63,23 +62,10 @@ void supervisor_release_signals(void)
     received_signal = 0;
 }
 
-/* Return true if a directory has any entries. `path` may be NULL, and need not exist. */
-static bool has_entries(const char *path)
-{
-    DIR *directory = path != NULL ? opendir(path) : NULL;
-    if (directory == NULL) return false;
-
-    int count = 0;
-    while (readdir(directory) != NULL) count++;
-    closedir(directory);
-    return count > 2; /* "." and ".." */
-}
-
 err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor)
 {
     memset(supervisor, 0, sizeof(*supervisor));
     supervisor->config = *config;
-    supervisor->has_old_data = has_entries(config->cluster.data_dir);
     supervisor->history.has_numeric_keys =
         !program_has(config->cluster.program.kind, SERVES_SESSIONS);
     err_t err = open_signal_fd();
@@ -90,6 +76,8 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
         if (supervisor->control != NULL) control_server_close(supervisor->control);
         return err;
     }
+    supervisor->has_old_data = supervisor->cluster->directory.found.has_data;
+    supervisor->history.has_old_values = supervisor->has_old_data;
     command_logger_begin(supervisor->cluster, config->options);
 
     struct trace_monitor_config monitor = { .log = config->log,

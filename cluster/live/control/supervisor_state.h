@@ -53,7 +53,7 @@ struct supervisor {
     struct history_file history;
     struct live_record clients; /* follows the operations that the supervisor submits */
     uint32_t operation_count;   /* number of operations that the supervisor has submitted */
-    bool has_old_data;          /* the data directory has files of an earlier run */
+    bool has_old_data;          /* the data directory has data of an earlier run */
     struct live_check *check;   /* NULL unless config.is_watched */
     /* The first crash or invalid report; its reason is VIOLATION_NONE if there has been none. */
     struct node_failure peer_failure;

@@ -73,7 +73,8 @@ static int write_history(void *context)
                              : err_set(ERR_SYSTEM, "fdopen: %s", strerror(errno));
     if (err == ERR_OK) err = history_file_read_others(job->history_file, &history);
     uint64_t lost_until_ns = load_lost_until_ns(job->load);
-    if (lost_until_ns != 0) history_keep_tail(&history, lost_until_ns);
+    bool lacks_start = lost_until_ns != 0 || job->history_file->has_old_values;
+    if (lacks_start) history_keep_tail(&history, lost_until_ns);
 
     for (size_t i = 0; err == ERR_OK && i < history.count; i++)
         err = history_write(file, &history.operations[i]);

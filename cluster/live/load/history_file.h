@@ -20,6 +20,7 @@ struct history_file {         /* initialize with zeros */
      * wrong. */
     struct history others;
     bool has_numeric_keys; /* load clients use the keys 1, 2, ... instead of k1, k2, ... */
+    bool has_old_values;   /* the keys may have values from an earlier run */
     /* true while a plan runs: record all keys, with no limit on the number of operations */
     bool records_all_keys;
     bool is_incomplete; /* some operations were not recorded, because there were too many */

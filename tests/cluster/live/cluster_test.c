@@ -497,13 +497,13 @@ static void data_for_another_size_is_refused(void **unused)
     char line[512];
     ringside_up(&cluster, 3, three);
     put_some(&cluster);
-    snprintf(line, sizeof(line),
-             "ringside up: %s/cluster: in use by another process (perhaps paused)\n", data);
+    snprintf(line, sizeof(line), "ringside up: %s: in use by another process (perhaps paused)\n",
+             data);
     refused(again, line);
     assert_int_equal(ringside_down(&cluster), 0);
     snprintf(line, sizeof(line),
-             "ringside up: peer 1: %s/peer-1 belongs to a cluster of 3 peers, but this one "
-             "has 5\n",
+             "ringside up: %s belongs to a cluster of 3 peers, but this one has 5; use that size, "
+             "or another directory\n",
              data);
     refused(five, line);
     /* `up` has not created directories for peers 4 and 5 */
