@@ -109,6 +109,18 @@ static void print_zeros(struct plan_generator *plan)
     emit(plan, "cas %u 1 0 expect any result\nget %u expect any result", key, key);
 }
 
+/* A follower may forward a write, whose late copy must not overwrite the next one. A load rarely
+ * shows that: its clients find the leader, and its next write soon hides the stale value. */
+static void print_forwarded_writes(struct plan_generator *plan)
+{
+    uint32_t key = generator_new_key(plan);
+    plan->target = has(plan, ROLES) ? "follower" : "random";
+
+    emit(plan, "dup {30..60}%% old on all");
+    emit(plan, "put %u 1 on @ expect any result\nput %u 2 on @ expect any result", key, key);
+    emit(plan, "repeat 20\nwait 50ms\nget %u expect any result\nend\nheal", key);
+}
+
 void generator_print_prelude(struct plan_generator *plan, enum prelude prelude,
                              const struct node_traits *node)
 {
@@ -117,9 +129,10 @@ void generator_print_prelude(struct plan_generator *plan, enum prelude prelude,
     else if (suits_all && prelude == FIRST_ENTRY_CONFLICT) print_first_entry_conflict(plan);
     else print_quiet_stretch(plan, node);
 
-    /* Ringside's Raft has no numbers, and the tests of `grade` must not change */
-    bool has_numbers = !program_has(plan->kind, SERVES_SESSIONS);
-    if (has(plan, CLIENTS) && has_numbers && !plan->is_graded) print_zeros(plan);
+    /* Ringside's Raft has no numbers, and forwards no requests */
+    bool has_own_service = has(plan, CLIENTS) && !program_has(plan->kind, SERVES_SESSIONS);
+    if (has_own_service) print_zeros(plan);
+    if (has_own_service && has(plan, TWO_VOTERS | OLD_MESSAGES)) print_forwarded_writes(plan);
 
     if (has(plan, CLIENTS | RETRIES | DISORDER)) {
         print_late_cas(plan, false);

@@ -87,11 +87,23 @@ static void seeds_find_a_store_that_takes_zero_for_absent(void **state)
     assert_contains(output.out, "returned no value after put");
 }
 
+static void seeds_find_a_forwarded_write_that_runs_twice(void **state)
+{
+    UNUSED(state);
+    const char *correct = ANSWERS "forwards", *wrong = ANSWERS "forwards forgets-requests";
+    assert_int_equal(RUN("sim", "--node", correct, "--seeds=1..20").code, EXIT_OK);
+
+    struct output output = RUN("sim", "--node", wrong, "--seeds=1..20", "--no-shrink");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, " is in entries ");
+}
+
 int main(void)
 {
     GROUP_ROWS_WITH(rows, name, plan_has_verdict, sandbox_setup, sandbox_teardown_failed);
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(seeds_find_a_store_that_takes_zero_for_absent),
+        IN_SANDBOX_FAILED(seeds_find_a_forwarded_write_that_runs_twice),
     };
     GROUP_TESTS(tests);
 
