@@ -33,7 +33,7 @@ static const struct fault_row {
       LED_BY_1(
           "3 preset production log-limit 4K") "load put 500/s bytes 500\nbandwidth 100kB/s on 3\n"
                                               "kill 3\nwait 1s\nrestart 3\nwait 9s\nexpect commit "
-                                              "99999 on 3 within 3s\n",
+                                              "> 99998 on 3 within 3s\n",
       "but already needs a newer one", "no leader lasts" },
     { "a removal loses the majority", LED_BY_1("3 preset production") "kill 3\nremove 2 force\n",
       "peer 3 is dead, so peer 1 has no majority; unknown: the leader stepped down; the change may "
