@@ -237,8 +237,9 @@ static void check_after_turn(void *context)
     bool must_last = step->for_ns > 0;
     run->is_decided = check(run, step, must_last) == (must_last ? TRUTH_UNMET : TRUTH_MET);
 
-    /* The line after a comparison sees the state that has met it. Other expectations keep the
-     * timing that existing plans rely on. */
+    /* The line after a comparison sees the state that has met it. Other expectations end at the
+     * next poll, as in real time. Otherwise, `wait leader` would always end before the minority has
+     * heard of that leader. */
     bool is_comparison = step->expect == EXPECT_COMPARISON;
     run->backend->watch->is_decided = run->is_decided && is_comparison && !must_last;
 }
