@@ -336,6 +336,7 @@ lint: tidy $(OBJECTS) $(OUT)/ctl/main.o
 	@printf '%s\n' $(SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
+	@scripts/lint_new.sh $(LINT_FLAGS)
 
 format:
 	@clang-format -i $(CODE) $(SCRIPTS)

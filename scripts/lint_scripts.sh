@@ -3,19 +3,12 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# Print the files with a suffix, or whose first line names an interpreter.
-files_in() {
-    local suffix=$1 interpreter=$2
-    find .ci ctl/completion examples host scripts tests -type f \( -name "*.$suffix" -o \
-        -executable -exec awk "{ exit !/^#!.*$interpreter/ }" {} \; \) -print
-}
-
 # Below the level of warnings, shellcheck objects to each list of words in a variable, but sh has no arrays.
-files_in '*sh' sh | grep -vE '\.(zsh|fish)$' | xargs shellcheck --external-sources --severity=warning
+scripts/files_in.sh '*sh' sh | grep -vE '\.(zsh|fish)$' | xargs shellcheck --external-sources --severity=warning
 # Users copy these, and run them in folders with any name.
 shellcheck examples/campaign/*.sh scripts/dist.sh
 
-files_in py python | xargs pyflakes3
+scripts/files_in.sh py python | xargs pyflakes3
 
 # The Go programs in tests/ are exempt, because many have races and copied locks on purpose.
 export CGO_ENABLED=0

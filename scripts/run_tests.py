@@ -29,7 +29,7 @@ LEFT_OUT = re.compile(r"# medium tests left out: (\d+)")  # written by tests/har
 SIZES = re.compile(r"# sizes:((?: [A-Z_]+)*)")  # also written by tests/harness/group.c
 TAIL_LINES = 60
 
-SOURCES = "tests/host/*.sh", "tests/shm/*.sh", "tests/**/*_test.c"
+SOURCES = "tests/host/*.sh", "tests/shm/*.sh", "tests/tools/*.sh", "tests/**/*_test.c"
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 STRING_OR_COMMENT = re.compile(rf"({STRING}|'\"')|/\*.*?\*/|//[^\n]*", re.DOTALL)
 DECLARATION = re.compile(rf'(?:TESTS|ROWS)_IN\(([^,]+),((?:{STRING}|[^;"])*)\);')
