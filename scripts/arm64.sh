@@ -12,7 +12,7 @@ tests=$(for source in tests/node/*_test.c tests/node/core/*_test.c tests/node/ne
 make -s BUILD=build/arm64 VARIANT=release CC=$target-gcc AR=$target-ar PKG_CONFIG=$target-pkg-config all $tests
 scripts/run_tests.py --jobs "$(nproc)" --emulator qemu-aarch64 $tests
 
-hash_of_seeds() { "$@" sim --seeds 1..100 | grep ' hash:'; }
+hash_of_seeds() { "$@" sim --seeds 1..100 --tap | grep ' hash:'; }
 expected=$(hash_of_seeds "$native")
 emulated=$(hash_of_seeds qemu-aarch64 $out/ringside)
 printf 'native%s\narm64 %s\n' "$expected" "$emulated"
