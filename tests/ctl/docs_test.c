@@ -308,6 +308,7 @@ static void named_paths_exist(void **state)
         system("folders='base shm node host check fault cluster replay viz ctl tests' &&"
                " paths=$(grep -rIhoP --exclude=CHANGELOG.md --exclude-dir=compatibility"
                " --exclude=go_build.sh" /* makes a Go module named node */
+               " --exclude=lint.sh"     /* plants files in a tree of its own */
                "  \"(?<![\\w./}-])($(echo $folders | tr ' ' '|'))/[a-z0-9_/*-]*\""
                "'(/|[.](c|h|js|plan|py|sed|sh|txt))(?![\\w*$%{<-])'"
                "  $folders docs examples plans scripts .ci Makefile *.md | sort -u) &&"
