@@ -144,10 +144,14 @@ err_t peer_stores_open(struct peer_stores *stores, const struct cluster_size *si
     stores->live_marks = shared;
     for (uint32_t id = 1; id <= PEER_MAX; id++) stores->peer[id].mark = &stores->live_marks[id];
 
-    if (!directory->found.has_data) return create_all(stores); /* no peer can forget (PS1) */
+    if (directory->found.has_data) {
+        adopt_all(stores, &directory->found);
+        return ERR_OK;
+    }
 
-    adopt_all(stores, &directory->found);
-    return ERR_OK;
+    /* A used log without marks is refused, so they must exist before a peer can write. */
+    err_t err = create_all(stores);
+    return err == ERR_OK ? write_marks(stores, stores->peers) : err;
 }
 
 err_t peer_stores_add(struct peer_stores *stores, bool is_new)

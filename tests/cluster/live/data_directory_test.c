@@ -292,6 +292,25 @@ static void copy_from_the_last_run_is_outdated(void **state)
     stop();
 }
 
+/* The supervisor can be killed between this moment and the start of the last peer. */
+static void new_directory_has_its_marks_before_a_peer_starts(void **state)
+{
+    UNUSED(state);
+    static struct data_directory directory;
+    static struct peer_stores stores;
+    struct cluster_size size = { .peers = 3 };
+    struct data_request request = { sandbox_path("d"), OWNER_OWN_RAFT, false };
+    assert_int_equal(data_directory_open(&directory, &request, &size), ERR_OK);
+    assert_int_equal(peer_stores_open(&stores, &size, &directory, NULL, true), ERR_OK);
+
+    struct data_marks marks = { 0 };
+    assert_int_equal(data_marks_read(&directory.marks, &marks), ERR_OK);
+    assert_int_equal(marks.peers, 3);
+
+    peer_stores_close(&stores);
+    data_directory_close(&directory);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -299,6 +318,7 @@ int main(void)
         IN_SANDBOX(node_sample_keeps_its_size_and_value),
         IN_SANDBOX(nodes_keep_their_size_voters_and_lock),
         IN_SANDBOX(later_format_is_not_taken_for_damage),
+        IN_SANDBOX(new_directory_has_its_marks_before_a_peer_starts),
         IN_SANDBOX(unknown_lmdb_is_refused),
         IN_SANDBOX(history_begins_when_a_value_is_known),
     };
