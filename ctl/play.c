@@ -98,7 +98,8 @@ const struct syntax play_syntax = {
     "Open a recording in the dashboard. Space plays the recording, + and - change the speed, and ? "
     "shows all keys.\v"
     "To save a recording, press R in the dashboard, or use the --record option of up, run and sim. "
-    "A plan that fails also leaves a recording.",
+    "A plan that fails also leaves a recording. FILE can be from any version since 1.0, and have "
+    "up to 64 GiB.",
     1,
     2,
     .examples = { "ringside play run.rec --at 1.5s", "ringside play run.rec --html run.html",

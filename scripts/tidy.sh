@@ -39,7 +39,7 @@ may_include check           'base/|check/'
 may_include fault           'base/|check/|fault/'
 may_include cluster/sim     'base/|node/|host/|check/|fault/|cluster/sim/'
 may_include replay          'base/|shm/|check/|fault/|replay/'
-may_include replay/record   'base/|shm/|check/|fault/|replay/record/'
+may_include replay/record   'base/|shm/|check/|fault/|replay/(record|format|migration)/'
 may_include replay/model    'base/|shm/|check/|fault/|replay/(record|model)/'
 may_include viz             'base/|shm/|check/|fault/|replay/|viz/'
 may_include viz/model       'base/|shm/|check/|fault/|replay/(record|model)/|viz/model/'
@@ -47,6 +47,8 @@ may_include viz/paint       'base/|fault/|replay/|viz/(model|view|paint)/'
 # A verdict never depends on the dashboard: the code that runs tests needs viz/ only to export pictures and pages.
 may_include 'ctl/runner ctl/modes ctl/grade' 'base/|shm/|node/|host/|check/|fault/|cluster/|replay/|viz/export/|ctl/'
 grep -rnE '^#include "node/bugs/' node host | grep -v '^node/bugs/' | sed 's|^|a peer knows no bugs: |' >>"$found"
+grep -nE '^#include "replay/migration/' $files | grep -vE '^(tests/|replay/migration/|replay/record/recording_load\.c)' |
+    sed 's|^|only the loader knows that there are older formats: |' >>"$found"
 # Modules must not include each other in a cycle. A header named *_internal.h belongs to its module. tests/
 # and the files of node/core, which call each other, are not checked.
 grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |

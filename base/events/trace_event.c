@@ -26,7 +26,9 @@ const struct trace_row *trace_row(uint32_t kind)
     [number] = { #name, TOPIC_##topic, WEIGHT_##weight, MERGE_##merging, traits },
     static const struct trace_row rows[] = { TRACE_LIST(TRACE_ROW) };
 #undef TRACE_ROW
-    static const struct trace_row unknown = { .name = "?", .topic = TOPIC_COUNT };
+    static const struct trace_row unknown = { .name = "?",
+                                              .topic = TOPIC_COUNT,
+                                              .traits = IS_HIDDEN };
     return kind < COUNT(rows) ? &rows[kind] : &unknown;
 }
 

@@ -141,6 +141,9 @@ enum failure_subject {
       MAY_DIFFER, NONE)                                                                            \
     X(DATA_RACE, 44, "data-race", NULL, "data race",                                               \
       "two goroutines use the same memory without synchronization, and one of them writes",        \
+      MAY_DIFFER, NONE)                                                                            \
+    X(UNKNOWN, 45, "unknown-failure", NULL, "unknown failure",                                     \
+      "a recording from a later version has a failure that this version does not know",            \
       MAY_DIFFER, NONE)
 #define FAILURE_ENUM(name, number, ...) FAILURE_##name = (number),
 enum failure_kind {

@@ -165,7 +165,8 @@
     X(OWN_STATE_DIFFERS, 152, STATE_MACHINE_SAFETY, USUAL)                                         \
     X(VOTERS_DIFFER, 153, CONFIGURATION, USUAL)                                                    \
     X(PEER_DIED, 154, UNMET_EXPECTATION, USUAL)                                                    \
-    X(REPORTS_LATE, 155, PROTOCOL_ERROR, USUAL)
+    X(REPORTS_LATE, 155, PROTOCOL_ERROR, USUAL)                                                    \
+    X(FROM_LATER_VERSION, 156, UNKNOWN, USUAL)
 #define VIOLATION_ENUM(name, number, ...) VIOLATION_##name = (number),
 enum violation_reason {
     VIOLATION_NONE = 0,

@@ -342,6 +342,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
         "peer {peer} has sent a message of term {term} before it reported that term, so the "
         "reports cannot show whether there was a majority; store and report each change before "
         "the messages that rely on it",
+    [VIOLATION_FROM_LATER_VERSION] = "the run failed, but only a later Ringside can say how",
 };
 
 const char *violation_words(enum violation_reason reason)

@@ -429,7 +429,7 @@ const struct option_row dashboard_live_option_rows[] = {
       "keep the last N minutes so that you can go back in time, 1 to 1440 (default: 10)",
       SETS_NUMBER(dashboard_options, recording_minutes, 1, 1440) },
     { "record-mib", 0, "M", "memory limit for the recording in MiB, 1 to 65536 (default: 64)",
-      SETS_NUMBER(dashboard_options, recording_mib, 1, 65536) },
+      SETS_NUMBER(dashboard_options, recording_mib, 1, RECORDING_MIB_MAX) },
     { 0 },
 };
 

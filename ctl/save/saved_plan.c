@@ -66,6 +66,8 @@ static void list_omissions(const struct recording *recording, const struct plan 
     const struct recording_header *header = recording_get_header(recording);
     add_caveat(saved, header->is_log_full,
                "the last commands are missing, because there were too many");
+    add_caveat(saved, header->is_log_rebuilt,
+               "the commands were rebuilt from events, so some may be missing");
     add_caveat(saved, recording_missing_ns(recording) > 0, "the recording has lost its beginning");
     add_caveat(saved, commands->given == NULL && starts_with_data(recording),
                "the peers had data from an earlier run, but the plan starts without");

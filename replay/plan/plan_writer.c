@@ -128,6 +128,9 @@ static void find_elections(struct writer *writer, const struct recording *record
 
 static void find_outcomes(struct writer *writer, const struct recording *recording)
 {
+    /* only a complete log has all operations, so that their numbers match those of the events */
+    if (recording_get_header(recording)->is_log_rebuilt) return;
+
     size_t count;
     struct recorded_operation *list = client_operations_list(recording, &count);
 

@@ -172,6 +172,12 @@ void recording_free(struct recording *recording)
     free(recording);
 }
 
+const enum section_kind reproducer_sections[REPRODUCER_PART_COUNT] = {
+    [REPRODUCER_COMMAND] = SECTION_COMMAND, [REPRODUCER_FILE_NAME] = SECTION_FILE_NAME,
+    [REPRODUCER_PLAN] = SECTION_PLAN,       [REPRODUCER_LOG] = SECTION_LOG,
+    [REPRODUCER_OPTIONS] = SECTION_OPTIONS,
+};
+
 void recording_set_reproducer(struct recording *recording, enum reproducer_part part,
                               const char *text, size_t length)
 {
@@ -237,6 +243,13 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
 void recording_set_harm_file(struct recording *recording, const char *name)
 {
     snprintf(recording->header.harm_file, sizeof(recording->header.harm_file), "%s", name);
+}
+
+bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1])
+{
+    snprintf(name, NAME_MAX + 1, "%.*s", NAME_MAX, recording->header.harm_file);
+    /* an untrusted recording must not name other directories */
+    return name[0] != '\0' && basename(name) == name;
 }
 
 void recording_set_verdict(struct recording *recording, const struct cluster_page *page)

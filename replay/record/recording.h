@@ -10,8 +10,9 @@
  * block needs no earlier one, the oldest can be dropped. If a reader has missed events of a busy
  * cluster, a new keyframe makes the state right again.
  *
- * Owns   the events, the keyframes, the limits for memory and time, and the file format.
- * Leaves the effect of events to replay/record/apply_event.h, and navigation to viz/view/past.h.
+ * Owns   the events, the keyframes, and the limits for memory and time.
+ * Leaves the effect of events to replay/record/apply_event.h, navigation to viz/view/past.h, and
+ *        the layout of files to replay/format/recording_format.h.
  * Always (RC1) memory is bounded: the oldest block is dropped first
  *        (RC2) what is shown at an event depends only on the recording and the event
  *        (RC3) a file is checked before it is used. A truncated file is shown up to where it ends
@@ -28,6 +29,7 @@
 
 #define RECORDING_MINUTES 10u
 #define RECORDING_MIB 64u
+#define RECORDING_MIB_MAX 65536u /* the highest limit for memory, and so the largest file */
 
 /* A file may contain any bytes, so the flags are not bools. Each is true if it is not 0. */
 struct recording_header {
@@ -35,6 +37,7 @@ struct recording_header {
     uint32_t program; /* enum program_kind */
     uint8_t is_simulated;
     uint8_t is_log_full, lacks_roles; /* as in the command log (shm/command_log.h) */
+    uint8_t is_log_rebuilt;           /* that log was made from events, and may lack commands */
     uint8_t has_unchecked_reads;      /* the check of a live cluster's answers had not kept up */
     uint8_t has_unchecked_events;     /* its safety checker had missed events */
     uint64_t seed;
@@ -57,11 +60,11 @@ enum event_search {
 };
 /* The texts that tell how to repeat a run. */
 enum reproducer_part {
-    REPRODUCER_COMMAND = 0,   /* for a shell */
-    REPRODUCER_FILE_NAME = 1, /* of the plan that the command runs */
-    REPRODUCER_PLAN = 2,      /* the contents of that file */
-    REPRODUCER_LOG = 3,       /* the text of a live cluster's command log (shm/command_log.h) */
-    REPRODUCER_OPTIONS = 4,   /* that log's options */
+    REPRODUCER_COMMAND,   /* for a shell */
+    REPRODUCER_FILE_NAME, /* of the plan that the command runs */
+    REPRODUCER_PLAN,      /* the contents of that file */
+    REPRODUCER_LOG,       /* the text of a live cluster's command log (shm/command_log.h) */
+    REPRODUCER_OPTIONS,   /* that log's options */
     REPRODUCER_PART_COUNT
 };
 struct recording;
@@ -172,7 +175,8 @@ bool recording_write(const struct recording *recording, FILE *file);
 /* Write the recording to a file at `path` (RC4). On ERR_SYSTEM, err_context() gives the reason. */
 err_t recording_save(const struct recording *recording, const char *path);
 /* Load a recording from a file. Return ERR_SYSTEM if the file cannot be read, ERR_INPUT if it is
- * not a recording, ERR_VERSION if it has another format, or ERR_CORRUPT if it is damaged. If
+ * not a recording, ERR_VERSION if its format is unknown, ERR_TOO_LARGE if it is above
+ * RECORDING_MIB_MAX, or ERR_CORRUPT if it is damaged. Nothing is read beyond the first error. If
  * the file is only truncated, load what is there and set *is_truncated. */
 err_t recording_load(const char *path, struct recording **recording, bool *is_truncated);
 /* Load a recording from memory. Return the same errors as recording_load. */

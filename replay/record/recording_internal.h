@@ -1,41 +1,11 @@
-/* replay/record/recording_internal.h - data structures that replay/record/recording.c and
- * replay/record/recording_file.c share. No other file includes this header. */
+/* replay/record/recording_internal.h - data structures that recording.c, recording_load.c and
+ * recording_save.c share. No other file includes this header. */
 #ifndef REPLAY_RECORD_RECORDING_INTERNAL_H
 #define REPLAY_RECORD_RECORDING_INTERNAL_H
 
+#include "replay/format/recording_format.h"
+#include "replay/record/keyframe.h"
 #include "replay/record/recording.h"
-
-/* The state of the whole cluster at one point in a recording, followed in memory by its peers,
- * messages in flight and used links. */
-struct keyframe {
-    uint64_t bytes;
-    uint64_t cluster_ns, last_leader_ns, rate_ppm, violations;
-    uint32_t slots, links, transits;
-    /* 1 if events are missing before this keyframe; the keyframe still reflects their effects */
-    uint32_t gap;
-};
-struct keyframe_link {
-    uint32_t from, to;
-    struct model_link link;
-};
-
-static inline size_t keyframe_bytes(uint32_t peers, uint32_t links, uint32_t transits)
-{
-    return sizeof(struct keyframe) + peers * sizeof(struct model_peer) +
-           transits * sizeof(struct transit) + links * sizeof(struct keyframe_link);
-}
-static inline struct model_peer *keyframe_peers(struct keyframe *keyframe)
-{
-    return (struct model_peer *)(keyframe + 1);
-}
-static inline struct transit *keyframe_transits(struct keyframe *keyframe)
-{
-    return (struct transit *)(keyframe_peers(keyframe) + keyframe->slots);
-}
-static inline struct keyframe_link *keyframe_links(struct keyframe *keyframe)
-{
-    return (struct keyframe_link *)(keyframe_transits(keyframe) + keyframe->transits);
-}
 
 struct block {
     uint64_t first;   /* number of the block's first event */
@@ -70,6 +40,9 @@ struct recording {
     uint32_t page_count;
     char *reproducer[REPRODUCER_PART_COUNT]; /* NUL-terminated, or NULL */
 };
+
+/* The section of a file that has each part. */
+extern const enum section_kind reproducer_sections[REPRODUCER_PART_COUNT];
 
 /* Start a block with a saved keyframe and take ownership of the keyframe. At least one event must
  * follow. */

@@ -64,7 +64,8 @@
     X(SIMULATOR_CRASHED, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                          \
     X(SIMULATOR_HUNG, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                             \
     X(TEST_FAILED, PLAN, 0, UNKNOWN, NULL)                                                         \
-    X(DATA_RACE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)
+    X(DATA_RACE, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                                  \
+    X(UNKNOWN, CHECK, 0, UNKNOWN, NULL)
 
 #define DEFINE_OUTLINE(failure, kind, additions, mistake, risk)                                    \
     static const struct chain_outline outline_of_##failure = { CHAIN_OF_##kind, additions,         \

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """recorded_numbers.py LIST - check that each number in a recording still has its meaning.
 
-LIST has a line for each value of a recorded enum, and one for the place of each name in a trace event's 40 bytes of
-data. With REWRITE=1, this program adds new lines to LIST, but it never changes or removes one. Run it in the root of
-the source tree.
+LIST has a line for each value of a recorded enum, for the offset of each field of a record, and for the place of each
+name in a trace event's 40 bytes of data. With REWRITE=1, this program adds new lines to LIST, but it never changes or
+removes one. Run it in the root of the source tree.
 """
 import os
 import re
@@ -14,16 +14,23 @@ import tempfile
 ENUMS = ["answer_kind", "change_kind", "change_outcome", "clock_verdict", "commit_flag", "configuration_source",
          "crash_point", "disk_gap", "disk_work", "entry_fate", "failure_kind", "failure_subject", "loss_cause",
          "manual_action", "message_kind", "node_problem", "operation_kind", "pre_vote_decision", "preview_kind",
-         "program_kind", "proposal_kind", "quote_kind", "read_basis", "read_mode", "reproducer_part", "role", "rpc",
+         "program_kind", "proposal_kind", "quote_kind", "read_basis", "read_mode", "record_kind", "role", "rpc",
          "rpc_part", "section_kind", "state_member", "step_change_kind", "trace_kind", "unreliable_mode", "verb",
          "violation_reason"]
 # These constants end an enum. They are not stored, and they grow with it.
 COUNT = re.compile(r".*_COUNT|GAP_NONE|LOSS_CAUSES")
 EVENT_DATA = "event_data"
-HEADERS = ["replay/record/recording_format.h", "replay/record/entry_texts.h", "fault/command.h",
-           "base/events/operation_event.h", "base/events/step_event.h"]
-INCLUDES = "".join(f'#include "{header}"\n' for header in HEADERS)
+SOURCES = ["replay/format/record_tables.c", "fault/command.h", "base/events/operation_event.h",
+           "base/events/step_event.h"]
+INCLUDES = "".join(f'#include "{header}"\n' for header in SOURCES)
 COMPILER = ["cc", "-std=gnu11", "-D_GNU_SOURCE", "-I.", "-x", "c", "-"]
+# The name of a field includes its width. FIRST_BYTES is the size that its record has had from the start.
+PRINT_FIELDS = r"""
+for (const struct record_table *table = record_tables; table < record_tables + RECORD_KIND_COUNT; table++) {
+    printf("%s_record %u FIRST_BYTES\n", table->name, table->first_bytes);
+    for (const struct record_field *field = table->fields; field < table->fields + table->field_count; field++)
+        printf("%s_record %u %s:%u\n", table->name, field->file.offset, field->name, field->file.bytes);
+}"""
 
 
 def body_of(source, definition):
@@ -52,10 +59,30 @@ def members_of(source, struct):
     return re.findall(r"(\w+)\s*(?:\[[^]]*\])?\s*[,;]", body_of(source, f"struct {struct}"))
 
 
-def find_expressions():
+def paths_in(source, struct):
+    """Yield the path to each member of a struct and of the structs in it, such as "page.term"."""
+    if struct == "trace_event":  # its size is asserted, and its unions are stored as one field
+        yield "time_ns"
+        return
+
+    body = re.sub(r"\{.*?\}|\[.*?\]", "", body_of(source, f"struct {struct}"), flags=re.DOTALL)
+    for declaration in body.split(";"):
+        inner = re.match(r"\s*struct (\w+)", declaration)
+        for name in re.findall(r"(\w+)\s*(?:,|$)", declaration):
+            yield from [f"{name}.{path}" for path in paths_in(source, inner[1])] if inner else [name]
+
+
+def find_unrecorded(source, numbers):
+    """A member without a field would be shown in a live cluster, but be 0 in its recording."""
+    recorded = {(group, name.partition(":")[0]) for group, name in numbers}
+    for table, struct in re.findall(r'"(\w+)", sizeof\(struct (\w+)\)', source):
+        for path in paths_in(source, struct):
+            if (f"{table}_record", path) not in recorded:
+                yield f"add FIELD({path}, ...) to the end of {table}_fields in {SOURCES[0]}"
+
+
+def find_expressions(source):
     """Return the C expression for each (group, name)."""
-    source = subprocess.run(COMPILER + ["-E", "-P"], input=INCLUDES, text=True, stdout=subprocess.PIPE,
-                            check=True).stdout
     expressions = {(enum, name): name for enum in ENUMS for name in constants_of(source, enum)}
 
     members = members_of(source, "trace_event")
@@ -65,20 +92,24 @@ def find_expressions():
     return expressions
 
 
+def parse(lines):
+    rows = [line.split(maxsplit=2) for line in lines if not line.startswith("#")]
+    return {(group, "".join(name.split())): int(number) for group, number, name in rows}
+
+
 def evaluate(expressions):
-    calls = "".join(f'printf("%ld\\n", (long)({expression}));\n' for expression in expressions.values())
+    calls = "".join(f'printf("{group} %ld {name}\\n", (long)({expression}));\n'
+                    for (group, name), expression in expressions.items())
+    source = f"{INCLUDES}int main(void) {{ {calls} {PRINT_FIELDS} }}"
     with tempfile.TemporaryDirectory() as folder:
         program = os.path.join(folder, "numbers")
-        subprocess.run(COMPILER + ["-o", program], input=f"{INCLUDES}int main(void) {{ {calls} }}", text=True,
-                       check=True)
-        output = subprocess.run([program], text=True, stdout=subprocess.PIPE, check=True).stdout
-    return dict(zip(expressions, map(int, output.split())))
+        subprocess.run(COMPILER + ["-o", program], input=source, text=True, check=True)
+        return parse(subprocess.run([program], text=True, stdout=subprocess.PIPE, check=True).stdout.splitlines())
 
 
 def read_list(path):
     with open(path) as file:
-        rows = [line.split() for line in file if not line.startswith("#")]
-    return {(group, name): int(number) for group, number, name in rows}
+        return parse(file)
 
 
 def write_list(path, numbers):
@@ -99,19 +130,23 @@ def find_problems(numbers, counts, listed):
     owners = {}
     for (group, name), number in {**listed, **numbers}.items():
         owner = owners.setdefault((group, number), name)
-        if owner != name and group != EVENT_DATA:
+        if owner != name and group != EVENT_DATA and "FIRST_BYTES" not in (owner, name):
             yield f"{name} reuses the number {number} of {owner}"
+        if (group, name) not in listed and number < listed.get((group, "FIRST_BYTES"), 0):
+            yield f"{name} is at {number}, where old recordings may have garbage"
         if number >= counts.get(group, number + 1):
             yield f"{name} is {number}, but enum {group} has only {counts[group]} values"
 
 
 def main(path):
-    values = evaluate(find_expressions())
+    source = subprocess.run(COMPILER + ["-E", "-P"], input=INCLUDES, text=True, stdout=subprocess.PIPE,
+                            check=True).stdout
+    values = evaluate(find_expressions(source))
     numbers = {key: value for key, value in values.items() if not COUNT.fullmatch(key[1])}
     counts = {group: value for (group, name), value in values.items() if COUNT.fullmatch(name)}
     listed = read_list(path)
 
-    problems = list(find_problems(numbers, counts, listed))
+    problems = [*find_problems(numbers, counts, listed), *find_unrecorded(source, numbers)]
     if problems:
         sys.exit("\n".join(problems))
 

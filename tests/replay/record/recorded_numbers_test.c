@@ -16,6 +16,7 @@ static void numbers_keep_their_meanings(void **state)
 }
 
 #define REASONS "base/results/violation_reason.h"
+#define TABLES "replay/format/record_tables.c"
 #define EVENTS "base/events/trace_event.h"
 
 /* In a script, NEXT stands for the next unused number of a reason. */
@@ -34,6 +35,14 @@ static const struct edit {
       "ANSWER_NEW must state its number" },
     { "field in another word of an event is refused", EVENTS,
       "s/uint64_t pid, /uint64_t /; s/uint64_t d;/& uint64_t pid;/", "pid is 32" },
+    { "swapped fields are refused", TABLES,
+      "s/(page.term, 40/(page.term, 48/; s/(page.voted_for, 48/(page.voted_for, 40/",
+      "page.term:8 is 48" },
+    { "field in a gap is refused", TABLES, "s/FIELD(is_copy, 112, 1),/& FIELD(sent.kind, 113, 2),/",
+      "garbage" },
+    { "retired field is accepted", TABLES, "s/FIELD(age_ns,/RETIRED(age_ns,/", NULL },
+    { "member without a field is refused", "shm/status_page.h",
+      "s/next_index, match_index/&, added/", "FIELD(page.followers.added" },
     { "new first row is accepted", REASONS, "s/X(TWO_WINNERS, /X(NEW, NEXT, CRASH, USUAL) &/",
       NULL },
     { "new name for a word of an event is accepted", EVENTS, "s/uint64_t d;/& uint64_t new_one;/",
@@ -49,7 +58,8 @@ static void edit_is_judged(void **state)
     setenv("SCRIPT", edit->sed_script, 1);
     assert_int_equal(
         system("find base check fault node replay shm tests/replay/record "
-               "-name '*.h' -o -name 'recorded_numbers.*' | xargs cp --parents -t \"$COPY\" && "
+               "-name '*.h' -o -name 'recorded_numbers.*' -o -name record_tables.c | "
+               "xargs cp --parents -t \"$COPY\" && "
                "next=$(grep -c ^violation_reason tests/replay/record/recorded_numbers.txt) && "
                "sed -i \"$SCRIPT; s/, NEXT\\b/, $next/\" \"$COPY/$FILE\" && "
                "! cmp -s $FILE \"$COPY/$FILE\""),
