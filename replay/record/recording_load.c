@@ -27,7 +27,6 @@ struct loader {
 
     struct recording *recording;
     struct keyframe *keyframe; /* it becomes a block when its first events arrive */
-    struct trace_event events[BLOCK_EVENTS];
 };
 
 /* Return false if the file ends first. */
@@ -185,8 +184,11 @@ static bool read_events(struct loader *loader, size_t size)
     if (loader->keyframe != NULL) recording_restore_keyframe(loader->recording, loader->keyframe);
     loader->keyframe = NULL;
 
-    decode(loader, RECORD_EVENT, loader->contents, count, loader->events);
-    return recording_restore_events(loader->recording, loader->events, (uint32_t)count);
+    struct trace_event *events = xmalloc(count * sizeof(*events));
+    decode(loader, RECORD_EVENT, loader->contents, count, events);
+    bool fits = recording_restore_events(loader->recording, events, (uint32_t)count);
+    free(events);
+    return fits;
 }
 
 static bool read_texts(struct loader *loader, size_t size)
@@ -313,9 +315,6 @@ err_t recording_load(const char *path, struct recording **recording, bool *is_tr
 
     struct stat status;
     uint64_t size = fstat(fileno(file), &status) == 0 ? (uint64_t)status.st_size : 0;
-    char buffer[64 << 10];
-    setvbuf(file, buffer, _IOFBF, sizeof(buffer));
-
     err_t err = read_file(file, size, recording, is_truncated);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "%s", path);
 }
