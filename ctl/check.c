@@ -73,7 +73,7 @@ static void fill_result(const struct history *history, enum linearizable_verdict
     attempt_list_add(&result->attempts, &proof);
     if (verdict == LINEARIZABLE_NO) run_result_set_unsafe(result, violation);
     if (verdict == LINEARIZABLE_UNDECIDED)
-        caveat_add(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL, "a limit was reached");
+        caveat_add(&result->caveats, CAVEAT_UNDECIDED_HISTORY, NULL, "a limit was reached");
 }
 
 static int check(const struct command_line *line, const char *path, struct history *history)
@@ -91,14 +91,13 @@ static int check(const struct command_line *line, const char *path, struct histo
     int code = suite_judge_run("check", &line->results, &(struct test){ path, .job_count = 1 },
                                result, STOP_NONE);
     free(result);
-    return code;
+    return verdict == LINEARIZABLE_UNDECIDED ? EXIT_UNMET : code;
 }
 
 int check_main(int argc, char **argv)
 {
     struct command_line line = { { LINEARIZABLE_MEMORY_BYTES, LINEARIZABLE_TIMEOUT_NS },
                                  test_options_default() };
-    line.results.is_strict = true; /* an unchecked history leaves nothing that could pass */
 
     int first = options_parse(&check_syntax, &line, argc, argv);
     if (first < 0) return suite_refuse(&line.results);

@@ -95,6 +95,8 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
 {
     struct grading *grading = context;
     struct grade *grade = grading->grade;
+    grade_demand_evidence(&grading->summary.tests[index]);
+
     struct grade_result result = grade_result_of(&grade->suite, &grading->summary, index, worst);
     grade_report_add(&grade->report, &grade->suite.tests[index], &result);
     keep_result(grading, index, &result);
@@ -105,11 +107,15 @@ static struct test test_of(const struct grade_test *test)
 {
     bool only_elects = test->part == 'A';
     if (test->first_seed == 0)
-        return (struct test){ test->name, .plan = &test->plan, .only_elects = only_elects };
+        return (struct test){ test->name, .plan = &test->plan, .only_elects = only_elects,
+                              .is_generated = test->is_built_in };
 
-    return (struct test){ test->name, .first_seed = test->first_seed, .seed_step = 1,
+    return (struct test){ test->name,
+                          .first_seed = test->first_seed,
+                          .seed_step = 1,
                           .job_count = test->last_seed - test->first_seed + 1,
-                          .only_elects = only_elects };
+                          .only_elects = only_elects,
+                          .is_generated = true };
 }
 
 static struct job_loop loop_of(struct grading *grading, const struct test *tests)
@@ -151,7 +157,6 @@ static err_t run_extra_seeds(struct grading *grading)
     struct grading extra = { grade, grading->runner,
                              test_options_summary(&grade->options, &test, 1), &junit };
     extra.runner.suite = &suite;
-    extra.summary.is_graded = true;
 
     struct job_loop loop = loop_of(&extra, &test);
     loop.order = ORDER_BY_TEST;
@@ -192,7 +197,6 @@ static struct grading begin_grading(struct grade *grade)
                                                                   grade->report.json == NULL },
                                test_options_summary(&grade->options, grade->tests, count),
                                xcalloc(count, sizeof(*grading.cases)) };
-    grading.summary.is_graded = true;
     for (int i = 0; i < GRADE_PARTS; i++) {
         grading.runner.parts[i] = grade->options.shared;
         grading.runner.parts[i].program.part = (char)('A' + i);

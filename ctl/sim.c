@@ -33,12 +33,11 @@ static err_t check_debugger(struct command_line *line)
         return err_set(ERR_INPUT, "--debug requires a single seed");
 
     /* these choose the run, or turn off something that --debug omits anyway */
-    static const char *const useful[] = { "debug",  "seeds",   "seed",   "peers",     "node",
-                                          "course", "part",    "go",     "go-args",   "race",
-                                          "tests",  "buggify", "ignore", "no-shrink", "no-blame",
-                                          "strict", NULL };
+    static const char *const useful[] = { "debug",   "seeds",     "seed",     "peers",
+                                          "node",    "course",    "part",     "go",
+                                          "go-args", "race",      "tests",    "buggify",
+                                          "ignore",  "no-shrink", "no-blame", NULL };
     const char *other = options_given_other_than(useful);
-    if (options->is_strict && line->tests == NULL) other = "strict";
     if (other != NULL) return err_set(ERR_INPUT, "--debug cannot be combined with --%s", other);
 
     debugger->is_for_go = options->shared.is_for_debugger = program_has(program, IS_BUILT);

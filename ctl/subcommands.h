@@ -11,7 +11,8 @@
 
 /* Help text footer shared by all subcommands that run plans. */
 #define EXIT_CODES_HELP                                                                            \
-    "\n\nExit codes: 0 success, 1 bad input or environment, 2 an expectation was not met, 3 "      \
+    "\n\nExit codes: 0 success, 1 bad input or no verdict, 2 an expectation was not met or a "     \
+    "line had no effect, 3 "                                                                       \
     "safety was violated or a history is not linearizable."
 
 struct subcommand {

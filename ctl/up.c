@@ -358,7 +358,7 @@ static void print_verdict(const struct up *up, const struct run_result *result)
 
     for (size_t i = 0; i < result->caveats.count; i++) {
         const struct caveat *caveat = &result->caveats.items[i];
-        const char *label = caveat_label(caveat, MODE_RUN);
+        const char *label = caveat_label(caveat);
         if (label != NULL) fprintf(stderr, "%s: %s\n", label, caveat->text);
     }
 }

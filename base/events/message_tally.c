@@ -62,7 +62,7 @@ uint64_t message_tally_count(const struct message_tally *tally, const struct kin
 {
     uint64_t count = 0;
     for (uint32_t row = 0; row < message_tally_rows(tally); row++) {
-        if (!kinds_list_matches(list, message_tally_label(tally, row))) continue;
+        if (list != NULL && !kinds_list_matches(list, message_tally_label(tally, row))) continue;
 
         for (peer_set left = receivers; left != 0; left &= left - 1)
             count += read_count(&tally->rows[row], (uint32_t)__builtin_ctzll(left));

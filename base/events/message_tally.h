@@ -29,7 +29,8 @@ void message_tally_add(struct message_tally *tally, struct message_label label, 
 uint32_t message_tally_rows(const struct message_tally *tally);
 /* Return the label of the messages in a row. It points into the tally. */
 struct message_label message_tally_label(const struct message_tally *tally, uint32_t row);
-/* Return how many messages that match `list` have been sent to any of the `receivers`. */
+/* Return how many messages that match `list` have been sent to any of the `receivers`. All match
+ * a `list` that is NULL. */
 uint64_t message_tally_count(const struct message_tally *tally, const struct kinds_list *list,
                              peer_set receivers);
 /* Copy the rows that are in use. The sender may go on counting meanwhile. */

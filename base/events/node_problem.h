@@ -34,6 +34,11 @@ static inline uint32_t node_problem_bit(const struct trace_event *event)
     return is_problem ? 1u << event->extra : 0;
 }
 
+#define PROBLEMS_OF_INVALID_LINES                                                                  \
+    (1u << PROBLEM_NOT_JSON | 1u << PROBLEM_TOO_LONG | 1u << PROBLEM_NOT_A_MESSAGE |               \
+     1u << PROBLEM_NO_SUCH_DEST | 1u << PROBLEM_NO_SUCH_REQUEST | 1u << PROBLEM_BAD_REPORT |       \
+     1u << PROBLEM_TOO_EARLY)
+
 /* The problems that drop a line which may have been meant as a state report. */
 #define PROBLEMS_HIDING_REPORTS                                                                    \
     (1u << PROBLEM_NOT_JSON | 1u << PROBLEM_TOO_LONG | 1u << PROBLEM_NOT_A_MESSAGE |               \

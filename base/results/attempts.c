@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* With faults, so few failures of one kind in all runs together deserve no warning. */
+/* With faults, so few failures of one kind in all runs together do not fail a test. */
 enum { UNLUCKY_ATTEMPTS = 8 };
 
 void attempt_list_add(struct attempt_list *list, const struct attempts *added)
@@ -61,12 +61,12 @@ enum caveat_kind attempts_caveat(const struct attempts *attempts)
 
     bool may_be_unlucky = attempts->is_disturbed && !attempts->is_required;
     bool are_few = attempts->tried <= attempts->tolerated + UNLUCKY_ATTEMPTS;
-    return may_be_unlucky && are_few ? CAVEAT_FEW_ATTEMPTS : CAVEAT_NO_EFFECT;
+    return may_be_unlucky && are_few ? CAVEAT_FEW_ATTEMPTS : CAVEAT_NEVER_WORKED;
 }
 
 bool attempts_are_in_vain(const struct attempts *attempts)
 {
-    return attempts->worked == 0 && attempts_caveat(attempts) == CAVEAT_NO_EFFECT;
+    return attempts->worked == 0 && attempts_caveat(attempts) == CAVEAT_NEVER_WORKED;
 }
 
 void attempts_describe(struct out *out, const struct attempts *attempts)

@@ -20,7 +20,8 @@ enum { ATTEMPT_KINDS_MAX = 48, ATTEMPT_NAME_SIZE = 20, ATTEMPT_ERROR_SIZE = 200 
 
 struct attempts {
     char name[ATTEMPT_NAME_SIZE];
-    bool is_required;  /* without a success, nothing was tested; otherwise, that is a warning */
+    bool is_required;  /* without a success, nothing was tested */
+    bool is_request;   /* a transfer, a snapshot or a change, which a correct peer may give up */
     bool is_disturbed; /* by faults, in at least one run */
     uint64_t tried, worked;
     uint64_t tolerated;             /* failures that the plan expects, or that its end has caused */

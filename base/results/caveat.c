@@ -8,17 +8,16 @@
 #include <string.h>
 #include <xxhash.h>
 
-#define CAVEAT_ROW(name, id, sim, run, grade, traits, text)                                        \
-    { id, { CONSEQUENCE_##sim, CONSEQUENCE_##run, CONSEQUENCE_##grade }, traits, text },
+#define CAVEAT_ROW(name, id, consequence, ...) { id, CONSEQUENCE_##consequence, __VA_ARGS__ },
 const struct caveat_row caveat_rows[CAVEAT_KIND_COUNT] = { CAVEAT_LIST(CAVEAT_ROW) };
-const char *const consequence_names[] = { "note", "warning", "inconclusive", "failure", "-" };
+const char *const consequence_names[] = { "note", "warning", "failure", "inconclusive" };
 
 /* ---- one caveat ---- */
 
 struct caveat caveat_make(enum caveat_kind kind, const char *key, const char *text)
 {
     const struct caveat_row *row = &caveat_rows[kind];
-    struct caveat caveat = { .kind = kind };
+    struct caveat caveat = { .kind = kind, .consequence = row->consequence };
     struct out id = { caveat.id, sizeof(caveat.id), 0 };
     out_add(&id, "%s", row->id);
     if (key != NULL) out_add(&id, "/%s", key);
@@ -38,11 +37,11 @@ enum caveat_kind caveat_kind_of(const char *id)
     return CAVEAT_KIND_COUNT;
 }
 
-const char *caveat_label(const struct caveat *caveat, enum verdict_mode mode)
+const char *caveat_label(const struct caveat *caveat)
 {
-    enum consequence consequence = caveat_consequence(caveat, mode);
     bool is_routine = (caveat_rows[caveat->kind].traits & ONLY_IN_JSON) != 0;
-    return consequence == CONSEQUENCE_NOTE && is_routine ? NULL : consequence_names[consequence];
+    bool lets_pass = caveat->consequence <= CONSEQUENCE_WARNING;
+    return is_routine && lets_pass ? NULL : consequence_names[caveat->consequence];
 }
 
 /* ---- recording ---- */
@@ -84,25 +83,14 @@ static size_t index_of(const struct caveat_list *list, const char *id)
     return at;
 }
 
-/* Return the worst consequence that the caveat has in any mode. */
-static enum consequence severity(const struct caveat *caveat)
-{
-    enum consequence worst = CONSEQUENCE_NOTE;
-    for (enum verdict_mode mode = 0; mode < VERDICT_MODE_COUNT; mode++) {
-        enum consequence consequence = caveat_consequence(caveat, mode);
-        if (consequence != CONSEQUENCE_NEVER) worst = MAX_OF(worst, consequence);
-    }
-    return worst;
-}
-
 /* Make room in a full list, so that a flood of notes cannot hide a warning (CV1). */
 static void replace_mildest(struct caveat_list *list, const struct caveat *caveat)
 {
     struct caveat *mildest = list->items;
     for (struct caveat *item = list->items; item < list->items + list->count; item++)
-        if (severity(item) < severity(mildest)) mildest = item;
+        if (item->consequence < mildest->consequence) mildest = item;
 
-    if (severity(caveat) > severity(mildest)) *mildest = *caveat;
+    if (caveat->consequence > mildest->consequence) *mildest = *caveat;
 }
 
 void caveat_list_add(struct caveat_list *list, const struct caveat *caveat)
@@ -116,8 +104,12 @@ void caveat_list_add(struct caveat_list *list, const struct caveat *caveat)
     struct caveat *known = &list->items[at];
     bool is_new = at == list->count;
     uint64_t runs = caveat->runs + (is_new ? 0 : known->runs);
+    enum consequence consequence =
+        is_new ? caveat->consequence : MAX_OF(caveat->consequence, known->consequence);
+
     if (is_new || caveat->first_seed < known->first_seed) *known = *caveat;
     known->runs = runs;
+    known->consequence = consequence;
     list->count += is_new;
 }
 
@@ -153,14 +145,13 @@ const struct caveat *caveat_list_with(const struct caveat_list *list, enum cavea
     return NULL;
 }
 
-const struct caveat *caveat_list_worst(const struct caveat_list *list, enum verdict_mode mode)
+const struct caveat *caveat_list_worst(const struct caveat_list *list)
 {
     const struct caveat *worst = NULL;
     for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
-        enum consequence known = worst != NULL ? caveat_consequence(worst, mode) : CONSEQUENCE_NOTE;
-        enum consequence consequence = caveat_consequence(item, mode);
-        bool is_earlier = worst != NULL && consequence == known && item->kind < worst->kind;
-        if (consequence > known || is_earlier) worst = item;
+        enum consequence known = worst != NULL ? worst->consequence : CONSEQUENCE_NOTE;
+        bool is_earlier = worst != NULL && item->consequence == known && item->kind < worst->kind;
+        if (item->consequence > known || is_earlier) worst = item;
     }
     return worst;
 }

@@ -12,9 +12,10 @@ enum { CAVEATS_MAX = 64, CAVEAT_ID_SIZE = 48, CAVEAT_TEXT_SIZE = 400 };
 
 struct caveat {
     enum caveat_kind kind;
-    char id[CAVEAT_ID_SIZE];     /* the same in every run, such as "no-effect/4" for line 4 */
-    char text[CAVEAT_TEXT_SIZE]; /* one line, from the run with the first seed */
-    uint64_t runs, first_seed;   /* both are 0 if it concerns a whole test instead of a run */
+    enum consequence consequence; /* that of its row, unless the row's traits make it a note */
+    char id[CAVEAT_ID_SIZE];      /* the same in every run, such as "no-effect/4" for line 4 */
+    char text[CAVEAT_TEXT_SIZE];  /* one line, from the run with the first seed */
+    uint64_t runs, first_seed;    /* both are 0 if it concerns a whole test instead of a run */
 };
 /* A zeroed struct is an empty list. Each ID occurs once. */
 struct caveat_list {
@@ -27,13 +28,8 @@ struct caveat_list {
 struct caveat caveat_make(enum caveat_kind kind, const char *key, const char *text);
 /* Return the kind of an ID such as "no-effect/4", or CAVEAT_KIND_COUNT. */
 enum caveat_kind caveat_kind_of(const char *id);
-static inline enum consequence caveat_consequence(const struct caveat *caveat,
-                                                  enum verdict_mode mode)
-{
-    return caveat_rows[caveat->kind].in[mode];
-}
 /* Return the label for people, such as "warning", or NULL if only JSON lists the caveat. */
-const char *caveat_label(const struct caveat *caveat, enum verdict_mode mode);
+const char *caveat_label(const struct caveat *caveat);
 
 /* Record a fact in the list of one run, unless its ID is known. See caveat_make(). */
 void caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *key, const char *text);
@@ -55,6 +51,6 @@ const struct caveat *caveat_list_find(const struct caveat_list *list, enum cavea
 const struct caveat *caveat_list_with(const struct caveat_list *list, enum caveat_trait trait);
 /* Return the caveat with the worst consequence and then the earliest row, or NULL if all are
  * notes. */
-const struct caveat *caveat_list_worst(const struct caveat_list *list, enum verdict_mode mode);
+const struct caveat *caveat_list_worst(const struct caveat_list *list);
 
 #endif

@@ -273,7 +273,6 @@ static void run_world(const struct runner_config *config, const struct plan *pla
             workload_end(&run.backend.workload);
             collect_result(plan, outcome);
             run_result_count_operations(outcome, history, interpreter_conditions(run.interpreter));
-            run_result_check_comeback(outcome, history, interpreter_conditions(run.interpreter));
             if (tap != NULL) run_result_latency(outcome, history);
             if (config->times != NULL) run_times_add(config->times, outcome, history);
             if (config->each_history != NULL)
@@ -302,7 +301,7 @@ static void collect_points(const struct buggify_run *buggify, struct run_result 
     const struct buggify_points *enabled = &buggify->choice->enabled;
     for (size_t i = 0; i < enabled->count; i++)
         if (!buggify_points_contain(&buggify->fired, enabled->names[i]))
-            caveat_add_formatted(&outcome->caveats, CAVEAT_NO_EFFECT, enabled->names[i],
+            caveat_add_formatted(&outcome->caveats, CAVEAT_SILENT_POINT, enabled->names[i],
                                  "the buggify point %s did not fire", enabled->names[i]);
 }
 
@@ -316,11 +315,11 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
 }
 
 void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,
-                          struct run_result *outcome)
+                          struct tap *tap, struct run_result *outcome)
 {
     CHECK(config->nodes == NULL);
     open_world(config, plan, PROGRAM_OWN);
-    run_world(config, plan, NULL, outcome);
+    run_world(config, plan, tap, outcome);
 }
 
 bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,

@@ -58,7 +58,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
 /* Run a plan on Ringside's own Raft, without any process or file. The hash is that of runner_run,
  * but no seed also tests the real journal. */
 void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,
-                          struct run_result *outcome);
+                          struct tap *tap, struct run_result *outcome);
 /* Only start the plan's cluster, to learn what the nodes declare. Return false if they fail. */
 bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
                         struct coverage *coverage);

@@ -357,6 +357,12 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     history->count = completed;
 }
 
+static uint64_t count_served(void *state)
+{
+    const struct sim_backend *backend = state;
+    return backend->world->counts[COUNT_OPERATIONS_OK];
+}
+
 static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
 {
     struct sim_backend *backend = state;
@@ -641,6 +647,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .select_peers = select_peers,
                                          .submit = submit,
                                          .get_answer = get_answer,
+                                         .count_served = count_served,
                                          .observe = observe,
                                          .check_history = check_history,
                                          .get_violation = get_violation,

@@ -109,10 +109,9 @@ static void join_remarks(const struct totals *totals, struct caveat_list *shown,
     text[0] = '\0';
     for (size_t i = 0; i < totals->caveats.count; i++) {
         const struct caveat *caveat = &totals->caveats.items[i];
-        const char *label = caveat_label(caveat, MODE_GRADE);
-        enum consequence consequence = caveat_consequence(caveat, MODE_GRADE);
-        if (consequence == CONSEQUENCE_INCONCLUSIVE) continue; /* the row has it as its reason */
-        if (label == NULL || (consequence == CONSEQUENCE_NOTE && omits_notes)) continue;
+        const char *label = caveat_label(caveat);
+        if (caveat->consequence > CONSEQUENCE_WARNING) continue; /* the row has such a reason */
+        if (label == NULL || (caveat->consequence == CONSEQUENCE_NOTE && omits_notes)) continue;
 
         bool concerns_program = caveat->runs == 0;
         if (shown != NULL && concerns_program && caveat_list_has_id(shown, caveat->id)) continue;
@@ -198,7 +197,7 @@ static json_t *row_json(const struct grade_test *test, const struct grade_result
     const struct caveat_list *list = &result->totals->caveats;
     json_t *caveats = json_array();
     for (size_t i = 0; i < list->count; i++)
-        json_array_append_new(caveats, summary_caveat_json(&list->items[i], MODE_GRADE));
+        json_array_append_new(caveats, summary_caveat_json(&list->items[i]));
     json_object_set_new(row, "caveats", caveats);
     return row;
 }

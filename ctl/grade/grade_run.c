@@ -281,6 +281,27 @@ err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct j
 
 /* ---- verdicts ---- */
 
+void grade_demand_evidence(struct totals *totals)
+{
+    struct caveat_list *list = &totals->caveats;
+    for (struct caveat *item = list->items; item < list->items + list->count; item++) {
+        bool is_hidden = item->kind == CAVEAT_UNKNOWN_STEP || item->kind == CAVEAT_UNREPORTED_STATE;
+        if (is_hidden || item->kind == CAVEAT_SKIPPED) item->consequence = CONSEQUENCE_INCONCLUSIVE;
+    }
+}
+
+/* The exit code 1 is kept for a machine that cannot run a test at all (docs/grading.md). */
+static void describe_unchecked(struct grade_result *result, const struct caveat *caveat)
+{
+    const struct totals *totals = result->totals;
+    bool has_run = totals_inconclusive(totals) == 0 && totals->skipped == 0;
+    snprintf(result->reason, sizeof(result->reason), "%s%s", has_run ? "no failure found; " : "",
+             caveat->text);
+
+    if (caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL)
+        result->code = EXIT_UNMET;
+}
+
 struct grade_result grade_result_of(const struct grade_suite *suite, const struct summary *summary,
                                     size_t index, const struct job_outcome *worst)
 {
@@ -288,13 +309,17 @@ struct grade_result grade_result_of(const struct grade_suite *suite, const struc
         [TEST_FAILED] = GRADE_FAILED,       [TEST_INCOMPLETE] = GRADE_NOT_CHECKED,
         [TEST_NOT_RUN] = GRADE_NOT_CHECKED, [TEST_INCONCLUSIVE] = GRADE_NOT_CHECKED,
         [TEST_UNTESTED] = GRADE_FAILED,     [TEST_WARNED] = GRADE_FAILED,
-        [TEST_PASSED] = GRADE_PASSED,
+        [TEST_PASSED] = GRADE_PASSED,       [TEST_IDLE] = GRADE_FAILED,
     };
     const struct totals *totals = &summary->tests[index];
     enum test_verdict verdict = summary_verdict(summary, totals);
     struct grade_result result = { grades[verdict], .code = summary_exit_code(summary, totals),
                                    .totals = totals };
     struct out out = { result.reason, sizeof(result.reason), 0 };
+    if (verdict == TEST_INCONCLUSIVE) {
+        describe_unchecked(&result, summary_deciding_caveat(summary, totals));
+        return result;
+    }
     if (verdict != TEST_FAILED) {
         summary_add_reason(&out, summary, totals);
         return result;
@@ -317,7 +342,8 @@ struct grade_result grade_result_of_extra(const struct grade_suite *suite,
     const struct totals *totals = summary->tests;
     bool has_failed = totals->failures.seed_count > 0;
     bool is_complete = totals->runs == totals->planned &&
-                       caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL;
+                       caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL &&
+                       caveat_list_find(&totals->caveats, CAVEAT_UNDECIDED_HISTORY) == NULL;
 
     /* a seed that hangs or kills its worker ends the search, but shows no broken rule */
     if (has_failed || !is_complete) {

@@ -51,6 +51,9 @@ err_t grade_run_job(struct grade_runner *runner, const struct job *job,
                     struct job_outcome *outcome);
 /* Stop the worker's nodes. */
 void grade_runner_close(struct grade_runner *runner);
+/* Let a finished test earn no point if its program has hidden what the test needs. In `sim`, the
+ * same caveats let a test pass. */
+void grade_demand_evidence(struct totals *totals);
 /* Return the result of test number `index`. `worst` is the outcome that stands for it, or NULL. */
 struct grade_result grade_result_of(const struct grade_suite *suite, const struct summary *summary,
                                     size_t index, const struct job_outcome *worst);

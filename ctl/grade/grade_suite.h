@@ -10,6 +10,7 @@ struct grade_test {
     uint64_t first_seed, last_seed; /* seeds of random plans, or 0 to run `plan` */
     struct plan plan;
     uint64_t file_bytes_max; /* for each peer of a student's lab at the end, or 0 for no limit */
+    bool is_built_in;        /* otherwise, the user has written `plan` */
     bool is_extra;           /* see grade_extra_seeds() */
 };
 struct grade_suite {

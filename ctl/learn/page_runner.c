@@ -262,6 +262,7 @@ void page_runner_open(struct page_runner *runner, struct supervisor *supervisor,
     backend->say = say;
     backend->execute = execute;
     backend->check_history = check_history;
+    backend->count_served = NULL;
     backend->get_violation = get_violation;
     backend->record_failure = record_failure;
     runner->interpreter = interpreter_open(backend, plan, NULL);

@@ -328,15 +328,13 @@ static void add_broken_rule(struct out *out, const struct course_findings *findi
             violation_describe(&findings->broken).text);
 }
 
-/* If the caveat would fail the test, make it the failure of the run, so that it is explained. */
-static void apply_strictness(const struct suite *suite, struct test_run *run)
+/* A broken rule fails a test, even if the tester is satisfied. */
+static void fail_at_broken_rule(struct test_run *run)
 {
-    bool has_passed = run->violation.reason == VIOLATION_NONE;
-    bool is_fatal =
-        consequence_fails(caveat_rows[CAVEAT_BROKEN_RULE].in[MODE_SIM], suite->options->is_strict);
-    if (has_passed && has_broken_rule(run) && is_fatal)
-        set_failure(run, failure_title(violation_kind(&run->findings.broken)),
-                    "the tester is satisfied, but --strict allows no broken rule", "");
+    if (run->violation.reason != VIOLATION_NONE || !has_broken_rule(run)) return;
+
+    set_failure(run, failure_title(violation_kind(&run->findings.broken)),
+                "the tester is satisfied, but a safety rule is broken", "");
 }
 
 /* Record what a test that has passed does not show. */
@@ -346,15 +344,6 @@ static void add_caveats(const struct test_run *run)
     if (run->is_skipped) caveat_add(run->caveats, CAVEAT_SKIPPED, NULL, "a test skipped itself");
     if (findings->has_missed_state) caveat_add(run->caveats, CAVEAT_MISSED_STATE, NULL, NULL);
     if (findings->has_ignored_rule) caveat_add(run->caveats, CAVEAT_IGNORED, NULL, NULL);
-    if (!has_broken_rule(run)) return;
-
-    char text[CAVEAT_TEXT_SIZE];
-    struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "%s passes, but breaks a safety rule (peer 1 is `me` 0; --strict shows more): ",
-            run->name);
-    add_broken_rule(&out, findings);
-    caveat_add(run->caveats, CAVEAT_BROKEN_RULE, failure_name(violation_kind(&findings->broken)),
-               text);
 }
 
 static struct run_result result_of(const struct test_run *run)
@@ -369,7 +358,8 @@ static struct run_result result_of(const struct test_run *run)
     if (run->violation.reason != VIOLATION_NONE) run_result_set_unsafe(&result, &run->violation);
 
     /* the tester does not say whether a failure concerns safety */
-    if (result.violation.reason == VIOLATION_TEST_FAILED) result.end = PLAN_UNMET;
+    if (result.violation.reason == VIOLATION_TEST_FAILED && !has_broken_rule(run))
+        result.end = PLAN_UNMET;
     return result;
 }
 
@@ -385,7 +375,7 @@ static err_t run_job(const struct suite *suite, const struct job *job, struct ta
     err_t err = suite->options->runs_twice ? run_test_twice(&run) : run_test(&run);
     if (err != ERR_OK) return err;
 
-    apply_strictness(suite, &run);
+    fail_at_broken_rule(&run);
     if (run.violation.reason == VIOLATION_NONE) add_caveats(&run);
     outcome->result = result_of(&run);
     outcome->result.caveats = caveats;
@@ -438,7 +428,7 @@ static err_t repeat(const struct suite *suite, const struct failure_case *failur
         return ERR_OK;
     }
 
-    apply_strictness(suite, run);
+    fail_at_broken_rule(run);
     bool repeats = failure_id_equals(failure_id_of(&run->violation), failure->failed->id.text);
     if (!repeats && failure->failed->kind == FAILURE_TEST_FAILED)
         tap_comment(tap, "the test %s when it runs again, so it is not deterministic",
@@ -559,7 +549,7 @@ static int debug(const struct suite *suite)
     run.log = stderr;
     if (run_test(&run) != ERR_OK) return subcommand_fail("sim");
 
-    apply_strictness(suite, &run);
+    fail_at_broken_rule(&run);
     struct job_outcome outcome = { .result = result_of(&run) };
     races_judge(&races, &outcome);
     return debug_end(&debugger, &outcome);

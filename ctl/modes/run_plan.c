@@ -128,7 +128,6 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         config->traits->lacks_cas = history.errors.of[OPERATION_CAS].code == CODE_NOT_SUPPORTED;
 
     run_result_count_operations(result, &history, conditions);
-    run_result_check_comeback(result, &history, conditions);
     run_result_latency(result, &history);
     if (!program_has(result->coverage.program, REPORTS_EACH_CHANGE) &&
         !run_result_knows_leaderless(result))
@@ -347,10 +346,6 @@ int run_plan_exit_code(const struct run_config *config, const struct run_result 
 static bool keeps_files(const struct run_config *config, const struct job_outcome *run)
 {
     const struct run_result *result = &run->result;
-    bool may_skip = config->job != NULL && config->job->test->may_skip;
-    if (may_skip && caveat_list_find(&result->caveats, CAVEAT_UNKNOWN_MEASURE) != NULL)
-        return false;
-
     if (config->keeps == KEEPS_EVIDENCE) return run_result_has_failed(result);
     return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
 }
@@ -567,7 +562,7 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
     tap_yaml_end(tap);
 
     result_print_limits(result, plan, tap);
-    result_print_caveats(&result->caveats, MODE_RUN, 0, tap);
+    result_print_caveats(&result->caveats, NULL, 0, tap);
     result_print_logs(&outcome->artifacts, tap);
     if (!is_ok && program_has(config->shared.program.kind, COUNTS_FROM_ZERO))
         tap_comment(tap, COURSE_NUMBERS);

@@ -3,6 +3,7 @@
 
 #include "base/raft/preset.h"
 #include "base/words/violation_text.h"
+#include "cluster/sim/optional_faults.h"
 #include "ctl/learn/lessons.h"
 #include "ctl/playground/branch.h"
 #include "ctl/playground/chronicle.h"
@@ -315,14 +316,24 @@ static json_t *call_act(const json_t *request)
     return run;
 }
 
-/* Make the plan a test, as the dashboard does, unless that changes its run. */
-static json_t *call_save(const json_t *request)
+static bool passes_with_hash(const char *text, const struct simulation *run)
 {
-    UNUSED(request);
-    const struct simulation *run = current.simulation;
-    if (!branch_is_open_ended(&run->plan) || run->is_staged)
-        return json_pack("{s:o}", "plan", web_text(run->text));
+    struct simulation *test = simulation_new(text, run->bug, false);
+    bool has_passed = test != NULL && test->limit == NULL && !simulation_has_failed(test);
+    bool is_same_run = has_passed && test->hash == run->hash;
+    simulation_free(test);
+    if (!is_same_run || run->bug == NULL) return is_same_run;
 
+    /* a test must not demand what only the bug brings about */
+    struct simulation *repaired = simulation_new(text, NULL, false);
+    has_passed = repaired != NULL && !simulation_has_failed(repaired);
+    simulation_free(repaired);
+    return has_passed;
+}
+
+/* Return the run's plan, and expect its last state unless that changes the run. */
+static char *add_expectations(const struct simulation *run)
+{
     char *text = NULL;
     size_t size;
     FILE *file = open_memstream(&text, &size);
@@ -332,10 +343,22 @@ static json_t *call_save(const json_t *request)
     plan_writer_expect_state(file, &current.model->cluster);
     fclose(file);
 
-    struct simulation *test = simulation_new(text, run->bug, false);
-    bool has_passed = test != NULL && test->limit == NULL && !simulation_has_failed(test);
-    json_t *plan = web_text(has_passed && test->hash == run->hash ? text : run->text);
-    simulation_free(test);
+    if (passes_with_hash(text, run)) return text;
+    free(text);
+    return xstrdup(run->text);
+}
+
+/* Make the plan a test, as the dashboard does, unless the reader has written its end. */
+static json_t *call_save(const json_t *request)
+{
+    UNUSED(request);
+    const struct simulation *run = current.simulation;
+    if (!branch_is_open_ended(&run->plan)) return json_pack("{s:o}", "plan", web_text(run->text));
+
+    char *text = run->is_staged ? xstrdup(run->text) : add_expectations(run);
+    if (!run->plan.has_optional_faults) text = optional_faults_choose(text, run->limit == NULL);
+
+    json_t *plan = web_text(text);
     free(text);
     return json_pack("{s:o}", "plan", plan);
 }

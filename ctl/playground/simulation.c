@@ -249,7 +249,7 @@ struct simulation *simulation_new(const char *text, const struct bug *bug, bool 
         .is_staged = is_staged,
     };
     struct run_result result;
-    runner_run_in_memory(&config, &simulation->plan, &result);
+    runner_run_in_memory(&config, &simulation->plan, NULL, &result);
     add_last_page(&observer, &result);
     if (is_staged && result.end != PLAN_UNSAFE) result.violation = (struct violation){ 0 };
 

@@ -14,6 +14,7 @@ struct test {
     uint64_t first_seed, seed_step;
     uint64_t job_count; /* 0 if the test belongs to another shard */
     bool only_elects;   /* the program need not have a log, as in part A of the course */
+    bool is_generated;  /* Ringside has chosen the lines of its plans, and not the user */
     bool may_skip;      /* as in struct plan_files */
     const char *lack;   /* why its jobs are skipped without a run, or NULL */
 };

@@ -67,6 +67,7 @@ static struct junit_case junit_case_of(const struct summary *summary, const stru
         [TEST_FAILED] = JUNIT_FAILED,    [TEST_UNTESTED] = JUNIT_FAILED,
         [TEST_WARNED] = JUNIT_FAILED,    [TEST_INCONCLUSIVE] = JUNIT_ERROR,
         [TEST_INCOMPLETE] = JUNIT_ERROR, [TEST_NOT_RUN] = JUNIT_SKIPPED,
+        [TEST_IDLE] = JUNIT_FAILED,
     };
     struct junit_case result = { .status = statuses[summary_verdict(summary, test)] };
     summary_add_reason(&(struct out){ result.message, sizeof(result.message), 0 }, summary, test);
@@ -100,89 +101,49 @@ static void write_failure(FILE *file, const struct distinct_failure *failure)
     if (failure->command != NULL) write_line(file, "to run it again", failure->command);
 }
 
-/* One <testcase> of a test that has run. */
-struct row {
-    const struct totals *test;
-    const char *name;
-    const struct junit_case *result;
-    const struct distinct_failure *failures; /* those of the test that this case stands for */
-    size_t failure_count;
-};
-
-static void write_problem(FILE *file, const struct row *row)
+static void write_problem(FILE *file, const struct failure_list *failures,
+                          const struct junit_case *result)
 {
-    fprintf(file, "<%s", elements[row->result->status]);
-    write_attribute(file, "message", row->result->message);
-    if (row->failure_count > 0) write_attribute(file, "type", row->failures->first.id.text);
+    fprintf(file, "<%s", elements[result->status]);
+    write_attribute(file, "message", result->message);
+    if (failures->distinct_count > 0)
+        write_attribute(file, "type", failures->distinct->first.id.text);
     fputc('>', file);
 
     /* some CI systems show only the content */
-    if (row->failure_count == 0) write_text(file, row->result->message);
-    for (size_t i = 0; i < row->failure_count; i++) write_failure(file, &row->failures[i]);
+    if (failures->distinct_count == 0) write_text(file, result->message);
+    for (size_t i = 0; i < failures->distinct_count; i++)
+        write_failure(file, &failures->distinct[i]);
 
-    const struct race_list *races = &row->test->failures.races;
+    const struct race_list *races = &failures->races;
     for (const struct race *race = races->items; race < races->items + races->count; race++)
         write_line(file, race_id(race).text, race->text);
-    fprintf(file, "</%s>\n", elements[row->result->status]);
+    fprintf(file, "</%s>\n", elements[result->status]);
 }
 
-static void write_caveats(FILE *file, const struct caveat_list *list, enum verdict_mode mode)
+static void write_caveats(FILE *file, const struct caveat_list *list)
 {
     size_t written = 0;
     for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
-        if (caveat_label(item, mode) == NULL) continue;
+        if (caveat_label(item) == NULL) continue;
 
         if (written++ == 0) fputs("<system-out>", file);
-        write_line(file, caveat_label(item, mode), item->text);
+        write_line(file, caveat_label(item), item->text);
     }
     if (written > 0) fputs("</system-out>\n", file);
 }
 
-static void write_case(FILE *file, const char *suite, enum verdict_mode mode, const struct row *row)
+/* A CI system follows a test by its name, so the name does not depend on the result. */
+static void write_test(FILE *file, const char *suite, const struct totals *test,
+                       const struct junit_case *result)
 {
     fputs("<testcase", file);
     write_attribute(file, "classname", suite);
-    write_attribute(file, "name", row->name);
-    fprintf(file, " time=\"%.3f\">\n", row->test->seconds);
-    if (row->result->status != JUNIT_PASSED) write_problem(file, row);
-    write_caveats(file, &row->test->caveats, mode);
+    write_attribute(file, "name", test->name);
+    fprintf(file, " time=\"%.3f\">\n", test->seconds);
+    if (result->status != JUNIT_PASSED) write_problem(file, &test->failures, result);
+    write_caveats(file, &test->caveats);
     fputs("</testcase>\n", file);
-}
-
-static bool has_failed_seeds(const struct summary *summary, const struct totals *test)
-{
-    return summary->has_seeds && test->failures.distinct_count > 0;
-}
-
-static size_t count_cases(const struct summary *summary, const struct totals *test)
-{
-    if (test->planned == 0) return 0; /* another shard reports it */
-    return has_failed_seeds(summary, test) ? test->failures.distinct_count : 1;
-}
-
-static void write_test(FILE *file, const char *suite, const struct summary *summary,
-                       const struct totals *test, const struct junit_case *result)
-{
-    const struct failure_list *list = &test->failures;
-    if (!has_failed_seeds(summary, test)) {
-        struct row row = { test, test->name, result, list->distinct, list->distinct_count };
-        write_case(file, suite, summary_mode(summary), &row);
-        return;
-    }
-
-    /* the name has no seed, so that it stays the same if other seeds find the bug */
-    for (size_t i = 0; i < list->distinct_count; i++) {
-        const struct distinct_failure *failure = &list->distinct[i];
-        char *name;
-        CHECK(asprintf(&name, "%s: %s", test->name, failure->first.id.text) >= 0);
-
-        struct junit_case own = { .status = result->status };
-        failed_seed_describe(&(struct out){ own.message, sizeof(own.message), 0 }, &failure->first,
-                             true);
-        write_case(file, suite, summary_mode(summary),
-                   &(struct row){ test, name, &own, failure, 1 });
-        free(name);
-    }
 }
 
 /* `counts` has the number of cases with each status. */
@@ -200,14 +161,14 @@ static void begin_suite(FILE *file, const char *name, const size_t *counts, doub
 void junit_write_suite(FILE *file, const char *name, const struct summary *summary,
                        const struct junit_case *cases)
 {
+    /* another shard reports a test that has no job here */
     size_t counts[JUNIT_STATUS_COUNT] = { 0 };
     for (size_t i = 0; i < summary->test_count; i++)
-        counts[cases[i].status] += count_cases(summary, &summary->tests[i]);
+        counts[cases[i].status] += summary->tests[i].planned > 0;
 
     begin_suite(file, name, counts, summary->seconds);
     for (size_t i = 0; i < summary->test_count; i++)
-        if (count_cases(summary, &summary->tests[i]) > 0)
-            write_test(file, name, summary, &summary->tests[i], &cases[i]);
+        if (summary->tests[i].planned > 0) write_test(file, name, &summary->tests[i], &cases[i]);
     fputs("</testsuite>\n", file);
 }
 

@@ -45,6 +45,14 @@ static err_t check_shard(const struct summary *first, const struct summary *shar
     return are_known ? fingerprint_check(&first->fingerprint, &shard->fingerprint) : ERR_OK;
 }
 
+/* Add a caveat about the whole campaign. */
+static void add_caveat(struct summary *summary, enum caveat_kind kind, const char *text)
+{
+    struct caveat caveat = caveat_make(kind, NULL, text);
+    for (size_t i = 0; i < summary->test_count; i++)
+        caveat_list_add(&summary->tests[i].caveats, &caveat);
+}
+
 static void add_shard(struct summary *sum, struct summary *shard)
 {
     if (!fingerprint_is_known(&sum->fingerprint)) {
@@ -55,8 +63,7 @@ static void add_shard(struct summary *sum, struct summary *shard)
     /* This is no error, because one program can have another path on each machine. */
     if (sum->program == 0) sum->program = shard->program;
     if (shard->program != 0 && shard->program != sum->program)
-        caveat_quote(&sum->tests->caveats, CAVEAT_PROGRAM_WARNING,
-                     "the shards differ in --node, --server, --go or --course");
+        add_caveat(sum, CAVEAT_OTHER_COMMAND, NULL);
 
     sum->started_s = MIN_OF(sum->started_s, shard->started_s);
     sum->ended_s = MAX_OF(sum->ended_s, shard->ended_s);
@@ -64,14 +71,6 @@ static void add_shard(struct summary *sum, struct summary *shard)
     sum->stop = MAX_OF(sum->stop, shard->stop);
     sum->seconds = MAX_OF(sum->seconds, shard->seconds);
     for (size_t i = 0; i < sum->test_count; i++) totals_add(&sum->tests[i], &shard->tests[i]);
-}
-
-/* Add a caveat about the whole campaign. */
-static void add_caveat(struct summary *summary, enum caveat_kind kind, const char *text)
-{
-    struct caveat caveat = caveat_make(kind, NULL, text);
-    for (size_t i = 0; i < summary->test_count; i++)
-        caveat_list_add(&summary->tests[i].caveats, &caveat);
 }
 
 /* This may move members out of `shard`. */
@@ -151,6 +150,12 @@ static void complete_sum(struct merge *merge)
     sum->missing_shards = list_gaps(merge, &slurm_syntax);
     sum->shard = sum->shards = 1;
     sum->is_merged = true;
+
+    /* only now is it known whether a line has had an effect in any seed */
+    for (struct totals *test = sum->tests; test < sum->tests + sum->test_count; test++) {
+        test->is_partial = merge->count < merge->shards;
+        totals_update_caveats(test);
+    }
 
     const char *path = fingerprint_find_change(&sum->fingerprint);
     if (path == NULL) return;

@@ -20,15 +20,6 @@ static void add_foreign_work(struct out *out, const struct totals *totals)
     out_add(out, "%.1f s of virtual time", (double)totals->counts[COUNT_VIRTUAL_MS] / 1000);
 }
 
-static size_t count_shown_caveats(const struct test_point *point)
-{
-    const struct caveat_list *list = &point->totals->caveats;
-    size_t count = 0;
-    for (size_t i = 0; i < list->count; i++)
-        count += caveat_label(&list->items[i], summary_mode(point->summary)) != NULL;
-    return count;
-}
-
 static void print_remarks(const struct test_point *point, struct tap *tap)
 {
     enum test_verdict verdict = summary_verdict(point->summary, point->totals);
@@ -41,8 +32,7 @@ static void print_remarks(const struct test_point *point, struct tap *tap)
         report_unchecked(rest, tap);
     }
 
-    bool is_in_verdict = verdict == TEST_WARNED && count_shown_caveats(point) == 1;
-    if (!is_in_verdict) report_warnings(point, tap);
+    report_warnings(point, tap);
     report_last_remarks(point, tap);
 }
 

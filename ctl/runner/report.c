@@ -85,10 +85,13 @@ void report_add_work(struct out *out, const struct totals *totals)
 
 bool report_skip(const struct test_point *point, const char *reason, struct tap *tap)
 {
-    enum test_verdict verdict = summary_verdict(point->summary, point->totals);
-    if (verdict == TEST_NOT_RUN) tap_skip(tap, point->title, reason);
-    bool is_skipped_plan = verdict == TEST_NOT_RUN && !point->summary->is_foreign;
-    return is_skipped_plan || (point->totals->runs == 0 && verdict != TEST_UNTESTED);
+    if (summary_verdict(point->summary, point->totals) != TEST_NOT_RUN) {
+        /* the error that ends the output speaks for all tests that it has kept from running */
+        return point->totals->runs == 0 && stop_rows[point->summary->stop].is_abrupt;
+    }
+
+    tap_skip(tap, point->title, reason);
+    return !point->summary->is_foreign || point->totals->runs == 0;
 }
 
 /* ---- fields ---- */
@@ -249,7 +252,8 @@ void report_disk_gaps(struct coverage coverage, struct tap *tap)
 {
     for (unsigned gap = 0; gap < GAP_NONE; gap++) {
         bool is_chance = gap == GAP_NO_SYNC;
-        bool is_note = disk_gap_rows[gap].caveat == CAVEAT_SPARED_DISK; /* others are warnings */
+        bool is_note =
+            disk_gap_rows[gap].caveat == CAVEAT_SPARED_DISK; /* others are printed as caveats */
         if (is_note && (coverage.disk_gaps >> gap & 1))
             tap_comment(is_chance ? tap_detail(tap) : tap, "not checked: %s",
                         disk_gap_rows[gap].text);
@@ -295,7 +299,8 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
 void report_warnings(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
-    result_print_caveats(&totals->caveats, summary_mode(point->summary),
+    const struct caveat *in_verdict = summary_deciding_caveat(point->summary, totals);
+    result_print_caveats(&totals->caveats, in_verdict,
                          report_is_single_run(point) ? 0 : totals->runs, tap);
 }
 
@@ -347,6 +352,25 @@ static void add_count(struct out *out, uint64_t count, const char *words)
     if (count > 0) out_add(out, "%s%llu %s", out->length > 0 ? ", " : "", U(count), words);
 }
 
+/* Name the tests that have not passed, because their own lines may be far up. */
+static void print_unpassed(const struct summary *summary, struct tap *tap)
+{
+    enum { NAMED_MAX = 10 };
+    char names[REPORT_LINE_SIZE] = "";
+    struct out out = { names, sizeof(names), 0 };
+
+    size_t count = 0;
+    for (const struct totals *test = summary->tests; test < summary->tests + summary->test_count;
+         test++) {
+        bool is_due = test->runs > 0 || !stop_rows[summary->stop].is_abrupt;
+        if (summary_exit_code(summary, test) == EXIT_OK || !is_due) continue;
+        if (count++ < NAMED_MAX) add_item(&out, test->name);
+    }
+
+    if (count > NAMED_MAX) out_add(&out, " and %zu more", count - NAMED_MAX);
+    if (count > 0) tap_heading(tap, "not passed: %s", names);
+}
+
 void report_tally(const struct summary *summary, const struct totals *total, bool has_error,
                   struct tap *tap)
 {
@@ -354,15 +378,20 @@ void report_tally(const struct summary *summary, const struct totals *total, boo
     for (const struct totals *test = summary->tests; test < summary->tests + summary->test_count;
          test++) {
         tests[summary_verdict(summary, test)]++;
-        for (size_t i = 0; i < test->caveats.count; i++)
-            warnings += caveat_consequence(&test->caveats.items[i], summary_mode(summary)) !=
-                        CONSEQUENCE_NOTE;
+        for (size_t i = 0; i < test->caveats.count; i++) {
+            const struct caveat *caveat = &test->caveats.items[i];
+            warnings += caveat->consequence == CONSEQUENCE_WARNING && caveat_label(caveat) != NULL;
+        }
     }
+    if (summary->test_count > 1 && !summary->is_foreign) print_unpassed(summary, tap);
+
+    uint64_t failed =
+        tests[TEST_FAILED] + tests[TEST_IDLE] + tests[TEST_UNTESTED] + tests[TEST_WARNED];
 
     char text[256] = "";
     struct out out = { text, sizeof(text), 0 };
     add_count(&out, tests[TEST_PASSED], "passed");
-    add_count(&out, tests[TEST_FAILED] + tests[TEST_UNTESTED] + tests[TEST_WARNED], "failed");
+    add_count(&out, failed, "failed");
     add_count(&out, tests[TEST_INCONCLUSIVE], "inconclusive");
     add_count(&out, tests[TEST_INCOMPLETE], "incomplete");
     add_count(&out, tests[TEST_NOT_RUN], "skipped");

@@ -21,7 +21,7 @@ static const char *safety_verdict(const struct run_result *result,
         return "unknown, because a failure was ignored";
     if (result->events_missed > 0) return "no violation found, but some events were missed";
     if (caveat_list_with(caveats, HIDES_VIOLATIONS) != NULL)
-        return "no violation found, but see the warning";
+        return "no violation found, but see the caveats";
     return run_summary_safe(result->coverage);
 }
 
@@ -70,8 +70,6 @@ void result_print_fields(const struct result_report *report, struct tap *tap)
     tap_yaml_text(tap, "safe", safety_verdict(result, report->caveats));
     run_summary_unchecked(result->coverage, tap);
     tap_yaml_text(tap, "linearizable", history_verdict(result));
-    if (result->comeback.lacks_success)
-        tap_yaml_number(tap, "no_success_since_line", result->comeback.line);
     print_measurements(result, tap);
 
     if (result->end != PLAN_DONE) {
@@ -106,14 +104,15 @@ void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, stru
     }
 }
 
-void result_print_caveats(const struct caveat_list *list, enum verdict_mode mode, uint64_t runs,
-                          struct tap *tap)
+void result_print_caveats(const struct caveat_list *list, const struct caveat *omitted,
+                          uint64_t runs, struct tap *tap)
 {
     for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
-        const char *label = caveat_label(item, mode);
-        if (label == NULL) continue;
+        const char *label = caveat_label(item);
+        bool is_omitted = omitted != NULL && strcmp(item->id, omitted->id) == 0;
+        if (label == NULL || is_omitted) continue;
 
-        bool is_note = caveat_consequence(item, mode) == CONSEQUENCE_NOTE;
+        bool is_note = item->consequence == CONSEQUENCE_NOTE;
         bool is_routine = is_note && (caveat_rows[item->kind].traits & ONLY_IF_VERBOSE);
         char share[96] = "";
         if (runs > 0 && item->runs > 0)
@@ -128,12 +127,12 @@ void result_print_limits(const struct run_result *result, const struct plan *pla
 {
     bool has_failed = result->end != PLAN_DONE;
 
-    /* in a run that has passed, the summary prints the warnings */
+    /* without a failure, the lines that should have had an effect are the verdict */
     for (size_t i = 0; i < result->idle_count; i++) {
         const struct idle_line *idle = &result->idle_lines[i];
-        if (idle->is_warning && !has_failed) continue;
+        if (idle->is_needed && !has_failed) continue;
 
-        tap_comment(idle->is_warning ? tap : tap_detail(tap), "no effect: %s", idle->text);
+        tap_comment(idle->is_needed ? tap : tap_detail(tap), "no effect: %s", idle->text);
     }
 
     if (result->longest_starvation_ns >= plan->settings.election_min_ns)

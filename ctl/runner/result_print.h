@@ -25,8 +25,8 @@ void result_print_fields(const struct result_report *report, struct tap *tap);
 /* Name the lines without an effect that are no warnings, and a busy machine. */
 void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap);
 /* Print the warnings and the notes. Unless `runs` is 0, say in how many of them each occurred. */
-void result_print_caveats(const struct caveat_list *list, enum verdict_mode mode, uint64_t runs,
-                          struct tap *tap);
+void result_print_caveats(const struct caveat_list *list, const struct caveat *omitted,
+                          uint64_t runs, struct tap *tap);
 /* Append the reason why a run has failed, after the name of the rule if `has_name` is true. */
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name);
 /* The same in two parts: one sentence, and comments with the rest. */

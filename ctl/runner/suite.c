@@ -63,11 +63,27 @@ int suite_refuse(const struct test_options *options)
     return EXIT_INPUT;
 }
 
+/* plan_files_load() has returned only the first one. */
+static void print_later_errors(const char *subcommand, const struct plan_files *files)
+{
+    if (files == NULL || files->errors == NULL) return;
+
+    size_t count = 0;
+    for (const struct plan_error *error = files->errors; error < files->errors + files->count;
+         error++) {
+        if (error->text == NULL || count++ == 0) continue;
+
+        err_set(ERR_INPUT, "%s", error->text);
+        subcommand_fail(subcommand);
+    }
+}
+
 int suite_fail(const char *subcommand, const struct test_options *options,
                const struct plan_files *files)
 {
     char *junit = junit_refusal(files, err_context());
     subcommand_fail(subcommand);
+    print_later_errors(subcommand, files);
     write_file("--junit", options->junit_path, junit, true);
     return EXIT_INPUT;
 }
@@ -127,7 +143,6 @@ static void name_command(const struct suite *suite, const struct test *test,
     out_add(&out, "ringside %s%s", suite->subcommand, rerun_options_text(&options->shared));
     if (options->peers != 0) out_add(&out, " -n %u", options->peers);
     if (options->runs_twice) out_add(&out, " --twice");
-    if (options->is_strict && suite->mode->is_foreign) out_add(&out, " --strict");
     if (options->has_seed) out_add(&out, " --seed %llu", U(options->seed));
     if (test->plan != NULL) add_plan_path(&out, suite, test);
 
@@ -282,9 +297,12 @@ static int finish(const char *subcommand, const struct test_options *options,
     struct totals *total = summary_total(summary);
     char error[1024];
     struct out out = { error, sizeof(error), 0 };
+
+    /* a test without a verdict is no error, which would keep `prove` from running the next plan */
+    bool is_cut_short =
+        stop_rows[summary->stop].is_abrupt && summary_exit_code(summary, total) == EXIT_INPUT;
     if (err != ERR_OK) out_add(&out, "%s", err_context());
-    else if (summary_exit_code(summary, total) == EXIT_INPUT)
-        summary_add_reason(&out, summary, total);
+    else if (is_cut_short) summary_add_reason(&out, summary, total);
 
     if (write_results(options, summary, err != ERR_OK ? error : NULL, true) != ERR_OK &&
         out.length == 0)
@@ -306,22 +324,10 @@ static bool shows_steps(const struct suite_run *run)
     return !run->suite->options->has_seeds && printer_of(&run->tap)->shows_steps;
 }
 
-/* Return why a job's plan needs more than the program offers, or NULL. `err` is the job's. */
-static const char *find_lack(const struct job_outcome *outcome, err_t err)
-{
-    if (err != ERR_OK) return outcome->is_unsupported ? err_context() : NULL;
-
-    const struct caveat *unseen =
-        caveat_list_find(&outcome->result.caveats, CAVEAT_UNKNOWN_MEASURE);
-    return unseen != NULL ? unseen->text : NULL;
-}
-
 static err_t skip_job(struct job_outcome *outcome, const char *reason)
 {
-    char *copy = xstrdup(reason); /* it may be part of the result */
     outcome->result = (struct run_result){ .end = PLAN_DONE };
-    caveat_add(&outcome->result.caveats, CAVEAT_SKIPPED, NULL, copy);
-    free(copy);
+    caveat_add(&outcome->result.caveats, CAVEAT_SKIPPED, NULL, reason);
     return ERR_OK;
 }
 
@@ -338,8 +344,8 @@ static err_t run_job(void *context, const struct job *job, struct job_outcome *o
     }
 
     err_t err = run->suite->mode->run(run->suite, job, &steps, outcome);
-    const char *lack = job->test->may_skip ? find_lack(outcome, err) : NULL;
-    if (lack != NULL) err = skip_job(outcome, lack);
+    bool lacks_declaration = err != ERR_OK && outcome->is_unsupported;
+    if (lacks_declaration && job->test->may_skip) err = skip_job(outcome, err_context());
 
     if (err == ERR_OK) tap_plan(&steps);
     return err;
@@ -445,7 +451,7 @@ static int show_plans(const struct suite *suite, struct test *test)
 
 int suite_run_plans(struct suite *suite, const struct plan_files *files)
 {
-    struct test random = { .name = "random plans" };
+    struct test random = { .name = "random plans", .is_generated = true };
     uint32_t peers = suite->options->peers, fewest = suite->traits.peers_min;
     if (peers != 0 && peers < fewest) {
         err_set(ERR_INPUT, "the program needs at least %u peers; write -n %u", fewest, fewest);

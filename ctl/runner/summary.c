@@ -17,6 +17,8 @@ void summary_add_tests(struct summary *summary, const struct test *tests, size_t
         totals->name = xstrdup(tests[i].name);
         totals->planned = tests[i].job_count;
         totals->only_elects = tests[i].only_elects;
+        totals->is_generated = tests[i].is_generated;
+        totals->is_partial = summary->has_seeds && summary->shards > 1;
         if (ignored != NULL) totals->ignored = *ignored;
     }
 }
@@ -94,19 +96,39 @@ static void add_gaps_in_coverage(struct totals *totals)
     }
 }
 
+/* Return true if the traits of a caveat's row make it a note for this test. */
+static bool is_excused(const struct totals *totals, const struct caveat *caveat)
+{
+    unsigned traits = caveat_rows[caveat->kind].traits;
+    if ((traits & BLAMES_AUTHOR) && totals->is_generated) return true;
+
+    /* the lack of a required attempt says the same, and more */
+    bool is_implied = caveat->kind == CAVEAT_UNCHECKED_HISTORY &&
+                      attempt_list_find_lack(&totals->attempts) != NULL;
+    if (is_implied) return true;
+
+    bool is_about_range = (traits & NEEDS_EVERY_RUN) || caveat->kind == CAVEAT_NEVER_WORKED;
+    bool spares_a_run = caveat->runs > 0 && caveat->runs < totals->runs;
+    return is_about_range && (spares_a_run || totals->is_partial);
+}
+
 void totals_update_caveats(struct totals *totals)
 {
     /* a later run or shard can make up for these */
-    static const enum caveat_kind provisional[] = { CAVEAT_NO_EFFECT, CAVEAT_FEW_ATTEMPTS,
+    static const enum caveat_kind provisional[] = { CAVEAT_NEVER_WORKED, CAVEAT_FEW_ATTEMPTS,
                                                     CAVEAT_EXCUSED_ATTEMPTS,
                                                     CAVEAT_UNREPORTED_STATE };
-    for (size_t i = 0; i < COUNT(provisional); i++)
-        caveat_list_retract(&totals->caveats, provisional[i]);
+    struct caveat_list *list = &totals->caveats;
+    for (size_t i = 0; i < COUNT(provisional); i++) caveat_list_retract(list, provisional[i]);
 
     add_futile_attempts(totals);
     add_gaps_in_coverage(totals);
     if (ignore_list_total(&totals->ignored).runs > 0)
         add_caveat(totals, CAVEAT_IGNORED, NULL, NULL);
+
+    for (struct caveat *item = list->items; item < list->items + list->count; item++)
+        item->consequence =
+            is_excused(totals, item) ? CONSEQUENCE_NOTE : caveat_rows[item->kind].consequence;
 }
 
 /* ---- one job ---- */
@@ -140,6 +162,19 @@ static void add_failure(const struct summary *summary, struct totals *totals, co
     race_list_merge(&totals->failures.races, &outcome->races);
 }
 
+/* The lines of a written plan are judged one by one, so its requests need no second verdict. In a
+ * generated plan, one lasting fault can defeat many requests, so each run counts as one miss. */
+static void add_attempts(struct totals *totals, const struct attempt_list *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        struct attempts item = list->items[i];
+        uint64_t missed = item.tried - item.worked;
+        if (item.is_request && missed > 0) item.tolerated = missed - totals->is_generated;
+
+        attempt_list_add(&totals->attempts, &item);
+    }
+}
+
 void summary_add_job(struct summary *summary, const struct job *job,
                      const struct job_outcome *outcome, double seconds)
 {
@@ -166,7 +201,7 @@ void summary_add_job(struct summary *summary, const struct job *job,
     }
 
     if (run_result_has_failed(result)) add_failure(summary, totals, job, outcome);
-    if (result->end == PLAN_DONE) attempt_list_merge(&totals->attempts, &result->attempts);
+    if (result->end == PLAN_DONE) add_attempts(totals, &result->attempts);
 
     struct attempts run = { ATTEMPT_RUN, true, .tried = 1, .worked = has_tested(result) };
     attempt_list_add(&totals->attempts, &run);
@@ -242,53 +277,40 @@ const char *test_verdict_name(enum test_verdict verdict)
     return verdicts[verdict].name;
 }
 
-bool summary_skips_the_rest(const struct summary *summary)
+/* Return true if runs are missing that might have failed (TV2). */
+static bool is_incomplete(const struct summary *summary, const struct totals *totals)
 {
-    /* with seeds, each test gets its first one despite the limit */
-    if (summary->stop == STOP_TIME_LIMIT) return !summary->has_seeds;
-    return summary->stop == STOP_FAILURE;
-}
-
-enum verdict_mode summary_mode(const struct summary *summary)
-{
-    if (summary->is_graded) return MODE_GRADE;
-    return summary->is_real_time ? MODE_RUN : MODE_SIM;
-}
-
-bool consequence_fails(enum consequence consequence, bool is_strict)
-{
-    return consequence >= (is_strict ? CONSEQUENCE_WARNING : CONSEQUENCE_FAILURE);
+    bool is_total = totals->name == NULL;
+    if (stop_rows[summary->stop].is_abrupt) return is_total || totals->runs < totals->planned;
+    return summary->stop == STOP_TIME_LIMIT && totals->runs == 0 && totals->planned > 0;
 }
 
 /* Every verdict of `sim`, `run`, `grade`, `up` and `check` comes from here. */
 static enum test_verdict judge(const struct summary *summary, const struct totals *totals)
 {
-    bool is_total = totals->name == NULL;
-    bool is_cut_short =
-        stop_rows[summary->stop].is_abrupt && (is_total || totals->runs < totals->planned);
-    /* A test may be skipped, and one of the course's may also have a known failure. */
-    bool must_test = is_total || (!summary->is_foreign && totals->skipped < totals->runs);
-    bool is_due = totals->planned > 0 && !summary_skips_the_rest(summary);
-
     if (totals->failures.seed_count > 0) return TEST_FAILED;
-    /* the runs that are missing might have failed (TV2) */
-    if (is_cut_short) return TEST_INCOMPLETE;
+    if (is_incomplete(summary, totals)) return TEST_INCOMPLETE;
     if (totals->has_idle_shard) return TEST_UNTESTED;
+
+    bool is_due = totals->planned > 0 && summary->stop != STOP_FAILURE;
     if (totals->runs == 0) return is_due ? TEST_UNTESTED : TEST_NOT_RUN;
 
-    enum verdict_mode mode = summary_mode(summary);
-    const struct caveat *caveat = caveat_list_worst(&totals->caveats, mode);
-    enum consequence worst = caveat != NULL ? caveat_consequence(caveat, mode) : CONSEQUENCE_NOTE;
     /* a test cannot pass if a required kind of attempt has never worked (TV1) */
     const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
+    if (lack != NULL && !attempts_are_runs(lack) && !summary->is_foreign) return TEST_UNTESTED;
 
-    /* A search is useful even if some of its runs don't count, but a grade needs all of them. */
-    bool lacks_runs = mode == MODE_GRADE || totals_inconclusive(totals) == totals->runs;
-    bool has_tried_in_vain = lack != NULL && !attempts_are_runs(lack);
-    if (worst == CONSEQUENCE_INCONCLUSIVE && lacks_runs && !has_tried_in_vain)
-        return TEST_INCONCLUSIVE;
-    if (lack != NULL) return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
-    return consequence_fails(worst, summary->is_strict) ? TEST_WARNED : TEST_PASSED;
+    const struct caveat *caveat = caveat_list_worst(&totals->caveats);
+    enum consequence worst = caveat != NULL ? caveat->consequence : CONSEQUENCE_NOTE;
+    bool fails_strictly = worst == CONSEQUENCE_WARNING && summary->is_strict;
+    if (worst == CONSEQUENCE_INCONCLUSIVE) return TEST_INCONCLUSIVE;
+
+    /* A test may be skipped, and one of the course's may also have a known failure. */
+    bool is_skipped =
+        totals->name != NULL && (summary->is_foreign || totals->skipped == totals->runs);
+    if (lack != NULL && !is_skipped) return TEST_UNTESTED;
+    if (worst == CONSEQUENCE_FAILURE) return TEST_IDLE;
+    if (fails_strictly) return TEST_WARNED;
+    return lack != NULL ? TEST_NOT_RUN : TEST_PASSED;
 }
 
 /* Return the test whose verdict is that of `totals`. No test hides in the sum of all. */
@@ -311,13 +333,19 @@ enum test_verdict summary_verdict(const struct summary *summary, const struct to
 
 int summary_exit_code(const struct summary *summary, const struct totals *totals)
 {
-    enum test_verdict verdict = summary_verdict(summary, totals);
-
-    /* `grade` keeps code 1 for a machine that cannot run a test at all (docs/grading.md) */
-    bool earns_no_point = summary->is_graded && verdict == TEST_INCONCLUSIVE &&
-                          caveat_list_find(&totals->caveats, CAVEAT_FAILED_STORAGE) == NULL;
-    int code = earns_no_point ? EXIT_UNMET : verdicts[verdict].code;
+    int code = verdicts[summary_verdict(summary, totals)].code;
     return MAX_OF(code, failure_list_exit_code(&totals->failures));
+}
+
+const struct caveat *summary_deciding_caveat(const struct summary *summary,
+                                             const struct totals *totals)
+{
+    totals = deciding_totals(summary, totals);
+    enum test_verdict verdict = judge(summary, totals);
+
+    bool is_decided =
+        verdict == TEST_IDLE || verdict == TEST_INCONCLUSIVE || verdict == TEST_WARNED;
+    return is_decided ? caveat_list_worst(&totals->caveats) : NULL;
 }
 
 static void add_lack(struct out *out, const struct totals *totals, const struct attempts *lack)
@@ -349,31 +377,57 @@ static void add_skip_reason(struct out *out, const struct totals *totals)
     out_add(out, "%s", skip != NULL ? skip->text : "every run was skipped");
 }
 
+/* Append the caveat's text, the runs that have it, and what to do. */
+static void add_caveat_reason(struct out *out, const struct totals *totals,
+                              const struct caveat *caveat)
+{
+    const char *advice = caveat_rows[caveat->kind].advice;
+    bool is_in_some_runs = caveat->runs > 0 && caveat->runs < totals->runs;
+    bool is_in_all_runs = caveat->runs > 1 && !is_in_some_runs;
+
+    out_add(out, "%s", caveat->text);
+    if (is_in_all_runs) out_add(out, " (in all %llu runs)", U(caveat->runs));
+    if (is_in_some_runs)
+        out_add(out, " (in %llu of %llu runs, first in seed %llu)", U(caveat->runs),
+                U(totals->runs), U(caveat->first_seed));
+    if (advice != NULL) out_add(out, "; %s", advice);
+}
+
+static void add_incomplete_reason(struct out *out, const struct summary *summary,
+                                  const struct totals *totals)
+{
+    if (summary->stop == STOP_TIME_LIMIT)
+        out_add(out, "no verdict: %s before its turn; give --for more time, or omit it",
+                stop_rows[summary->stop].text);
+    else
+        out_add(out, "incomplete: %s after %llu of %llu runs", stop_rows[summary->stop].text,
+                U(totals->runs), U(totals->planned));
+}
+
 void summary_add_reason(struct out *out, const struct summary *summary, const struct totals *totals)
 {
     totals = deciding_totals(summary, totals);
-    const struct caveat *worst = caveat_list_worst(&totals->caveats, summary_mode(summary));
-    bool has_run = totals_inconclusive(totals) == 0 && totals->skipped == 0;
+    const struct caveat *worst = caveat_list_worst(&totals->caveats);
 
     switch (judge(summary, totals)) {
     case TEST_FAILED: failed_seed_describe(out, totals->failures.seeds, summary->has_seeds); break;
-    case TEST_INCOMPLETE:
-        out_add(out, "incomplete: %s after %llu of %llu runs", stop_rows[summary->stop].text,
-                U(totals->runs), U(totals->planned));
-        break;
+    case TEST_INCOMPLETE: add_incomplete_reason(out, summary, totals); break;
     case TEST_NOT_RUN:
         if (totals->planned == 0) out_add(out, "it belongs to another shard");
         else if (totals->skipped > 0 && !summary->is_foreign) add_skip_reason(out, totals);
         else if (totals->runs > 0) add_untested_reason(out, totals);
         else out_add(out, "%s before its turn", stop_rows[summary->stop].text);
         break;
-    case TEST_INCONCLUSIVE:
-        if (summary->is_graded)
-            out_add(out, "%s%s", has_run ? "no failure found; " : "", worst->text);
-        else out_add(out, "no verdict: in each run, %s", caveat_rows[worst->kind].text);
-        break;
+    case TEST_IDLE: add_caveat_reason(out, totals, worst); break;
     case TEST_UNTESTED: add_untested_reason(out, totals); break;
-    case TEST_WARNED: out_add(out, "--strict allows no warning: %s", worst->text); break;
+    case TEST_INCONCLUSIVE:
+        out_add(out, "no verdict: ");
+        add_caveat_reason(out, totals, worst);
+        break;
+    case TEST_WARNED:
+        out_add(out, "--strict allows no %s: ", worst->kind == CAVEAT_SKIPPED ? "skip" : "warning");
+        add_caveat_reason(out, totals, worst);
+        break;
     case TEST_PASSED:
     case TEST_VERDICT_COUNT: break;
     }

@@ -16,7 +16,8 @@
  * Always (TV1) a test passes only if each of its shards has run it, and each required kind of
  *              attempt, such as a write, has worked at least once or has had only tolerated
  *              failures
- *        (TV2) a test that a signal or an error has cut short does not pass. */
+ *        (TV2) a test that a signal or an error has cut short does not pass, and neither does one
+ *              that --for has kept from running. */
 #ifndef CTL_RUNNER_SUMMARY_H
 #define CTL_RUNNER_SUMMARY_H
 
@@ -45,15 +46,16 @@ extern const struct stop_row stop_rows[STOP_REASON_COUNT];
 
 /* The sums of some jobs. A zeroed struct has none. */
 struct totals {
-    char *name;                   /* of the test, or NULL for the sum of all */
-    uint64_t planned;             /* number of jobs in this shard */
-    uint64_t runs;                /* number of jobs that have ended */
-    uint64_t skipped;             /* of those */
-    bool has_idle_shard;          /* a merged shard has run none of its jobs */
-    bool is_cut_short;            /* a signal has ended one of the runs, after its failure */
-    bool only_elects;             /* see struct test */
-    struct attempt_list attempts; /* the runs, and what those that passed have tried */
-    uint64_t hash;                /* the sum of all runs' hashes; 0 in real time */
+    char *name;                     /* of the test, or NULL for the sum of all */
+    uint64_t planned;               /* number of jobs in this shard */
+    uint64_t runs;                  /* number of jobs that have ended */
+    uint64_t skipped;               /* of those */
+    bool has_idle_shard;            /* a merged shard has run none of its jobs */
+    bool is_cut_short;              /* a signal has ended one of the runs, after its failure */
+    bool only_elects, is_generated; /* see struct test */
+    bool is_partial;                /* other shards run other seeds of this test */
+    struct attempt_list attempts;   /* the runs, and what those that passed have tried */
+    uint64_t hash;                  /* the sum of all runs' hashes; 0 in real time */
     uint64_t counts[COUNT_PRINTED];
     struct coverage coverage; /* what the nodes have reported in any run */
     struct reach_tally reach;
@@ -74,7 +76,6 @@ struct summary {
     uint32_t program;       /* a hash of --node, --server and the like, or 0 if it is unknown */
     bool is_volatile;       /* the program stores nothing, so random plans do not restart it */
     bool is_real_time;
-    bool is_graded;
     bool is_foreign;      /* the tests are the course's own, which count only their virtual time */
     bool is_strict;       /* a warning is a failure */
     bool is_merged;       /* it is the sum of files */
@@ -92,8 +93,9 @@ struct summary {
     X(FAILED, "failed", EXIT_UNMET) /* or the code of the worst failure */                         \
     X(INCOMPLETE, "incomplete", EXIT_INPUT)                                                        \
     X(NOT_RUN, "not run", EXIT_OK)                                                                 \
-    X(INCONCLUSIVE, "inconclusive", EXIT_INPUT)                                                    \
+    X(IDLE, "failed", EXIT_UNMET) /* a caveat fails it, such as a line without effect */           \
     X(UNTESTED, "nothing tested", EXIT_UNMET)                                                      \
+    X(INCONCLUSIVE, "inconclusive", EXIT_INPUT)                                                    \
     X(WARNED, "warning", EXIT_UNMET)                                                               \
     X(PASSED, "passed", EXIT_OK)
 #define TEST_VERDICT_ENUM(name, word, code) TEST_##name,
@@ -119,15 +121,12 @@ void totals_delete(struct totals *totals);
 /* Return the number of runs whose failure a caveat excuses. */
 uint64_t totals_inconclusive(const struct totals *totals);
 
-/* Return true if the tests that have not started count as skipped. */
-bool summary_skips_the_rest(const struct summary *summary);
-enum verdict_mode summary_mode(const struct summary *summary);
-/* Return true if a test with such a caveat cannot pass. */
-bool consequence_fails(enum consequence consequence, bool is_strict);
-
 /* These accept one test or the total. */
 enum test_verdict summary_verdict(const struct summary *summary, const struct totals *totals);
 int summary_exit_code(const struct summary *summary, const struct totals *totals);
+/* Return the caveat that keeps the test from passing, or NULL if no caveat does. */
+const struct caveat *summary_deciding_caveat(const struct summary *summary,
+                                             const struct totals *totals);
 /* Append why the verdict is not TEST_PASSED, or nothing if it is. */
 void summary_add_reason(struct out *out, const struct summary *summary,
                         const struct totals *totals);

@@ -6,10 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* These caveats are also members, and in version 1.0 only members. */
-static const enum caveat_kind tallies[] = { CAVEAT_UNRECOVERED, CAVEAT_MISSED_EVENTS,
-                                            CAVEAT_BUSY_MACHINE };
-
 static void set_number(json_t *object, const char *name, uint64_t value)
 {
     json_object_set_new(object, name, json_integer((json_int_t)value));
@@ -75,28 +71,23 @@ static json_t *pack_tally(const struct caveat *caveat)
                      (json_int_t)caveat->first_seed);
 }
 
-json_t *summary_caveat_json(const struct caveat *caveat, enum verdict_mode mode)
+json_t *summary_caveat_json(const struct caveat *caveat)
 {
     json_t *object = json_pack("{ss,so,ss}", "id", caveat->id, "text", json_any_text(caveat->text),
-                               "consequence", consequence_names[caveat_consequence(caveat, mode)]);
+                               "consequence", consequence_names[caveat->consequence]);
     json_object_update_new(object, pack_tally(caveat));
     return object;
 }
 
-static void pack_caveats(const struct caveat_list *list, enum verdict_mode mode, json_t *object)
+static void pack_caveats(const struct caveat_list *list, json_t *object)
 {
     json_t *warnings = json_array(), *notes = json_array();
     for (const struct caveat *item = list->items; item < list->items + list->count; item++) {
-        bool is_note = caveat_consequence(item, mode) == CONSEQUENCE_NOTE;
-        json_array_append_new(is_note ? notes : warnings, summary_caveat_json(item, mode));
+        bool is_note = item->consequence == CONSEQUENCE_NOTE;
+        json_array_append_new(is_note ? notes : warnings, summary_caveat_json(item));
     }
     json_object_set_new(object, "warnings", warnings);
     json_object_set_new(object, "notes", notes);
-
-    for (size_t i = 0; i < COUNT(tallies); i++) {
-        const struct caveat *item = caveat_list_find(list, tallies[i]);
-        if (item != NULL) json_object_set_new(object, item->id, pack_tally(item));
-    }
 }
 
 static json_t *pack_crash_points(const struct crash_list *crashes)
@@ -140,10 +131,9 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
     set_number(object, "planned", MIN_OF(totals->planned, (uint64_t)INT64_MAX));
     set_number(object, "runs", totals->runs);
     set_number(object, "skipped", totals->skipped);
-    set_number(object, "tested", attempt_list_worked(&totals->attempts, ATTEMPT_RUN));
     json_object_set_new(object, "attempts", pack_attempts(&totals->attempts));
 
-    pack_caveats(&totals->caveats, summary_mode(summary), object);
+    pack_caveats(&totals->caveats, object);
     failure_list_to_json(&totals->failures, object);
     run_times_to_json(&totals->times, object);
     coverage_to_json(totals->coverage, object);
@@ -152,7 +142,7 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
         json_object_set_new(object, "crash_points", pack_crash_points(&totals->crashes));
 }
 
-static json_t *pack_head(const struct summary *summary, uint64_t runs)
+static json_t *pack_head(const struct summary *summary)
 {
     json_t *object = json_object();
     if (summary->has_seeds) {
@@ -162,7 +152,6 @@ static json_t *pack_head(const struct summary *summary, uint64_t runs)
     json_object_update_new(object, json_pack("{si,si,ss,ss}", "shard", (int)summary->shard,
                                              "shards", (int)summary->shards, "bug", summary->bug,
                                              "plan", summary->plan));
-    set_number(object, "seeds", summary->has_seeds ? runs / summary->test_count : runs);
     set_number(object, "program", summary->program);
 
     if (summary->is_foreign) set_number(object, "tests", summary->test_count);
@@ -189,7 +178,7 @@ static void pack_origin(const struct summary *summary, json_t *object)
 char *summary_json(const struct summary *summary)
 {
     struct totals *total = summary_total(summary);
-    json_t *object = pack_head(summary, total->runs), *results = json_array();
+    json_t *object = pack_head(summary), *results = json_array();
     pack_totals(summary, total, object);
     totals_delete(total);
 
@@ -257,21 +246,17 @@ static void add_with_tally(struct caveat_list *list, struct caveat caveat, const
     caveat_list_add(list, &caveat);
 }
 
-/* Another version may have other rows. Such a caveat stays a note or a warning, as in its file. */
-static enum caveat_kind kind_in_file(const char *id, enum verdict_mode mode, bool is_note)
+/* Another version may have other rows. Its unknown notes stay notes. */
+static enum caveat_kind kind_in_file(const char *id, bool is_note)
 {
     enum caveat_kind kind = caveat_kind_of(id);
     if (strncmp(id, "in-vain/", strlen("in-vain/")) == 0) kind = CAVEAT_NO_EFFECT; /* before 1.5 */
 
-    enum consequence consequence =
-        kind < CAVEAT_KIND_COUNT ? caveat_rows[kind].in[mode] : CONSEQUENCE_NEVER;
-    if (consequence != CONSEQUENCE_NEVER && is_note == (consequence == CONSEQUENCE_NOTE))
-        return kind;
-    return is_note ? CAVEAT_PROGRAM_NOTE : CAVEAT_PROGRAM_WARNING;
+    if (kind < CAVEAT_KIND_COUNT) return kind;
+    return is_note ? CAVEAT_PROGRAM_NOTE : CAVEAT_OTHER_VERSION;
 }
 
-static bool unpack_caveats(struct caveat_list *list, enum verdict_mode mode, const json_t *array,
-                           bool is_note)
+static bool unpack_caveats(struct caveat_list *list, const json_t *array, bool is_note)
 {
     size_t i;
     json_t *object;
@@ -279,11 +264,26 @@ static bool unpack_caveats(struct caveat_list *list, enum verdict_mode mode, con
         const char *id, *text;
         if (json_unpack(object, "{ss,ss}", "id", &id, "text", &text) != 0) return false;
 
-        struct caveat caveat = caveat_make(kind_in_file(id, mode, is_note), NULL, text);
+        /* before version 3.0, the caveats that follow from `attempts` had this kind too */
+        enum caveat_kind kind = kind_in_file(id, is_note);
+        if (kind == CAVEAT_NO_EFFECT && json_object_get(object, "count") == NULL) continue;
+
+        struct caveat caveat = caveat_make(kind, NULL, text);
         snprintf(caveat.id, sizeof(caveat.id), "%s", id);
         add_with_tally(list, caveat, object);
     }
     return true;
+}
+
+/* A file of version 1.0 has a member for each of these caveats, and no others. */
+static void unpack_tallies(struct caveat_list *list, const json_t *object)
+{
+    static const char *const ids[] = { "unrecovered", "incomplete", "inconclusive" };
+    for (size_t i = 0; i < COUNT(ids); i++) {
+        const json_t *tally = json_object_get(object, ids[i]);
+        if (tally != NULL)
+            add_with_tally(list, caveat_make(kind_in_file(ids[i], false), NULL, NULL), tally);
+    }
 }
 
 /* `totals` already has the numbers of jobs that a file of version 1.0 implies. */
@@ -300,7 +300,9 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
     totals->runs = get_number(object, "runs", totals->runs);
     totals->skipped = get_number(object, "skipped", 0);
     totals->has_idle_shard =
-        totals->runs == 0 && totals->planned > 0 && !summary_skips_the_rest(summary);
+        totals->runs == 0 && totals->planned > 0 && summary->stop != STOP_FAILURE;
+    totals->is_generated = summary->plan[0] == '\0';
+    totals->is_partial = summary->has_seeds && summary->shards > 1;
 
     /* before version 1.3, the runs were not among the attempts */
     json_t *attempts = json_object_get(object, "attempts");
@@ -318,15 +320,9 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
         totals->counts[i] = get_number(counts, count_label(i), 0);
 
     const json_t *warnings = json_object_get(object, "warnings");
-    for (size_t i = 0; i < COUNT(tallies) && warnings == NULL; i++) {
-        const json_t *tally = json_object_get(object, caveat_rows[tallies[i]].id);
-        if (tally != NULL)
-            add_with_tally(&totals->caveats, caveat_make(tallies[i], NULL, NULL), tally);
-    }
-
-    const json_t *notes = json_object_get(object, "notes");
-    if (!unpack_caveats(&totals->caveats, summary_mode(summary), warnings, false)) return false;
-    if (!unpack_caveats(&totals->caveats, summary_mode(summary), notes, true)) return false;
+    if (warnings == NULL) unpack_tallies(&totals->caveats, object);
+    if (!unpack_caveats(&totals->caveats, warnings, false)) return false;
+    if (!unpack_caveats(&totals->caveats, json_object_get(object, "notes"), true)) return false;
     if (!unpack_ignored(&totals->ignored, json_object_get(object, "ignored"))) return false;
     return run_times_from_json(&totals->times, object) &&
            failure_list_from_json(&totals->failures, object, summary->has_seeds);
@@ -334,12 +330,12 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
 
 static bool unpack_head(struct summary *summary, json_t *object)
 {
-    json_int_t from = 0, to = 0, seeds;
+    json_int_t from = 0, to = 0;
     int shard, shards;
     const char *bug, *plan, *stop = "";
-    if (json_unpack(object, "{s?I,s?I,si,si,ss,ss,sI,sF,s?s}", "from", &from, "to", &to, "shard",
-                    &shard, "shards", &shards, "bug", &bug, "plan", &plan, "seeds", &seeds,
-                    "seconds", &summary->seconds, "stopped_by", &stop) != 0)
+    if (json_unpack(object, "{s?I,s?I,si,si,ss,ss,sF,s?s}", "from", &from, "to", &to, "shard",
+                    &shard, "shards", &shards, "bug", &bug, "plan", &plan, "seconds",
+                    &summary->seconds, "stopped_by", &stop) != 0)
         return false;
 
     summary->has_seeds = json_object_get(object, "from") != NULL;
@@ -359,7 +355,7 @@ static bool unpack_head(struct summary *summary, json_t *object)
 
     bool is_valid_shard = shard >= 1 && shard <= shards;
     bool is_valid_range = from >= 0 && from <= to;
-    return is_valid_shard && is_valid_range && seeds >= 0;
+    return is_valid_shard && is_valid_range;
 }
 
 static bool unpack(struct summary *summary, json_t *object)

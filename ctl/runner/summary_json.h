@@ -19,6 +19,6 @@ err_t summary_read(const char *path, struct summary *shard);
 
 struct json_t;
 /* Return a new object with the ID, the text, the consequence and the runs of a caveat. */
-struct json_t *summary_caveat_json(const struct caveat *caveat, enum verdict_mode mode);
+struct json_t *summary_caveat_json(const struct caveat *caveat);
 
 #endif

@@ -112,7 +112,8 @@ const struct option_row json_option_rows[] = {
 
 const struct option_row test_option_rows[] = {
     { .heading = "Failures" },
-    { "strict", 0, NULL, "fail at any warning, such as a fault that hits no peer",
+    { "strict", 0, NULL,
+      "also fail if a plan is skipped, a follower catches up slowly, or the program warns",
       SETS_FLAG(test_options, is_strict) },
     { .heading = "Output" },
     { .table = json_option_rows },

@@ -2,6 +2,7 @@
 #include "ctl/save/saved_plan.h"
 
 #include "base/raft/preset.h"
+#include "cluster/sim/optional_faults.h"
 #include "ctl/save/program_trial.h"
 #include "replay/plan/plan_writer.h"
 #include "replay/plan/role_drift.h"
@@ -12,6 +13,8 @@
 
 #define SEARCH_CPU_NS (3 * NS_PER_S) /* the dashboard stands still meanwhile */
 #define PROGRAM_NS (10 * NS_PER_S)   /* real time, for all trials of a user's program */
+#define TRIED_RUN_NS                                                                               \
+    (60 * NS_PER_S) /* cluster time; a longer run is not tried for lines that miss */
 enum { SEEDS_MAX = 200, PROGRAM_SEEDS_MAX = 5 };
 
 /* For a run that the simulator cannot or does not repeat exactly. */
@@ -244,6 +247,8 @@ static err_t make_plan(const struct recording *recording, const char *live_direc
     enum program_kind program = state_coverage(state).program;
     bool knows_timeouts = program_has(program, OBEYS_SETTINGS);
     *text = find_plan(recording, &commands, live_directory, saved);
+    bool is_quick_to_try = knows_timeouts && state->time_ns <= TRIED_RUN_NS;
+    *text = optional_faults_choose(*text, is_quick_to_try);
     list_omissions(recording, &commands, saved);
 
     bool has_failed = plan_writer_has_failed(recording);

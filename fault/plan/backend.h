@@ -72,6 +72,9 @@ struct backend {
      * its client gives up after a timeout. */
     bool (*get_answer)(void *state, const struct pending_operation *operation,
                        struct answer *answer);
+    /* Return how many operations have succeeded so far, including those of the load. The function
+     * pointer is NULL if a user may disturb the cluster, so that an outage means nothing. */
+    uint64_t (*count_served)(void *state);
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
     /* Stop the load, wait for its outstanding operations, and check the history of all operations

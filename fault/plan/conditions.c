@@ -7,7 +7,6 @@
 #include <stdlib.h>
 
 static const uint64_t ANSWER_NS = NS_PER_S; /* how long a correct program may take to answer */
-static const uint64_t RECOVERY_NS = 10 * NS_PER_S; /* and to serve again after a fault */
 
 /* ---- faults ---- */
 
@@ -180,25 +179,4 @@ bool conditions_cut_off(const struct conditions *conditions, const struct operat
     uint64_t answer_ns = time_scale_wait(ANSWER_NS, conditions->election_ms);
     uint64_t due_ns = MAX_OF(operation->call_ns, conditions->leader_ns) + answer_ns;
     return is_open_at_end(operation) && due_ns > conditions->end_ns;
-}
-
-uint64_t conditions_final_outage_ns(const struct conditions *conditions,
-                                    const struct history *history)
-{
-    uint64_t calm_ns = conditions_healthy_since_ns(conditions, HEALTH_MAJORITY);
-    for (size_t i = 0; i < history->count; i++)
-        if (history->operations[i].status == HISTORY_OK)
-            calm_ns = MAX_OF(calm_ns, history->operations[i].return_ns);
-
-    uint64_t first_ns = TIME_NEVER, last_ns = 0;
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        if (!operation->is_load || operation->call_ns < calm_ns) continue;
-        first_ns = MIN_OF(first_ns, operation->call_ns);
-        last_ns = MAX_OF(last_ns, operation->call_ns);
-    }
-    if (last_ns < first_ns) return 0;
-
-    uint64_t outage_ns = last_ns - first_ns;
-    return outage_ns > time_scale_wait(RECOVERY_NS, conditions->election_ms) ? outage_ns : 0;
 }

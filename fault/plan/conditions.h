@@ -78,9 +78,5 @@ bool conditions_expect_failure(const struct conditions *conditions,
                                const struct operation *operation);
 /* Return true if the run has ended too soon for the operation. */
 bool conditions_cut_off(const struct conditions *conditions, const struct operation *operation);
-/* Return for how long a load has failed at the end of the run, although a majority could work and
- * no fault has changed. Return 0 if that is too short to mean anything. */
-uint64_t conditions_final_outage_ns(const struct conditions *conditions,
-                                    const struct history *history);
 
 #endif

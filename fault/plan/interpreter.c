@@ -189,8 +189,7 @@ static void run_name(struct interpreter *run, const struct step *step)
     if (peer != PEER_NONE) snprintf(outcome, sizeof(outcome), "peer %u", peer);
     interpreter_trace_step(run, step, outcome);
     interpreter_comment_step(run, step, outcome);
-    if (peer == PEER_NONE && !run->plan->has_optional_faults)
-        interpreter_add_caveat(run, CAVEAT_NO_EFFECT, step, outcome);
+    interpreter_record_lack(run, step, peer == PEER_NONE ? outcome : NULL);
 }
 
 static bool chooses_by_role(const struct step *step)
@@ -356,6 +355,14 @@ static void run_last_check(struct interpreter *run)
 {
     if (run->unchecked || run->checking)
         if (!interpreter_run_check(run, NULL)) return;
+
+    if (interpreter_awaits_recovery(run)) {
+        run->phase = PHASE_RECOVERY;
+        run->result.has_outlasted_plan = true;
+        interpreter_poll_again_soon(run);
+        return;
+    }
+
     /* check once more, to cover the events of the last step (IN5) */
     run->phase = PHASE_LAST_EVENTS;
 
@@ -366,6 +373,18 @@ static void run_last_check(struct interpreter *run)
         run->result.end == PLAN_RUNNING && program_has(view.coverage.program, USES_SCRIPT);
     run->last_events_ns = run->now_ns + (lingers ? EXIT_DELAY_NS : 0);
     interpreter_wake_at(run, run->now_ns);
+}
+
+/* The reads of this phase are part of the history, so it is checked again. */
+static void run_recovery(struct interpreter *run)
+{
+    if (interpreter_awaits_recovery(run)) {
+        interpreter_poll_again_soon(run);
+        return;
+    }
+
+    run->outage.is_waived = true;
+    run->phase = PHASE_HISTORY;
 }
 
 /* Without roles, `isolate leader` hits no peer, and `kill followers` also hits the leader. Neither
@@ -439,12 +458,17 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     const struct backend *backend = run->backend;
     if (run->phase == PHASE_END) return run->result.end;
     const struct violation *violation = backend->get_violation(backend->state);
-    bool may_crash = run->phase == PHASE_STEPS && backend->get_crash != NULL;
+    bool is_testing = run->phase == PHASE_STEPS || run->phase == PHASE_RECOVERY;
+    bool may_crash = is_testing && backend->get_crash != NULL;
     const struct violation *crash = may_crash ? backend->get_crash(backend->state) : NULL;
     run->now_ns = backend->now(backend->state);
     observe_due_requests(run);
 
-    bool due = run->may_finish_early || run->now_ns >= run->wake_ns;
+    bool is_going_well = run->phase == PHASE_STEPS && violation == NULL && crash == NULL;
+    if (is_going_well) interpreter_watch_outage(run);
+
+    bool has_outage = is_going_well && run->result.end != PLAN_RUNNING;
+    bool due = run->may_finish_early || run->now_ns >= run->wake_ns || has_outage;
     if (!due && violation == NULL && crash == NULL) return PLAN_RUNNING;
     run->wake_ns = TIME_NEVER;
     run->may_finish_early = false;
@@ -460,6 +484,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     if (run->phase == PHASE_LAST_EVENTS && interpreter_has_reached(run, run->last_events_ns))
         run->phase = PHASE_END;
     if (run->phase == PHASE_STEPS) run_steps(run);
+    if (run->phase == PHASE_RECOVERY) run_recovery(run);
     if (run->phase == PHASE_HISTORY) run_last_check(run);
     if (run->phase != PHASE_END) return PLAN_RUNNING;
     decide_result(run);
@@ -470,6 +495,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
 
 void interpreter_skip_steps(struct interpreter *run)
 {
+    run->outage.is_waived = true;
     if (run->phase != PHASE_STEPS) return;
 
     interpreter_end_backgrounds(run, 0);
@@ -479,6 +505,7 @@ void interpreter_skip_steps(struct interpreter *run)
 
 bool interpreter_awaits_result(const struct interpreter *run)
 {
+    if (run->phase == PHASE_RECOVERY) return true;
     if (run->phase != PHASE_STEPS || !run->has_step_begun) return run->checking;
 
     const struct step *step = interpreter_current_step(run);
@@ -490,6 +517,7 @@ void interpreter_name_activity(const struct interpreter *run, char *text, size_t
 {
     const struct step *step = interpreter_current_step(run);
     if (run->phase == PHASE_STEPS && step != NULL) interpreter_name_step(run, step, text, size);
+    else if (run->phase == PHASE_RECOVERY) snprintf(text, size, "the recovery after the last line");
     else snprintf(text, size, "the check of the history");
 }
 

@@ -19,12 +19,14 @@
  *        (IN4) a run in which no election has happened counts as untested, unless the plan has a
  *              result that needs no leader, such as the answer to `electable`
  *        (IN5) the run ends one poll after the last step, so that the events of that step are
- *              checked.
+ *              checked
+ *        -     a cluster that could work fails if it serves nothing for 30 s. If the plan ends
+ *              sooner while clients are waiting, the run goes on until that is decided.
  *
- * A plan fails if a command cannot be executed, for example `kill 3` if peer 3 is dead. It does not
- * fail if a selector matches no peer, for example `kill leader` without a leader, but the summary
- * lists the lines that never had an effect. Commands that `every` repeats in the background are
- * counted, and their errors do not fail the plan. `expect linearizable` stops the load first. */
+ * A run fails if a command cannot be executed, for example `kill 3` if peer 3 is dead. It goes on
+ * if a selector matches no peer, for example `kill leader` without a leader, and its result lists
+ * the lines that never had an effect. Commands that `every` repeats in the background are counted,
+ * and their errors do not fail the run. `expect linearizable` stops the load first. */
 #ifndef FAULT_PLAN_INTERPRETER_H
 #define FAULT_PLAN_INTERPRETER_H
 

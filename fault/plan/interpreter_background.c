@@ -33,9 +33,12 @@ static void run_background(struct interpreter *run, struct background *backgroun
     const struct step *step = background->step;
     if (run->checking && step->command->verb == VERB_LOAD) return; /* the check awaits its end */
 
-    err_t err = verb_is_operation(step->command->verb)
-                    ? interpreter_submit(run, step->command, &pending)
-                    : interpreter_execute(run, step, outcome);
+    bool is_operation = verb_is_operation(step->command->verb);
+    err_t err = is_operation ? interpreter_submit(run, step->command, &pending)
+                             : interpreter_execute(run, step, outcome);
+    if (is_operation) interpreter_record_lack(run, step, err == ERR_OK ? NULL : err_context());
+    if (is_operation && step->command->groups == 0) interpreter_note_request(run);
+
     background->runs++;
     if (err == ERR_OK) return;
     if (background->failures++ == 0)

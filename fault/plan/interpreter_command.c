@@ -51,11 +51,7 @@ static void follow_command(struct interpreter *run, const struct step *step,
     };
     request_watch_add(&run->requests, &sent);
 
-    bool was_whole = conditions_healthy_since_ns(conditions, HEALTH_WHOLE) != TIME_NEVER;
     interpreter_update_conditions(run, step->command);
-    uint64_t whole_ns = conditions_healthy_since_ns(conditions, HEALTH_WHOLE);
-    if (!was_whole && whole_ns != TIME_NEVER)
-        run->result.comeback = (struct comeback){ .line = step->line, .time_ns = whole_ns };
 
     if (step->command->verb == VERB_POWER_CUT) {
         run->result.power_cut_line = step->line;
@@ -77,7 +73,9 @@ static void count_attempt(struct interpreter *run, const struct step *step,
 
     bool is_needless = verb == VERB_TIMEOUT_NOW && effect->leaders != 0;
     bool has_worked = is_needless || command_had_effect(command, effect);
-    struct attempts attempt = { .tried = 1, .worked = has_worked };
+
+    /* a fault that misses is judged by its line, and says nothing about the program */
+    struct attempts attempt = { .tried = 1, .worked = has_worked, .tolerated = !has_worked };
     snprintf(attempt.name, sizeof(attempt.name), "%s", verb_rows[verb].word);
 
     if (!has_worked) command_describe(command, effect, attempt.error, sizeof(attempt.error));
@@ -116,6 +114,7 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
 
     struct expect_view before;
+    interpreter_count_served(run);
     interpreter_observe(run, &before);
     kind_watch_update(&run->kinds, &before);
 
@@ -124,7 +123,7 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     if (command->verb == VERB_SNAPSHOT) sent.is_nowait = !awaits;
 
     err_t err = run->backend->execute(run->backend->state, &sent, &effect);
-    if (err == ERR_OK) kind_watch_add(&run->kinds, step, &effect, &before);
+    if (err == ERR_OK && run->effects != NULL) kind_watch_add(&run->kinds, step, &effect, &before);
     if (err == ERR_OK && awaits) await_snapshots(run, effect.peers, &before);
     if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
         follow_command(run, step, &effect, &before);
@@ -180,7 +179,7 @@ static bool all_have_snapshots(struct interpreter *run)
         if ((is_taken && is_shown) || has_failed) run->compacting &= ~peer_bit(id);
     }
 
-    /* a node may ignore the request; the line then gets a warning (fault/plan/request_watch.h) */
+    /* a node may ignore the request; the line then has no effect (fault/plan/request_watch.h) */
     if (run->now_ns >= run->step_start_ns + request_watch_snapshot_ns(&view, run->compacting))
         run->compacting = 0;
 

@@ -57,6 +57,16 @@ static void fail_history(struct interpreter *run, const char *name, const struct
     fail_answer(run, name, &explained);
 }
 
+static void give_up(struct interpreter *run, const struct step *step, const char *name,
+                    const char *reason)
+{
+    caveat_add(&run->result.caveats, CAVEAT_UNDECIDED_HISTORY, NULL, reason);
+    if (step == NULL) return;
+
+    interpreter_trace_step(run, step, "unknown");
+    if (run->tap != NULL) tap_skip(run->tap, name, reason);
+}
+
 static void report_verdict(struct interpreter *run, const struct step *step,
                            const struct verdict *verdict)
 {
@@ -64,6 +74,7 @@ static void report_verdict(struct interpreter *run, const struct step *step,
     if (verdict->err == ERR_OK) {
         run->result.checked = true;
         run->result.linearizable = verdict->linearizable;
+        run->result.unchecked_history[0] = '\0';
         bool is_met = verdict->linearizable == LINEARIZABLE_YES;
         if (is_met && step != NULL) interpreter_trace_step(run, step, "ok");
         if (is_met && run->tap == NULL) return;
@@ -80,8 +91,7 @@ static void report_verdict(struct interpreter *run, const struct step *step,
         return;
     }
     if (verdict->linearizable == LINEARIZABLE_NO) fail_history(run, name, &verdict->violation);
-    else if (step != NULL && verdict->linearizable == LINEARIZABLE_UNDECIDED)
-        interpreter_skip_step(run, step, first_line);
+    else if (verdict->linearizable == LINEARIZABLE_UNDECIDED) give_up(run, step, name, first_line);
     else if (step != NULL) interpreter_fail_step(run, step, first_line);
     else if (run->result.expects_answers)
         memcpy(run->result.unchecked_history, first_line, sizeof(first_line));
@@ -91,7 +101,10 @@ static void report_verdict(struct interpreter *run, const struct step *step,
 /* Begin or continue a check of the history. Return true when it has a verdict. */
 static bool poll_check(struct interpreter *run, struct verdict *verdict)
 {
-    if (!run->checking) run->unchecked = run->has_load = false;
+    if (!run->checking) {
+        interpreter_count_served(run);
+        run->unchecked = run->has_load = false;
+    }
 
     struct expected_failures expected = run->result.tolerance.operations;
     run->checking = !run->backend->check_history(run->backend->state, expected, verdict);

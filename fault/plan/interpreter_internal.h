@@ -42,7 +42,24 @@ struct step_effect { /* summary of all executions of a command */
 struct advance { /* a sample at which an entry had been committed, or a follower was catching up */
     uint64_t time_ns, turns, commits;
 };
-enum phase { PHASE_STEPS, PHASE_HISTORY, PHASE_LAST_EVENTS, PHASE_HALTED, PHASE_END };
+struct outage_watch {           /* see interpreter_outage.c; next_* are on the plan's clock */
+    uint64_t served, served_ns; /* the operations that have succeeded, and when that last grew */
+    uint64_t asked_ns;          /* of the last request that should succeed, if `has_asked` */
+    uint64_t excused_ns;        /* when a step with its own deadline was last waiting */
+    bool has_asked;
+    bool is_waived;  /* the run must end soon */
+    bool has_failed; /* the failure that is being reported belongs to no step */
+    struct pending_operation *read;
+    uint64_t next_sample_ns, next_read_ns;
+};
+enum phase {
+    PHASE_STEPS,
+    PHASE_HISTORY,
+    PHASE_RECOVERY,
+    PHASE_LAST_EVENTS,
+    PHASE_HALTED,
+    PHASE_END
+};
 
 struct interpreter {
     const struct backend *backend;
@@ -115,6 +132,7 @@ struct interpreter {
     struct kind_watch kinds;
     bool counts_messages; /* a comparison of the plan does */
     struct conditions conditions;
+    struct outage_watch outage;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
 };
@@ -215,36 +233,34 @@ bool interpreter_run_check(struct interpreter *run, const struct step *step);
  * safety rule is closer to its cause. */
 void interpreter_end_halted(struct interpreter *run);
 
-/* ---- interpreter_report.c ---- */
+/* ---- interpreter_outage.c ---- */
 
-/* Add the answer to a question, such as `get`, to the result. A terminal shows no steps, so it
- * would otherwise be lost. */
-void interpreter_keep_answer(struct run_result *result, const struct step *step,
-                             const char *answer);
+/* Note that a client has sent an operation which any working cluster would serve. */
+void interpreter_note_request(struct interpreter *run);
+/* Note the operations that have succeeded. Call this before the faults or the load change. */
+void interpreter_count_served(struct interpreter *run);
+/* Call this at each poll while the steps run. It may fail the run. */
+void interpreter_watch_outage(struct interpreter *run);
+/* Call this at each poll after the last step, until it returns false. It may fail the run. */
+bool interpreter_awaits_recovery(struct interpreter *run);
+void interpreter_describe_outage(const struct interpreter *run, struct out *out);
+
+/* ---- interpreter_failure.c ---- */
+
 /* Fail the run, and show the two events that contradict each other, if there are any. */
 void interpreter_report_violation(struct interpreter *run, const struct violation *violation);
-/* Write the name of a step, such as "line 12: expect leader within 2s (round 3)". */
-void interpreter_name_step(const struct interpreter *run, const struct step *step, char *text,
-                           size_t size);
 /* Report that the test point `name` has failed. The first failure of the most serious kind
  * determines the result. */
 void interpreter_fail(struct interpreter *run, const char *name, const char *reason);
 void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                              const struct violation *violation);
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason);
-/* Fail a step that has waited for progress, with a diagnosis. */
+/* Fail a step that has waited for progress, with a diagnosis. `step` is NULL for an outage. */
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom);
-/* Add an event for a step to the trace, such as "line 4: put x 1: ok". `result` may be NULL. */
-void interpreter_trace_step(const struct interpreter *run, const struct step *step,
-                            const char *result);
-void interpreter_pass_step(struct interpreter *run, const struct step *step);
-/* Report that it is unknown whether an expectation is met. That ends the plan if the step is a
- * comparison. Other expectations only get a warning. */
-void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason);
-/* Record a caveat about a step. Its text names the step, and then gives the reason. */
-void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, const struct step *step,
-                            const char *reason);
+
+/* ---- interpreter_effects.c ---- */
+
 /* Record whether a command had an effect. `effect` is NULL if it failed or was never executed.
  * `outcome` describes the result. */
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
@@ -254,6 +270,36 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
 void interpreter_record_lack(struct interpreter *run, const struct step *step, const char *lack);
 /* Add the lines that never had an effect to the result. */
 void interpreter_list_ineffective(struct interpreter *run);
+
+/* ---- interpreter_report.c ---- */
+
+/* Return cluster time in seconds, rounded down to milliseconds, as the dashboard shows it. */
+static inline double interpreter_seconds(uint64_t cluster_ns)
+{
+    uint64_t ms = cluster_ns / NS_PER_MS;
+    return (double)ms / 1e3;
+}
+
+/* Add the answer to a question, such as `get`, to the result. A terminal shows no steps, so it
+ * would otherwise be lost. */
+void interpreter_keep_answer(struct run_result *result, const struct step *step,
+                             const char *answer);
+/* Append a step without its line, such as "expect leader within 2s (round 3)". */
+void interpreter_add_statement(struct out *out, const struct interpreter *run,
+                               const struct step *step);
+/* Write the name of a step, such as "line 12: expect leader within 2s (round 3)". */
+void interpreter_name_step(const struct interpreter *run, const struct step *step, char *text,
+                           size_t size);
+/* Add an event for a step to the trace, such as "line 4: put x 1: ok". `result` may be NULL. */
+void interpreter_trace_step(const struct interpreter *run, const struct step *step,
+                            const char *result);
+void interpreter_pass_step(struct interpreter *run, const struct step *step);
+/* Report that it is unknown whether an expectation is met. That ends the plan if the step is a
+ * comparison. After other expectations, the plan goes on, and may still find a failure. */
+void interpreter_skip_step(struct interpreter *run, const struct step *step, const char *reason);
+/* Record a caveat about a step. Its text names the step, and then gives the reason. */
+void interpreter_add_caveat(struct interpreter *run, enum caveat_kind kind, const struct step *step,
+                            const char *reason);
 /* Write a comment with the result of a command. */
 void interpreter_comment_step(struct interpreter *run, const struct step *step,
                               const char *outcome);

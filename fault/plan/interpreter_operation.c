@@ -172,6 +172,7 @@ static void start_unawaited(struct interpreter *run, const struct step *step)
     err_t err = interpreter_submit(run, step->command, &pending);
     if (err == ERR_OK) {
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
+        if (step->command->groups == 0) interpreter_note_request(run);
         interpreter_record_effect(run, step, &(struct command_effect){ .changed = 1 }, "sent");
         interpreter_comment_step(run, step, "sent");
     } else if (err == ERR_DOWN || err == ERR_FULL) {
@@ -214,10 +215,13 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         if (step->for_ns == 0 || !interpreter_has_reached(run, run->step_start_ns + step->for_ns))
             return false;
     }
-    if (answer.status != HISTORY_OK && step_may_fail(step)) {
+    if (answer.status != HISTORY_OK && step_may_fail(step))
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
-        run->result.comeback.expected_failures += !step->any_result;
-    }
+
+    bool may_ask_any_peer = step->command->groups == 0;
+    if (answer.status != HISTORY_OK && step->any_result && may_ask_any_peer)
+        interpreter_note_request(run);
+
     if (step->no_answer) {
         interpreter_expect_stall(run);
         check_no_answer(run, step, &answer);

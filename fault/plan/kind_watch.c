@@ -7,7 +7,33 @@ struct watched_line {
     const struct step *step;
     peer_set receivers[PEER_MAX + 1]; /* its links, by the sender's ID */
     struct kind_faults unmatched;     /* its faults, with only the kinds that have not matched */
+    uint32_t unexposed; /* RULE_FIELD bits of its faults for all kinds that have met no message */
 };
+
+/* Return the RULE_FIELD bits of the faults that a rule has for all kinds of messages. */
+static uint32_t general_faults(const struct link_rule *rule)
+{
+    return (rule->loss_ppm != 0 ? RULE_FIELD(VERB_DROP) : 0) |
+           (rule->delay_max_ns != 0 ? RULE_FIELD(VERB_DELAY) : 0) |
+           (rule->dup_ppm != 0 ? RULE_FIELD(VERB_DUP) : 0) |
+           (rule->reorder_ppm != 0 ? RULE_FIELD(VERB_REORDER) : 0) |
+           (rule->corrupt_ppm != 0 ? RULE_FIELD(VERB_CORRUPT) : 0) |
+           (rule->bytes_per_s != 0 ? RULE_FIELD(VERB_BANDWIDTH) : 0) |
+           (rule->unreliable != UNRELIABLE_OFF ? RULE_FIELD(VERB_UNRELIABLE) : 0);
+}
+
+static void update_exposure(const struct kind_watch *watch, struct watched_line *line,
+                            const struct expect_view *view)
+{
+    for (uint32_t from = 1; from <= view->slots && line->unexposed != 0; from++)
+        for (uint32_t to = 1; to <= view->slots; to++) {
+            uint32_t faults = general_faults(&view->links->rule[from][to]) & line->unexposed;
+            if (faults == 0 || !peer_in(line->receivers[from], to)) continue;
+
+            if (tallies_count_messages(&watch->last, view, NULL, peer_bit(from), peer_bit(to)) > 0)
+                line->unexposed &= ~faults;
+        }
+}
 
 /* Return true if the link still has a fault of this sort for one kind, or for a type. */
 static bool has_fault(const struct link_rule *rule, const struct kind_fault *wanted)
@@ -63,9 +89,11 @@ void kind_watch_update(struct kind_watch *watch, const struct expect_view *view)
 {
     if (watch->count == 0) return;
 
-    for (struct watched_line *line = watch->lines; line < watch->lines + watch->count; line++)
+    for (struct watched_line *line = watch->lines; line < watch->lines + watch->count; line++) {
+        update_exposure(watch, line, view);
         for (uint32_t i = 0; i < KINDS_MAX; i++)
             update_fault(watch, line, view, &line->unmatched.at[i]);
+    }
     tallies_copy(&watch->last, view, true);
 }
 
@@ -76,11 +104,23 @@ static struct watched_line *find_line(const struct kind_watch *watch, const stru
     return NULL;
 }
 
-static struct watched_line *add_line(struct kind_watch *watch, const struct step *step)
+/* Return the faults for all kinds that the command sets, if the tallies count their messages. */
+static uint32_t countable_faults(const struct command *command, const struct expect_view *view)
+{
+    bool has_clients = command->group[0].has_clients || command->group[1].has_clients;
+    bool is_counted = !has_clients && !program_has(view->coverage.program, USES_SCRIPT);
+
+    /* like a cut, a loss of 100% is a state that expectations can see without any message */
+    bool needs_message = !link_rule_blocks(&command->rule) && !command_targets_message(command);
+    return is_counted && needs_message ? general_faults(&command->rule) : 0;
+}
+
+static struct watched_line *add_line(struct kind_watch *watch, const struct step *step,
+                                     uint32_t general)
 {
     watch->lines = xreallocarray(watch->lines, watch->count + 1, sizeof(*watch->lines));
     struct watched_line *line = &watch->lines[watch->count++];
-    *line = (struct watched_line){ .step = step };
+    *line = (struct watched_line){ .step = step, .unexposed = general };
 
     const struct kind_faults *faults = &step->command->rule.of_kinds;
     for (uint32_t i = 0; i < KINDS_MAX; i++)
@@ -91,11 +131,12 @@ static struct watched_line *add_line(struct kind_watch *watch, const struct step
 void kind_watch_add(struct kind_watch *watch, const struct step *step,
                     const struct command_effect *effect, const struct expect_view *view)
 {
-    if (kind_faults_count(&step->command->rule.of_kinds) == 0) return;
+    uint32_t general = countable_faults(step->command, view);
+    if (general == 0 && kind_faults_count(&step->command->rule.of_kinds) == 0) return;
     if (watch->count == 0) tallies_copy(&watch->last, view, true);
 
     struct watched_line *line = find_line(watch, step);
-    if (line == NULL) line = add_line(watch, step);
+    if (line == NULL) line = add_line(watch, step, general);
 
     for (uint32_t from = 1; from <= view->slots; from++) {
         if (peer_in(effect->senders, from))
@@ -108,6 +149,11 @@ bool kind_watch_explain(const struct kind_watch *watch, const struct step *step,
                         const struct expect_view *view, struct out *out)
 {
     const struct watched_line *line = find_line(watch, step);
+    if (line != NULL && line->unexposed != 0) {
+        out_add(out, "no message was sent on its links while they had this fault");
+        return true;
+    }
+
     for (uint32_t i = 0; line != NULL && i < KINDS_MAX; i++) {
         const struct message_kinds *kinds = &line->unmatched.at[i].kinds;
         if (message_kinds_is_empty(kinds)) continue;

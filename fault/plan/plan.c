@@ -206,6 +206,7 @@ static void parse_cluster(struct parser *parser, struct step *step)
     UNUSED(step);
     struct line_parser *line = &parser->line;
     struct plan *plan = &parser->plan;
+    plan->header_line = parser->number;
     plan->peers = (uint32_t)line_number(line, "a number of peers", 1, PEER_MAX);
     parse_cluster_options(line, plan);
 

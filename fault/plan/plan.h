@@ -285,6 +285,7 @@ struct plan {
     struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
+    uint32_t header_line;     /* of `cluster`, or 0 if the source has none */
     bool has_optional_faults; /* a line may have no effect, as many lines of a random plan do */
     bool renews_deadlines;    /* a step may take longer while a follower is catching up */
     /* the state of each peer at the start, which Raft can reach; NULL without `log` statements */

@@ -235,10 +235,11 @@ static const struct effect {
                                  const struct expect_view *view);
     bool (*can_work)(const struct sent_command *sent); /* NULL if it always can */
     uint64_t lifetime_ns; /* (RW2); 0 if the effect may come at any later time */
-    const char *lack;     /* NULL if a single line need not work (RW3) */
+    const char *lack;     /* if no request of a line has worked */
 } effects[EFFECT_NONE] = {
     [EFFECT_TRANSFER] = { "transfer", READS_ROLES, true, look_for_transfer,
-                          .can_work = can_transfer },
+                          .can_work = can_transfer,
+                          .lack = "its target has not stood for election" },
     [EFFECT_SNAPSHOT] = { "snapshot", STATE_BIT(LOG), true, look_for_snapshot, can_take_snapshot,
                           SNAPSHOT_NS, "no peer has reported a new snapshot soon afterwards" },
     [EFFECT_CHANGE] = { "changes", STATE_BIT(VOTERS), false, look_for_change,
@@ -415,7 +416,7 @@ static void close_request(struct watched_request *request, const struct expect_v
         move(request, REQUEST_DISTURBED, REQUEST_INVISIBLE);
     } else if (request->outcomes[REQUEST_MISSED] > 0) {
         request->lack = lack;
-    } else if (is_cut_off && lack != NULL) {
+    } else if (is_cut_off) {
         bool needs_time = request->kind != EFFECT_DISK_ERROR; /* that needs a write instead */
         request->lack =
             needs_time ? "the plan ends before the peers can react; add a `wait`" : lack;
@@ -427,10 +428,12 @@ static void add_to_result(const struct watched_request *request, struct run_resu
     const char *name = effects[request->kind].name;
     const uint64_t *outcomes = request->outcomes;
 
-    /* if a line that never works gets its own warning, only many misses need another */
-    struct attempts attempts = { .is_disturbed = effects[request->kind].lack != NULL,
+    bool is_fault = request->kind == EFFECT_DISK_ERROR;
+    struct attempts attempts = { .is_request = !is_fault,
+                                 .is_disturbed = true,
                                  .tried = outcomes[REQUEST_SEEN] + outcomes[REQUEST_MISSED],
-                                 .worked = outcomes[REQUEST_SEEN] };
+                                 .worked = outcomes[REQUEST_SEEN],
+                                 .tolerated = is_fault ? outcomes[REQUEST_MISSED] : 0 };
     snprintf(attempts.name, sizeof(attempts.name), "%s", name);
     attempt_list_add(&result->attempts, &attempts);
 
@@ -439,7 +442,7 @@ static void add_to_result(const struct watched_request *request, struct run_resu
     if (outcomes[REQUEST_DISTURBED] > 0)
         caveat_add(&result->caveats, CAVEAT_DISTURBED_REQUEST, name, NULL);
     if (request->has_missed_healthy)
-        caveat_add_formatted(&result->caveats, CAVEAT_NO_EFFECT, "first-transfer",
+        caveat_add_formatted(&result->caveats, CAVEAT_IGNORED_TRANSFER, NULL,
                              "the transfer in line %u has not worked, although the cluster was "
                              "healthy and its target had caught up",
                              request->step->line);

@@ -72,6 +72,27 @@ static bool is_empty_on_purpose(const struct run_result *result, const struct hi
     return !attempts_are_in_vain(&operations.reads) && !attempts_are_in_vain(&operations.writes);
 }
 
+/* A server reports no log, so only a read can show that a power cut has lost a write. */
+static void check_read_after_power_cut(struct run_result *result, const struct history *history)
+{
+    bool is_complete =
+        result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
+    if (!is_complete || history->count == 0 || result->power_cut_line == 0) return;
+    if (program_has(result->coverage.program, REPORTS_EACH_CHANGE)) return;
+
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        bool sees_value = operation->op == OPERATION_GET || operation->op == OPERATION_CAS;
+        bool is_later = operation->call_ns >= result->power_cut_ns;
+        if (sees_value && is_later && operation->status == HISTORY_OK) return;
+    }
+
+    caveat_add_formatted(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL,
+                         "nothing was read after the power cut in line %u, so a lost write would "
+                         "not show",
+                         result->power_cut_line);
+}
+
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions)
 {
@@ -93,9 +114,11 @@ void run_result_count_operations(struct run_result *result, const struct history
         tolerated.of[operation->op] += is_expected || is_cut_off;
     }
 
-    bool is_unchecked = result->end == PLAN_DONE && result->unchecked_history[0] != '\0';
+    bool is_unchecked =
+        result->end == PLAN_DONE && result->unchecked_history[0] != '\0' && !has_ignored;
     if (is_unchecked && !is_empty_on_purpose(result, history, expected))
         caveat_add(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL, result->unchecked_history);
+    check_read_after_power_cut(result, history);
 
     struct attempt_list *list = &result->attempts;
     struct history_attempts operations = history_count_attempts(history, tolerated);
@@ -110,60 +133,14 @@ void run_result_count_operations(struct run_result *result, const struct history
     }
 }
 
-/* A server reports no log, so only a read can show that a power cut has lost a write. */
-static void check_read_after_power_cut(struct run_result *result, const struct history *history)
+bool run_result_passes(const struct run_result *result)
 {
-    if (result->power_cut_line == 0 || program_has(result->coverage.program, REPORTS_EACH_CHANGE))
-        return;
+    const struct attempt_list *list = &result->attempts;
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++)
+        if (attempts_are_in_vain(item) && !item->is_request) return false;
 
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        bool sees_value = operation->op == OPERATION_GET || operation->op == OPERATION_CAS;
-        bool is_later = operation->call_ns >= result->power_cut_ns;
-        if (sees_value && is_later && operation->status == HISTORY_OK) return;
-    }
-
-    caveat_add_formatted(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL,
-                         "nothing was read after the power cut in line %u, so a lost write would "
-                         "not show",
-                         result->power_cut_line);
-}
-
-void run_result_check_comeback(struct run_result *result, const struct history *history,
-                               const struct conditions *conditions)
-{
-    struct comeback *comeback = &result->comeback;
-    bool is_complete =
-        result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
-    if (!is_complete || history->count == 0) return;
-
-    uint64_t started = 0, tried = 0;
-    bool has_succeeded = false;
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        bool is_new = operation->call_ns >= comeback->time_ns;
-        bool is_answered = operation->status != HISTORY_UNKNOWN;
-        bool is_later = is_new || (is_answered && operation->return_ns > comeback->time_ns);
-
-        started += is_new;
-        tried += is_later;
-        has_succeeded |= is_later && operation->status == HISTORY_OK;
-    }
-    bool has_tried = tried > comeback->expected_failures;
-    comeback->lacks_success = comeback->line != 0 && has_tried && !has_succeeded;
-
-    uint64_t outage_ns = conditions_final_outage_ns(conditions, history);
-    if (comeback->lacks_success)
-        caveat_add_formatted(
-            &result->caveats, CAVEAT_UNRECOVERED, NULL,
-            "no operation has succeeded since all peers came back in line %u (%llu started)",
-            comeback->line, U(started));
-    else if (outage_ns > 0)
-        caveat_add_formatted(
-            &result->caveats, CAVEAT_UNRECOVERED, NULL,
-            "no operation has succeeded in the load's last %llu s, although a majority could work",
-            U(outage_ns / NS_PER_S));
-    else check_read_after_power_cut(result, history);
+    const struct caveat *worst = caveat_list_worst(&result->caveats);
+    return result->end == PLAN_DONE && (worst == NULL || worst->consequence == CONSEQUENCE_WARNING);
 }
 
 bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,
@@ -204,6 +181,11 @@ struct failure_id failure_id_of_step(const struct step *step)
                                           : step_expectation_words(step));
 }
 
+struct failure_id failure_id_of_outage(void)
+{
+    return unmet_id("outage");
+}
+
 static bool is_id_of_step(const char *name)
 {
     for (enum verb verb = 0; verb < VERB_COUNT; verb++)
@@ -232,7 +214,7 @@ err_t failure_id_check(const char *name)
         if (failure_id_equals(failure_id_of(&violation), name)) return ERR_OK;
     }
 
-    if (is_id_of_step(name)) return ERR_OK;
+    if (is_id_of_step(name) || failure_id_equals(failure_id_of_outage(), name)) return ERR_OK;
     return err_set(
         ERR_INPUT,
         "unknown failure '%.64s'%s (expected a rule such as commit-quorum, or an ID from "

@@ -29,21 +29,12 @@ static inline int interpreter_exit_code(enum interpreter_end end)
     return end == PLAN_UNSAFE ? EXIT_UNSAFE : end == PLAN_DONE ? EXIT_OK : EXIT_UNMET;
 }
 
-/* The last time that all peers were back after a kill, a pause or a cut. */
-struct comeback {
-    uint32_t line;    /* of the plan, or 0 if this has not happened */
-    uint64_t time_ns; /* on the history's clock */
-    uint64_t
-        expected_failures; /* the operations since then that have failed as their lines allow */
-    bool lacks_success;    /* the run has passed, but each operation since then was in vain */
-};
-
 /* A line of the plan that has never had an effect. */
 enum { IDLE_LINES_MAX = 12 };
 struct idle_line {
     uint32_t line;
-    bool is_warning; /* the plan has tested less than it says, so this is more than a remark */
-    char text[320];  /* such as "line 4: kill leader: no peer matches" */
+    bool is_needed; /* the plan has tested less than it says, so this is more than a remark */
+    char text[320]; /* such as "line 4: kill leader: no peer matches" */
 };
 
 /* What a plan says about the attempts that may fail in it. */
@@ -57,10 +48,9 @@ struct run_result {
     enum interpreter_end end;
     bool checked; /* true if a history was checked; `linearizable` is then valid */
     enum linearizable_verdict linearizable;
-    char unchecked_history[320]; /* why it is neither linearizable nor wrong, or "" */
+    char unchecked_history[320]; /* why it has nothing to check, or "" */
     struct coverage coverage;
     struct ignore_list ignored;
-    struct comeback comeback;
     uint32_t power_cut_line; /* of the last `power-cut`, or 0 */
     uint64_t power_cut_ns;   /* its time on the history's clock */
     struct caveat_list caveats;
@@ -91,6 +81,7 @@ struct run_result {
     bool lacks_majority;  /* it needed one, but faults had left none */
     bool blames_handicap; /* as in struct diagnosis */
 
+    bool has_outlasted_plan; /* the run has gone on after its last line, to await a recovery */
     bool is_simulated;
     uint64_t end_ns; /* the length of the run, in virtual or real time */
     uint64_t counts[COUNT_PRINTED];
@@ -99,8 +90,7 @@ struct run_result {
     uint64_t longest_starvation_ns; /* for which their supervisor had no CPU */
 
     /* The rest is set only if the run has a `struct tap`, which may be silent. */
-    /* If there are too many, the last one has the line 0, and says how many more. */
-    struct idle_line idle_lines[IDLE_LINES_MAX];
+    struct idle_line idle_lines[IDLE_LINES_MAX]; /* the needed ones come first */
     size_t idle_count;
     char answers[2048];    /* a line for each `electable` and `get`, as far as they fit */
     size_t answers_length; /* without the last line, if that only says that there are more */
@@ -119,6 +109,10 @@ static inline bool run_result_has_failed(const struct run_result *result)
     return result->end != PLAN_DONE && caveat_list_with(&result->caveats, EXCUSES_FAILURE) == NULL;
 }
 
+/* Return true if a test would pass with only this run. It must have had a `struct tap`, or lines
+ * without an effect are not known. */
+bool run_result_passes(const struct run_result *result);
+
 static inline bool run_result_knows_leaderless(const struct run_result *result)
 {
     return result->is_leaderless_inferred || coverage_has(result->coverage, STATE_BIT(ROLE));
@@ -134,10 +128,6 @@ void run_result_latency(struct run_result *result, const struct history *history
  * once, after all other attempts have been added. */
 void run_result_count_operations(struct run_result *result, const struct history *history,
                                  const struct conditions *conditions);
-/* Record a caveat if the history of a run that has passed ends with an outage, or cannot show
- * what a power cut has done to a server. */
-void run_result_check_comeback(struct run_result *result, const struct history *history,
-                               const struct conditions *conditions);
 /* Excuse a failed step of `plan` that relies on a disk fault, if `disk_gaps`, which has a bit for
  * each enum disk_gap, says that such faults miss the nodes. */
 void run_result_excuse_missed_fault(struct run_result *result, const struct plan *plan,
@@ -152,6 +142,7 @@ void run_result_set_unsafe(struct run_result *result, const struct violation *vi
 
 /* Return the ID for a step that has failed. It names the expectation or the verb. */
 struct failure_id failure_id_of_step(const struct step *step);
+struct failure_id failure_id_of_outage(void);
 /* Return ERR_INPUT unless `name` is a kind of failure or an ID that a run can end with. */
 err_t failure_id_check(const char *name);
 /* Return true if the run has failed because a node did not react. */

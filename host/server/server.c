@@ -72,7 +72,7 @@ static void name_hosts(const struct node_files *files)
 {
     char path[PATH_MAX];
     if (mount(shared_path(files, "hosts", path), "/etc/hosts", NULL, MS_BIND, NULL) == 0) return;
-    node_warnings_add(files->warnings, CAVEAT_HOST_LIMIT,
+    node_warnings_add(files->warnings, CAVEAT_PROGRAM_WARNING,
                       "host names such as n1 do not work: cannot mount /etc/hosts: %s",
                       strerror(errno));
 }

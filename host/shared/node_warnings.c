@@ -119,7 +119,7 @@ void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, co
     va_end(arguments);
 
     /* a note leaves room for warnings, because only these change a verdict */
-    bool is_note = caveat_rows[kind].in[MODE_RUN] == CONSEQUENCE_NOTE;
+    bool is_note = caveat_rows[kind].consequence == CONSEQUENCE_NOTE;
     store(warnings, 0, is_note ? NODE_WARNINGS_MAX / 2 : NODE_WARNINGS_MAX,
           make_remark(kind, text));
 }

@@ -83,13 +83,10 @@ static void documents_list_every_verb(void **state)
 
 static void print_caveats(FILE *file)
 {
-    fprintf(file, "| ID | `sim` | `run` | `grade` | meaning |\n| --- | --- | --- | --- | --- |");
-    for (const struct caveat_row *row = caveat_rows; row < caveat_rows + CAVEAT_KIND_COUNT; row++) {
-        fprintf(file, "\n| `%s` |", row->id);
-        for (size_t mode = 0; mode < VERDICT_MODE_COUNT; mode++)
-            fprintf(file, " %s |", consequence_names[row->in[mode]]);
-        fprintf(file, " %s |", row->text);
-    }
+    fprintf(file, "| ID | consequence | meaning |\n| --- | --- | --- |");
+    for (const struct caveat_row *row = caveat_rows; row < caveat_rows + CAVEAT_KIND_COUNT; row++)
+        fprintf(file, "\n| `%s` | %s | %s |", row->id, consequence_names[row->consequence],
+                row->text);
 }
 
 static void documents_list_every_caveat(void **state)

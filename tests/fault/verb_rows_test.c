@@ -124,7 +124,7 @@ static void check_run(enum verb verb, const char *line)
 
     struct run_result result;
     struct runner_config config = { .observer = { .each_event = observe, .context = &observed } };
-    runner_run_in_memory(&config, &plan, &result);
+    runner_run_in_memory(&config, &plan, NULL, &result);
     bool trusts_clocks = vouches_for_clocks(observed.safety);
     safety_free(observed.safety);
     plan_free(&plan);

@@ -241,20 +241,18 @@ static void folder_skips_what_a_node_lacks(void **state)
     assert_int_equal(mkdir(sandbox_path("plans"), 0700), 0);
     sandbox_file("plans/declared.plan", "cluster 3\nput x 1\ntransfer\n");
     sandbox_file("plans/outsider.plan", "cluster 3 voters 2\nput x 1\n");
-    sandbox_file("plans/reported.plan", "cluster 3\nput x 1\nexpect vote = none\n");
     sandbox_file("plans/settings.plan", "cluster 3 pre-vote on\nput x 1\n");
 
     struct output output = run_folder(subcommand);
     assert_int_equal(output.code, EXIT_UNMET);
     assert_contains(output.out, "declared.plan: line 3: transfer: the nodes do not declare");
     assert_contains(output.out, "outsider.plan: `voters 2` needs");
-    assert_contains(output.out, "reported.plan: line 3: expect vote = none: the nodes have not");
-    assert_contains(output.out, "4 skipped, so nothing was tested");
+    assert_contains(output.out, "3 skipped, so nothing was tested");
 
     sandbox_file("plans/works.plan", "cluster 3\nput x 1\n");
     output = run_folder(subcommand);
     assert_int_equal(output.code, EXIT_OK);
-    assert_contains(output.out, "1 passed, 4 skipped");
+    assert_contains(output.out, "1 passed, 3 skipped");
 
     /* a mistake is never skipped */
     sandbox_file("plans/works.plan", "cluster 3\npu x 1\n");

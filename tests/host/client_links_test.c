@@ -31,7 +31,7 @@ static const struct row {
     { "executing a copy again is caught", "tests/host/programs/copies.py repeats",
       COPIES "load put+get 400/s keys 1 clients 8\nwait 1s\n" LOAD, .failure = "not linearizable" },
     { "only operations on the named links are affected", NULL,
-      "cluster 1\ndrop 100% on all\nput x 1\n"
+      "cluster 1 faults optional\ndrop 100% on all\nput x 1\n"
       "cut 1 > clients\nput x 2 expect no answer for 100ms\nwait commit 2\n"
       "drop 100% on clients\nadd 1 expect refusal is-member\n"
       "heal\nexpect value x 2\n",

@@ -46,8 +46,8 @@ static const struct row {
     { "votes need voted_for", "voted_for", "leader", EXIT_OK,
       "unchecked: \"election-safety (votes), one-vote, election-restriction, store-first "
       "(restarts): the nodes must report `voted_for`;" },
-    { "no leader needs roles", "role leader", "no leader", EXIT_UNMET, "not reported `role` (" },
-    { "unknown logs are not equal", "entries last", "logs equal", EXIT_UNMET,
+    { "no leader needs roles", "role leader", "no leader", EXIT_INPUT, "not reported `role` (" },
+    { "unknown logs are not equal", "entries last", "logs equal", EXIT_INPUT,
       "not reported `last` and `log` (" },
     { "unknown commits are not 0", "commit applied", "leader", EXIT_OK, "commits: null" },
 };

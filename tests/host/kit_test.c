@@ -332,7 +332,7 @@ static void points_are_silent_while_progress_is_required(void **state)
         snprintf(text, sizeof(text), "cluster 1\n%s\n", cases[i].steps);
         struct output output =
             RUN("sim", "--node", node, "--buggify=often-asked", sandbox_file("calm.plan", text));
-        assert_int_equal(output.code, EXIT_OK);
+        assert_int_equal(output.code, cases[i].is_silent ? EXIT_UNMET : EXIT_OK);
         assert_int_equal(strstr(output.out, "often-asked did not fire") != NULL,
                          cases[i].is_silent);
     }

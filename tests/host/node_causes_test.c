@@ -163,19 +163,20 @@ static void verdict_says_what_is_known(void **state)
     if (row->unsaid != NULL) assert_null(strstr(text, row->unsaid));
 }
 
-static void range_warns_of_ignored_snapshots(void **state)
+static void range_fails_at_ignored_snapshots(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nput x 1\nevery 100ms snapshot all\n"
                                             "wait 1s\nget x\n");
-    assert_contains(RUN("sim", "--seeds=1..2", DEAF, plan).out, "snapshot never worked");
+    assert_contains(RUN("sim", "--seeds=1..2", DEAF, plan).out,
+                    "snapshot soon afterwards (in all 2 runs)");
     assert_int_equal(RUN("sim", "--seeds=1..2", "--strict", plan).code, EXIT_OK);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        IN_SANDBOX(range_warns_of_ignored_snapshots),
+        IN_SANDBOX(range_fails_at_ignored_snapshots),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, verdict_says_what_is_known, sandbox_setup, sandbox_teardown_failed);

@@ -34,7 +34,7 @@ static const struct row {
     { "stdout-o-dsync", EXIT_OK, "exempt from power cuts" },
     { "no-sync-after-o-dsync", EXIT_OK, "exempt from power cuts" },
     { "undeclared", EXIT_OK, "init_ok lacks" },
-    { "io-uring", EXIT_OK, "such as io_uring" },
+    { "io-uring", EXIT_INPUT, "such as io_uring" },
 };
 
 static void assert_verdicts(const char *prefix, const struct row *row)
@@ -53,7 +53,7 @@ static void assert_verdicts(const char *prefix, const struct row *row)
         if (row->gap != NULL) assert_contains(output.out, row->gap);
         else assert_null(strstr(output.out, "unsynced data"));
     }
-    if (row->code != EXIT_OK) sandbox_delete_node_logs();
+    if (row->code > EXIT_INPUT) sandbox_delete_node_logs();
 }
 
 static void power_cut_loses_only_unsynced_data(void **state)
@@ -74,7 +74,7 @@ static void missing_seccomp_is_reported(void **state)
 {
     UNUSED(state);
     setenv("RINGSIDE_DISK_FAULTS", "off", 1);
-    assert_verdicts("power-cut 1", &(struct row){ "no-sync", EXIT_OK, "seccomp" });
+    assert_verdicts("power-cut 1", &(struct row){ "no-sync", EXIT_INPUT, "seccomp" });
 
     RUN("sim", "--node", "python3 -S tests/host/programs/storage.py fsync", "--seeds", "1..1",
         "--json", sandbox_path("json"), sandbox_path("plan"));

@@ -11,13 +11,21 @@
 
 #define SCRIPTED "tests/host/programs/scripted.py "
 #define RESTYLED "tests/host/programs/restyled.py "
-#define ASKS_FOR_LAST "warning: report `last`"
+#define ASKS_FOR_LAST "note: report `last`"
 #define RULE(name) "invariant: \"" name
 #define VARIANT "tests/host/programs/variant.py "
 
+/* Most scripts end before the restart of peer 1, so that their runs get no verdict. */
+static bool has_no_failure(struct output output)
+{
+    bool is_silent =
+        strstr(output.out, "no verdict: peer 1 has not reported its state since") != NULL;
+    return output.code == (is_silent ? EXIT_INPUT : EXIT_OK);
+}
+
 static void assert_verdict(struct output output, const char *failure)
 {
-    if ((output.code == EXIT_OK) != (failure == NULL)) fail_msg("%s%s", output.out, output.err);
+    if (has_no_failure(output) != (failure == NULL)) fail_msg("%s%s", output.out, output.err);
     if (failure != NULL) assert_contains(output.out, failure);
 }
 
@@ -190,7 +198,7 @@ static void script_gets_its_verdict(void **state)
         snprintf(node, sizeof(node), RESTYLED "%s %s", styles[i], script->node);
         struct output output = run_script(node);
 
-        bool is_undecided = output.code == EXIT_OK && strstr(output.out, ASKS_FOR_LAST) != NULL;
+        bool is_undecided = has_no_failure(output) && strstr(output.out, ASKS_FOR_LAST) != NULL;
         if (is_undecided) assert_contains(script->node, "-tail");
         else assert_verdict(output, script->failure);
     }
@@ -282,7 +290,7 @@ static void only_an_undecided_tail_warns(void **state)
     struct output output = run_script(tail->node);
     assert_verdict(output, NULL);
     assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, tail->warns);
-    if (tail->warns) assert_contains(output.out, "no violation found, but see the warning");
+    if (tail->warns) assert_contains(output.out, "no violation found, but see the caveats");
 }
 
 static void removed_leader_must_step_down(void **state)

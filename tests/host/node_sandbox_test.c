@@ -254,11 +254,11 @@ static void faults_work(void **state)
     const struct clock_row *row = *state;
     skip_without_bubblewrap();
     skip_without_seccomp();
-    const char *plan =
-        sandbox_file("plan", "cluster 1\nwait leader\nput 0 1\nload put 20/s\npause 1\nresume 1\n"
-                             "kill 1 before-write\nwait dead 1\nrestart 1\nwait leader\n"
-                             "fail-disk eio\nwait dead 1\nfail-disk off\npower-cut 1\nrestart 1\n"
-                             "expect value 0 1 within 60s\n");
+    const char *plan = sandbox_file(
+        "plan", "cluster 1\nwait leader\nput 0 1\nload put 20/s\npause 1\nwait 1ms\nresume 1\n"
+                "kill 1 before-write\nwait dead 1\nrestart 1\nwait leader\n"
+                "fail-disk eio\nwait dead 1\nfail-disk off\npower-cut 1\nrestart 1\n"
+                "expect value 0 1 within 60s\n");
 
     struct output output =
         RUN("grade", "--json=-", "--allow", "examples", "--node", row->node, plan);

@@ -422,7 +422,7 @@ static void failure_quotes_errors_without_control_characters(void **state)
                        "printf 'debug\\033\\n'; printf 'bad\\033[2J' >&2; exit 1";
     struct output output =
         RUN("grade", "--no-sandbox", "--node", node, sandbox_file("a", "cluster 1\nput a 1\n"));
-    assert_contains(output.out, "bad [2J; peer 1 writes a line that is not JSON: debug");
+    assert_contains(output.out, "peer 1 writes a line that is not JSON: debug");
     assert_null(strchr(output.out, '\033'));
     assert_null(strchr(output.err, '\033'));
     assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);

@@ -190,18 +190,19 @@ static void data_outside_the_directory_causes_a_warning(void **state)
                     "disk faults do not reach");
 }
 
-static void power_cut_that_reaches_no_data_causes_a_warning(void **state)
+static void power_cut_that_reaches_no_data_gives_no_verdict(void **state)
 {
     UNUSED(state);
     skip_without_seccomp();
     const char *warning = "did not see the node write";
     const char *server = SERVER " steady elsewhere no-sync pid-file";
-    assert_contains(run(server, RESTART_AFTER("power-cut"), EXIT_OK).out, warning);
+    assert_contains(run(server, RESTART_AFTER("power-cut"), EXIT_INPUT).out, warning);
     assert_null(strstr(run(server, RESTART_AFTER("kill"), EXIT_OK).out, warning));
-    assert_contains(run(SERVER " steady maps", RESTART_AFTER("power-cut"), EXIT_OK).out, "/mapped");
+    assert_contains(run(SERVER " steady maps", RESTART_AFTER("power-cut"), EXIT_INPUT).out,
+                    "/mapped");
 
     /* logs and settings may be anywhere, and the power may fail before the first write */
-    const char *early_cut = "cluster 1\nget k\npower-cut 1\nrestart 1\nput k 1\n";
+    const char *early_cut = "cluster 1\nget k\npower-cut 1\nrestart 1\nput k 1\nget k\n";
     assert_null(strstr(run(SERVER " steady audits configures", early_cut, EXIT_OK).out, warning));
 }
 
@@ -226,13 +227,13 @@ static void exceptions_are_counted_and_quoted(void **state)
     assert_contains(output.out, "warning: status raises SystemExit");
 }
 
-static void function_that_never_works_is_a_warning(void **state)
+static void function_that_never_works_fails(void **state)
 {
     UNUSED(state);
     const char *plan = "cluster 1\nsnapshot 1\nwait 300ms\nput k 1\nsnapshot 1\nwait 300ms\n";
-    struct output output = run(SLOPPY " not-found", plan, EXIT_OK);
-    assert_contains(output.out, "warning: status() never worked");
-    assert_contains(output.out, "warning: snapshot() never worked");
+    struct output output = run(SLOPPY " not-found", plan, EXIT_UNMET);
+    assert_contains(output.out, "status() never worked");
+    assert_contains(output.out, "snapshot() never worked");
     assert_contains(output.out, "the last error was snapshot raises OSError: 405");
 
     assert_null(strstr(run(SLOPPY " works-later", plan, EXIT_OK).out, "never worked"));
@@ -242,7 +243,7 @@ static void refusals_and_empty_answers_do_not_count_as_work(void **state)
 {
     UNUSED(state);
     const char *out =
-        run(SLOPPY " refuses", "cluster 1\nsnapshot 1\nwait 300ms\nget k\n", EXIT_OK).out;
+        run(SLOPPY " refuses", "cluster 1\nsnapshot 1\nwait 300ms\nget k\n", EXIT_UNMET).out;
     assert_contains(out, "the last error was snapshot raises Refused: busy");
     assert_contains(out, "the last error was status returns None");
 
@@ -293,7 +294,7 @@ static void power_cut_needs_a_read(void **state)
     skip_without_seccomp();
 #define POWER_CUT "cluster 1\nput a 1\nget a\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\n"
 
-    assert_contains(run(SLOPPY " none", POWER_CUT, EXIT_OK).out, "the power cut in line 4");
+    assert_contains(run(SLOPPY " none", POWER_CUT, EXIT_INPUT).out, "the power cut in line 4");
     assert_null(strstr(run(SLOPPY " none", POWER_CUT "get a\n", EXIT_OK).out, "the power cut in"));
 }
 
@@ -303,14 +304,15 @@ static void start_waits_until_a_request_is_served(void **state)
     UNUSED(state);
     skip_without_seccomp();
     run(SLOPPY " refuses-at-first",
-        "cluster 1\nput a 1\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\n", EXIT_OK);
+        "cluster 1\nput a 1\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\nget a\n", EXIT_OK);
 }
 
 static void start_waits_for_the_status_of_a_peer_that_refuses(void **state)
 {
     UNUSED(state);
     skip_without_seccomp();
-    const char *plan = "cluster 2\nwait 100ms\npower-cut 2\nrestart 2\nwait 500ms\nput a 1\n";
+    const char *plan =
+        "cluster 2\nwait 100ms\npower-cut 2\nrestart 2\nwait 500ms\nput a 1\nget a\n";
     assert_null(strstr(run(SLOPPY " boots-slowly", plan, EXIT_OK).out, "status raises"));
     assert_contains(run(SLOPPY " only-refuses", "cluster 2\nput a 1\n", EXIT_OK).out,
                     "is assumed to have booted");
@@ -534,10 +536,10 @@ int main(void)
         IN_SANDBOX_FAILED(power_cut_loses_only_unsynced_writes),
         IN_SANDBOX_FAILED(server_that_exits_after_a_disk_error_is_quoted),
         IN_SANDBOX(data_outside_the_directory_causes_a_warning),
-        IN_SANDBOX(power_cut_that_reaches_no_data_causes_a_warning),
+        IN_SANDBOX(power_cut_that_reaches_no_data_gives_no_verdict),
         IN_SANDBOX(wrong_types_cause_warnings),
         IN_SANDBOX(exceptions_are_counted_and_quoted),
-        IN_SANDBOX(function_that_never_works_is_a_warning),
+        IN_SANDBOX(function_that_never_works_fails),
         IN_SANDBOX(refusals_and_empty_answers_do_not_count_as_work),
         IN_SANDBOX(power_cut_needs_a_read),
         IN_SANDBOX(start_waits_until_a_request_is_served),

@@ -43,7 +43,8 @@ static const struct split_row {
 } split_rows[] = {
     { "no side of 2-2-1 has a majority",
       "cluster 5\nwait leader\npartition 1 2 | 3 4 | 5\nwait 1s\n", false },
-    { "no side of 2-2 has a majority", "cluster 4\nwait leader\npartition 1 2 | 3 4\n", false },
+    { "no side of 2-2 has a majority", "cluster 4\nwait leader\npartition 1 2 | 3 4\nwait 1ms\n",
+      false },
     { "a dead peer can cost a side its majority",
       "cluster 5\nwait leader\npartition 1 2 | 3 4 5\nkill 5\nwait 1s\n", false },
     { "one side of 2-3 has a majority", "cluster 5\nwait leader\npartition 1 2 | 3 4 5\nwait 1s\n",

@@ -109,6 +109,7 @@ struct pending_operation {
     struct peer_request peer_request;
     struct command command;
     struct supervisor *supervisor;
+    uint64_t *served;      /* the backend's count */
     size_t history_number; /* the operation's number in supervisor->history */
     bool has_result, unanswered, is_refused;
     uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
@@ -129,6 +130,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     pending->failure_reason = client_result_reason(result);
     if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
     else if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
+    *pending->served += verb_is_operation(pending->command.verb) && result->status == RESULT_OK;
 
     if (change_is_refused(pending->outcome))
         command_logger_add_refusal(pending->supervisor->cluster, &pending->command);
@@ -141,6 +143,7 @@ static err_t submit(void *state, const struct command *command, struct pending_o
     pending->peer_request = (struct peer_request){ .done = on_result, .context = pending };
     pending->command = *command;
     pending->supervisor = live->supervisor;
+    pending->served = &live->served;
     err_t err = verb_is_change(command->verb)
                     ? live_submit_change(live->supervisor, command, &pending->peer_request)
                     : live_submit_operation(live->supervisor, &pending->command,
@@ -288,6 +291,13 @@ static err_t start_check(struct live_backend *live, struct expected_failures exp
     return err;
 }
 
+static uint64_t count_served(void *state)
+{
+    const struct live_backend *live = state;
+    const struct load *load = live->supervisor->load;
+    return live->served + (load != NULL ? load_success_count(load) : 0);
+}
+
 static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
 {
     struct live_backend *live = state;
@@ -367,8 +377,10 @@ static void add_node_problems(void *state, struct out *out, struct last_words *w
 
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
         const struct trace_event *event = &live->problems[problem];
-        if (event->self == 0 || problem == PROBLEM_BAD_REPORT)
-            continue; /* it has its own message */
+        const struct violation *failure = &live->supervisor->peer_failure.violation;
+        bool has_own_message =
+            failure->reason == VIOLATION_NODE_PROBLEM && failure->signature == problem;
+        if (event->self == 0 || has_own_message) continue;
 
         char text[128];
         trace_event_text(event, text, sizeof(text));
@@ -434,6 +446,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .select_peers = select_peers,
                      .submit = submit,
                      .get_answer = get_answer,
+                     .count_served = count_served,
                      .observe = observe,
                      .check_history = check_history,
                      .get_violation = get_violation,

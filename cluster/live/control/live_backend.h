@@ -20,6 +20,7 @@ struct live_backend {
     /* the most recent readings of the plan's clock, the cluster clock and the system clock */
     uint64_t plan_ns, cluster_ns, real_ns;
     struct pending_operation *operations; /* all operations of the plan */
+    uint64_t served;                      /* how many of them have succeeded */
     enum { CHECK_IDLE, CHECK_DRAINING, CHECK_WORKING } check_state;
     struct checker_process checker;
     bool has_found_wrong_answer; /* so the plan need not hear of it again */

@@ -27,12 +27,15 @@ uint64_t live_verdict_fail(struct supervisor *supervisor, const struct violation
 
 /* ---- crashes ---- */
 
-/* After an invalid report, the checker would judge the node by an outdated state. */
-static bool find_bad_report(const struct cluster *cluster, const struct trace_event *event,
-                            struct node_failure *failure)
+/* A test fails at any invalid line. A watched cluster goes on without that line, unless it is a
+ * report, because the checker would then judge the node by an outdated state. */
+static bool find_invalid_line(const struct supervisor *supervisor, const struct trace_event *event,
+                              struct node_failure *failure)
 {
-    bool is_judged = program_has(cluster->config.program.kind, REPORTS_EACH_CHANGE);
-    if (!is_judged || event->extra != PROBLEM_BAD_REPORT) return false;
+    bool is_judged = program_has(supervisor->cluster->config.program.kind, REPORTS_EACH_CHANGE);
+    uint32_t fatal = PROBLEMS_OF_INVALID_LINES;
+    if (supervisor->config.is_watched) fatal = is_judged ? 1u << PROBLEM_BAD_REPORT : 0;
+    if ((node_problem_bit(event) & fatal) == 0) return false;
 
     failure->violation = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
     trace_event_text(event, failure->violation.detail, sizeof(failure->violation.detail));
@@ -71,8 +74,7 @@ void live_verdict_see(struct supervisor *supervisor, const struct trace_event *e
 
     bool has_failed = false;
     if (event->kind == TRACE_DIED) has_failed = find_crash(supervisor->cluster, event, failure);
-    if (node_problem_bit(event) != 0)
-        has_failed = find_bad_report(supervisor->cluster, event, failure);
+    if (node_problem_bit(event) != 0) has_failed = find_invalid_line(supervisor, event, failure);
 
     /* the signal that stops the cluster may also have been sent to its peers */
     if (has_failed && supervisor->config.is_watched && !supervisor->stop)
@@ -166,7 +168,7 @@ void live_verdict_collect(const struct supervisor *supervisor, struct run_result
             "the safety checker missed %llu events; the verdict does not cover them",
             U(page->missed));
     if (page->reads == READS_SKIPPED)
-        caveat_add(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL,
+        caveat_add(&result->caveats, CAVEAT_UNDECIDED_HISTORY, NULL,
                    "some reads were not checked; try a slower load, or fewer clients for each key");
 
     /* a checker can find a violation during the plan's last poll, or long after the plan's end */

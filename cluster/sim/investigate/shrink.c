@@ -4,6 +4,7 @@
 
 #include "base/raft/preset.h"
 #include "cluster/sim/investigate/plan_edit.h"
+#include "cluster/sim/optional_faults.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -134,7 +135,7 @@ static bool correct_raft_passes(const struct shrink *shrink, const struct plan *
 
         struct run_result outcome;
         runner_run(shrink->correct, &copy, NULL, &outcome);
-        has_passed = outcome.end == PLAN_DONE && attempt_list_find_lack(&outcome.attempts) == NULL;
+        has_passed = run_result_passes(&outcome);
     }
 
     plan_free(&translated);
@@ -366,6 +367,10 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan,
 
     shrink->has_crashed = outcome.crashes.count > 0;
     *ending = ending_of(plan, &outcome);
+
+    /* a plan that fails long after its last line would be shorter, but harder to understand */
+    if (outcome.has_outlasted_plan && !shrink->failed->has_outlasted_plan) return false;
+
     if (shrink->correct != NULL && shrink_prefers(&outcome, shrink->failed)) {
         /* the repaired program must be able to pass the plan (SH2) */
         shrink->has_better_failure = correct_raft_passes(shrink, plan, 1);
@@ -1065,19 +1070,13 @@ static bool correct_raft_passes_smallest(const struct shrink *shrink, int seeds)
     return has_passed;
 }
 
-/* Remove the options of a random plan that its smallest form does not need. */
-static void remove_leniency(struct shrink *shrink)
+/* The plan of a stall stays patient, so that a slow but correct program passes it. */
+static void fix_deadlines(struct shrink *shrink)
 {
     struct plan plan;
-    if (!parse_plan(shrink->text, &plan)) return;
+    if (shrink->failed->end == PLAN_UNMET || !parse_plan(shrink->text, &plan)) return;
 
-    if (plan.has_optional_faults) {
-        plan.has_optional_faults = false;
-        tidy_up(shrink, print_plan(&plan));
-    }
-
-    /* the plan of a stall stays patient, so that a slow but correct program passes it */
-    if (plan.renews_deadlines && shrink->failed->end != PLAN_UNMET) {
+    if (plan.renews_deadlines) {
         plan.renews_deadlines = false;
         try_plan(shrink, print_plan(&plan));
     }
@@ -1122,9 +1121,12 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
         if (shrink.original.steps[i].line == failed->line)
             shrink.failed_step = &shrink.original.steps[i];
     shrink.non_faults = print_non_faults(&shrink.original, failed->line);
-    remove_leniency(&shrink);
+    fix_deadlines(&shrink);
     shrink_all(&shrink);
     drop_idle_times(&shrink);
+
+    bool has_repaired_program = config->nodes == NULL && shrink.correct != NULL;
+    shrink.text = optional_faults_choose(shrink.text, has_repaired_program);
     if (smallest != NULL) *smallest = shrink.ending.result;
 
     free(shrink.tried);

@@ -22,6 +22,7 @@
  *              nothing to compare with. The search then makes only changes that cannot make a plan
  *              stricter, such as removing a fault or a line without effect
  *        (SH3) the result has been run in exactly that form, wherever the search has stopped
+ *        -     no line of the result fails the repaired program for having no effect
  *        -     the search stops when its budget is spent, or soon after config->stopped returns
  *              true. The budget counts work and not time, so every machine gets the same plan. */
 #ifndef CLUSTER_SIM_INVESTIGATE_SHRINK_H

@@ -119,7 +119,7 @@ static void try_own_raft(const struct runner_config *config, const struct plan *
     struct plan reseeded = *plan;
     for (uint32_t i = 0; i < OWN_SEEDS; i++, reseeded.seed++) {
         struct run_result own;
-        runner_run_in_memory(&(struct runner_config){ .stopped = config->stopped }, &reseeded,
+        runner_run_in_memory(&(struct runner_config){ .stopped = config->stopped }, &reseeded, NULL,
                              &own);
         if (!gets_past(result, &own)) return;
     }

@@ -235,7 +235,9 @@ static void failed_snapshot_is_reported_until_it_succeeds(void **state)
 
 /* ---- the verbs ---- */
 
-#define BEGIN "cluster 3 preset hand\ntimeout 1\nwait leader 1\nput a 1\nwait logs equal\n"
+/* A peer that finds damage exits instead of taking its snapshot. */
+#define BEGIN                                                                                      \
+    "cluster 3 preset hand faults optional\ntimeout 1\nwait leader 1\nput a 1\nwait logs equal\n"
 #define END "expect dead 1 within 20s\ntimeout 2\nexpect value a 1 within 20s\n"
 static const struct plan_row {
     const char *name, *text;

@@ -49,7 +49,8 @@ static const struct plan_row {
       LED_BY_1 "isolate 1\nremove 3 force on 1 expect no answer for 100ms\nexpect voters 1 2\n",
       EXIT_UNMET, "voters 1 2 (not committed)" },
     { "nowait ignores the outcome",
-      "cluster 3\nremove 1 nowait\nwait leader\npromote 1 nowait\nremove 3 nowait\nwait voters 1 "
+      "cluster 3 faults optional\nremove 1 nowait\nwait leader\npromote 1 nowait\nremove 3 "
+      "nowait\nwait voters 1 "
       "2\n",
       EXIT_OK, "remove 1 nowait: not sent" },
     { "an unanswered write with nowait does not hold up the plan",
@@ -77,7 +78,7 @@ static const struct plan_row {
       ": kill 2 3\n" },
     { "a pre-candidate is a candidate", LED_BY_1 "isolate 3\nwait candidate\nkill candidate\n",
       EXIT_OK, ": kill 3\n" },
-    { "a spare is not selected", LED_BY_1 "pause all\nresume all\nadd 5\n", EXIT_OK,
+    { "a spare is not selected", LED_BY_1 "pause all\nwait 1ms\nresume all\nadd 5\n", EXIT_OK,
       ": pause 1 2 3 4\n" },
     { "a follower answers a read", LED_BY_1 "get a on 2\nexpect commits < 3\n", EXIT_OK,
       "value: 1" },

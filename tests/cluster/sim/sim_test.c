@@ -52,7 +52,7 @@ static void lines_without_effect_are_listed(void **state)
     static const char text[] =
         "cluster 3\nkill leader\nresume all\nwait leader\nheal\ntimeout leader\nslow-disk 0\n"
         "fail-disk off\nskew 0%\nrate 1\nload off\nkill all off\ndrop 1%\nslow-disk 1ms\n"
-        "skew 1%\nload put 10/s\nload off\nkill 1\nrestart all\nheal\n";
+        "skew 1%\nload put 10/s\nload off\nkill 1\nrestart all\nat 1s heal\n";
     UNUSED(state);
     struct output output = RUN("sim", sandbox_file("a.plan", text));
     /* `drop` and both `heal` commands count as link changes */
@@ -478,8 +478,8 @@ static void results_are_saved_before_they_are_printed(void **state)
     UNUSED(state);
     char script[1024], *path = strdup(sandbox_path("unread.json"));
     snprintf(script, sizeof(script),
-             "%s sim --seeds 1..20 --json %s | head -n 1; grep -q '\"seeds\":20' %s",
-             program_word(), path, path);
+             "%s sim --seeds 1..20 --json %s | head -n 1; grep -q '\"runs\":20' %s", program_word(),
+             path, path);
     assert_int_equal(system(script), 0);
     free(path);
 }

@@ -20,9 +20,12 @@
 /* A leader that answers reads from its memory fails this ending. */
 #define STALE_READ "isolate actor\nput x 2\nget x on actor expect any result\n"
 #define LED "cluster 3\nawait election within 5s\nput x 1\nget x\n"
+#define FOUR(line) line line line line
 #define POWER_CUT "cluster 1\nput x 1\npower-cut 1\nrestart 1\nget x\n"
 #define LONG_LAG "kill 3\nload put 50/s\nwait 2s\nload off\nwait 5s\nkill 1 2\nrestart 2 3\n"
 #define PATIENT "cluster 3 deadlines renewed\n" LONG_LAG
+
+enum verdict_mode { MODE_SIM, MODE_RUN, MODE_GRADE };
 
 static const struct row {
     const char *name;
@@ -62,21 +65,28 @@ static const struct row {
       .plan = WORKS "wait logs equal\n" },
     { "reports follow the messages", CAVEAT_LATE_REPORTS, RAFT "reports-late", "commits-alone",
       .plan = WORKS },
-    { "a line is not JSON", CAVEAT_DROPPED_LINE, RAFT "prints", "commits-alone", WORKS,
-      .mode = MODE_RUN },
-    { "no write succeeds in time", CAVEAT_UNCHECKED_HISTORY, RAFT, "never-elects",
-      .plan = "cluster 3\nwait 5s\nevery 1s put x 1\n" },
+    { "a word is no type", CAVEAT_UNKNOWN_TYPE, RAFT, "reads-memory",
+      .plan = LED STALE_READ "expect commit_index = 0\n" },
+    { "no write is awaited", CAVEAT_UNCHECKED_HISTORY, RAFT, "never-elects",
+      .plan = "cluster 3\nwait leader\nkill followers\nput x 1 expect any result\n" },
 
     { "a kill hits no peer", CAVEAT_NO_EFFECT, RAFT, "reads-memory",
       .plan = LED "kill candidate\n" STALE_READ },
     { "a disk error meets no write", CAVEAT_NO_EFFECT, RAFT, "reads-memory",
       LED "wait 1s\nfail-disk eio\nwait 1s\nfail-disk off\n" STALE_READ,
       .needs_disk_faults = true },
+    { "many kills hit no peer", CAVEAT_MANY_IDLE_LINES, RAFT, "reads-memory",
+      .plan = LED FOUR(FOUR("kill candidate\n")) STALE_READ },
+    { "a point is misspelled", CAVEAT_SILENT_POINT, RAFT, "reads-memory", LED STALE_READ,
+      .option = "--buggify=typo" },
+    { "a transfer is dropped", CAVEAT_IGNORED_TRANSFER, RAFT "transfers=true drops-first-transfer",
+      "reads-memory",
+      .plan = LED STALE_READ "heal\nput x 3\nwait 5s\ntransfer follower nowait\nwait 2s\n" },
     { "a number is taken for a count", CAVEAT_DOUBTFUL_LINE, RAFT, "reads-memory",
       .plan = LED STALE_READ "heal\nkill 2 follower\n" },
     { "nothing needs healing", CAVEAT_NEEDLESS_LINE, RAFT, "reads-memory",
       .plan = LED "heal\n" STALE_READ },
-    { "an optional fault misses", CAVEAT_FEW_ATTEMPTS, RAFT, "never-commits",
+    { "an optional fault misses", CAVEAT_EXCUSED_ATTEMPTS, RAFT, "never-commits",
       .plan = "cluster 3 faults optional\nkill leader\nput x 1\nget x\n" },
     { "a dead peer is killed again", CAVEAT_FAILED_REPETITION, RAFT, "never-commits",
       .plan = "cluster 3\nevery 10ms kill 3\nput x 1\nget x\n" },
@@ -89,15 +99,13 @@ static const struct row {
     { "the host prevents an expected stall", CAVEAT_MISSED_FAULT, RAFT, "never-commits",
       "cluster 3\nfail-disk eio on 3\nput x 1\nfail-disk eio\nput x 2 expect no answer\n",
       .lacks_disk_faults = true },
-    { "a file is outside the directory", CAVEAT_UNSEEN_WRITES, RAFT "syncs-outside", "never-saves",
+    { "a file is outside the directory", CAVEAT_OUTSIDE_FILE, RAFT "syncs-outside", "never-saves",
       POWER_CUT, .needs_disk_faults = true },
     { "syncs are not declared", CAVEAT_SPARED_DISK, RAFT "syncs", "never-saves", POWER_CUT,
       .needs_disk_faults = true },
 
     { "a stall is expected", CAVEAT_EXCUSED_ATTEMPTS, RAFT, "answers-alone",
       .plan = "cluster 3\nwait leader\nkill followers\nput x 1 expect no answer for 1s\n" },
-    { "the plan ends during a recovery", CAVEAT_UNRECOVERED, RAFT, "never-saves",
-      .plan = WORKS "kill all\nrestart all\nevery 10ms put x 2\nwait 50ms\n" },
     { "a leader crawls", CAVEAT_SLOW_CATCH_UP, CRAWLING, "starts-over",
       .plan = PATIENT "every 1s put x 1\nexpect caught up within 3s\n" },
     { "it crawls without reports", CAVEAT_SLOW_CATCH_UP, CRAWLING "state", "starts-over",
@@ -150,12 +158,21 @@ static const struct {
       "full_folder_is_no_failure_of_the_node", "broken.py" },
     { CAVEAT_REPEATED_START, "tests/ctl/runner/run_seeds_test.c",
       "failed_start_is_repeated_with_a_warning", "node_that_cannot_start_ends_the_range" },
-    { CAVEAT_CHANGED_FILES, "tests/ctl/runner/merge_test.c", "a changed plan is a warning",
+    { CAVEAT_CHANGED_FILES, "tests/ctl/runner/merge_test.c", "a changed plan gives no verdict",
       "a changed plan hides no failure" },
-    { CAVEAT_NO_FINGERPRINT, "tests/ctl/runner/merge_test.c", "an older file is a warning",
+    { CAVEAT_NO_FINGERPRINT, "tests/ctl/runner/merge_test.c", "an older file gets a note",
       "an older file hides no failure" },
-    { CAVEAT_BROKEN_RULE, "tests/host/course_tests.sh", "passes, but breaks a safety rule",
-      "first broken rule: .* election-safety" },
+    { CAVEAT_OTHER_VERSION, "tests/ctl/runner/merge_test.c", "an unknown note stays a note",
+      "an unknown warning gives no verdict" },
+    { CAVEAT_OTHER_COMMAND, "tests/ctl/runner/report_test.c",
+      "shard_with_other_arguments_gets_a_note", "the shards differ in" },
+    { CAVEAT_UNSEEN_WRITES, "tests/host/node_disk_test.c", "such as io_uring", "no-sync" },
+    { CAVEAT_NEVER_WORKED, "tests/ctl/runner/empty_pass_test.c", "all attempts work",
+      "cas never worked" },
+    { CAVEAT_FEW_ATTEMPTS, "tests/ctl/runner/empty_pass_test.c", "a few failures can be bad luck",
+      "cas never worked" },
+    { CAVEAT_UNDECIDED_HISTORY, "tests/fault/interpreter_test.c", "LINEARIZABLE_UNDECIDED",
+      "LINEARIZABLE_NO" },
     { CAVEAT_SKIPPED, "tests/host/course_tests.sh", "skipped: 3", "Skip: .*wrong value" },
 };
 
@@ -195,14 +212,21 @@ static void correct_program_needs_it_and_broken_one_fails(void **state)
     struct output correct = run_row(row, "", NULL);
     assert_contains(correct.out, id);
 
-    enum consequence consequence = caveat_rows[row->kind].in[row->mode];
-    if (consequence != CONSEQUENCE_INCONCLUSIVE) assert_verdict(correct, "passed");
-    else assert_verdict(correct, row->mode == MODE_GRADE ? "not checked" : "inconclusive");
-    if (consequence == CONSEQUENCE_WARNING) assert_verdict(run_row(row, "", "--strict"), "warning");
+    enum consequence consequence = caveat_rows[row->kind].consequence;
+    if (row->mode == MODE_GRADE) assert_verdict(correct, "not checked");
+    else if (consequence == CONSEQUENCE_INCONCLUSIVE) assert_verdict(correct, "inconclusive");
+    else assert_verdict(correct, consequence == CONSEQUENCE_FAILURE ? "failed" : "passed");
+
+    /* a repeated operation has also waited for a slow follower */
+    bool has_other_warning = row->kind == CAVEAT_REPEATED_OPERATION;
+    if (row->mode == MODE_SIM && consequence <= CONSEQUENCE_WARNING && !has_other_warning)
+        assert_verdict(run_row(row, "", "--strict"),
+                       consequence == CONSEQUENCE_NOTE ? "passed" : "warning");
 
     struct output broken = run_row(row, row->bug, NULL);
     assert_in_range(broken.code, EXIT_UNMET, EXIT_UNSAFE);
     if (row->mode != MODE_SIM) assert_verdict(broken, "failed");
+    if (consequence == CONSEQUENCE_FAILURE) assert_contains(broken.out, "\"failures\":[{");
     if (row->mode == MODE_RUN) sandbox_delete_node_logs();
 }
 
@@ -233,7 +257,7 @@ static void notes_do_not_displace_a_warning(void **state)
         caveat_add(&list, i == 2 * CAVEATS_MAX ? CAVEAT_HOST_LIMIT : CAVEAT_PROGRAM_NOTE, key,
                    NULL);
     }
-    assert_non_null(caveat_list_worst(&list, MODE_SIM));
+    assert_non_null(caveat_list_worst(&list));
 }
 
 static void unknown_step_is_skipped_with_its_reason(void **state)

@@ -16,7 +16,8 @@
 #define LOAD "cluster 1\nload put+get+cas 200/s keys 2\nwait 300ms\n"
 #define NO_MAJORITY "cluster 3\nwait leader\nkill followers\n"
 #define FEW_CLIENTS "get a\nload put+get 50/s clients 2\n"
-#define FEW_CAS "cluster 1\npause 1\nresume 1\nput a 1\nget a\nevery 1s cas a 1 2\nwait 5s\n"
+#define FEW_CAS                                                                                    \
+    "cluster 1\npause 1\nwait 1ms\nresume 1\nput a 1\nget a\nevery 1s cas a 1 2\nwait 5s\n"
 #define PUPPET "--node=python3 -S tests/host/programs/puppet.py "
 #define TRANSFER "cluster 3\nwait leader\ntransfer 2 nowait\n"
 #define SAME_VOTERS "cluster 4\nwait 1s\nexpect logs equal within 2s\n"
@@ -62,28 +63,24 @@ static const struct row {
       { "--ignore=unmet-expectation" },
       EXIT_OK,
       "" },
-    { "every cas fails", LOAD, { NODE "cannot-cas" }, EXIT_OK, "# warning: cas never worked" },
-    { "the warning quotes the error",
-      LOAD,
-      { NODE "cannot-cas", "--strict" },
-      EXIT_UNMET,
-      NO_TABLE },
-    { "a warning quotes no error of another operation",
+    { "every cas fails", LOAD, { NODE "cannot-cas" }, EXIT_UNMET, "cas never worked" },
+    { "the verdict quotes the error", LOAD, { NODE "cannot-cas" }, EXIT_UNMET, NO_TABLE },
+    { "a verdict quotes no error of another operation",
       LOAD "load off\nwait 1s\nput a 9 expect any result\n",
       { NODE "cannot-cas busy" },
-      EXIT_OK,
+      EXIT_UNMET,
       NO_TABLE },
     { "a few failures can be bad luck", FEW_CAS, { NODE "cannot-cas", "--strict" }, EXIT_OK, "" },
     { "a few failures in every run are no bad luck",
       FEW_CAS,
       { NODE "cannot-cas", "--seeds=1..4" },
-      EXIT_OK,
-      "# warning: cas never worked" },
+      EXIT_UNMET,
+      "cas never worked" },
     { "only absent keys can be read",
       "cluster 1\nget a\nput a 1\nevery 1s get a\nwait 3s\n",
       { NODE "hides-values" },
-      EXIT_OK,
-      "# warning: read-back never worked" },
+      EXIT_UNMET,
+      "read-back never worked" },
     { "a limit on elections needs one",
       "cluster 3 preset hand\nexpect elections < 2 for 5s\n",
       { NULL },
@@ -97,14 +94,14 @@ static const struct row {
     { "a transfer never works",
       TRANSFER "wait 1s\n",
       { PUPPET "busy" },
-      EXIT_OK,
-      "# warning: transfer never worked" },
+      EXIT_UNMET,
+      "line 3: transfer 2 nowait: its target has not stood" },
     { "a transfer works", TRANSFER "wait 1s\n", { PUPPET "hands-over", "--strict" }, EXIT_OK, "" },
     { "the end of the plan cuts off a transfer",
       TRANSFER,
-      { PUPPET "busy", "--strict" },
-      EXIT_OK,
-      "" },
+      { PUPPET "busy" },
+      EXIT_UNMET,
+      "the plan ends before the peers can react" },
     { "equal logs need equal voters",
       SAME_VOTERS,
       { PUPPET "disagrees" },
@@ -114,13 +111,13 @@ static const struct row {
     { "a fault never hits",
       "cluster 3\nput a 1\nevery 10ms kill candidate\nwait 1s\n",
       { NULL },
-      EXIT_OK,
-      "# warning: kill never worked" },
+      EXIT_UNMET,
+      "line 3: every 10ms kill candidate: no peer matches" },
     { "the end of the plan cuts off a read",
       "cluster 3\nput a 1\nevery 1s get a\n",
       { NULL },
-      EXIT_OK,
-      "" },
+      EXIT_INPUT,
+      "no verdict: nothing to check: 0 of 1 reads succeeded" },
     { "a cas need not replace anything",
       "cluster 1\ncas a 1 2 expect not replaced\nget a\nexpect linearizable\n",
       { "--strict" },
@@ -251,6 +248,8 @@ static void verdict_follows_the_attempts(void **state)
 /* ---- majorities ---- */
 
 #define FLAWED "--node=tests/host/programs/flawed.py "
+/* It serves reads, so it has no outage. */
+#define STUCK FLAWED "never-commits reads-memory"
 
 static const struct fault_row {
     const char *faults;
@@ -281,8 +280,7 @@ static void stall_is_tolerated_only_without_a_majority(void **state)
 
     struct output output = RUN("sim", "--no-shrink", FLAWED, plan);
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
-    if (row->has_majority)
-        assert_contains(RUN("sim", "--no-shrink", FLAWED "never-commits", plan).out, NO_WRITES);
+    if (row->has_majority) assert_contains(RUN("sim", "--no-shrink", STUCK, plan).out, NO_WRITES);
 }
 
 static void missing_election_fails_despite_a_minority(void **state)
@@ -311,7 +309,6 @@ static void question_tolerates_only_an_election_that_is_not_due(void **state)
 #define SHRUNK "cluster 3\nremove 3 on 1\n"
 #define STALL "load put 5/s clients 1\nput a 1 expect no answer for 1s\nwait 1s\n"
 #define PRIMARY "--node=tests/host/programs/primary.py "
-#define STUCK FLAWED "never-commits"
 
 /* No write succeeds in any of these runs. */
 static const struct tolerance_row {
@@ -404,7 +401,8 @@ static void shards_add_up_their_attempts(void **state)
     UNUSED(state);
     run_shard("--shard=1/2", NODE "cannot-cas", "1");
     run_shard("--shard=2/2", NODE "cannot-cas", "2");
-    assert_int_equal(count_matches(merge().out, "cas never worked"), 1);
+    assert_int_equal(merge().code, EXIT_UNMET);
+    assert_contains(merge().out, "cas never worked");
 
     run_shard("--shard=2/2", NODE, "2");
     assert_int_equal(count_matches(merge().out, "cas never worked"), 0);
@@ -459,7 +457,7 @@ static void time_limit_gives_each_plan_a_run(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", LOAD);
-    assert_contains(RUN("sim", plan, plan, "--for=0").out, "\nok 2 - ");
+    assert_contains(RUN("sim", plan, plan, "--for=0").out, "\nnot ok 2 - ");
 
     const char *out = RUN("sim", plan, plan, plan, "--seeds=1..99", "--jobs=2", "--for=0").out;
     assert_int_equal(count_matches(out, ", 1 of the seeds 1..99"), 3);

@@ -67,9 +67,10 @@ static const struct ending {
     { "pass", WRITE, "EndingPass", { "--strict" }, .verdict = "passed", .text = "" },
     { "failure", WRITE "expect value a 2\n", "EndingFailure", .code = EXIT_UNMET, "failed",
       "<failure", "failure" },
-    { "warning", IDLE_FAULT, "EndingWarning", .verdict = "passed", .text = "warning: " },
+    { "idle", IDLE_FAULT, .code = EXIT_UNMET, "failed", "<failure", "no effect: line 4" },
+    { "warning", NULL, "EndingWarning", .verdict = "passed", .text = "warning: " },
     { "strict",
-      IDLE_FAULT,
+      NULL,
       "EndingWarning",
       { "--strict" },
       .code = EXIT_UNMET,
@@ -216,7 +217,7 @@ static void check_tap_and_json(const struct ending *ending, struct output output
     json_decref(result);
 
     assert_int_equal(strstr(output.out, "\nok 1 - ") != NULL, ending->code == EXIT_OK);
-    if (ending->code != EXIT_INPUT) assert_tap(output.out);
+    if (strcmp(ending->verdict, "incomplete") != 0) assert_tap(output.out);
     else assert_true(output.out[0] == '\0' || strstr(output.out, "\nBail out! ") != NULL);
 }
 
@@ -231,7 +232,7 @@ static void all_outputs_agree(void **state)
     if (cell->mode->style == GRADED && ending.cannot_start && cell->program->bit == COURSE)
         ending = (struct ending){ .code = EXIT_INPUT, .element = "<failure", .text = "not built" };
     /* in real time, a failed step is tolerated on a busy machine */
-    if (ending.code == EXIT_UNMET && strstr(output.err, "no verdict: ") != NULL)
+    if (ending.code == EXIT_UNMET && strstr(output.out, "no verdict: ") != NULL)
         ending = (struct ending){ .code = EXIT_INPUT, "inconclusive", "<error", "too busy" };
     /* a shell stops its loop only if the command has ended by the signal */
     if (output.code != (ending.signal_number != 0 ? -ending.signal_number : ending.code))
@@ -276,6 +277,9 @@ int main(void)
         for (size_t s = 0; s < COUNT(programs); s++)
             for (size_t e = 0; e < COUNT(endings) && (mode->programs & programs[s].bit); e++) {
                 if (mode->style == GRADED && ignores_failures(&endings[e])) continue;
+                bool has_input = mode->style == COURSE_TESTS ? endings[e].course_test != NULL
+                                                             : endings[e].steps != NULL;
+                if (!has_input) continue;
 
                 *cell = (struct cell){ "", mode, &programs[s], &endings[e] };
                 snprintf(cell->name, sizeof(cell->name), "%s %s %s", mode->name, programs[s].name,

@@ -139,15 +139,16 @@ static void jobs_run_plans_at_once(void **state)
     assert_int_equal(RUN("sim", "--node", node, "--jobs=2", plan, plan).code, EXIT_OK);
 }
 
-static void time_limit_skips_the_remaining_plans(void **state)
+static void time_limit_leaves_the_remaining_plans_without_a_verdict(void **state)
 {
     UNUSED(state);
     const char *folder = folder_of(PASSES, FAILS, FAILS);
     for (int is_real = 0; is_real < 2; is_real++) {
         struct output output = RUN_FOR_PEOPLE(is_real ? "run" : "sim", "--for=1ns", folder);
-        assert_int_equal(output.code, EXIT_OK);
-        ASSERT_IN_ORDER(output.out, "ok ", "\nskip ", "b.plan: the --for limit was reached",
-                        "\n1 passed, 2 skipped in ");
+        assert_int_equal(output.code, EXIT_INPUT);
+        ASSERT_IN_ORDER(output.out, "ok ", "\nFAIL ",
+                        "b.plan: no verdict: the --for limit was reached",
+                        "\n1 passed, 2 incomplete in ");
     }
 }
 
@@ -200,16 +201,16 @@ static void junit_has_the_command_and_the_recording_of_a_real_run(void **state)
     ASSERT_IN_ORDER(xml, "<failure ", "to run it again: ringside run ", ".rec\n", "</failure>");
 }
 
-static void junit_has_a_case_for_each_distinct_failure(void **state)
+static void junit_has_each_distinct_failure_in_the_case_of_its_plan(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file(
         "a.plan", "cluster 2\nwait leader\nexpect leader 1\nput a 1\nexpect value a 2\n");
     const char *xml = RUN("sim", "--seeds=1..20", "--all", "--no-shrink", "--junit=-", plan).out;
 
-    assert_contains(xml, " tests=\"2\" failures=\"2\" ");
-    assert_contains(xml, "a.plan: unmet-expectation/leader\" ");
-    assert_contains(xml, "a.plan: unmet-expectation/value\" ");
+    assert_contains(xml, " tests=\"1\" failures=\"1\" ");
+    assert_contains(xml, "line 3: expect leader 1");
+    assert_contains(xml, "line 5: expect value a 2");
     assert_int_equal(count_matches(xml, "ringside play "), 2);
 }
 
@@ -220,7 +221,7 @@ static void junit_has_an_error_for_each_plan_with_a_mistake(void **state)
     struct output output = RUN("run", "--junit=-", folder);
 
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_int_equal(count_matches(output.err, "\n"), 1);
+    assert_int_equal(count_matches(output.err, "\n"), 2);
     assert_contains(output.out, " tests=\"3\" failures=\"0\" errors=\"2\" skipped=\"1\" ");
     ASSERT_IN_ORDER(output.out, "a.plan\" line=\"2\"><error message=\"",
                     "a.plan:2:1: ", "b.plan\"><skipped ", "c.plan\" line=\"3\"><error ");
@@ -243,10 +244,10 @@ int main(void)
         IN_SANDBOX_FAILED(verdict_precedes_the_smallest_plan),
         IN_SANDBOX_FAILED(jobs_keep_the_order_of_the_plans),
         IN_SANDBOX(jobs_run_plans_at_once),
-        IN_SANDBOX(time_limit_skips_the_remaining_plans),
+        IN_SANDBOX(time_limit_leaves_the_remaining_plans_without_a_verdict),
         IN_SANDBOX_FAILED(junit_has_the_whole_verdict),
         IN_SANDBOX_FAILED(junit_has_the_command_and_the_recording_of_a_real_run),
-        IN_SANDBOX_FAILED(junit_has_a_case_for_each_distinct_failure),
+        IN_SANDBOX_FAILED(junit_has_each_distinct_failure_in_the_case_of_its_plan),
         IN_SANDBOX(junit_has_an_error_for_each_plan_with_a_mistake),
         IN_SANDBOX(junit_says_why_no_test_has_begun),
     };

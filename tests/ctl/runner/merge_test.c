@@ -17,6 +17,9 @@ static const char functions[] =
 
 #define BOTH_SHARDS "node 1/2 ./raft.py && node 2/2 ./raft.py && "
 #define EDIT "echo '# new' >>raft.py && "
+#define ADD(list)                                                                                  \
+    "sed -i 's/\"" list "\":\\[\\]/\"" list                                                        \
+    "\":[{\"id\":\"broken-rule\",\"text\":\"old\"}]/g' 1.json && "
 #define AGE(file) "sed -i 's/\"fingerprint\"/\"x\"/' " file " && "
 
 static const struct row {
@@ -32,12 +35,12 @@ static const struct row {
                                   "node 2/2 raft.py && merges 1 'another version'" },
     { "a log of the nodes does not count",
       "node 1/2 './raft.py 2>>log' && node 2/2 './raft.py 2>>log' && merges 0 passed" },
-    { "only old results are a warning", BOTH_SHARDS EDIT "merges 2 'raft.py has changed since'" },
+    { "only old results give no verdict", BOTH_SHARDS EDIT "merges 1 'raft.py has changed since'" },
     { "a change during a shard counts even if the merge cannot see it",
-      "node 1/2 'echo >>raft.py; python3 raft.py' && rm raft.py && "
+      "node 1/2 'echo >>raft.py; python3 raft.py'; rm raft.py && "
       "merges 1 'raft.py has changed while'" },
-    { "a changed plan is a warning",
-      "shard 1/1 good && echo heal >>good && merges 2 'good has changed since'" },
+    { "a changed plan gives no verdict",
+      "shard 1/1 good && echo heal >>good && merges 1 'good has changed since'" },
     { "a changed plan hides no failure",
       "shard 1/1 bad && echo heal >>bad && merges 2 '\"verdict\":\"failed'" },
     { "another folder can merge",
@@ -45,8 +48,14 @@ static const struct row {
     { "two versions of Ringside are refused",
       "shard 1/2 good; shard 2/2 good; sed -i 's/\"version\":\"/&9/' 2.json && merges 1 'Ringside "
       "9'" },
-    { "an older file is a warning",
-      "shard 1/2 good; shard 2/2 good; " AGE("1.json") "merges 2 no-fingerprint" },
+    { "an older file gets a note",
+      "shard 1/2 good; shard 2/2 good; " AGE("1.json") "merges 0 no-fingerprint" },
+    { "an unknown note stays a note", "shard 1/1 good; " ADD("notes") "merges 0 passed" },
+    { "an unknown warning gives no verdict",
+      "shard 1/1 good; " ADD("warnings") "merges 1 'no verdict: old'" },
+    { "a strict merge fails at the warning of a node",
+      "node 1/1 \"$S/tests/host/programs/variant.py flawed sync=true\" && merges 2 'allows no "
+      "warning'" },
     { "an older file hides no failure",
       "shard 1/1 bad; " AGE("1.json") "merges 2 '\"verdict\":\"failed'" },
     { "an older file hides no mixture",

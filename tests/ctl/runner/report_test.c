@@ -111,8 +111,8 @@ static void pipe_ends_with_the_distinct_failures(void **state)
     const char *end =
         strstr(output.out, "\n# 1 distinct failure:\n# unmet-expectation/value: 2 runs; ");
     assert_non_null(end);
-    assert_int_equal(count_matches(end, "\n"), 3);
-    assert_contains(end, "/plans/a.plan\n");
+    assert_int_equal(count_matches(end, "\n"), 4);
+    assert_contains(end, "/plans/a.plan\n# not passed: ");
 }
 
 static void shards_divide_plans_without_seeds(void **state)
@@ -153,7 +153,7 @@ static void refused_command_leaves_no_old_result(void **state)
     assert_contains(RUN("sim", "--merge", json).out, "incomplete: an error");
 }
 
-static void shard_with_other_arguments_fails_a_strict_merge(void **state)
+static void shard_with_other_arguments_gets_a_note(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", PASSES);
@@ -161,21 +161,20 @@ static void shard_with_other_arguments_fails_a_strict_merge(void **state)
         "--json", sandbox_path("1"));
     RUN("sim", plan, "--seeds=1..2", "--shard=2/2", "--ignore=crash",
         "--node=examples/raft.py other", "--json", sandbox_path("2"));
-    assert_int_equal(RUN("sim", "--merge", "--strict", sandbox_path("1"), sandbox_path("2")).code,
-                     EXIT_UNMET);
+    assert_contains(RUN("sim", "--merge", sandbox_path("1"), sandbox_path("2")).out,
+                    "note: the shards differ in");
     assert_contains(RUN("sim", "--merge", "--json", sandbox_path("1"), sandbox_path("2")).err,
                     "which is a shard");
 }
 
 /* ---- warnings ---- */
 
-static void real_seeds_have_warnings_and_times(void **state)
+static void real_seeds_have_idle_lines_and_times(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "# a comment\n\n" PASSES "kill candidate\n");
     const char *out = RUN("run", plan, "--seeds", "1..2").out;
-    assert_contains(
-        out, "# warning: no effect: line 6: kill candidate: no peer matches; in 2 of 2 runs");
+    assert_contains(out, "# no effect: line 6: kill candidate: no peer matches (in all 2 runs)");
     assert_contains(out, "  latency_us:\n");
 }
 
@@ -284,9 +283,9 @@ int main(void)
         IN_SANDBOX_FAILED(shards_divide_plans_without_seeds),
         IN_SANDBOX(time_limit_is_shared_by_all_plans),
         IN_SANDBOX(refused_command_leaves_no_old_result),
-        IN_SANDBOX(shard_with_other_arguments_fails_a_strict_merge),
+        IN_SANDBOX(shard_with_other_arguments_gets_a_note),
         IN_SANDBOX_FAILED(strict_fails_only_what_the_author_can_repair),
-        IN_SANDBOX(real_seeds_have_warnings_and_times),
+        IN_SANDBOX(real_seeds_have_idle_lines_and_times),
         IN_SANDBOX(repair_without_later_operations_is_no_warning),
         IN_SANDBOX_FAILED(shipped_plans_have_no_warning),
         IN_SANDBOX_FAILED(final_outage_is_a_warning_only_with_a_majority),

@@ -120,16 +120,17 @@ static const struct plan_row {
       { "not ok 2 - line 4: kill 2\n", "peer 2 is already dead" } },
     { "a command has no effect if its selector matches no peer",
       "cluster 3\nwait leader\nkill all\nkill leader\nrestart all\nexpect leader within 10s\n",
-      0,
+      2,
       { "line 4: kill leader: no peer matches", "\n  kills: 3\n", "\n  restarts: 3\n" } },
     { "the summary lists lines that had no effect",
       "cluster 3\nkill leader\nwait leader\nevery 20ms until 1s resume follower\nheal\nkill 1 2\n"
       "at 1s restart all\n",
-      0,
-      { "\n  lines_without_effect:\n    - \"line 2: kill leader: no peer matches\"\n"
+      2,
+      { "\n  lines_without_effect:\n    - \"line 2: kill leader: no peer matches; write `wait "
+        "leader` before this line\"\n"
         "    - \"line 4: every 20ms until 1s resume follower: no peer matches\"\n"
         "    - \"line 5: heal: no link healed\"\n  events_missed: ",
-        "\n# warning: no effect: line 2: kill leader: no peer matches\n" } },
+        "\n# no effect: line 2: kill leader: no peer matches; " } },
     { "the summary lists crash points that no peer has reached",
       "cluster 3 preset hand\ntimeout 1\nwait leader\nkill 1 2 after-raft-commit\n"
       "kill 3 after-write\ntimeout 3\nwait leader 3 within 300ms\n",

@@ -219,8 +219,7 @@ static void only_starved_peers_may_miss_a_deadline(void **state)
     struct output output = RUN("run", "--node", starved, "--seeds", "1", plan);
     busy_loops_stop(&loops);
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.err, "too busy");
-    assert_contains(output.out, "inconclusive: unmet-expectation/value in line 2");
+    assert_contains(output.out, "no verdict: unmet-expectation/value in line 2");
     assert_contains(output.out, "too busy; see /");
     assert_null(strstr(output.out, "--jobs"));
 }

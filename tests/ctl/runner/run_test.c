@@ -115,7 +115,7 @@ static void repeat_blocks_can_be_nested(void **state)
 static void periodic_command_stops_at_its_end_time(void **state)
 {
     UNUSED(state);
-    runs_well("cluster 3\nwait leader\nkill 2\n"
+    runs_well("cluster 3 faults optional\nwait leader\nkill 2\n"
               "every 100ms until 900ms delay 1ms on all\n"
               "every 100ms until 900ms kill 2\n"
               "at 1s say later\nrestart all\nexpect leader within 10s\n");

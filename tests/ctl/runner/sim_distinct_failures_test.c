@@ -13,7 +13,7 @@
 #define ONE_PUT "cluster 2\nwait leader\nput a 1 on 1\n"
 #define SECOND_PUT "cluster 2\nwait leader\nput a harmless on 1\nput a 1 on 1\n"
 #define RESTART "cluster 1\nput a 1\nkill all\nrestart all\nevery 50ms put a 2\n"
-#define NO_SUCCESS "no operation has succeeded since all peers came back"
+#define NO_SUCCESS "no operation has succeeded for 3"
 
 /* ---- one plan, in both worlds ---- */
 
@@ -50,8 +50,8 @@ static const struct row {
       ONE_PUT "expect dead 1", EXIT_UNMET, "failure_id: \"unmet-expectation/dead\"", "sim" },
     { "an unknown ID is refused", NODE "fine", "one-vote/twice", ONE_PUT, EXIT_INPUT,
       "unknown failure 'one-vote/twice'", NULL },
-    { "a dead store is mentioned", NODE "broken", "one-vote", RESTART "wait 200ms", EXIT_OK,
-      NO_SUCCESS " in line 4", NULL },
+    { "a dead store is an outage", NODE "broken", "one-vote", RESTART "wait 200ms", EXIT_UNMET,
+      NO_SUCCESS, "sim" },
     { "a store that recovers is not", NODE "fine", "one-vote", RESTART "put a 3", EXIT_OK,
       "linearizable: \"yes\"\n  commits", NULL },
     { "skew needs virtual time", NODE "fine", "one-vote", "wait 1h\nskew +5%", EXIT_INPUT,
@@ -210,10 +210,10 @@ static void ranges_count_runs_without_success(void **state)
 {
     UNUSED(state);
     const char *node = NODE "broken";
-    RUN("sim", "--node", node, "--seeds", "4..5", "--json", sandbox_path("json"),
-        sandbox_file("plan", RESTART "wait 1s"));
+    RUN("sim", "--node", node, "--seeds", "4..5", "--all", "--no-shrink", "--json",
+        sandbox_path("json"), sandbox_file("plan", RESTART "wait 1s"));
     assert_contains(RUN("sim", "--merge", sandbox_path("json")).out,
-                    NO_SUCCESS " in line 4 (21 started); in 2 of 2 runs (as shown in seed 4)");
+                    "unmet-expectation/outage: 2 runs");
 }
 
 static void unknown_outcome_is_retried_if_nodes_deduplicate(void **state)
@@ -237,7 +237,7 @@ int main(void)
         IN_SANDBOX_FAILED(merged_shards_reach_the_same_situations),
         IN_SANDBOX_FAILED(merged_shards_equal_the_whole_range),
         IN_SANDBOX_FAILED(ignored_rule_does_not_hide_its_harm),
-        IN_SANDBOX(ranges_count_runs_without_success),
+        IN_SANDBOX_FAILED(ranges_count_runs_without_success),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, verdict_is_as_expected, sandbox_setup, sandbox_teardown_failed);

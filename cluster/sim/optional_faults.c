@@ -1,0 +1,82 @@
+/* cluster/sim/optional_faults.c - looks for lines that may miss, and edits the `cluster` line. */
+#include "cluster/sim/optional_faults.h"
+
+#include "cluster/sim/runner.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static bool step_may_miss(const struct step *step)
+{
+    const struct command *command = step->command;
+    if (step->kind == STEP_AWAIT || step->kind == STEP_NAME || step->doubt != NULL) return true;
+    if (command == NULL || command->verb == VERB_LOAD || command->verb == VERB_HEAL) return false;
+    if (step->kind == STEP_EVERY) return true;
+    if (verb_is_operation(command->verb)) return command->is_nowait || command->verb == VERB_CAS;
+
+    uint32_t words = command->group[0].words;
+    if (verb_has(command->verb, REPAIRS)) return (words & ~SELECT_BIT(ALL)) != 0;
+
+    /* a peer with this number dies, or else the run fails */
+    bool kills_at_once = command->verb == VERB_KILL && command->crash_point == CRASH_NOWHERE;
+    return !kills_at_once || words != 0;
+}
+
+static bool may_miss(const struct plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++)
+        if (step_may_miss(&plan->steps[i])) return true;
+    return false;
+}
+
+static bool misses_with_own_raft(const struct plan *plan)
+{
+    struct plan demanding = *plan; /* it shares the steps */
+    demanding.has_optional_faults = false;
+
+    struct run_result result;
+    runner_run_in_memory(&(struct runner_config){ 0 }, &demanding, &(struct tap){ 0 }, &result);
+
+    bool has_idle_line = result.idle_count > 0 && result.idle_lines[0].is_needed;
+    return has_idle_line || caveat_list_find(&result.caveats, CAVEAT_DOUBTFUL_LINE) != NULL;
+}
+
+/* Return `text` with the header of `plan`. The other lines keep their comments. */
+static char *replace_header(const char *text, const struct plan *plan)
+{
+    struct plan start = *plan;
+    start.count = 0;
+    char *header = plan_print(&start);
+    CHECK_ALLOCATED(header);
+
+    const char *line = text, *rest = text;
+    for (uint32_t number = 1; number <= plan->header_line; number++) {
+        line = rest;
+        rest = strchrnul(line, '\n');
+        rest += *rest == '\n';
+    }
+
+    char *edited;
+    CHECK(asprintf(&edited, "%.*s%s%s", (int)(line - text), text, header, rest) >= 0);
+    free(header);
+    return edited;
+}
+
+char *optional_faults_choose(char *text, bool is_for_own_raft)
+{
+    struct plan plan;
+    struct parse_error error;
+    if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK) return text;
+
+    bool is_needed = is_for_own_raft ? misses_with_own_raft(&plan) : may_miss(&plan);
+    if (is_needed != plan.has_optional_faults) {
+        plan.has_optional_faults = is_needed;
+        char *edited = replace_header(text, &plan);
+        free(text);
+        text = edited;
+    }
+
+    plan_free(&plan);
+    return text;
+}
