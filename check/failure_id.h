@@ -1,7 +1,7 @@
 /* check/failure_id.h - short, stable names that distinguish failures, such as
  * commit-quorum/commits-old-term, crash/3fa2b1 or unmet-expectation/leader.
  * Owns   the format KIND[/VARIANT], and the variants of violations.
- * Leaves the variants of a plan's steps to fault/plan/run_result.h.
+ * Leaves the variants of a plan's steps to fault/result/run_result.h.
  * Always (FI1) an ID does not depend on peers, terms, indexes, times or line numbers. */
 #ifndef CHECK_FAILURE_ID_H
 #define CHECK_FAILURE_ID_H

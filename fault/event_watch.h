@@ -1,7 +1,7 @@
 /* fault/event_watch.h - lets a plan act right after an event, such as an election.
  * Owns   the list of events that `await` accepts, and the peer that has reported the awaited event.
  *        Later lines of the plan call that peer `actor`.
- * Leaves the time limit to fault/plan/interpreter.h. The backends pass each event to this
+ * Leaves the time limit to fault/interpreter/interpreter.h. The backends pass each event to this
  *        module. */
 #ifndef FAULT_EVENT_WATCH_H
 #define FAULT_EVENT_WATCH_H

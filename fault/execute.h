@@ -3,7 +3,8 @@
  * Leaves the actual changes to a driver, which is a table of functions. The driver for real
  *        processes is in cluster/live/control/live_execute.c, and the one for the simulator in
  *        cluster/sim/sim_backend.c. Signals are sent by cluster/live/peer_processes.c. put, get,
- *        del, append and cas are client operations, so they are handled in fault/plan/backend.h. */
+ *        del, append and cas are client operations, so they are handled in
+ *        fault/interpreter/backend.h. */
 #ifndef FAULT_EXECUTE_H
 #define FAULT_EXECUTE_H
 

@@ -1,6 +1,6 @@
 /* check/history/missing_write.h - finds an acknowledged write that has disappeared from a history.
  * Owns   the search for a write that one answer contradicts, and that no later answer shows again.
- * Leaves it to fault/plan/fault_log.h to decide whether the write was lost, or the answers were
+ * Leaves it to fault/watch/fault_log.h to decide whether the write was lost, or the answers were
  *        only stale. */
 #ifndef CHECK_HISTORY_MISSING_WRITE_H
 #define CHECK_HISTORY_MISSING_WRITE_H

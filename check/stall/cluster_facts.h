@@ -13,7 +13,7 @@
 
 enum { FACT_RUNS_MAX = 8 };
 
-/* The state of one peer. Expectations (fault/plan/expect.h) read it too. */
+/* The state of one peer. Expectations (fault/expect/expect.h) read it too. */
 struct peer_facts {
     bool is_dead, is_paused, is_starting;
     bool has_failed_disk, has_hanging_disk, has_failed_snapshot;

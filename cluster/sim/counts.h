@@ -1,11 +1,11 @@
 /* cluster/sim/counts.h - the counters of a simulated run.
  * Owns   the counters of rare events. Each part of the simulator increments its own counters.
- * Leaves the printed counters to fault/plan/run_summary.h. */
+ * Leaves the printed counters to fault/result/run_summary.h. */
 #ifndef CLUSTER_SIM_COUNTS_H
 #define CLUSTER_SIM_COUNTS_H
 
 #include "base/raft/crash_point.h"
-#include "fault/plan/run_summary.h"
+#include "fault/result/run_summary.h"
 
 /* X(name, text): counters of rare events, which are not printed. Tests check that each of these
  * events occurs. */

@@ -10,9 +10,9 @@
 
 #include "base/raft/preset.h"
 #include "cluster/sim/world.h"
-#include "fault/plan/interpreter.h"
+#include "fault/interpreter/interpreter.h"
 #include "fault/plan/plan.h"
-#include "fault/plan/run_times.h"
+#include "fault/result/run_times.h"
 #include "node/bugs/bug.h"
 
 struct runner_config {

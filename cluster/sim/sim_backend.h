@@ -1,5 +1,5 @@
 /* cluster/sim/sim_backend.h - runs plans on simulated peers and clients.
- * Owns   the implementation of fault/plan/backend.h for the simulator: commands, operations,
+ * Owns   the implementation of fault/interpreter/backend.h for the simulator: commands, operations,
  *        observation and checks.
  * Leaves advancing the time to the caller (sim_backend_run), and the peers to cluster/sim/world.h.
  * Always the plan's clock is the world's clock. While the cluster clock is stopped (rate 0),
@@ -10,7 +10,7 @@
 #define CLUSTER_SIM_SIM_BACKEND_H
 
 #include "cluster/sim/workload.h"
-#include "fault/plan/backend.h"
+#include "fault/interpreter/backend.h"
 
 struct sim_backend {
     struct backend backend;

@@ -5,7 +5,7 @@
 #include "cluster/live/control/supervisor.h"
 #include "ctl/learn/page_runner.h"
 #include "ctl/runner/recorder.h"
-#include "fault/plan/interpreter.h"
+#include "fault/interpreter/interpreter.h"
 #include "fault/plan/plan.h"
 
 #include <errno.h>

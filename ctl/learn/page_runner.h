@@ -7,7 +7,7 @@
 #define CTL_LEARN_PAGE_RUNNER_H
 
 #include "cluster/live/control/live_backend.h"
-#include "fault/plan/interpreter.h"
+#include "fault/interpreter/interpreter.h"
 
 struct page_runner {
     /* This must be the first member, because the backend's callbacks receive a pointer to it. */

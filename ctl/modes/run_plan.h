@@ -1,6 +1,6 @@
 /* ctl/modes/run_plan.h - runs a plan on real processes, without a dashboard.
  * Owns   the cluster, the trace and the files of one run.
- * Leaves the plan's steps to fault/plan/interpreter.h, and the operations on the cluster to
+ * Leaves the plan's steps to fault/interpreter/interpreter.h, and the operations on the cluster to
  *        cluster/live/control/live_backend.h. */
 #ifndef CTL_MODES_RUN_PLAN_H
 #define CTL_MODES_RUN_PLAN_H

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "ctl/options/shell_command.h"
-#include "fault/plan/run_result.h"
+#include "fault/result/run_result.h"
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #define CTL_RUNNER_FAILURE_LIST_H
 
 #include "base/words/violation_text.h"
-#include "fault/plan/run_result.h"
+#include "fault/result/run_result.h"
 #include "host/node/race_list.h"
 
 #include <jansson.h>

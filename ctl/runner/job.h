@@ -5,7 +5,7 @@
 #define CTL_RUNNER_JOB_H
 
 #include "cluster/temporary_files.h"
-#include "fault/plan/run_times.h"
+#include "fault/result/run_times.h"
 #include "host/node/race_list.h"
 
 struct test {

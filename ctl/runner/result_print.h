@@ -6,7 +6,7 @@
 
 #include "base/results/caveat.h"
 #include "cluster/temporary_files.h"
-#include "fault/plan/run_result.h"
+#include "fault/result/run_result.h"
 #include "node/bugs/bug.h"
 
 #define COURSE_NUMBERS "Ringside counts from 1: its peer 1, or n1, is `me` 0 in your code"

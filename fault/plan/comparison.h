@@ -7,7 +7,7 @@
  *   AppendEntries = 4 from 1 to 2   a count of the messages that were sent
  *
  * Owns   the measures and their syntax. `log` is a synonym of `length`, which saved plans contain.
- * Leaves the values to fault/plan/comparison_check.h, and time limits to fault/plan/plan.h. */
+ * Leaves the values to fault/expect/comparison_check.h, and time limits to fault/plan/plan.h. */
 #ifndef FAULT_PLAN_COMPARISON_H
 #define FAULT_PLAN_COMPARISON_H
 

@@ -2,7 +2,7 @@
  * shrunk.
  * Owns   the header, times, repetition and expectations, which surround the commands defined in
  *        fault/command.h. All functions except plan_load are pure.
- * Leaves running a plan to fault/plan/interpreter.h.
+ * Leaves running a plan to fault/interpreter/interpreter.h.
  * Always (PL1) parsing the output of plan_print returns the same plan, except for line numbers
  *        (PL2) a plan with an error does not run at all
  *        -     steps are plain values, so a plan with some steps removed can share everything else.

@@ -4,7 +4,7 @@
 #include "base/events/operation_event.h"
 #include "base/text.h"
 #include "fault/command_event.h"
-#include "fault/plan/expect.h"
+#include "fault/expect/expect.h"
 #include "replay/record/entry_texts.h"
 #include "replay/record/state.h"
 #include "replay/record/state_facts.h"

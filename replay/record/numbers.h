@@ -10,7 +10,7 @@
 
 #include "base/events/message_event.h"
 #include "base/text.h"
-#include "fault/plan/leader_gaps.h"
+#include "fault/watch/leader_gaps.h"
 #include "replay/record/phases.h"
 #include "replay/record/state.h"
 

@@ -1,7 +1,7 @@
 /* tests/fault/interpreter_test.c - runs plans on a fake backend with a manual clock, and checks
  * which operations are called, and when. */
 #include "base/words/trace_text.h"
-#include "fault/plan/interpreter.h"
+#include "fault/interpreter/interpreter.h"
 #include "fault/syntax/command_syntax.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/wording.h"

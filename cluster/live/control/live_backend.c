@@ -1,5 +1,5 @@
-/* cluster/live/control/live_backend.c - implements the functions that fault/plan/backend.h requires
- * for real processes. */
+/* cluster/live/control/live_backend.c - implements the functions that fault/interpreter/backend.h
+ * requires for real processes. */
 #include "cluster/live/control/live_backend.h"
 
 #include "base/words/trace_text.h"

@@ -1,4 +1,5 @@
-/* cluster/live/control/live_backend.h - runs a plan on real processes (fault/plan/backend.h).
+/* cluster/live/control/live_backend.h - runs a plan on real processes
+ * (fault/interpreter/backend.h).
  * Owns   the plan's clock, the plan's own operations, and the check of the history.
  * Leaves verbs to cluster/live/control/live_execute.h, the linearizability check to
  *        cluster/live/load/checker_process.h, crashes to cluster/live/control/live_verdict.h, and
@@ -12,7 +13,7 @@
 #include "base/events/node_problem.h"
 #include "cluster/live/control/supervisor_state.h"
 #include "cluster/live/load/checker_process.h"
-#include "fault/plan/backend.h"
+#include "fault/interpreter/backend.h"
 
 struct live_backend {
     struct backend backend;

@@ -15,7 +15,7 @@
 #define CLUSTER_LIVE_CONTROL_LIVE_VERDICT_H
 
 #include "cluster/live/control/supervisor_state.h"
-#include "fault/plan/run_result.h"
+#include "fault/result/run_result.h"
 
 /* Look for a crash, or for a report that makes a node's state unknown. Call this for each event. */
 void live_verdict_see(struct supervisor *supervisor, const struct trace_event *event);

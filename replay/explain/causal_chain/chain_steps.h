@@ -7,7 +7,7 @@
 #ifndef REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_STEPS_H
 #define REPLAY_EXPLAIN_CAUSAL_CHAIN_CHAIN_STEPS_H
 
-#include "fault/plan/known_mistake.h"
+#include "fault/result/known_mistake.h"
 #include "replay/explain/explanation.h"
 
 /* Fill `steps` with a summary, if the cause is known, then the main events of the causal chain, the

@@ -10,7 +10,7 @@
 #ifndef REPLAY_EXPLAIN_LAST_STEPS_FAILURE_STORY_H
 #define REPLAY_EXPLAIN_LAST_STEPS_FAILURE_STORY_H
 
-#include "fault/plan/run_result.h"
+#include "fault/result/run_result.h"
 #include "replay/explain/explanation.h"
 
 /* Fill `explanation`, or return false if the recording contains no failure. Unless `harm_key` is 0,

@@ -3,7 +3,7 @@
 #include "base/process/spawn.h"
 #include "cluster/live/control/live_backend.h"
 #include "cluster/live/control/supervisor.h"
-#include "fault/plan/interpreter.h"
+#include "fault/interpreter/interpreter.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"

@@ -1,0 +1,316 @@
+/* fault/interpreter/interpreter_effects.c - finds the lines of a plan that have not done what they
+ * say. One run cannot judge that, because a fault may hit only in some seeds. So each such line
+ * becomes a caveat, and ctl/runner/summary.c fails the test if all of its runs have it. */
+#include "fault/interpreter/interpreter_internal.h"
+
+#include "fault/syntax/selector_syntax.h"
+
+#include <string.h>
+
+/* ---- while the plan runs ---- */
+
+/* Return the peers that still need a `restart` or a `resume`, after this one has matched no
+ * peer. */
+static peer_set find_left_behind(const struct interpreter *run, const struct command *command)
+{
+    if (!verb_has(command->verb, REPAIRS) || !verb_has(command->verb, ON_PEERS)) return 0;
+
+    /* a number, a name or `all` says exactly which peers the author means */
+    uint32_t exact_words = SELECT_BIT(ALL) | SELECT_BIT(NAMES);
+    if ((command->group[0].words & ~exact_words) == 0) return 0;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    if (command->verb == VERB_RESTART) return view.dead;
+    return peers_up_to(view.slots) & ~(view.dead | view.live | view.starting);
+}
+
+/* Say which peer is left behind, and how a plan can name it. */
+static char *describe_left_behind(const struct command *command, peer_set peers)
+{
+    bool is_restart = command->verb == VERB_RESTART;
+    uint32_t role = command->group[0].words & SELECT_BY_ROLE & SELECT_ONE_PEER;
+    struct selector chosen = { .words = role != 0 ? role & -role : SELECT_BIT(RANDOM) };
+
+    char text[MESSAGE_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "peer %d stays %s; write `name ", __builtin_ctzll(peers),
+            is_restart ? "dead" : "paused");
+    selector_print(&out, &chosen);
+    out_add(&out, " as old` before the %s, and then `%s old`", is_restart ? "kill" : "pause",
+            verb_rows[command->verb].word);
+    return xstrdup(text);
+}
+
+/* Return true if the selector has found no peer only because the first election is still due. */
+static bool precedes_leader(const struct interpreter *run, const struct step *step)
+{
+    uint32_t words = step->chosen.words;
+    for (uint32_t i = 0; step->command != NULL && i < step->command->groups; i++)
+        words |= step->command->group[i].words;
+    if (!(words & SELECT_BIT(LEADER))) return false;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    return coverage_has(view.coverage, STATE_BIT(ROLE)) &&
+           expect_view_leader(&view, view.live) == PEER_NONE;
+}
+
+static char *describe_lack(const struct interpreter *run, const struct step *step, const char *lack)
+{
+    char text[MESSAGE_SIZE];
+    snprintf(text, sizeof(text), "%s%s", lack,
+             precedes_leader(run, step) ? "; write `wait leader` before this line" : "");
+    return xstrdup(text);
+}
+
+static bool has_acted(const struct interpreter *run, const struct command *command,
+                      const struct command_effect *effect)
+{
+    if (command_had_effect(command, effect)) return true;
+    if (command->verb != VERB_PROPOSE || effect->peers == 0) return false;
+
+    /* a proposal needs a leader, which any of these peers may be if they report no roles */
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    return !coverage_has(view.coverage, STATE_BIT(ROLE));
+}
+
+void interpreter_record_effect(struct interpreter *run, const struct step *step,
+                               const struct command_effect *effect, const char *outcome)
+{
+    if (run->effects == NULL) return;
+    struct step_effect *summary = &run->effects[step - run->plan->steps];
+    const struct command *command = step->command;
+    summary->has_effect |= effect != NULL && has_acted(run, command, effect);
+    bool may_have_won =
+        command->verb == VERB_TIMEOUT_NOW && command->group[0].words != SELECT_BIT(LEADER);
+    summary->has_found_leader |= may_have_won && effect != NULL && effect->leaders != 0;
+    if (effect != NULL && command_kills_later(command)) summary->kill_pending |= effect->peers;
+    if (summary->has_effect || summary->no_effect_text != NULL) return;
+
+    summary->left_behind = find_left_behind(run, command);
+    summary->no_effect_text = summary->left_behind != 0
+                                  ? describe_left_behind(command, summary->left_behind)
+                                  : describe_lack(run, step, outcome);
+}
+
+void interpreter_record_lack(struct interpreter *run, const struct step *step, const char *lack)
+{
+    if (run->effects == NULL) return;
+
+    struct step_effect *summary = &run->effects[step - run->plan->steps];
+    summary->has_effect |= lack == NULL;
+    if (lack != NULL && summary->no_effect_text == NULL)
+        summary->no_effect_text = describe_lack(run, step, lack);
+}
+
+/* ---- at its end ---- */
+
+/* Return true if the command should make something happen. Others, such as `heal` and `rate 1`,
+ * ask for a state, and lose nothing if the cluster is already in it. */
+static bool should_act(const struct command *command, const struct step_effect *effect)
+{
+    if (command == NULL) return true; /* an `await` or a `name` */
+
+    enum verb verb = command->verb;
+    if (effect->left_behind != 0 || (verb == VERB_CAS && !command->is_nowait)) return true;
+    if (verb == VERB_SKEW) return command->rate_ppm != PPM;
+    if (verb == VERB_SNAPSHOT || verb == VERB_HEARTBEAT) return true;
+
+    /* a plan may ask a certain peer in order to test that it refuses */
+    bool is_unawaited = verb == VERB_PROPOSE || (verb_is_operation(verb) && command->is_nowait);
+    if (is_unawaited) return command->group[0].peers == 0;
+    if (verb_is_operation(verb)) return true; /* `every` could never send it */
+    if (verb_is_change(verb)) return command->groups <= 1;
+    return command_is_fault(command) && !effect->has_found_leader;
+}
+
+/* Return true if the fault stays until a repair, and acts only as time passes. */
+static bool needs_time(const struct command *command)
+{
+    if (!command_is_fault(command) || command_targets_message(command)) return false;
+
+    enum repaired repaired = verb_rows[command->verb].repaired;
+    return repaired == REPAIRED_BY_HEAL || repaired == REPAIRED_BY_RESUME ||
+           repaired == REPAIRED_BY_OFF;
+}
+
+/* Words such as `follower` may choose another peer each time. */
+static bool are_same_peers(const struct selector *a, const struct selector *b)
+{
+    bool has_words = ((a->words | b->words) & ~SELECT_BIT(NAMES)) != 0;
+    return !has_words && a->peers == b->peers && a->names == b->names;
+}
+
+/* Return true if `step` ends all faults of this command's kind, on all peers. */
+static bool undoes(const struct step *step, const struct command *fault)
+{
+    const struct command *repair = step->kind == STEP_COMMAND ? step->command : NULL;
+    if (repair == NULL || command_is_fault(repair)) return false;
+
+    bool is_for_all = repair->group[0].words == SELECT_BIT(ALL);
+    bool has_same_peers = fault->groups == 1 && are_same_peers(repair->group, fault->group);
+    if (repair->groups != 1 || !(is_for_all || has_same_peers)) return false;
+
+    enum repaired repaired = verb_rows[fault->verb].repaired;
+    if (repaired == REPAIRED_BY_HEAL) return repair->verb == VERB_HEAL && !repair->only_cuts;
+    return repair->verb == (repaired == REPAIRED_BY_RESUME ? VERB_RESUME : fault->verb);
+}
+
+/* Return why no peer can have noticed the step's fault, or NULL. */
+static const char *find_brevity(const struct plan *plan, const struct step *step)
+{
+    if (step->kind != STEP_COMMAND || !needs_time(step->command)) return NULL;
+
+    if (step + 1 == plan->steps + plan->count)
+        return "the plan ends at once; add a `wait` or an expectation after this line";
+    return undoes(step + 1, step->command)
+               ? "the next line undoes it at once; put a `wait` between them"
+               : NULL;
+}
+
+/* Return why a command that has been executed has had no effect after all, or NULL. The result may
+ * be in `text`. */
+static const char *find_late_lack(const struct interpreter *run, const struct step *step,
+                                  const struct expect_view *view, struct out *text)
+{
+    const struct step_effect *effect = &run->effects[step - run->plan->steps];
+    const struct command *command = step->command;
+    if (command == NULL || !effect->has_effect) return request_watch_lack(&run->requests, step);
+
+    bool is_pending =
+        effect->kill_pending != 0 && (effect->kill_pending & ~view->kill_pending) == 0;
+    if (is_pending) return "no peer was seen at that point";
+
+    const char *brevity = find_brevity(run->plan, step);
+    if (brevity != NULL) return brevity;
+    if (kind_watch_explain(&run->kinds, step, view, text)) return text->text;
+
+    bool arms_crashes = command->verb == VERB_CRASH_POINTS && command->is_on;
+    if (arms_crashes && view->counts.crashes == 0)
+        return command->key != NULL
+                   ? "no node has reached this point"
+                   : "no node was seen between two operations on files in its directory";
+    return request_watch_lack(&run->requests, step);
+}
+
+/* Return why a step has had no effect, or NULL if it has had one or was not reached. The result may
+ * be in `text`. */
+static const char *find_lack(const struct interpreter *run, const struct step *step,
+                             const struct expect_view *view, struct out *text)
+{
+    const struct step_effect *effect = &run->effects[step - run->plan->steps];
+    if (!effect->has_effect && effect->no_effect_text != NULL) return effect->no_effect_text;
+
+    /* a failure that --ignore names may have ended the run before the effect was due */
+    const struct ignore_list *ignored = run->backend->ignored;
+    bool is_cut_short = ignored != NULL && ignore_list_total(ignored).ended_early > 0;
+    return is_cut_short ? NULL : find_late_lack(run, step, view, text);
+}
+
+/* List the lines without an effect that should have had one, or else the others. Return how many
+ * there are. */
+static size_t list_idle_lines(struct interpreter *run, const struct expect_view *view,
+                              bool are_needed)
+{
+    struct run_result *result = &run->result;
+    size_t count = 0;
+
+    for (size_t i = 0; i < run->plan->count; i++) {
+        const struct step *step = &run->plan->steps[i];
+        char text[MESSAGE_SIZE];
+        const char *lack = find_lack(run, step, view, &(struct out){ text, sizeof(text), 0 });
+        if (lack == NULL) continue;
+
+        bool is_needed =
+            !run->plan->has_optional_faults && should_act(step->command, &run->effects[i]);
+        count += is_needed == are_needed;
+        if (is_needed != are_needed || result->idle_count == IDLE_LINES_MAX) continue;
+
+        char statement[160];
+        step_print(step, statement, sizeof(statement));
+
+        struct idle_line *idle = &result->idle_lines[result->idle_count++];
+        *idle = (struct idle_line){ .line = step->line, .is_needed = is_needed };
+        out_add(&(struct out){ idle->text, sizeof(idle->text), 0 }, "line %u: %s: %s", step->line,
+                statement, lack);
+    }
+    return count;
+}
+
+/* Return true if a count of messages has passed only because a node never sends such a type. */
+static bool counts_unknown_type(const struct step *step, const struct expect_view *view)
+{
+    const struct kinds_list *kinds = &step_comparison(step)->kinds;
+    for (uint32_t i = 0; i < kinds->count; i++) {
+        struct kinds_list single = { 1, { kinds->at[i] } };
+        if (kinds->at[i].rpcs == 0 && !tallies_have_seen(view, &single)) return true;
+    }
+    return false;
+}
+
+/* Record that a line probably does not say what its author means. */
+static void note_doubt(struct interpreter *run, const struct step *step,
+                       const struct expect_view *view)
+{
+    struct caveat_list *caveats = &run->result.caveats;
+    char line[16];
+    snprintf(line, sizeof(line), "%u", step->line);
+
+    if (step->doubt != NULL && !run->plan->has_optional_faults)
+        caveat_add_formatted(caveats, CAVEAT_DOUBTFUL_LINE, line, "line %u: %s", step->line,
+                             step->doubt);
+
+    bool has_run = (size_t)(step - run->plan->steps) < run->pc;
+    if (!has_run || run->result.end != PLAN_DONE || !counts_unknown_type(step, view)) return;
+
+    char seen[CAVEAT_TEXT_SIZE];
+    tallies_list_seen(&(struct out){ seen, sizeof(seen), 0 }, view, true);
+    caveat_add_formatted(caveats, CAVEAT_UNKNOWN_TYPE, line,
+                         "line %u counts a type of message that has never occurred; %s", step->line,
+                         seen);
+}
+
+static void add_idle_caveats(struct run_result *result, size_t needed_count)
+{
+    for (const struct idle_line *idle = result->idle_lines;
+         idle < result->idle_lines + result->idle_count; idle++) {
+        char line[16];
+        snprintf(line, sizeof(line), "%u", idle->line);
+
+        if (idle->is_needed)
+            caveat_add_formatted(&result->caveats, CAVEAT_NO_EFFECT, line, "no effect: %s",
+                                 idle->text);
+        else caveat_add(&result->caveats, CAVEAT_NEEDLESS_LINE, NULL, idle->text);
+    }
+
+    if (needed_count > IDLE_LINES_MAX)
+        caveat_add_formatted(&result->caveats, CAVEAT_MANY_IDLE_LINES, NULL,
+                             "%zu lines had no effect in one run, and only %d are listed",
+                             needed_count, IDLE_LINES_MAX);
+}
+
+void interpreter_list_ineffective(struct interpreter *run)
+{
+    if (run->effects == NULL) return;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    kind_watch_update(&run->kinds, &view);
+
+    for (size_t i = 0; i < run->plan->count; i++) note_doubt(run, &run->plan->steps[i], &view);
+    size_t needed_count = list_idle_lines(run, &view, true);
+    list_idle_lines(run, &view, false);
+
+    /* a run that has failed may have ended before an effect */
+    if (run->result.end != PLAN_DONE) return;
+    add_idle_caveats(&run->result, needed_count);
+
+    /* other seeds of a random plan begin with other points */
+    if (view.counts.lacks_crashes && !run->plan->has_optional_faults)
+        caveat_add_formatted(&run->result.caveats, CAVEAT_NO_EFFECT, "crash-points",
+                             "crash-points has skipped new points, because a run has only %d "
+                             "crashes; split the plan",
+                             CRASHES_MAX);
+}

@@ -1,0 +1,182 @@
+/* fault/watch/conditions.c - follows the faults of a run, and keeps its expected stalls. */
+#include "fault/watch/conditions.h"
+
+#include "base/raft/time_scale.h"
+#include "check/stall/support.h"
+
+#include <stdlib.h>
+
+static const uint64_t ANSWER_NS = NS_PER_S; /* how long a correct program may take to answer */
+
+/* ---- faults ---- */
+
+static bool is_repair(const struct command *command)
+{
+    if (verb_has(command->verb, FAULT)) return !command_is_fault(command);
+    return verb_has(command->verb, REPAIRS);
+}
+
+/* Real clients do not follow the cluster clock, but simulated ones do while it runs. */
+static bool is_slow_for_clients(const struct conditions *conditions, uint64_t rate_ppm)
+{
+    return conditions->is_virtual ? rate_ppm == 0 : rate_ppm < PPM;
+}
+
+bool conditions_is_disturbance(const struct command *command)
+{
+    if (verb_has(command->verb, FAULT)) return command_is_fault(command);
+    return verb_has(command->verb, DISTURBS_ANY | PACES_CLUSTER);
+}
+
+static bool is_whole(const struct expect_view *view, peer_set members)
+{
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        if (!peer_in(members & view->live, id)) continue;
+
+        bool lacks_clients = link_rule_blocks(&view->links->rule[LINK_CLIENTS][id]) ||
+                             link_rule_blocks(&view->links->rule[id][LINK_CLIENTS]);
+        if (lacks_clients || (members & view->live & ~view->reaches[id]) != 0) return false;
+    }
+    return (members & ~(view->live | view->starting)) == 0;
+}
+
+static bool has_faults(const struct cluster_facts *facts, peer_set members)
+{
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (!peer_in(members, id)) continue;
+
+        uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
+        if (rate_ppm != 0 && rate_ppm != PPM) return true;
+        for (uint32_t other = 1; other <= facts->slots; other++)
+            if (peer_in(members, other) && facts_fault(facts, id, other).kind != FINDING_NONE)
+                return true;
+    }
+    return false;
+}
+
+uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum health health)
+{
+    if (health == HEALTH_WHOLE) return conditions->whole_ns;
+
+    bool lacks_it = conditions->is_harsh || (health == HEALTH_FAULTLESS && conditions->has_faults);
+    return lacks_it ? TIME_NEVER : MAX_OF(conditions->since_ns, conditions->fault_ns);
+}
+
+void conditions_observe(struct conditions *conditions, const struct expect_view *view,
+                        uint64_t now_ns)
+{
+    struct diagnosis diagnosis = { .facts = { .settings = conditions->settings,
+                                              .holds_messages = conditions->holds_messages } };
+    expect_view_get_facts(view, &diagnosis.facts);
+    bool can_serve = conditions->has_unknown_voters ? support_can_any_voters_serve(&diagnosis)
+                                                    : support_can_serve(&diagnosis);
+    bool is_harsh = conditions->has_slow_clock || !can_serve;
+
+    /* A crash point or a failed disk takes effect at some time between two observations. */
+    if (is_harsh != conditions->is_harsh) {
+        conditions_end_stall(conditions, conditions->observed_ns);
+        conditions->since_ns = conditions->observed_ns;
+    }
+    conditions->is_harsh = is_harsh;
+    conditions->observed_ns = now_ns;
+
+    struct configuration configuration = expect_view_configuration(view);
+    peer_set members = configuration_members(&configuration);
+    conditions->whole_ns =
+        is_whole(view, members) ? MIN_OF(conditions->whole_ns, now_ns) : TIME_NEVER;
+    conditions->has_faults =
+        (members & view->kill_pending) != 0 || has_faults(&diagnosis.facts, members);
+
+    bool has_lasted = now_ns - conditions->since_ns > facts_quiet_ns(&diagnosis.facts);
+    conditions->had_time_to_elect |= !is_harsh && has_lasted;
+}
+
+void conditions_add_command(struct conditions *conditions, const struct command *command,
+                            const struct expect_view *view, uint64_t now_ns)
+{
+    if (command->verb == VERB_HOLD) conditions->holds_messages = command->is_on;
+    if (command->verb == VERB_RATE)
+        conditions->has_slow_clock = is_slow_for_clients(conditions, command->rate_ppm);
+    if (verb_changes_members(command->verb))
+        conditions->has_unknown_voters = !coverage_has(view->coverage, STATE_BIT(VOTERS));
+
+    if (is_repair(command) || command_is_fault(command)) conditions->fault_ns = now_ns;
+    if (is_repair(command)) conditions_end_stall(conditions, now_ns);
+    conditions_observe(conditions, view, now_ns);
+}
+
+/* ---- stalls ---- */
+
+static bool is_stalled(const struct conditions *conditions)
+{
+    return conditions->count > 0 && conditions->stalls[conditions->count - 1].stop_ns == TIME_NEVER;
+}
+
+static void begin_stall(struct conditions *conditions, uint64_t start_ns)
+{
+    conditions->stalls =
+        xreallocarray(conditions->stalls, conditions->count + 1, sizeof(*conditions->stalls));
+    conditions->stalls[conditions->count++] = (struct expected_stall){ start_ns, TIME_NEVER };
+}
+
+void conditions_expect_stall(struct conditions *conditions)
+{
+    conditions->expects_stall = true;
+    if (conditions->is_harsh && !is_stalled(conditions))
+        begin_stall(conditions, conditions->since_ns);
+}
+
+void conditions_end_stall(struct conditions *conditions, uint64_t now_ns)
+{
+    if (is_stalled(conditions)) conditions->stalls[conditions->count - 1].stop_ns = now_ns;
+    if (conditions->is_harsh) conditions->since_ns = now_ns; /* no later stall begins earlier */
+}
+
+void conditions_finish(struct conditions *conditions, const struct expect_view *view,
+                       uint64_t now_ns)
+{
+    conditions_observe(conditions, view, now_ns);
+
+    bool lacks_leader =
+        coverage_has(view->coverage, STATE_BIT(ROLE)) && view->counts.elections == 0;
+    if (conditions->expects_stall && lacks_leader && !conditions->had_time_to_elect)
+        begin_stall(conditions, 0);
+
+    conditions->end_ns = now_ns;
+    conditions->election_ms = view->coverage.election_ms;
+}
+
+void conditions_free(struct conditions *conditions)
+{
+    free(conditions->stalls);
+    *conditions = (struct conditions){ 0 };
+}
+
+/* ---- tolerated failures ---- */
+
+/* A plan waits for its load at the end, but not for the operations of `every`. */
+static bool is_open_at_end(const struct operation *operation)
+{
+    return !operation->is_load && operation->status == HISTORY_UNKNOWN && !operation->gave_up;
+}
+
+bool conditions_expect_failure(const struct conditions *conditions,
+                               const struct operation *operation)
+{
+    /* A stall does not explain why an operation was overdue before it began. */
+    uint64_t due_ns = operation->call_ns + time_scale_wait(ANSWER_NS, conditions->election_ms);
+    if (operation->status == HISTORY_FAIL) due_ns = MIN_OF(due_ns, operation->return_ns);
+
+    for (size_t i = 0; i < conditions->count; i++) {
+        const struct expected_stall *stall = &conditions->stalls[i];
+        if (stall->start_ns <= due_ns && operation->call_ns < stall->stop_ns) return true;
+    }
+    return false;
+}
+
+bool conditions_cut_off(const struct conditions *conditions, const struct operation *operation)
+{
+    uint64_t answer_ns = time_scale_wait(ANSWER_NS, conditions->election_ms);
+    uint64_t due_ns = MAX_OF(operation->call_ns, conditions->leader_ns) + answer_ns;
+    return is_open_at_end(operation) && due_ns > conditions->end_ns;
+}

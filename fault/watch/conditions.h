@@ -1,0 +1,82 @@
+/* fault/watch/conditions.h - decides which failed client operations a run tolerates.
+ *
+ * A program that refuses every write breaks no safety rule, so a test fails if none of its writes
+ * has worked. But some plans test exactly that: they kill two of three peers, and expect no answer.
+ * We cannot tolerate all failures after a fault, because a broken program would then pass any plan
+ * that has faults.
+ *
+ * So an operation may fail only during an expected stall. That needs two things: no majority can
+ * work, and a step such as `expect no leader` says that the plan intends this. The stall then lasts
+ * from the loss of the majority until the next repair, such as `restart all`.
+ *
+ * Owns   the health of the cluster, the expected stalls of a run, and the rule that says whether an
+ *        operation may fail
+ *        (docs/verdicts.md). All times are on the history's clock.
+ * Leaves the question whether a majority can work to check/stall/support.h, and counting the
+ *        failures to fault/result/run_result.h. */
+#ifndef FAULT_WATCH_CONDITIONS_H
+#define FAULT_WATCH_CONDITIONS_H
+
+#include "check/history/history.h"
+#include "fault/expect/expect.h"
+
+/* How free of faults a cluster is. */
+enum health {
+    HEALTH_MAJORITY,  /* a majority can work, and the faults have not changed */
+    HEALTH_WHOLE,     /* all members run, and no link between them or to the clients is cut */
+    HEALTH_FAULTLESS, /* no member has any fault */
+};
+
+struct expected_stall {
+    uint64_t start_ns, stop_ns; /* TIME_NEVER while it lasts */
+};
+/* At the start of a run, only `settings`, `is_virtual`, `observed_ns` and `since_ns` are set. */
+struct conditions {
+    struct settings settings;
+    bool is_virtual;
+    struct expected_stall *stalls;
+    size_t count;
+    bool expects_stall; /* a step has expected one, with or without a majority */
+
+    /* what a view does not show */
+    bool holds_messages, has_slow_clock, has_unknown_voters;
+
+    bool is_harsh;          /* a correct program may be unable to serve */
+    uint64_t observed_ns;   /* when that was last decided */
+    uint64_t since_ns;      /* when it last changed, or a stall was ended */
+    bool had_time_to_elect; /* a majority could work for several election timeouts in a row */
+
+    bool has_faults;    /* on any member */
+    uint64_t whole_ns;  /* see HEALTH_WHOLE; 0 if it has always held */
+    uint64_t fault_ns;  /* of the last fault or repair */
+    uint64_t leader_ns; /* the last time at which the plan was waiting for a leader */
+    uint64_t end_ns;
+    uint32_t election_ms;
+};
+
+/* Decide whether a majority can work. Call this before and after anything that may change that. */
+void conditions_observe(struct conditions *conditions, const struct expect_view *view,
+                        uint64_t now_ns);
+/* Note a command that has had an effect. `view` is from afterwards. */
+void conditions_add_command(struct conditions *conditions, const struct command *command,
+                            const struct expect_view *view, uint64_t now_ns);
+/* Return since when the cluster has had this health, or TIME_NEVER if the last view lacks it. */
+uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum health health);
+/* Return true if the command is a fault, or changes how time passes. */
+bool conditions_is_disturbance(const struct command *command);
+/* Note that a step expects a stall in the conditions that were just observed. */
+void conditions_expect_stall(struct conditions *conditions);
+/* End the expected stall, if there is one. */
+void conditions_end_stall(struct conditions *conditions, uint64_t now_ns);
+/* Call this at the end of the run. */
+void conditions_finish(struct conditions *conditions, const struct expect_view *view,
+                       uint64_t now_ns);
+void conditions_free(struct conditions *conditions);
+
+/* Return true if an operation that has not succeeded was waiting during an expected stall. */
+bool conditions_expect_failure(const struct conditions *conditions,
+                               const struct operation *operation);
+/* Return true if the run has ended too soon for the operation. */
+bool conditions_cut_off(const struct conditions *conditions, const struct operation *operation);
+
+#endif
