@@ -15,6 +15,10 @@ hardest_are_found() {
     "$root/tests/mutants/hardest.py" "$bin/ringside" "$work"
 }
 
+smallest_plans_pass_after_the_repair() {
+    "$root/tests/mutants/repaired.py" "$bin/ringside" "$work"
+}
+
 # is_found PATTERN SED: seeds find this change of the template, which plans with a fixed order of steps would miss.
 is_found() {
     sed "$2" "$root/examples/raft.py" >node.py
@@ -118,5 +122,6 @@ error_of_ringside_finds_nothing() {
 [ $# != 0 ] || set -- hardest_are_found stalls_name_the_broken_step a_wrong_step_is_shown steps_of_a_lab_are_true \
     read_that_needs_a_write_is_found repeated_cas_is_found_despite_sessions old_reply_is_found_despite_a_clamp \
     vote_that_is_saved_only_with_a_term_is_found cas_that_creates_its_key_is_found snapshots_are_read_or_named \
+    smallest_plans_pass_after_the_repair \
     found_and_listed_mutants_pass wrong_list_fails mutant_that_cannot_start_is_found error_of_ringside_finds_nothing
 run_tests needs_go "$@"
