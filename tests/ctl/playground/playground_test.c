@@ -448,6 +448,15 @@ static void link_can_pause_at_the_start(void **state)
     assert_string_equal(value_of("[player.playing > 0, player.frame.timeNs]"), "false,0");
 }
 
+static void link_omits_the_command_of_a_saved_plan(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop,
+              "# ringside sim --node 'TOKEN=secret ./n' a.plan\n# mine\ncluster 3\nwait 1m");
+    assert_string_equal(value_of("new URLSearchParams(location.hash.slice(1)).get('plan')"),
+                        "#\n# mine\ncluster 3\nwait 1m");
+}
+
 static void edited_plan_has_no_hash_until_it_runs(void **state)
 {
     UNUSED(state);
@@ -947,6 +956,7 @@ int main(void)
     GROUP_TEST(bug_stops_the_run_and_is_explained);
     GROUP_TEST(link_and_download_repeat_the_story);
     GROUP_TEST(link_can_pause_at_the_start);
+    GROUP_TEST(link_omits_the_command_of_a_saved_plan);
     GROUP_TEST(edited_plan_has_no_hash_until_it_runs);
     GROUP_TEST(peer_shows_the_variables_of_figure_2);
     GROUP_TEST(start_over_keeps_the_settings_and_draws_a_seed);
