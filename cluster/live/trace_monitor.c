@@ -65,6 +65,11 @@ uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kin
     return monitor->counts[kind];
 }
 
+uint64_t trace_monitor_position(const struct trace_monitor *monitor, uint32_t peer)
+{
+    return monitor->traces.reader[peer].next;
+}
+
 situation_set trace_monitor_reached(const struct trace_monitor *monitor)
 {
     return monitor->situations.reached;

@@ -36,6 +36,8 @@ void trace_monitor_poll(struct trace_monitor *monitor);
 void trace_monitor_close(struct trace_monitor *monitor);
 /* Return how many events of this kind have been seen, each with its trace_weight(). */
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
+/* Return the number of the next event that will be read from this peer's trace. */
+uint64_t trace_monitor_position(const struct trace_monitor *monitor, uint32_t peer);
 situation_set trace_monitor_reached(const struct trace_monitor *monitor);
 /* Return the checker, which the monitor owns. */
 const struct safety *trace_monitor_safety(const struct trace_monitor *monitor);

@@ -169,7 +169,7 @@ void live_verdict_collect(const struct supervisor *supervisor, struct run_result
             U(page->missed));
     if (page->reads == READS_SKIPPED)
         caveat_add(&result->caveats, CAVEAT_UNDECIDED_HISTORY, NULL,
-                   "some reads were not checked; try a slower load, or fewer clients for each key");
+                   "some reads were not checked, because they need too much memory or time");
 
     /* a checker can find a violation during the plan's last poll, or long after the plan's end */
     if (supervisor->violated && result->end != PLAN_UNSAFE) run_result_set_unsafe(result, failure);

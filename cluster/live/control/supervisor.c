@@ -170,6 +170,16 @@ static void watch_clock(struct supervisor *supervisor)
     supervisor->clock_seen_ns = cluster_ns;
 }
 
+static void update_brake(const struct supervisor *supervisor)
+{
+    struct load_brake *brake = load_get_brake(supervisor->load);
+    for (uint32_t id = 1; id <= supervisor->cluster->peers; id++)
+        load_brake_set_position(brake, id, trace_monitor_position(supervisor->monitor, id));
+
+    const struct live_check *check = supervisor->check;
+    load_brake_set_backlog(brake, check != NULL && live_check_has_backlog(check));
+}
+
 /* A typed write must find the clock slowed, and a command can suspend or end slow motion. So slow
  * motion is polled both before and after the commands. */
 static void execute_commands(struct supervisor *supervisor, struct pollfd *fds, nfds_t count)
@@ -208,6 +218,7 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     deliver_results(supervisor);
     trace_monitor_poll(supervisor->monitor);
     live_verdict_poll(supervisor);
+    if (supervisor->load != NULL) update_brake(supervisor);
     if (supervisor->load != NULL) history_file_trim(&supervisor->history, supervisor->load);
     if (supervisor->recorder.poll != NULL)
         supervisor->recorder.poll(supervisor->recorder.state, real_now_ns());

@@ -3,13 +3,15 @@
 #include "cluster/live/load/live_check.h"
 
 #include "check/history/history_tail.h"
+#include "cluster/live/load/abandoned_keys.h"
 #include "fault/load_mix.h"
 
 #include <stdlib.h>
 #include <utlist.h>
 
 enum {
-    WINDOW_BYTES_MAX = 32 << 20, /* about 150,000 operations */
+    WINDOW_BYTES_MAX = 32 << 20,              /* about 150,000 operations */
+    BACKLOG_BYTES = WINDOW_BYTES_MAX * 5 / 8, /* a load waits, so that the window does not fill */
     /* A small window is kept whole, so that a report can name the write of a stale value. */
     WHOLE_WINDOW_OPERATIONS = 1000,
     WHOLE_WINDOW_BYTES = 1 << 20,
@@ -26,6 +28,7 @@ struct live_check {
     struct history window; /* only finished operations */
     size_t handed_count;   /* how many of them some round has already got */
     struct live_call *open_calls;
+    struct abandoned_keys abandoned;
     struct checker_process checker;
     uint64_t round_began_ns, next_round_ns; /* real time */
     bool has_skipped;                       /* some operations will never get a verdict (LC2) */
@@ -50,11 +53,12 @@ void live_check_close(struct live_check *check)
 {
     checker_process_stop(&check->checker);
     history_free(&check->window);
+    abandoned_keys_free(&check->abandoned);
     free(check);
 }
 
 /* If the window lacks a write, a correct read of its value would look wrong. So the check cannot go
- * on after any loss (LC1). */
+ * on if it has lost an operation, and does not know of which key (LC1). */
 static void give_up_unless(struct live_check *check, bool has_lost_nothing)
 {
     check->has_given_up |= !has_lost_nothing;
@@ -86,6 +90,16 @@ static err_t add_open_calls(struct live_check *check, const struct load *load)
     return err;
 }
 
+/* Some keys are too many, have too large values, or too many writes with an unknown outcome. */
+static void make_room(struct live_check *check)
+{
+    while (check->window.bytes > WINDOW_BYTES_MAX / 2) {
+        abandoned_keys_add_largest(&check->abandoned, &check->window);
+        abandoned_keys_remove(&check->abandoned, &check->window);
+        check->has_skipped = true;
+    }
+}
+
 static void begin_round(struct live_check *check, const struct load *load)
 {
     struct history *window = &check->window;
@@ -93,18 +107,21 @@ static void begin_round(struct live_check *check, const struct load *load)
     give_up_unless(check, add_open_calls(check, load) == ERR_OK);
     if (check->has_given_up) return;
 
+    size_t whole_count = window->count;
+    abandoned_keys_remove(&check->abandoned, window); /* they lack earlier writes (LC1) */
+    bool has_same_positions = window->count == whole_count;
+
     check->round_began_ns = real_now_ns();
     check->has_skipped |= checker_process_start(&check->checker, window, &round_limits) != ERR_OK;
 
     bool is_small = window->count <= WHOLE_WINDOW_OPERATIONS && window->bytes <= WHOLE_WINDOW_BYTES;
     check->next_round_ns =
         check->round_began_ns + (is_small ? ROUND_INTERVAL_NS : LARGE_ROUND_INTERVAL_NS);
-    if (is_small) window->count = finished_count;
+    if (is_small && has_same_positions) window->count = finished_count;
     else history_forget(window);
-    check->handed_count = window->count;
 
-    /* there are too many keys, too large values, or too many writes with an unknown outcome */
-    give_up_unless(check, window->bytes <= WINDOW_BYTES_MAX / 2);
+    make_room(check);
+    check->handed_count = window->count;
 }
 
 /* Return what the running round has found, if it has just ended with a wrong answer. */
@@ -122,7 +139,8 @@ static const struct wrong_answer *poll_round(struct live_check *check)
 static bool is_round_due(const struct live_check *check)
 {
     bool has_news = check->window.count > check->handed_count;
-    return check->checker.pid == 0 && has_news && real_now_ns() >= check->next_round_ns;
+    bool is_time = real_now_ns() >= check->next_round_ns || live_check_has_backlog(check);
+    return check->checker.pid == 0 && has_news && is_time;
 }
 
 const struct wrong_answer *live_check_poll(struct live_check *check, struct load *load)
@@ -146,6 +164,11 @@ const struct wrong_answer *live_check_poll(struct live_check *check, struct load
     }
     if (is_full || is_round_due(check)) begin_round(check, load);
     return NULL;
+}
+
+bool live_check_has_backlog(const struct live_check *check)
+{
+    return check->window.bytes > BACKLOG_BYTES;
 }
 
 bool live_check_is_idle(const struct live_check *check)

@@ -11,7 +11,8 @@
  *        cluster/live/control/live_verdict.h.
  * Always (LC1) a wrong answer is reported only if the whole history is not linearizable
  *        (LC2) the window has a limit. If it gets there, or a round cannot decide, the state says
- *              for the rest of the run that some reads were not checked. */
+ *              for the rest of the run that some reads were not checked. The other keys are still
+ *              checked (cluster/live/load/abandoned_keys.h). */
 #ifndef CLUSTER_LIVE_LOAD_LIVE_CHECK_H
 #define CLUSTER_LIVE_LOAD_LIVE_CHECK_H
 
@@ -40,6 +41,8 @@ void live_check_end(struct live_check *check, struct live_call *call,
  * this before each load_trim_history(). It does not block. Return what a round has just found, or
  * NULL. The result is valid until the next call. */
 const struct wrong_answer *live_check_poll(struct live_check *check, struct load *load);
+/* Return true if the window is so full that a load should wait for the next round. */
+bool live_check_has_backlog(const struct live_check *check);
 /* Return true if no finished operation is waiting for its verdict. */
 bool live_check_is_idle(const struct live_check *check);
 enum read_check live_check_state(const struct live_check *check);

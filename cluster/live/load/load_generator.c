@@ -22,6 +22,7 @@ struct load {
     /* Counters for each client endpoint, summed over all loads. Load processes update them in
      * shared memory. */
     struct load_counts *counts;
+    struct load_brake *brake;
     struct load_records records[CLIENT_MAX];
     uint32_t client_count; /* number of clients in the history so far */
     uint32_t start_count;  /* number of loads so far */
@@ -42,6 +43,7 @@ static struct load *load_new(struct cluster *cluster)
     load->counts = mmap(NULL, CLIENT_MAX * sizeof(*load->counts), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     CHECK(load->counts != MAP_FAILED);
+    load->brake = load_brake_new();
     return load;
 }
 
@@ -75,6 +77,7 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
         .is_burst = command->load.burst > 0,
         .bytes = command->load.bytes,
         .counts = &load->counts[index],
+        .brake = load->brake,
     };
     return cluster_fork_client(load->cluster, index, load_process_run, &config, records->fds,
                                COUNT(records->fds));
@@ -131,6 +134,11 @@ bool load_is_running(const struct load *load)
 bool load_is_finishing(const struct load *load)
 {
     return load->kill_at_ns != TIME_NEVER;
+}
+
+struct load_brake *load_get_brake(const struct load *load)
+{
+    return load->brake;
 }
 
 uint32_t load_start_count(const struct load *load)
@@ -249,5 +257,6 @@ void load_close(struct load *load)
     kill_processes(load);
     for (size_t i = 0; i < CLIENT_MAX; i++) load_records_close(&load->records[i]);
     munmap(load->counts, CLIENT_MAX * sizeof(*load->counts));
+    load_brake_free(load->brake);
     free(load);
 }

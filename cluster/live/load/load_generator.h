@@ -11,6 +11,7 @@
 
 #include "check/history/history.h"
 #include "cluster/live/cluster.h"
+#include "cluster/live/load/load_brake.h"
 
 struct load;
 
@@ -21,6 +22,8 @@ err_t load_start(struct cluster *cluster, const struct command *command, struct 
  * unknown outcome. This function does not wait: see load_is_running. */
 void load_finish(struct load *load);
 bool load_is_running(const struct load *load);
+/* Return the brake, which the load owns. The caller must keep it up to date. */
+struct load_brake *load_get_brake(const struct load *load);
 /* Return true if load_finish was called for the current load. */
 bool load_is_finishing(const struct load *load);
 uint32_t load_start_count(const struct load *load);

@@ -13,6 +13,8 @@
 #include <string.h>
 
 static const uint64_t DRAIN_NS = NS_PER_S, SLOW_ANSWER_NS = LOAD_GIVE_UP_NS / 5;
+static const uint64_t BRAKE_POLL_NS = NS_PER_MS;
+enum { OPERATIONS_PER_BRAKE_CHECK = 32 };
 
 struct load_client { /* one of the clients that this process simulates */
     bool is_pending;
@@ -37,7 +39,8 @@ struct load_process {
     struct load_mix mix;
     /* in a burst: this process's next key, and how many of its keys lack a success */
     uint32_t next_key, keys_left;
-    uint32_t window; /* how many operations may be pending: 1..client_count */
+    uint32_t window;   /* how many operations may be pending: 1..client_count */
+    uint32_t unbraked; /* how many operations may start before the next look at the brake */
 };
 
 static volatile sig_atomic_t stopping;
@@ -193,6 +196,14 @@ static bool finish_operation(struct load_process *process, struct load_client *c
 
 /* ---- the loop ---- */
 
+static bool is_held_back(struct load_process *process)
+{
+    const struct load_process_config *config = process->config;
+    if (process->unbraked == 0 && !load_brake_is_on(config->brake, config->region))
+        process->unbraked = OPERATIONS_PER_BRAKE_CHECK;
+    return process->unbraked == 0;
+}
+
 /* Start all operations that are due, and set *wake_ns to the real time at which the next one is
  * due. */
 static bool start_due_operations(struct load_process *process, uint64_t now_ns, uint64_t *wake_ns)
@@ -205,10 +216,16 @@ static bool start_due_operations(struct load_process *process, uint64_t now_ns, 
             *wake_ns = MIN_OF(*wake_ns, clock_when(&process->clock.state, process->next_ns));
             return true;
         }
+        if (is_held_back(process)) {
+            *wake_ns = MIN_OF(*wake_ns, now_ns + BRAKE_POLL_NS);
+            break;
+        }
+
         struct load_client *client = &process->clients[process->next_client];
         process->next_client = (process->next_client + 1) % process->config->client_count;
         if (client->is_pending || !choose_key(process, client)) continue;
         process->next_ns += process->period_ns;
+        process->unbraked--;
         if (!start_operation(process, client)) return false;
     }
     /* skip operations that are overdue, instead of sending them all at once */

@@ -9,6 +9,7 @@
 #ifndef CLUSTER_LIVE_LOAD_LOAD_PROCESS_H
 #define CLUSTER_LIVE_LOAD_LOAD_PROCESS_H
 
+#include "cluster/live/load/load_brake.h"
 #include "cluster/live/load/load_records.h"
 #include "shm/region.h"
 
@@ -37,6 +38,7 @@ struct load_process_config {
     uint32_t ops, per_second, keys, bytes;
     bool is_burst; /* if true, `keys` is the size of the burst */
     struct load_counts *counts;
+    const struct load_brake *brake;
 };
 /* Run until a burst ends, or until SIGTERM and then up to a second for pending operations. `config`
  * is a struct load_process_config. Return the exit code. */

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static struct ringside cluster;
 static char recording[512];
@@ -257,9 +258,50 @@ static void too_many_keys_are_not_called_safe(void **state)
     DO("load off");
 
     assert_contains(live_frame(""), "reads not checked");
-    assert_int_equal(ringside_down(&cluster), 0);
-    assert_true(has_printed("warning: some reads were not checked"));
+    assert_int_equal(ringside_down(&cluster), 1);
+    assert_true(has_printed("some reads were not checked"));
+    assert_true(has_printed("; use a slower load"));
     assert_contains(recorded_frame(""), "reads not checked");
+}
+
+/* Large values fill the check's window sooner than many keys do. */
+static void stale_read_is_found_after_other_keys_are_given_up(void **state)
+{
+    UNUSED(state);
+    enum { VALUE_BYTES = 200000 };
+    UP("--preset", "fast", "--election", "60s..90s", "--bug", "read-without-quorum");
+    elect(1);
+    DO("put x old on 1");
+
+    char *value = memset(xcalloc(VALUE_BYTES + 1, 1), 'v', VALUE_BYTES);
+    for (int i = 0; i < 200 && !has_verdict("reads not checked"); i++)
+        DO("put large-%d %d%s", i, i, value);
+    free(value);
+    WAIT_UNTIL(has_verdict("reads not checked"));
+
+    /* the check has forgotten this write, and must not call its value wrong */
+    for (int i = 0; i < 20; i++) DO("get large-%d", i);
+    depose_leader_and_write("x");
+    DO("get x on 1");
+    assert_int_equal(ringside_down(&cluster), 3);
+    assert_true(has_printed("get x on peer 1 returned old"));
+}
+
+/* A stopped supervisor stands for a busy machine. */
+static void load_waits_for_the_checker(void **state)
+{
+    UNUSED(state);
+    UP("--preset", "fast");
+    DO("load put clients 2");
+    WAIT_UNTIL(ringside_peer_number(&cluster, 1, "commit_index") > 100);
+
+    kill(cluster.program.pid, SIGSTOP);
+    sleep(2);
+    kill(cluster.program.pid, SIGCONT);
+
+    wait_for_commits(1, 1000);
+    assert_true(has_verdict("safe"));
+    assert_int_equal(ringside_down(&cluster), 0);
 }
 
 /* ---- crashes ---- */
@@ -334,6 +376,8 @@ int main(void)
         VERDICT_TEST(new_data_directory_excuses_no_value),
         VERDICT_TEST(correct_cluster_under_load_and_faults_stays_safe),
         VERDICT_TEST(too_many_keys_are_not_called_safe),
+        VERDICT_TEST(stale_read_is_found_after_other_keys_are_given_up),
+        VERDICT_TEST(load_waits_for_the_checker),
         VERDICT_TEST(crash_of_a_node_is_not_a_kill),
         VERDICT_TEST(crash_of_an_own_peer_outlasts_its_restart),
         VERDICT_TEST(header_names_every_crashed_peer),
