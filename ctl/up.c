@@ -16,6 +16,7 @@
 
 #include "base/words/violation_text.h"
 #include "ctl/runner/steps_output.h"
+#include "host/disk/node_disk.h"
 #include "host/shared/node_warnings.h"
 #include "replay/explain/last_steps/failure_story.h"
 #include <errno.h>
@@ -339,6 +340,7 @@ static void collect_result(const struct up *up, struct supervisor *supervisor,
     else result->end = PLAN_DONE;
     live_verdict_collect(supervisor, result);
 
+    disk_gap_add_caveats(node_disk_gaps(supervisor->cluster->node_files.root, 0), &result->caveats);
     node_warnings_read(supervisor->cluster->node_files.warnings, true, &result->caveats);
     node_warnings_read_counted(supervisor->cluster->node_files.warnings, &result->caveats);
 }
@@ -359,7 +361,11 @@ static void print_verdict(const struct up *up, const struct run_result *result)
     for (size_t i = 0; i < result->caveats.count; i++) {
         const struct caveat *caveat = &result->caveats.items[i];
         const char *label = caveat_label(caveat);
-        if (label != NULL) fprintf(stderr, "%s: %s\n", label, caveat->text);
+        const char *advice = caveat_rows[caveat->kind].advice;
+        if (label == NULL) continue;
+
+        if (advice == NULL) fprintf(stderr, "%s: %s\n", label, caveat->text);
+        else fprintf(stderr, "%s: %s; %s\n", label, caveat->text, advice);
     }
 }
 

@@ -110,6 +110,10 @@ static const char *serve_reason(state_set missing)
 
 static err_t check_declarations(const struct command *command, struct coverage coverage)
 {
+    if (command->verb == VERB_POWER_CUT && !coverage_has(coverage, STATE_BIT(SYNCS)))
+        return err_set(ERR_INPUT, "the nodes do not declare `syncs` in init_ok, so they would lose "
+                                  "no data; declare it, or write `kill` (docs/node-disks.md)");
+
     char names[64];
     state_set missing = coverage_missing(coverage, needed_declarations(command));
     if (missing != 0 && program_has(coverage.program, USES_SCRIPT))

@@ -1,7 +1,7 @@
 /* base/events/state_member.h - the members of a node's state report (docs/node-protocol.md, level
  * 2). Each one is optional, and Ringside treats it as unknown until the node has reported it. The
- * members from SINGLE_CHANGES to CHECKS_APPLIES are declarations, which a node makes once, in
- * `init_ok`. */
+ * members from SINGLE_CHANGES to CHECKS_APPLIES, and SYNCS, are declarations, which a node makes
+ * once, in `init_ok`. */
 #ifndef BASE_EVENTS_STATE_MEMBER_H
 #define BASE_EVENTS_STATE_MEMBER_H
 
@@ -44,7 +44,8 @@
     X(CHECKS_APPLIES, 31, "checks_applies")                                                        \
     X(MATCH_INDEX, 32, "match_index")                                                              \
     X(NEXT_INDEX, 33, "next_index")                                                                \
-    X(STATE_HASH, 34, "state_hash")
+    X(STATE_HASH, 34, "state_hash")                                                                \
+    X(SYNCS, 35, "syncs")
 #define STATE_MEMBER_ENUM(name, number, ...) STATE_##name = (number),
 enum state_member {
     STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT = ROW_COUNT(STATE_MEMBER_LIST)
@@ -61,7 +62,8 @@ _Static_assert(STATE_MEMBER_COUNT <= 64, "each member has a bit");
 /* Version 1.0 ignored these members, so a run can be safe without them. */
 #define STATE_LATER_MEMBERS (STATE_FOLLOWER_INDEXES | STATE_BIT(STATE_HASH))
 
-#define STATE_DECLARATIONS (2 * STATE_BIT(CHECKS_APPLIES) - STATE_BIT(SINGLE_CHANGES))
+#define STATE_DECLARATIONS                                                                         \
+    ((2 * STATE_BIT(CHECKS_APPLIES) - STATE_BIT(SINGLE_CHANGES)) | STATE_BIT(SYNCS))
 #define STATE_ANY_CHANGES                                                                          \
     (STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) | STATE_BIT(JOINT_CHANGES))
 /* A node with none of these members counts as the Raft of the paper, in which all nodes vote. */

@@ -74,7 +74,7 @@ enum caveat_trait {
       "use a slower load, such as `load 1000/s`, or an idle machine")                              \
     X(UNDECIDED_HISTORY, "undecided-history", INCONCLUSIVE, 0,                                     \
       "the check of the history has reached a limit",                                              \
-      "use a slower load, fewer `clients` or more `keys`")                                         \
+      "use a slower load, fewer `clients`, or another number of `keys`")                           \
     X(UNCHECKED_HISTORY, "unchecked-history", INCONCLUSIVE, NEEDS_EVERY_RUN | ONLY_IN_JSON,        \
       "the history lacks a successful read or write that could show a lost write",                 \
       "end the plan with its repairs, `put x 1` and `get x`")                                      \
@@ -116,7 +116,7 @@ enum caveat_trait {
     X(DISTURBED_REQUEST, "disturbed-request", NOTE, ONLY_IN_JSON,                                  \
       "a fault or the end of the run interrupted a transfer, a snapshot or a change", NULL)        \
     X(SPARED_DISK, "spared-disk", NOTE, ONLY_IN_JSON,                                              \
-      "a disk fault does not apply, such as a power cut without `syncs`", NULL)                    \
+      "a disk fault does not apply, such as a slow disk without a sync", NULL)                     \
     X(OUTSIDE_FILE, "outside-file", NOTE, 0,                                                       \
       "a node keeps a file outside its directory, or Ringside cannot watch for that", NULL)        \
     /* failures that a correct program can have */                                                 \

@@ -3,7 +3,7 @@
 #define BASE_RESULTS_DISK_GAP_H
 
 #include "base/base.h"
-#include "base/results/caveat_kind.h"
+#include "base/results/caveat.h"
 
 /* X(name, number, name in files and JSON, its caveat, what is not checked), starting with the
  * widest gap */
@@ -35,5 +35,11 @@ struct disk_gap_row {
     const char *text;
 };
 extern const struct disk_gap_row disk_gap_rows[GAP_NONE];
+
+/* Add a caveat for each gap in `gaps`, which has a bit for each enum disk_gap. */
+void disk_gap_add_caveats(unsigned gaps, struct caveat_list *list);
+/* For a run whose faults must have an effect, say which disk faults have had none. A crash point's
+ * power cut is not a line of the plan, so it does not count for `has_power_cut`. */
+void disk_gap_add_idle_faults(unsigned gaps, bool has_power_cut, struct caveat_list *list);
 
 #endif

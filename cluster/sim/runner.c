@@ -311,7 +311,12 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     open_world(config, plan, runner_program(config));
     attach_system(config, plan);
     run_world(config, plan, tap, outcome);
-    if (config->nodes != NULL) collect_points(virtual_nodes_buggify(config->nodes), outcome);
+    if (config->nodes == NULL) return;
+
+    collect_points(virtual_nodes_buggify(config->nodes), outcome);
+    virtual_nodes_warnings(config->nodes, outcome->end != PLAN_DONE, &outcome->caveats);
+    outcome->coverage.disk_gaps = virtual_nodes_disk_gaps(config->nodes);
+    run_result_note_spared_disks(outcome, plan);
 }
 
 void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,

@@ -131,9 +131,6 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
                            plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
     if (failure_id_equals(rerun.id, result->id.text)) result->steps = rerun.steps;
     stall_trial_run(&config, plan, result);
-
-    result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
-    virtual_nodes_warnings(runner->nodes, run_result_has_failed(result), &result->caveats);
     return true;
 }
 

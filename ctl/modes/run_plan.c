@@ -72,7 +72,7 @@ static void summarize(struct live_backend *live, struct run_result *result)
     result->end_ns = real_now_ns() - cluster->started_ns;
     result->longest_starvation_ns = supervisor->longest_starvation_ns;
     result->coverage = live_backend_coverage(live);
-    result->coverage.disk_gaps = node_disk_gaps(cluster->node_files.root);
+    result->coverage.disk_gaps = node_disk_gaps(cluster->node_files.root, 0);
     result->ignored = *supervisor->config.ignored;
 
     struct node_traits traits = status_traits(cluster, result->coverage);
@@ -413,6 +413,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     summarize(&live, &run->result);
     note_silent_servers(supervisor->cluster, &run->result);
     run_result_excuse_missed_fault(&run->result, plan, run->result.coverage.disk_gaps);
+    run_result_note_spared_disks(&run->result, plan);
     run->is_interrupted = supervisor->stop;
     if (was_starved) blame_busy_machine(&run->result);
     if (config->traits != NULL)

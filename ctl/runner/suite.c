@@ -229,18 +229,6 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
     return explain_failures(run, &point);
 }
 
-static bool may_have_disk_faults(const struct test *test)
-{
-    for (size_t i = 0; test->plan != NULL && i < test->plan->count; i++) {
-        const struct command *command = test->plan->steps[i].command;
-        if (command == NULL) continue;
-
-        if (verb_disturbs_writes(command->verb) || command->verb == VERB_POWER_CUT) return true;
-        if (command_kills_later(command)) return true;
-    }
-    return test->plan == NULL;
-}
-
 /* Nodes that started after an edit have run other code than the fingerprint says. A program that
  * Ringside has built does not change with its sources. */
 static void note_changed_files(const struct suite_run *run, struct totals *totals)
@@ -264,15 +252,6 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
     struct totals *totals = &run->summary.tests[index];
 
     if (run->summary.shards > 1) note_changed_files(run, totals);
-
-    /* the simulator's workers collect these in one place, for all tests */
-    if (suite->nodes != NULL && totals->runs > 0) {
-        bool has_failed = summary_verdict(&run->summary, totals) != TEST_PASSED;
-        virtual_nodes_warnings(suite->nodes, has_failed, &totals->caveats);
-        if (may_have_disk_faults(test))
-            totals->coverage.disk_gaps = virtual_nodes_disk_gaps(suite->nodes);
-        totals_update_caveats(totals);
-    }
     if (totals->failures.seed_count > 0) name_command(suite, test, &totals->failures);
 
     return suite->mode->is_foreign ? ERR_OK : report_point(run, test->name, test, totals, worst);

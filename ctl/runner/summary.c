@@ -175,6 +175,16 @@ static void add_attempts(struct totals *totals, const struct attempt_list *list)
     }
 }
 
+/* Random plans often slow a disk that no node syncs, which says nothing about the program. And they
+ * have no power cuts for nodes that do not declare `syncs`. */
+static void correct_generated_gaps(struct coverage *sum, const struct run_result *result)
+{
+    sum->disk_gaps &= (uint8_t) ~(1u << GAP_NO_SYNC);
+
+    bool has_declared = coverage_has(result->coverage, STATE_BIT(SYNCS));
+    if (result->end == PLAN_DONE && !has_declared) sum->disk_gaps |= 1u << GAP_UNDECLARED;
+}
+
 void summary_add_job(struct summary *summary, const struct job *job,
                      const struct job_outcome *outcome, double seconds)
 {
@@ -188,6 +198,7 @@ void summary_add_job(struct summary *summary, const struct job *job,
     totals->hash += result->hash;
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) totals->counts[i] += result->counts[i];
     coverage_merge(&totals->coverage, result->coverage);
+    if (totals->is_generated) correct_generated_gaps(&totals->coverage, result);
     reach_tally_add(&totals->reach, result->reach);
     crash_list_merge(&totals->crashes, &result->crashes);
     ignore_list_merge(&totals->ignored, &result->ignored);

@@ -1,6 +1,8 @@
 /* fault/random/plan_generator.c - draws moves from their tables, and prints their lines. */
 #include "fault/random/plan_generator.h"
 
+#include "fault/command.h"
+
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,8 +11,12 @@
 
 static void print_text(struct plan_generator *plan, const char *text)
 {
+    const char *power_cut = verb_rows[VERB_POWER_CUT].word;
     for (; *text != '\0'; text++) {
-        if (*text == '@') fputs(plan->target, plan->file);
+        if (plan->lacks_syncs && strncmp(text, power_cut, strlen(power_cut)) == 0) {
+            fputs(verb_rows[VERB_KILL].word, plan->file);
+            text += strlen(power_cut) - 1;
+        } else if (*text == '@') fputs(plan->target, plan->file);
         else if (*text == '#') fprintf(plan->file, "%u", random_between(plan, 1, plan->peers));
         else fputc(*text, plan->file);
     }

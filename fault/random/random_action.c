@@ -147,7 +147,8 @@ static void print_disk_repair(struct plan_generator *plan)
 {
     emit(plan, "slow-disk 0ms");
     if (has(plan, DISK_ERRORS)) emit(plan, "fail-disk off");
-    else /* `kill` would fail if the peer has exited */
+    else if (plan->lacks_syncs && plan->failed_disks != 0) emit(plan, "fail-disk off\nkill all");
+    else /* `kill` would fail if it named a peer that has exited */
         emit_peers(plan, "fail-disk off\npower-cut", plan->failed_disks, "");
     plan->failed_disks = 0;
 }

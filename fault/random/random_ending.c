@@ -354,7 +354,10 @@ static void print_interruption(struct plan_generator *plan)
 {
     for (uint32_t entries = random_between(plan, 1, 3); entries > 0; entries--)
         emit(plan, "await configuration within 200ms");
-    emit_peers(plan, "power-cut", generator_choose_peers(plan, 40), "\nwait 1ms");
+
+    /* `kill` would fail if it named a peer that has exited */
+    if (plan->lacks_syncs) emit(plan, "kill {random,minority}\nwait 1ms");
+    else emit_peers(plan, "power-cut", generator_choose_peers(plan, 40), "\nwait 1ms");
 }
 
 /* No other leader gets a turn before the lasting faults: if that one reached only a learner, the

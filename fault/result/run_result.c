@@ -275,6 +275,13 @@ static bool expects_harm(const struct step *step)
     return false;
 }
 
+void run_result_note_spared_disks(struct run_result *result, const struct plan *plan)
+{
+    if (result->end != PLAN_DONE || plan->has_optional_faults) return;
+    disk_gap_add_idle_faults(result->coverage.disk_gaps, result->power_cut_line != 0,
+                             &result->caveats);
+}
+
 void run_result_excuse_missed_fault(struct run_result *result, const struct plan *plan,
                                     uint8_t disk_gaps)
 {

@@ -133,6 +133,8 @@ void run_result_count_operations(struct run_result *result, const struct history
  * each enum disk_gap, says that such faults miss the nodes. */
 void run_result_excuse_missed_fault(struct run_result *result, const struct plan *plan,
                                     uint8_t disk_gaps);
+/* If the plan has passed, add caveats for the disk faults that its coverage shows to be idle. */
+void run_result_note_spared_disks(struct run_result *result, const struct plan *plan);
 /* If --ignore names a failure that stops the run, count it in `ignored`, which may be NULL. Then
  * end the run as passed, unless it has failed earlier, and return true. */
 bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,

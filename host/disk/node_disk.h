@@ -93,8 +93,11 @@ err_t node_disk_wipe(struct node_disk_id id, const char *directory);
 void node_disk_cut_power(struct node_disk_id id, bool leaves_zeros);
 /* Forget all disks of a cluster. */
 void node_disk_forget(const char *root, uint32_t cluster);
-/* Return a bit for each enum disk_gap that has prevented a fault in any process (ND3). `root` may
- * be NULL. */
-uint8_t node_disk_gaps(const char *root);
+/* Return a bit for each enum disk_gap that has prevented a fault in any process of this cluster
+ * (ND3). `root` may be NULL. */
+uint8_t node_disk_gaps(const char *root, uint32_t cluster);
+/* Return ERR_INPUT if it is already known that a fault would not reach this node's files.
+ * `loses_data` is true for a power cut. */
+err_t node_disk_check_reach(struct node_disk_id id, bool loses_data);
 
 #endif

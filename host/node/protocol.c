@@ -516,7 +516,7 @@ struct declaration {
     const char *name;
     bool *flag;       /* receives a boolean, unless there is a `word` */
     const char *word; /* the string that sets the flag */
-    uint32_t member;  /* the STATE_BIT that `true` adds to the traits */
+    state_set member; /* the STATE_BIT that `true` adds to the traits */
     uint8_t *count;   /* receives a whole number */
     uint16_t *number; /* receives a whole number, or the largest one that it can hold */
     uint32_t *ms;     /* receives any number */
@@ -572,7 +572,6 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         { "elections_only", .flag = &traits->only_elects },
         { "permanent_removal", .flag = &traits->removes_for_good },
         { "check_quorum", .flag = &traits->checks_quorum },
-        { "syncs", .flag = &message->declares_sync },
         { "buggify", .flag = &message->declares_buggify },
         { "half_elects", .flag = &message->has_unsafe_quorums },
         { "min_nodes", .count = &traits->peers_min, .low = 1, .high = PEER_MAX },
@@ -594,6 +593,7 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         { STATE_MEMBER(DEFERS_APPLIES) },
         { STATE_MEMBER(DEFERS_SNAPSHOTS) },
         { STATE_MEMBER(CHECKS_APPLIES) },
+        { STATE_MEMBER(SYNCS), .flag = &message->declares_sync },
         { 0 },
     };
 

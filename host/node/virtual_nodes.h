@@ -74,7 +74,7 @@ err_t virtual_nodes_wipe(struct virtual_nodes *nodes, uint32_t id);
 void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id, bool leaves_zeros);
 /* Return the total size of a node's files. */
 uint64_t virtual_nodes_file_bytes(const struct virtual_nodes *nodes, uint32_t id);
-/* Return node_disk_gaps() for all runs so far. */
+/* Return node_disk_gaps() for the current run. */
 uint8_t virtual_nodes_disk_gaps(const struct virtual_nodes *nodes);
 
 /* Start or restart a node. To stop it, give it no more turns. Times are on the node's clock. Return

@@ -153,6 +153,7 @@ static bool decode_member(enum state_member member, json_t *json, uint32_t peers
     case STATE_DEFERS_APPLIES:
     case STATE_DEFERS_SNAPSHOTS:
     case STATE_CHECKS_APPLIES:
+    case STATE_SYNCS:
     case STATE_MEMBER_COUNT: break;
     }
     return false;

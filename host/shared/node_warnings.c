@@ -24,7 +24,7 @@ static const char *const functions[] = { "status", "snapshot", "add_member", "re
 
 struct remark {
     enum caveat_kind kind;
-    bool is_hint;
+    bool is_quote, is_hint;
     size_t key_length; /* so much of the text tells one remark from another */
     char text[NODE_WARNING_SIZE - 1];
 };
@@ -61,6 +61,17 @@ struct node_warnings *node_warnings_new(void)
 void node_warnings_free(struct node_warnings *warnings)
 {
     if (warnings != NULL) munmap(warnings, total_bytes());
+}
+
+void node_warnings_clear(struct node_warnings *warnings)
+{
+    for (int slot = 0; slot < END_COUNTED; slot++) {
+        struct record *record = atomic_exchange(&warnings->slots[slot], NULL);
+        if (record == NULL) continue;
+
+        atomic_store(&record->times, 0);
+        atomic_store(&record->is_taken, false);
+    }
 }
 
 /* ---- records ---- */
@@ -127,8 +138,18 @@ void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, co
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text)
 {
     struct remark remark = make_remark(CAVEAT_PROGRAM_WARNING, text);
+    remark.is_quote = true;
     remark.is_hint = is_hint;
     store(warnings, NODE_WARNINGS_MAX / 2, NODE_WARNINGS_MAX, remark);
+}
+
+bool node_warnings_has_quotes(const struct node_warnings *warnings)
+{
+    for (int slot = 0; slot < NODE_WARNINGS_MAX; slot++) {
+        const struct record *record = atomic_load(&warnings->slots[slot]);
+        if (record != NULL && record->remark.is_quote) return true;
+    }
+    return false;
 }
 
 void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct caveat_list *list)

@@ -1,5 +1,5 @@
-/* host/shared/node_warnings.h - collects the warnings of a user's nodes, from all processes and
- * all seeds of a command.
+/* host/shared/node_warnings.h - collects the warnings of a user's nodes, from all processes of
+ * one run.
  * Owns   records in shared memory, which forked processes inherit. They need no room on a disk.
  * Always (NW1) no writer waits for another, so any of them may be paused or killed at any moment
  *        (NW2) a record is complete before it is visible, and its text then never changes. */
@@ -17,13 +17,17 @@ struct node_warnings;
 /* Call this before forking the writers. Aborts if out of memory. */
 struct node_warnings *node_warnings_new(void);
 void node_warnings_free(struct node_warnings *warnings);
+/* Forget all texts. No other process may be using them. */
+void node_warnings_clear(struct node_warnings *warnings);
 
 /* Keep the start of an untrusted text, unless it is known or there are NODE_WARNINGS_MAX. */
 void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, const char *format,
                        ...) __attribute__((format(printf, 3, 4)));
 /* The same for a `warning` message of a node. A hint names a mistake that need not do harm. */
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text);
-/* Add them to `list`, the hints only if the test has failed. `warnings` may be NULL. */
+/* Return true if a node has sent such a message. */
+bool node_warnings_has_quotes(const struct node_warnings *warnings);
+/* Add them to `list`, the hints only if the run has failed. `warnings` may be NULL. */
 void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct caveat_list *list);
 
 /* Count a node's text. Texts that are equal up to their first colon count together, and the first

@@ -194,7 +194,7 @@ static void few_plans_have_one_or_two_nodes(void **state)
 /* Some plans for such a node have lines that match the pattern, unless it `is_forbidden`. */
 static const struct draw {
     const char *name, *pattern;
-    uint32_t members;
+    state_set members;
     bool checks_quorum, is_forbidden;
 } draws[] = {
     { "read before any write", "\nexpect leader" LINE "wait value", .members = PAPER },
@@ -202,7 +202,9 @@ static const struct draw {
     { "only a sync fails", "slow-disk 20ms" LINE LINE "at [0-9]+ms fail-disk e", .members = PAPER },
     { "dozens of entries in a tail", "\nevery 2ms put" LINE "wait [5-7].ms", .members = PAPER },
     { "learner stays", "\nevery 300ms demote" LINE LINE "expect voters", .members = SINGLE },
-    { "interrupted promotion", "\npromote . nowait\n(await" LINE ")+power-cut", .members = SINGLE },
+    { "interrupted promotion", "\npromote . nowait\n(await" LINE ")+power-cut",
+      .members = SINGLE | STATE_BIT(SYNCS) },
+    { "no power cut without syncs", "power-cut", SINGLE, .is_forbidden = true },
     { "flood of requests", "nowait\n([^\n]*nowait\n){20}", .members = SINGLE },
     { "change in a round", " on [1-5] nowait\nevery 1s put 1 ", .members = SINGLE },
     { "leader outlasts a former voter", "elections < 3", SINGLE, .checks_quorum = true },

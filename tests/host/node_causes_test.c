@@ -48,8 +48,9 @@ static const struct row {
       "no effect" },
     { "a snapshot waits for a paused peer", COMPACTS("3s"), EARLY_SNAPSHOT("pause 1", "resume 1"),
       EXIT_OK, NULL, "no effect" },
+    /* this node never syncs, so the slow disk is the only idle line */
     { "a snapshot waits for a slow disk", COMPACTS("3s"), EARLY_SNAPSHOT("slow-disk 3s on 1", ""),
-      EXIT_OK, NULL, "no effect" },
+      EXIT_UNMET, "slow-disk had no effect", "no peer has reported" },
     { "a last snapshot needs time", DEAF, "cluster 3\nput x 1\nsnapshot all nowait\n", EXIT_UNMET,
       "add a `wait`", "no peer has reported" },
     { "a transfer that is only claimed fails", VARIANT "flawed claims-transfers transfers=true",

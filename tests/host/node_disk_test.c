@@ -31,9 +31,8 @@ static const struct row {
     { "no-msync", EXIT_UNSAFE, NULL },
     { "rename-unsynced-file", EXIT_UNSAFE, NULL },
     { "rename-unsynced-directory", EXIT_UNSAFE, NULL },
-    { "stdout-o-dsync", EXIT_OK, "exempt from power cuts" },
-    { "no-sync-after-o-dsync", EXIT_OK, "exempt from power cuts" },
-    { "undeclared", EXIT_OK, "init_ok lacks" },
+    { "stdout-o-dsync", EXIT_UNMET, "power-cut spared unsynced data" },
+    { "no-sync-after-o-dsync", EXIT_UNMET, "power-cut spared unsynced data" },
     { "io-uring", EXIT_INPUT, "such as io_uring" },
 };
 
@@ -53,7 +52,7 @@ static void assert_verdicts(const char *prefix, const struct row *row)
         if (row->gap != NULL) assert_contains(output.out, row->gap);
         else assert_null(strstr(output.out, "unsynced data"));
     }
-    if (row->code > EXIT_INPUT) sandbox_delete_node_logs();
+    if (row->code == EXIT_UNSAFE) sandbox_delete_node_logs();
 }
 
 static void power_cut_loses_only_unsynced_data(void **state)

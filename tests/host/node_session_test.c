@@ -75,7 +75,7 @@ static const struct row {
       EXIT_OK, "" },
     { "a report stands in for a sync", SIM, "never-syncs reports-writes", SLOW_WRITE, EXIT_UNMET,
       "no answer in time" },
-    { "a slow disk without effect is named", BOTH, "never-syncs", SLOW_WRITE, EXIT_OK,
+    { "a slow disk without effect is named", BOTH, "never-syncs", SLOW_WRITE, EXIT_UNMET,
       "not checked: slow disks" },
 
     { "a node answers while its write is deferred", SIM, "defers_writes",
@@ -129,7 +129,8 @@ static void plan_gives_its_result(void **state)
             RUN(subcommand, "--node", node, sandbox_file("plan", plan), unshrunk(subcommand));
         if (output.code != row->code) fail_msg("%s: %s%s", subcommand, output.out, output.err);
         assert_contains(output.out, row->output);
-        if (world == REAL && row->code != EXIT_OK) sandbox_delete_node_logs();
+        bool is_only_idle = strstr(output.out, "had no effect") != NULL;
+        if (world == REAL && row->code != EXIT_OK && !is_only_idle) sandbox_delete_node_logs();
     }
 }
 

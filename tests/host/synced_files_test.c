@@ -513,7 +513,7 @@ static void compare_after_power_cut(uint64_t seed, struct tally *tally)
         close(fd);
     }
 
-    uint8_t gaps = node_disk_gaps(root);
+    uint8_t gaps = node_disk_gaps(root, 0);
     bool is_right = gaps == 0 ? !must_warn : gaps == 1u << GAP_EXEMPT && may_warn;
     if (!is_right) fail_msg("seed %llu: gaps %#x", U(seed), gaps);
 }
@@ -559,7 +559,7 @@ static void synced_write_to_a_received_descriptor_survives(void **state)
 
     int fd = open_file("log");
     assert_int_equal(lseek(fd, 0, SEEK_END), 1);
-    assert_int_equal(node_disk_gaps(root), 1u << GAP_UNKNOWN_CALL);
+    assert_int_equal(node_disk_gaps(root, 0), 1u << GAP_UNKNOWN_CALL);
     close(fd);
 }
 
@@ -700,7 +700,7 @@ static void outside_file_is_data_if_it_is_read_after_a_loss(void **state)
         begin_seed(1);
         node_files_clear(directory);
         run_outside_row(row);
-        if (node_disk_gaps(root) == (row->is_data ? 1u << GAP_UNSEEN : 0)) continue;
+        if (node_disk_gaps(root, 0) == (row->is_data ? 1u << GAP_UNSEEN : 0)) continue;
 
         print_error("wrong gaps for %s: %s\n", row->path, row->steps);
         failures++;
@@ -807,7 +807,7 @@ static void synced_records_survive_other_threads_and_a_killed_helper(void **stat
         begin_seed(seed);
         run_incarnation(run_writers, 1 + below(30));
         cut_power();
-        assert_int_equal(node_disk_gaps(root) & ~(1u << GAP_EXEMPT), 0);
+        assert_int_equal(node_disk_gaps(root, 0) & ~(1u << GAP_EXEMPT), 0);
 
         for (uint32_t writer = 0; writer < WRITERS; writer++) {
             char moved[16];

@@ -616,7 +616,8 @@ static void on_verb(struct supervisor *supervisor, struct control_request *reque
         reply_to_invalid(request, &error);
     } else if (!verb_is_operation(request->command.verb) &&
                !command_awaits_change(&request->command)) {
-        err = live_execute(supervisor, &request->command, &effect);
+        err = live_check_disk_reach(supervisor, &request->command);
+        if (err == ERR_OK) err = live_execute(supervisor, &request->command, &effect);
         if (err != ERR_OK) reply_error(request, NULL, "%s", err_context());
         else reply_to_verb(request, &effect);
     }

@@ -368,6 +368,23 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     return err;
 }
 
+err_t live_check_disk_reach(const struct supervisor *supervisor, const struct command *command)
+{
+    const struct cluster *cluster = supervisor->cluster;
+    bool loses_data = command->verb == VERB_POWER_CUT;
+    bool needs_calls =
+        verb_disturbs_writes(command->verb) || command->crash_point == CRASH_BEFORE_WRITE;
+    bool is_disk_fault = command_is_fault(command) && (loses_data || needs_calls);
+    if (!is_disk_fault || !program_has(cluster->config.program.kind, RUNS_PROGRAM)) return ERR_OK;
+
+    /* its reasons come first, because they say more */
+    err_t err = node_restrictions_check(command, status_coverage(cluster), false);
+    for (uint32_t id = 1; err == ERR_OK && id <= cluster->peers; id++)
+        err = node_disk_check_reach((struct node_disk_id){ cluster->node_files.root, 0, id },
+                                    loses_data);
+    return err;
+}
+
 err_t live_submit_change(struct supervisor *supervisor, const struct command *command,
                          struct peer_request *peer_request)
 {

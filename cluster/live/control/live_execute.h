@@ -9,6 +9,9 @@
 /* Execute any command except put, get, del, append and cas (see execute_command). */
 err_t live_execute(struct supervisor *supervisor, const struct command *command,
                    struct command_effect *effect);
+/* Return ERR_INPUT if the command is a disk fault that would miss a node's files. This is for typed
+ * commands. A plan may be a random one, so its verdict reports such a fault instead. */
+err_t live_check_disk_reach(const struct supervisor *supervisor, const struct command *command);
 /* Submit put, get, del, append or cas, and record the call. Set *number to the operation's number
  * in the history, or to 0 if it was not recorded. peer_request->done is called with the result. */
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,

@@ -101,7 +101,9 @@ static const struct row {
       .lacks_disk_faults = true },
     { "a file is outside the directory", CAVEAT_OUTSIDE_FILE, RAFT "syncs-outside", "never-saves",
       POWER_CUT, .needs_disk_faults = true },
-    { "syncs are not declared", CAVEAT_SPARED_DISK, RAFT "syncs", "never-saves", POWER_CUT,
+    { "an optional slow disk meets no sync", CAVEAT_SPARED_DISK, RAFT, "never-commits",
+      "cluster 3 faults optional\nput x 1\nwait 1s\nslow-disk 10ms\nwait 1s\nslow-disk 0ms\nget "
+      "x\n",
       .needs_disk_faults = true },
 
     { "a stall is expected", CAVEAT_EXCUSED_ATTEMPTS, RAFT, "answers-alone",

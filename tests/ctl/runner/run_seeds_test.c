@@ -10,11 +10,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NODE "tests/host/programs/forgetful.py"
+#define NODE "tests/host/programs/forgetful.py syncs=true"
 #define LOST "linearizability/acknowledged-write-lost"
 #define WRONG "linearizability/wrong-answer"
 #define OUTAGE                                                                                     \
-    "cluster 1\nslow-disk 1ms\nput a 1\npower-cut all\nrestart all\nwait 2s\nwait value a\n"
+    "cluster 1 faults optional\nslow-disk 1ms\nput a 1\npower-cut all\nrestart all\nwait 2s\n"     \
+    "wait value a\n"
 
 static int delete_kept_files(void **state)
 {

@@ -56,7 +56,6 @@ def after_io_uring(data):
 save = {
     "fsync": lambda data: write("sub/value", data),
     "no-sync": lambda data: write("sub/value", data, sync=None),
-    "undeclared": lambda data: write("sub/value", data, sync=None),
     "o-dsync": lambda data: write("sub/value", data, os.O_DSYNC, None),
     "rwf-dsync": lambda data: os.pwritev(os.open("sub/value", os.O_WRONLY), [data], 0, os.RWF_DSYNC),
     "shell": lambda data: os.system(f"printf {data.decode()} > sub/value; sync -f ."),
@@ -85,7 +84,7 @@ for line in sys.stdin:
         if not os.path.exists("sub"):
             os.mkdir("sub")
             replace(b"1000")
-        reply = {"ringside": {"clock": "virtual", "syncs": WAY != "undeclared"}}
+        reply = {"ringside": {"clock": "virtual", "syncs": True}}
     elif body["type"] == "write":
         save(b"%d" % body["value"])
     else:
