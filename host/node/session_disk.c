@@ -1,0 +1,73 @@
+/* host/node/session_disk.c - applies the faults of a node's disk, and delays its writes. */
+#include "host/node/session_internal.h"
+
+/* Kill a node after so many disk errors. It may be retrying while virtual time stands still. */
+enum { DISK_FAILURES_MAX = 100 };
+
+/* Return for how long a write blocks the node. Deferred work has had its delay already. */
+static uint64_t write_delay_ns(const struct session *session)
+{
+    bool is_deferred = session->is_finishing || session_declares(session, STATE_BIT(DEFERS_WRITES));
+    if (!session->is_ready || (session_has_virtual_time(session) && is_deferred)) return 0;
+    return slow_disk_delay_ns(session->faults.slow_disk, WORK_WRITE);
+}
+
+static void set_disk_faults(struct session *session)
+{
+    struct node_disk_faults faults = { .error = session->faults.disk_error,
+                                       .spared_writes = session->faults.spared_writes,
+                                       .is_kill_pending = session->faults.is_kill_pending,
+                                       .is_killed = session->is_past_crash_point,
+                                       .sync_delay_ns = write_delay_ns(session) };
+    node_disk_set_faults(session->disk, faults, session->now_ns);
+}
+
+void session_advance(struct session *session, uint64_t now_ns, const struct session_faults *faults)
+{
+    session->now_ns = now_ns;
+    session->faults = *faults;
+    if (session_has_virtual_time(session)) session->deferred.slow_disk = faults->slow_disk;
+
+    set_disk_faults(session);
+    node_disk_trace(session->disk, &session->reported.reporter); /* a slow sync may have failed */
+    if (session_write_due_ns(session) <= now_ns) session->stored_ns = TIME_NEVER;
+}
+
+bool session_is_writing(const struct session *session)
+{
+    if (session->disk == NULL) return false;
+    return node_disk_is_writing(session->disk) || session->deferred.queues[WORK_WRITE] != NULL;
+}
+
+uint64_t session_write_due_ns(const struct session *session)
+{
+    if (session->stored_ns != TIME_NEVER) return session->stored_ns + write_delay_ns(session);
+    return node_disk_due_ns(session->disk);
+}
+
+bool session_is_blocked(const struct session *session)
+{
+    return session_write_due_ns(session) != TIME_NEVER;
+}
+
+void session_on_file_call(struct session *session)
+{
+    set_disk_faults(session);
+    bool survives = node_disk_serve(session->disk, child_listener(session->child));
+    node_disk_trace(session->disk, &session->reported.reporter);
+    if (!survives) session_reach_crash_point(session, CRASH_BEFORE_WRITE);
+
+    bool retries_forever =
+        session->config.is_virtual && node_disk_failures(session->disk) >= DISK_FAILURES_MAX;
+    if (!survives) session->end = SESSION_KILLED;
+    else if (retries_forever) session_stop_after_disk_error(session);
+}
+
+void session_block_after_report(struct session *session)
+{
+    bool needs_delay = session->config.is_virtual && node_disk_syncs(session->disk) == 0;
+    if (!needs_delay || session->is_past_crash_point || write_delay_ns(session) == 0) return;
+
+    session->stored_ns = session->now_ns;
+    node_disk_note_delay(session->disk);
+}

@@ -1,0 +1,310 @@
+/* host/node/session_output.c - turns what a node writes into packets and events (NS1, NS3). */
+#include "host/node/session_internal.h"
+
+#include "host/shared/node_warnings.h"
+#include "host/shared/request_set.h"
+
+#include <stdio.h>
+
+static void quote_output(const struct session *session, const struct protocol_message *message)
+{
+    if (session->sink.emit == NULL) return;
+
+    struct step_quote quote = excerpt_output(message, session_is_lab(session));
+    step_sink_quote(&session->sink, &quote);
+}
+
+static void send_packet(const struct session *session, struct packet *packet)
+{
+    session->config.peer.net.send(session->config.peer.net.state, packet);
+}
+
+static void send_message(struct session *session, const struct protocol_message *message)
+{
+    struct packet packet = protocol_packet(session_self(session), message);
+    session_reach_crash_point(session, CRASH_BEFORE_SEND);
+    if (session->is_past_crash_point) return;
+
+    session_note_sent(session, &packet.frame);
+    quote_output(session, message);
+    send_packet(session, &packet);
+    session_reach_crash_point(session, CRASH_AFTER_SEND);
+}
+
+void session_send_reply(struct session *session, const struct protocol_message *reply)
+{
+    struct packet packet = protocol_reply(session_self(session), reply);
+    packet.frame.client.leader = reported_state_status(&session->reported).leader;
+    send_packet(session, &packet);
+    session->replies += reply->outcome == CHANGE_PENDING;
+}
+
+static void process_report(struct session *session, const struct state_report *report)
+{
+    struct reported_state *reported = &session->reported;
+    reported_state_apply_report(reported, report, session->sender);
+    session->reported_entries += report->entry_count;
+
+    bool is_on_disk = node_disk_syncs(session->disk) > session->syncs_before_turn &&
+                      !node_disk_is_writing(session->disk);
+    session->has_reported_early |= reported->has_stored && !is_on_disk;
+
+    if (reported->has_stored) session_reach_crash_point(session, CRASH_AFTER_WRITE);
+    if (reported->has_committed) session_reach_crash_point(session, CRASH_AFTER_RAFT_COMMIT);
+    if (reported->has_stored) session_block_after_report(session);
+}
+
+/* The node acts on the state that it has reported. If a stale tail is still in doubt (NL4), later
+ * reports can prove that the node has kept it, but no longer that it has deleted it in time. */
+static void settle_reports(struct session *session)
+{
+    struct reporter *reporter = &session->reported.reporter;
+    reporter_settle(reporter);
+    if (!reporter_needs_last(reporter)) return;
+
+    node_warnings_add(session->config.files->warnings, CAVEAT_AMBIGUOUS_REPORT,
+                      "report `last` with each new snapshot: without it, Ringside cannot tell "
+                      "whether a node has deleted the entries that conflict with a snapshot");
+}
+
+static void process_init_ok(struct session *session, const struct protocol_message *message)
+{
+    if (!session->config.is_virtual)
+        session->lag_ms = session->now_ns / NS_PER_MS - session->init_ms;
+
+    session->traits = message->traits;
+    session->has_buggify = message->declares_buggify;
+    session->traits.is_undeclared = !message->has_declarations;
+    node_disk_begin(session->disk, child_listener(session->child), message->declares_sync);
+
+    struct violation mismatch = VIOLATION(NODE_PROBLEM, .signature = PROBLEM_NONE);
+    if (reporter_declare(&session->reported.reporter, message->traits.members) != ERR_OK)
+        session_fail(session, mismatch, err_context());
+    if (message->has_unsafe_quorums)
+        session_fail(
+            session, mismatch,
+            "declares quorums that need not intersect (expected majorities, or \"half_commits\": "
+            "true)");
+    if (session->config.is_virtual && !message->traits.is_virtual)
+        session_fail(session, mismatch,
+                     "does not support virtual time: its init_ok lacks \"ringside\": {\"clock\": "
+                     "\"virtual\"}. Use `ringside run` for real time");
+    session->is_ready = session->end == SESSION_RUNNING;
+
+    if (node_disk_is_damaged(session->disk))
+        node_warnings_add(session->config.files->warnings, CAVEAT_PROGRAM_WARNING,
+                          "peer %u has started although its files were damaged or erased; Raft "
+                          "needs it to have kept its term, vote and log",
+                          session_self(session));
+}
+
+/* A race in `idle` ends the run, as in version 1.4. No fault excuses it, not even a kill earlier in
+ * the turn. */
+static void fail_with_race(struct session *session, const struct protocol_message *message)
+{
+    struct violation race = VIOLATION(DATA_RACE, .signature = panic_signature(message->racers, ""));
+    snprintf(race.headline, sizeof(race.headline), "peer %u", session_self(session));
+    session_fail(session, race, message->failure);
+}
+
+static void process_idle(struct session *session, const struct protocol_message *message)
+{
+    session->is_idle = true;
+    if (!session->is_past_crash_point) excerpt_emit_subject(&session->sink, message);
+    if (message->failure != NULL && message->racers != NULL) fail_with_race(session, message);
+    else if (message->failure != NULL && !session->is_past_crash_point)
+        session_report_own_failure(session, "has failed", message->failure, message->is_strict,
+                                   message->is_unsafe);
+    if (!session_has_virtual_time(session)) return;
+
+    session->wake_ms = message->wake_ms;
+    if (session->wake_ms > session_clock_ms(session)) session->ticks = 0;
+}
+
+static void process_note(const struct session *session, struct node_note note)
+{
+    if (note.kind == NOTE_CHANGE) {
+        if (!session->is_past_crash_point) step_sink_note(&session->sink, &note.change);
+        return;
+    }
+
+    note.peer = session_self(session);
+    note.start = session->trial.start;
+    note.time_ns = session->now_ns;
+    if (session->config.trial != NULL) node_trial_add(session->config.trial, &note);
+}
+
+static void process_buggify(const struct session *session, const char *point)
+{
+    struct buggify_run *run = session->config.buggify;
+    if (run != NULL) buggify_points_add(&run->fired, point);
+}
+
+static void process_warning(const struct session *session, const struct protocol_message *message)
+{
+    struct node_warnings *warnings = session->config.files->warnings;
+    if (message->function != NULL && !session->config.is_virtual)
+        node_warnings_count_call(warnings, session_self(session), message->function,
+                                 message->warning);
+    if (message->function != NULL && !message->is_counted) return;
+
+    child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
+    if (message->is_counted && !session->config.is_virtual)
+        node_warnings_count(warnings, message->is_note, message->warning);
+    else node_warnings_quote(warnings, message->is_hint, message->warning);
+}
+
+/* The next functions return PROBLEM_NONE, or else leave the details in err_context(). */
+
+static enum node_problem begin_work(struct session *session, const struct protocol_message *message)
+{
+    state_set declaration = STATE_DEFERS(message->work.kind);
+    if (!session_declares(session, declaration))
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "init_ok lacks '%s'",
+                                state_member_names[__builtin_ctzll(declaration)]);
+
+    /* an endless chain of work is a storm, like one of messages from the node to itself */
+    if (session->is_finishing) {
+        char id[24];
+        snprintf(id, sizeof(id), "%lld", (long long)message->work.id);
+        traffic_meter_add_message(&session->traffic, session_self(session), message->type, id,
+                                  &session->reported.reporter);
+    }
+
+    if (deferred_work_begin(&session->deferred, message->work, session->now_ns))
+        return PROBLEM_NONE;
+    return protocol_problem(PROBLEM_TOO_FAST, "too much unfinished work");
+}
+
+static enum node_problem process_race(const struct session *session,
+                                      const struct protocol_message *message)
+{
+    const struct session_config *config = &session->config;
+    struct race race;
+    if (!race_from_json(&race, message->race))
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE,
+                                "'race' needs 'text', 'functions', 'lines' and two 'stacks'");
+
+    if (config->on_race != NULL) config->on_race(config->context, &race);
+    else node_warnings_quote(config->files->warnings, false, race.text);
+    return PROBLEM_NONE;
+}
+
+static enum node_problem match_reply(struct session *session, const struct protocol_message *reply)
+{
+    if (!request_set_may_have(session->config.files->requests, reply->client, reply->request))
+        return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "%s has not sent this msg_id",
+                                reply->dest);
+
+    quote_output(session, reply);
+    session_send_reply(session, reply);
+    return PROBLEM_NONE;
+}
+
+static enum node_problem process_message(struct session *session,
+                                         const struct protocol_message *message)
+{
+    enum protocol_kind kind = message->kind;
+    bool is_remark = kind == PROTOCOL_WARNING || kind == PROTOCOL_NOTE || kind == PROTOCOL_BUGGIFY;
+    if (!session->is_ready && kind != PROTOCOL_INIT_OK && !is_remark)
+        return protocol_problem(PROBLEM_TOO_EARLY, "%s", message->type);
+
+    bool has_effect = kind != PROTOCOL_IDLE && kind != PROTOCOL_NOTE && kind != PROTOCOL_RACE &&
+                      kind != PROTOCOL_BUGGIFY;
+    /* the node counts as dead from its crash point on (NS3) */
+    if (session->is_past_crash_point && has_effect) return PROBLEM_NONE;
+
+    /* in real time, nothing else marks the end of the first reports */
+    bool is_sent = kind == PROTOCOL_FORWARD || kind == PROTOCOL_REPLY;
+    if (is_sent && !session->config.is_virtual) reported_state_start(&session->reported);
+    if (is_sent || kind == PROTOCOL_IDLE) settle_reports(session);
+    if (is_sent) reporter_check_term(&session->reported.reporter);
+
+    if (kind == PROTOCOL_FORWARD || kind == PROTOCOL_LOOPBACK)
+        traffic_meter_add_message(&session->traffic, message->to, message->type, message->text,
+                                  &session->reported.reporter);
+
+    switch (kind) {
+    case PROTOCOL_INIT_OK:
+        if (session->is_ready) return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "a second init_ok");
+        process_init_ok(session, message);
+        break;
+    case PROTOCOL_FORWARD: send_message(session, message); break;
+    case PROTOCOL_LOOPBACK:
+        quote_output(session, message);
+        if (loopback_send(&session->loopback, message->text)) break;
+        return protocol_problem(PROBLEM_TOO_FAST, "its own queue is full");
+    case PROTOCOL_REPLY: return match_reply(session, message);
+    case PROTOCOL_STATE: process_report(session, &message->state); break;
+    case PROTOCOL_WITHDRAW: reporter_withdraw_log(&session->reported.reporter); break;
+    case PROTOCOL_BEGIN: return begin_work(session, message);
+    case PROTOCOL_WARNING: process_warning(session, message); break;
+    case PROTOCOL_NOTE: process_note(session, message->note); break;
+    case PROTOCOL_RACE: return process_race(session, message);
+    case PROTOCOL_BUGGIFY: process_buggify(session, message->point); break;
+    case PROTOCOL_WROTE: session_reach_crash_point(session, CRASH_AFTER_WRITE); break;
+    case PROTOCOL_IDLE: process_idle(session, message); break;
+    }
+    return PROBLEM_NONE;
+}
+
+/* A misspelled member would silently turn off a rule or a fault. */
+static void warn_about_member(struct session *session, const struct protocol_message *message)
+{
+    if (session->has_ignored_member) return;
+    session->has_ignored_member = message->kind == PROTOCOL_STATE;
+
+    node_warnings_add(session->config.files->warnings, CAVEAT_PROGRAM_WARNING,
+                      "the member '%.64s' of `%s` is ignored: it is unknown, or has the wrong type "
+                      "or range (docs/node-protocol.md)",
+                      message->ignored, message->type);
+}
+
+static enum node_problem process_line(struct session *session, const char *line, size_t length)
+{
+    struct protocol_message message;
+    enum node_problem problem = protocol_decode(
+        session_self(session), session->config.peer.reported.slots, line, length, &message);
+
+    if (!session->is_ready && message.error_text != NULL) {
+        const char *text = message.error_text[0] != '\0' ? message.error_text : "no text";
+        session_report_own_failure(session, "answers `init` with an error", text, false, false);
+        problem = PROBLEM_NONE;
+    } else if (problem == PROBLEM_NONE) {
+        if (message.ignored != NULL) warn_about_member(session, &message);
+        problem = process_message(session, &message);
+    }
+    protocol_free(&message);
+    return problem;
+}
+
+void session_on_output(struct session *session, enum child_event event, const char *line,
+                       size_t length)
+{
+    enum node_problem kind = PROBLEM_NONE;
+    if (event == CHILD_LINE) kind = process_line(session, line, length);
+    if (event == CHILD_TOO_LONG) kind = protocol_problem(PROBLEM_TOO_LONG, "%.32s", line);
+    if (event == CHILD_ENDED)
+        session_crash(session, child_exit_reason(session->child), child_exit_cause(session->child));
+    if (kind == PROBLEM_NONE) return;
+
+    struct session_problem problem = { kind, err_context(), line, MIN_OF(length, NODE_QUOTE_MAX) };
+    session->config.on_problem(session->config.context, &problem);
+}
+
+void session_on_stderr(struct session *session, const char *bytes, size_t length)
+{
+    /* a server's log has its own place in a verdict, and fits none of its steps */
+    bool is_quoted = session->sink.emit != NULL && !session->config.peer.reported.is_polled;
+    if (is_quoted) stderr_excerpt_add(&session->printed, bytes, length);
+}
+
+void session_quote_stderr(struct session *session)
+{
+    /* a line without a newline must not slip into the next turn */
+    bool has_ended_turn = session_has_virtual_time(session) && session->is_idle;
+    if (has_ended_turn || session->end != SESSION_RUNNING)
+        stderr_excerpt_add(&session->printed, "\n", 1);
+
+    stderr_excerpt_emit(&session->printed, &session->sink);
+}
