@@ -9,6 +9,7 @@
 #include "base/events/node_problem.h"
 #include "base/events/state_member.h"
 #include "base/raft/program.h"
+#include "base/raft/steering.h"
 #include "base/results/disk_gap.h"
 #include "base/results/failure.h"
 #include "base/text.h"
@@ -23,6 +24,7 @@ struct coverage {
     bool follows_clock;   /* a user's live nodes take their time from the cluster clock */
     bool is_simulated;    /* all reports and messages were seen in their real order */
     bool only_elects;     /* all runs were of a lab's part A, in which Ringside looks for no log */
+    struct steering steering; /* of a user's nodes, in one run */
 };
 
 /* The members that turn on the rules `configuration` and `pre-vote`. */
@@ -55,6 +57,12 @@ bool coverage_is_partial(struct coverage coverage);
 state_set coverage_withdrawn(struct coverage coverage);
 /* Return true if a violation of this kind may rest on such members. */
 bool coverage_tolerates(struct coverage coverage, enum failure_kind kind);
+/* Return the nodes' longest election timeout under the plan's settings, or 0 if it is unknown. */
+static inline uint32_t coverage_election_ms(const struct coverage *coverage)
+{
+    uint32_t stated_ms = coverage->steering.election_max_ms;
+    return stated_ms != 0 ? stated_ms : coverage->election_ms;
+}
 void coverage_merge(struct coverage *sum, struct coverage other);
 
 /* Append the names of members: "`role`, `commit` and `log`". */

@@ -130,7 +130,11 @@ static err_t check_declarations(struct plan_files *files, struct virtual_nodes *
         const struct plan *plan = &files->plans[i];
         struct coverage coverage = { .program = PROGRAM_NODE };
         if (files->lacks[i] != NULL) continue;
-        if (plan_check_support(NULL, plan, coverage, true) == ERR_OK) continue;
+
+        /* a declaration can also be in the way, as with `pre-vote off` */
+        bool needs_nothing = steering_required(&plan->settings) == 0 &&
+                             plan_check_support(NULL, plan, coverage, true) == ERR_OK;
+        if (needs_nothing) continue;
         if (!runner_probe_start(nodes, plan, &coverage)) continue; /* the run will say why */
 
         err_t err = plan_files_check(files, i, coverage);

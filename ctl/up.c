@@ -137,8 +137,11 @@ static err_t override_preset(struct up *up)
         return err_set(ERR_INPUT, "the bug %s cannot act without --%s", bug->name, missing);
 
     const struct cluster_config *cluster = &up->config.cluster;
-    if (!program_has(up->shared.program.kind, OBEYS_SETTINGS) &&
-        node_restrictions_check_settings(&cluster->settings, up->shared.program.kind) != ERR_OK)
+    struct coverage best = { .program = up->shared.program.kind };
+    if (program_has(best.program, DECLARES_TRAITS))
+        best.steering = steering_ideal(&cluster->settings);
+    if (!program_has(best.program, OBEYS_SETTINGS) &&
+        node_restrictions_check_settings(&cluster->settings, best) != ERR_OK)
         return ERR_INPUT;
     return settings_check(&cluster->settings, cluster->slots);
 }
@@ -173,9 +176,11 @@ static err_t start_cluster(struct up *up, struct supervisor *supervisor)
     err_t err = supervisor_open(&up->config, supervisor);
     if (err != ERR_OK) return err;
 
+    struct coverage coverage = status_coverage(supervisor->cluster);
     if (up->plans.count > 0)
-        err = plan_check_support(up->plans.paths[0], up->plans.plans,
-                                 status_coverage(supervisor->cluster), false);
+        err = plan_check_support(up->plans.paths[0], up->plans.plans, coverage, false);
+    if (err == ERR_OK && program_has(coverage.program, DECLARES_TRAITS))
+        err = node_restrictions_check_settings(&up->config.cluster.settings, coverage);
 
     /* the verdict of a user's program has its last steps, which are found in a recording */
     bool records = has_files(up) || program_has(up->shared.program.kind, RUNS_PROGRAM);

@@ -30,6 +30,7 @@ class Raft:
         self.others = [node for node in nodes if node != name]
         self.majority = len(nodes) // 2 + 1
         self.messages = []
+        self.election_ms, self.heartbeat_ms = ELECTION_MS, HEARTBEAT_MS
 
         # Some bugs show only if entries arrive in small batches, so simulations try two sizes.
         self.batch_size = 3 if seed is not None and seed % 2 else ENTRIES_MAX
@@ -76,7 +77,7 @@ class Raft:
     # ---- Elections [R §5.2] ----
 
     def restart_timer(self):
-        self.timeout = self.now + self.random.randint(*ELECTION_MS)
+        self.timeout = self.now + self.random.randint(*self.election_ms)
 
     def become_follower(self, leader):
         if self.role == LEADER:                 # a leader uses the timer for heartbeats
@@ -114,7 +115,7 @@ class Raft:
 
     def send_entries(self):
         """Send the entries that the others may lack. Without entries, this is a heartbeat."""
-        self.timeout = self.now + HEARTBEAT_MS
+        self.timeout = self.now + self.heartbeat_ms
         for node in self.others:
             self.send_batch(node)
 
@@ -198,6 +199,21 @@ class Raft:
         else:
             self.store[key] = values["to"]
         return {"type": operation + "_ok"}
+
+    # ---- Plans that steer the timers ----
+
+    def adopt(self, settings):
+        """Use a plan's timers, and return declarations that say what the node really does."""
+        self.election_ms = settings["election_min_ms"], settings["election_max_ms"]
+        self.heartbeat_ms = settings["heartbeat_ms"]
+        self.restart_timer()
+        settings.update(pre_vote=False, check_quorum=False, reads="log", noop=False)
+        return {"settings": settings, "campaign": True, "send_heartbeats": True}
+
+    def on_campaign(self, src, term):
+        self.timeout = self.now
+
+    on_send_heartbeats = on_campaign            # a leader uses the same timer
 
 
 class Journal:
@@ -288,9 +304,11 @@ def main():
             is_virtual, reported = "now_ms" in ringside, None
             name, journal = body["node_id"], Journal(ringside["dir"] + "/journal")
             node = Raft(name, body["node_ids"], journal, now, ringside.get("seed"))
-            write_message(name, src, {
-                "type": "init_ok", "in_reply_to": body["msg_id"],
-                "ringside": {"clock": "virtual", "syncs": True, "reset": True, "retries": True}})
+            declarations = {"clock": "virtual", "syncs": True, "reset": True, "retries": True}
+            if "settings" in ringside:
+                declarations.update(node.adopt(ringside["settings"]))
+            write_message(name, src, {"type": "init_ok", "in_reply_to": body["msg_id"],
+                                      "ringside": declarations})
         else:
             node.turn(now, src, **body)
             journal.save(node)                  # before sending any message [R Figure 2]

@@ -4,6 +4,7 @@
 
 #include "base/raft/crash_point.h"
 #include "base/suggestion.h"
+#include "fault/syntax/settings_syntax.h"
 
 #define FEW_OPERATIONS "nodes support only the operations put, get and cas"
 #define OWN_CLOCK "nodes use the machine's clock, except in `ringside sim`"
@@ -11,7 +12,6 @@
 static const char *const reasons[VERB_COUNT] = {
     [VERB_DEL] = FEW_OPERATIONS,
     [VERB_APPEND] = FEW_OPERATIONS,
-    [VERB_HEARTBEAT] = "nodes have their own heartbeat timers",
 };
 
 static const char *const crash_point_reasons[CRASH_POINT_COUNT] = {
@@ -35,8 +35,14 @@ static bool moves_clock(const struct command *command)
 static const char *clock_reason(const struct command *command, struct coverage coverage)
 {
     if (command->work != WORK_ANY) return "in real time, Ringside can delay only syncs; omit `for`";
+
+    bool can_campaign = coverage.follows_clock || steering_uses_campaign(&coverage.steering);
+    bool can_send_heartbeats = coverage.follows_clock || coverage.steering.takes_heartbeats;
     if (command->verb == VERB_TIMEOUT_NOW)
-        return coverage.follows_clock ? NULL : OWN_CLOCK "; `pause leader` causes an election";
+        return can_campaign ? NULL : OWN_CLOCK "; `pause leader` causes an election";
+    if (command->verb == VERB_HEARTBEAT)
+        return can_send_heartbeats ? NULL : OWN_CLOCK ", and do not declare `send_heartbeats`";
+
     if (coverage.follows_clock)
         return moves_clock(command)
                    ? "only `rate` changes the nodes' clock, except in `ringside sim`"
@@ -67,6 +73,8 @@ static const char *lasting_reason(const struct command *command, enum program_ki
         return "the only crash point that Ringside sees in a server is `before-write`";
     if (command->verb == VERB_TIMEOUT_NOW && program_has(program, NEEDS_REAL_TIME))
         return "servers have their own election timers; `pause leader` causes an election";
+    if (command->verb == VERB_HEARTBEAT && program_has(program, NEEDS_REAL_TIME))
+        return "servers have their own heartbeat timers";
     if (changes_clock && program_has(program, NEEDS_REAL_TIME))
         return "servers use the machine's clock, which only `rate 0` and `rate 1` affect";
     if (command->verb == VERB_ELECTABLE && is_polled)
@@ -130,9 +138,12 @@ static err_t check_declarations(const struct command *command, struct coverage c
 
     /* only these show when the node has timed out, and whose lease must end */
     const state_set roles = STATE_BIT(TERM) | STATE_BIT(ROLE);
-    if (command->verb == VERB_TIMEOUT_NOW && !coverage_has(coverage, roles))
-        return err_set(ERR_INPUT, "`timeout` needs nodes that report `term` and `role` "
-                                  "(docs/node-protocol.md)");
+    bool forces_timer = command->verb == VERB_TIMEOUT_NOW || command->verb == VERB_HEARTBEAT;
+    if (forces_timer && !coverage_has(coverage, roles))
+        return err_set(ERR_INPUT,
+                       "`%s` needs nodes that report `term` and `role` "
+                       "(docs/node-protocol.md)",
+                       verb_rows[command->verb].word);
 
     /* otherwise, the checker would judge their reports by the wrong quorums */
     bool hides_voters =
@@ -238,21 +249,39 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
                    program_rows[coverage.program].option, reason);
 }
 
-err_t node_restrictions_check_settings(const struct settings *settings, enum program_kind program)
+/* Say what the nodes use instead of a setting. */
+static void describe_own_setting(struct out *out, enum setting setting, const struct steering *node)
 {
-    const struct features *features = &settings->features;
-    if (features->pre_vote || features->check_quorum || features->reads != READS_LOG)
-        return err_set(ERR_INPUT,
-                       "pre-vote, check-quorum, reads and the preset production do not "
-                       "work with --%s: nodes choose their own features",
-                       program_rows[program].option);
+    const bool is_stated[SETTING_COUNT] = {
+        [SETTING_PRE_VOTE] = node->features.pre_vote,
+        [SETTING_CHECK_QUORUM] = node->features.check_quorum,
+        [SETTING_READS] = node->features.reads != READS_LOG,
+        [SETTING_ELECTION] = node->election_max_ms != 0,
+        [SETTING_HEARTBEAT] = node->heartbeat_ms != 0,
+    };
+    if (!is_stated[setting]) {
+        out_add(out, "do not confirm it in init_ok (docs/node-protocol.md)");
+        return;
+    }
 
-    struct settings preset = preset_settings(settings->preset);
-    bool has_preset_timers = settings->election_min_ns == preset.election_min_ns &&
-                             settings->election_max_ns == preset.election_max_ns &&
-                             settings->heartbeat_ns == preset.heartbeat_ns;
-    if (has_preset_timers) return ERR_OK;
-    return err_set(ERR_INPUT,
-                   "election and heartbeat do not work with --%s: nodes have their own timers",
-                   program_rows[program].option);
+    struct settings own = steering_settings(node);
+    out_add(out, "use `");
+    setting_print(out, setting, &own);
+    out_add(out, "`");
+}
+
+err_t node_restrictions_check_settings(const struct settings *settings, struct coverage coverage)
+{
+    enum setting unmet = steering_find_unmet(&coverage.steering, settings);
+    if (unmet == SETTING_COUNT) return ERR_OK;
+
+    char wanted[96], own[128];
+    setting_print(&(struct out){ wanted, sizeof(wanted), 0 }, unmet, settings);
+    if (!program_has(coverage.program, DECLARES_TRAITS))
+        return err_set(ERR_INPUT,
+                       "`%s` does not work with --%s, whose peers have their own settings", wanted,
+                       program_rows[coverage.program].option);
+
+    describe_own_setting(&(struct out){ own, sizeof(own), 0 }, unmet, &coverage.steering);
+    return err_set(ERR_INPUT, "`%s` is required, but the nodes %s", wanted, own);
 }

@@ -15,7 +15,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
                               bool is_virtual);
 /* Return ERR_INPUT if no message of this kind of program can have one of these kinds. */
 err_t node_restrictions_check_kinds(const struct kinds_list *list, enum program_kind program);
-/* Return ERR_INPUT for settings that only Ringside's own peers would obey. */
-err_t node_restrictions_check_settings(const struct settings *settings, enum program_kind program);
+/* Return ERR_INPUT if the nodes do not obey a setting that is required (base/raft/steering.h). */
+err_t node_restrictions_check_settings(const struct settings *settings, struct coverage coverage);
 
 #endif

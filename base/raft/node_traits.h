@@ -3,7 +3,7 @@
 #ifndef BASE_RAFT_NODE_TRAITS_H
 #define BASE_RAFT_NODE_TRAITS_H
 
-#include "base/base.h"
+#include "base/raft/steering.h"
 
 /* For this key, a server's script turns a redirection into an answer (host/server/ringside.py). */
 #define ABSENT_KEY "ringside-absent"
@@ -33,6 +33,7 @@ struct node_traits {
     uint16_t value_bytes_max;   /* random plans write no larger values; 0 if there is no limit */
     uint32_t election_ms;       /* its longest election timeout, or 0 if it has not declared one */
     uint64_t members;           /* the state_set that it has reported or declared */
+    struct steering steering;
 };
 
 /* Call this after a write, with the size of all nodes' files. A node that was written for Maelstrom

@@ -65,6 +65,28 @@ struct settings preset_settings(const char *name)
     return settings;
 }
 
+unsigned preset_differences(const struct settings *settings)
+{
+    const struct preset *found = look_up(settings->preset);
+    if (found == NULL) return 0;
+
+    const struct settings *preset = &found->settings;
+    const bool differs[SETTING_COUNT] = {
+        [SETTING_VOTERS] = settings->voters != 0,
+        [SETTING_PRE_VOTE] = settings->features.pre_vote != preset->features.pre_vote,
+        [SETTING_CHECK_QUORUM] = settings->features.check_quorum != preset->features.check_quorum,
+        [SETTING_READS] = settings->features.reads != preset->features.reads,
+        [SETTING_ELECTION] = settings->election_min_ns != preset->election_min_ns ||
+                             settings->election_max_ns != preset->election_max_ns,
+        [SETTING_HEARTBEAT] = settings->heartbeat_ns != preset->heartbeat_ns,
+    };
+
+    unsigned bits = 0;
+    for (enum setting setting = 0; setting < SETTING_COUNT; setting++)
+        bits |= (unsigned)differs[setting] << setting;
+    return bits;
+}
+
 void preset_apply_seed(struct settings *settings, uint64_t seed)
 {
     const struct preset *preset = look_up(settings->preset);

@@ -16,6 +16,8 @@ extern const struct preset presets[PRESET_COUNT];
 const struct preset *preset_find(const char *name);
 /* Return the settings of a preset, which must exist. */
 struct settings preset_settings(const char *name);
+/* Return the SETTING_BITs whose values differ from those of the preset. */
+unsigned preset_differences(const struct settings *settings);
 /* If the preset has `seeds_timeouts`, derive the election timeouts from `seed`, so that real and
  * simulated clusters elect the same peers. The other presets are for tests, which need variety. */
 void preset_apply_seed(struct settings *settings, uint64_t seed);

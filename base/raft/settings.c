@@ -37,6 +37,7 @@ void settings_sanitize(struct settings *settings)
 {
     text_sanitize(settings->preset, sizeof(settings->preset));
     settings->voters = MIN_OF(settings->voters, PEER_MAX);
+    settings->restated &= (uint8_t)((1u << SETTING_COUNT) - 1) & ~SETTING_BIT(VOTERS);
     sanitize_bool(&settings->noop_on_election);
     sanitize_bool(&settings->features.pre_vote);
     sanitize_bool(&settings->features.check_quorum);

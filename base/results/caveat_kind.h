@@ -54,6 +54,9 @@ enum caveat_trait {
     X(UNKNOWN_TYPE, "unknown-type", INCONCLUSIVE, NEEDS_EVERY_RUN | ONLY_IN_JSON,                  \
       "an expectation counts a word that is no field, and that no message has as its type",        \
       "write one of these, or a field from `ringside help expect`")                                \
+    X(HIDDEN_KIND, "hidden-kind", INCONCLUSIVE, EXCUSES_FAILURE,                                   \
+      "a fault names a kind of message that the nodes' messages do not show",                      \
+      "state each message's kind (docs/node-protocol.md), or name one of the nodes' types")        \
     X(UNREPORTED_STATE, "unreported-state", NOTE, ONLY_IN_JSON,                                    \
       "the nodes do not report, or have withdrawn, state that a safety rule needs", NULL)          \
     X(UNCHECKED_RULES, "unchecked-rules", NOTE, ONLY_IN_JSON,                                      \

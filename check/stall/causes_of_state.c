@@ -597,8 +597,7 @@ void cause_no_timers(struct diagnosis *diagnosis)
 void cause_no_heartbeats(struct diagnosis *diagnosis)
 {
     const struct peer_facts *leader = &diagnosis->facts.peer[diagnosis->leader];
-    bool has_heartbeats = diagnosis->facts.settings.heartbeat_ns < PRESET_HOUR_MS * NS_PER_MS;
-    if (!diagnosis->can_commit || has_heartbeats) return;
+    if (!diagnosis->can_commit || facts_has_heartbeats(&diagnosis->facts)) return;
 
     bool has_work = leader->commit_index < leader->last_index;
     peer_set followers = support_of(diagnosis, link_obstacle, diagnosis->leader) &

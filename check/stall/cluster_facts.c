@@ -26,7 +26,7 @@ uint64_t facts_term_at(const struct peer_facts *peer, uint64_t index)
 uint64_t facts_election_ns(const struct cluster_facts *facts)
 {
     if (!program_has(facts->coverage.program, OBEYS_SETTINGS))
-        return facts->coverage.election_ms * NS_PER_MS;
+        return coverage_election_ms(&facts->coverage) * NS_PER_MS;
     return facts->settings.election_max_ns;
 }
 
@@ -67,9 +67,25 @@ bool facts_knows_voters(const struct cluster_facts *facts)
            coverage_has(facts->coverage, STATE_BIT(VOTERS));
 }
 
+/* Return true if a timer is not meant to expire, and has had no time to do so. */
+static bool is_stopped(const struct cluster_facts *facts, uint64_t timer_ns)
+{
+    if (timer_ns >= PRESET_HOUR_MS * NS_PER_MS) return true;
+    return timer_ns >= STOPPED_TIMER_NS && facts->now_ns < timer_ns;
+}
+
 bool facts_has_timers(const struct cluster_facts *facts)
 {
-    return facts_election_ns(facts) < PRESET_HOUR_MS * NS_PER_MS;
+    if (program_has(facts->coverage.program, OBEYS_SETTINGS))
+        return !is_stopped(facts, facts->settings.election_min_ns);
+    return !is_stopped(facts, facts->coverage.steering.election_min_ms * NS_PER_MS);
+}
+
+bool facts_has_heartbeats(const struct cluster_facts *facts)
+{
+    if (program_has(facts->coverage.program, OBEYS_SETTINGS))
+        return !is_stopped(facts, facts->settings.heartbeat_ns);
+    return !is_stopped(facts, facts->coverage.steering.heartbeat_ms * NS_PER_MS);
 }
 
 uint64_t facts_quiet_ns(const struct cluster_facts *facts)

@@ -72,6 +72,8 @@ struct finding facts_clock(const struct cluster_facts *facts, uint32_t id);
 bool facts_knows_voters(const struct cluster_facts *facts);
 /* Return false if elections begin only by command. */
 bool facts_has_timers(const struct cluster_facts *facts);
+/* Return false if heartbeats are sent only by command. */
+bool facts_has_heartbeats(const struct cluster_facts *facts);
 /* Return a time in which every timer of a peer expires more than once. */
 uint64_t facts_quiet_ns(const struct cluster_facts *facts);
 /* Return true if a cluster time is at most facts_quiet_ns() ago. */

@@ -16,6 +16,7 @@ struct coverage status_coverage(const struct cluster *cluster)
 
         coverage.reported |= page.node_members;
         coverage.follows_clock |= cluster->config.offers_clock && page.node_traits.is_virtual;
+        steering_merge(&coverage.steering, &page.node_traits.steering);
         if (page.node_traits.election_ms <= ELECTION_MS_MAX)
             coverage.election_ms = MAX_OF(coverage.election_ms, page.node_traits.election_ms);
     }

@@ -104,6 +104,7 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .sandbox = cluster->config.sandbox,
         .files = &cluster->node_files,
         .seed = cluster->config.seed,
+        .log_limit = cluster->config.log_limit,
         .program = cluster->config.program.kind,
         .offers_clock = cluster->config.offers_clock,
     };

@@ -468,6 +468,8 @@ static err_t start_node(struct machine *machine, struct boot *boot)
                                                  .slots = world->slots,
                                                  .voters = peer_count(world->oracle.initial.voters),
                                                  .observer = machine_node_observer(machine) },
+                                   .settings = &world->node_settings,
+                                   .log_limit = world->node_log_limit,
                                    .is_restart = machine->starts > 1,
                                    .net = machine_net(machine),
                                    .crash_search = world->crash_search,

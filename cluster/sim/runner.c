@@ -198,6 +198,8 @@ static void attach_system(const struct runner_config *config, const struct plan 
 {
     run.world.node_driver = &machine_node_driver;
     run.world.nodes = config->nodes;
+    run.world.node_settings = plan->settings;
+    run.world.node_log_limit = plan->log_limit;
     if (config->nodes != NULL) {
         virtual_nodes_begin(config->nodes, config->is_fresh);
         run.world.crash_search = xcalloc(1, sizeof(*run.world.crash_search));

@@ -38,7 +38,9 @@ struct world {
     /* the bug that all peers get when they start, or NULL if there is none */
     const struct bug *bug;
     enum program_kind program;
-    struct virtual_nodes *nodes; /* its programs, or NULL without RUNS_PROGRAM */
+    struct virtual_nodes *nodes;   /* its programs, or NULL without RUNS_PROGRAM */
+    struct settings node_settings; /* `init` offers these two to the nodes */
+    uint64_t node_log_limit;
     /* needed only if there are `nodes` */
     const struct node_driver *node_driver;
     struct crash_search *crash_search; /* NULL without `nodes`; world_close frees it */

@@ -45,7 +45,7 @@ static err_t check_header(const struct plan *plan, struct coverage coverage)
         return err_set(ERR_INPUT, "`voters %u` needs a program that declares membership changes",
                        voters);
 
-    return node_restrictions_check_settings(&plan->settings, coverage.program);
+    return node_restrictions_check_settings(&plan->settings, coverage);
 }
 
 static err_t check_step(const struct plan *plan, const struct step *step, struct coverage coverage,
@@ -156,6 +156,9 @@ err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t co
 static err_t check_early(struct plan_files *files, size_t i)
 {
     struct coverage best = { MIN_OF(files->program, PROGRAM_NODE), .reported = STATE_DECLARATIONS };
+    if (program_has(files->program, DECLARES_TRAITS))
+        best.steering = steering_ideal(&files->plans[i].settings);
+
     if (plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual) == ERR_OK)
         return ERR_OK;
 

@@ -271,7 +271,7 @@ static bool may_hide(const struct expect_view *view, rpc_set wanted, struct mess
         rpc_set results = RPC_BIT(rpc, PART_GRANTED) | RPC_BIT(rpc, PART_REFUSED);
         bool needs_result = (wanted & results) != 0 && !(wanted & RPC_BIT(rpc, PART_REPLY));
         if (needs_result && label.rpc_kind == RPC_KIND(rpc, PART_REPLY)) return true;
-        if (label.rpc_kind != RPC_UNRECOGNIZED) continue;
+        if (label.rpc_kind != RPC_UNRECOGNIZED || view->coverage.steering.states_kinds) continue;
 
         const rpc_set directions[] = { RPC_BIT(rpc, PART_REQUEST), RPC_REPLIES(rpc) };
         for (size_t i = 0; i < COUNT(directions); i++) {

@@ -81,6 +81,29 @@ static struct seen_kinds find_seen(const struct expect_view *view, bool with_all
     return seen;
 }
 
+rpc_set tallies_hidden_kinds(const struct expect_view *view)
+{
+    if (!program_has(view->coverage.program, RUNS_PROGRAM)) return 0;
+
+    struct seen_kinds seen = find_seen(view, false);
+    rpc_set hidden = 0;
+    for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++)
+        if ((seen.rpcs & RPC_REPLIES(rpc)) == RPC_BIT(rpc, PART_REPLY))
+            hidden |= RPC_BIT(rpc, PART_GRANTED) | RPC_BIT(rpc, PART_REFUSED);
+
+    if (seen.type_count == 0 || view->coverage.steering.states_kinds) return hidden;
+    if (seen.rpcs == 0) return ~(rpc_set)0;
+
+    /* a cluster that has committed has exchanged all of these, so unknown types stand for them */
+    const rpc_set vital[] = { RPC_BIT(RPC_REQUEST_VOTE, PART_REQUEST),
+                              RPC_REPLIES(RPC_REQUEST_VOTE),
+                              RPC_BIT(RPC_APPEND_ENTRIES, PART_REQUEST),
+                              RPC_REPLIES(RPC_APPEND_ENTRIES) };
+    for (size_t i = 0; i < COUNT(vital) && view->counts.commits > 0; i++)
+        if ((seen.rpcs & vital[i]) == 0) hidden |= vital[i];
+    return hidden;
+}
+
 void tallies_list_seen(struct out *out, const struct expect_view *view, bool with_all_types)
 {
     struct seen_kinds seen = find_seen(view, with_all_types);

@@ -15,6 +15,8 @@ struct tallies {
 
 /* Start a new period. Messages are copied only `with_messages`, because their tallies are large. */
 void tallies_copy(struct tallies *tallies, const struct expect_view *view, bool with_messages);
+/* Return the kinds that the nodes' messages so far must have concealed, as an encoding does. */
+rpc_set tallies_hidden_kinds(const struct expect_view *view);
 void tallies_free(struct tallies *tallies);
 
 /* Return how often these peers have done something since then. */

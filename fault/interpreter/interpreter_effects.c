@@ -272,6 +272,21 @@ static void note_doubt(struct interpreter *run, const struct step *step,
                          seen);
 }
 
+/* Record that a fault could not hit, so that no later step blames the program for that. */
+static void note_hidden_kind(struct interpreter *run, const struct step *step,
+                             const struct expect_view *view)
+{
+    bool is_needed = !run->plan->has_optional_faults && run->result.end != PLAN_UNSAFE;
+    if (!is_needed || !kind_watch_is_hidden(&run->kinds, step, view)) return;
+
+    char line[16], seen[CAVEAT_TEXT_SIZE];
+    snprintf(line, sizeof(line), "%u", step->line);
+    tallies_list_seen(&(struct out){ seen, sizeof(seen), 0 }, view, false);
+    caveat_add_formatted(&run->result.caveats, CAVEAT_HIDDEN_KIND, line,
+                         "line %u names a kind that Ringside cannot recognize; %s", step->line,
+                         seen);
+}
+
 static void add_idle_caveats(struct run_result *result, size_t needed_count)
 {
     for (const struct idle_line *idle = result->idle_lines;
@@ -299,7 +314,10 @@ void interpreter_list_ineffective(struct interpreter *run)
     run->backend->observe(run->backend->state, &view);
     kind_watch_update(&run->kinds, &view);
 
-    for (size_t i = 0; i < run->plan->count; i++) note_doubt(run, &run->plan->steps[i], &view);
+    for (size_t i = 0; i < run->plan->count; i++) {
+        note_doubt(run, &run->plan->steps[i], &view);
+        note_hidden_kind(run, &run->plan->steps[i], &view);
+    }
     size_t needed_count = list_idle_lines(run, &view, true);
     list_idle_lines(run, &view, false);
 

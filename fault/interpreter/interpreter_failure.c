@@ -167,8 +167,8 @@ static bool may_elect_slowly(const struct interpreter *run, const struct diagnos
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
 
-    bool is_known =
-        program_has(view.coverage.program, OBEYS_SETTINGS) || view.coverage.election_ms != 0;
+    bool is_known = program_has(view.coverage.program, OBEYS_SETTINGS) ||
+                    coverage_election_ms(&view.coverage) != 0;
     bool has_terms = coverage_has(view.coverage, STATE_BIT(TERM));
     if (is_known || !has_terms || program_has(view.coverage.program, MEETS_COURSE_LIMITS))
         return false;

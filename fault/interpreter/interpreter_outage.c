@@ -39,7 +39,7 @@ void interpreter_count_served(struct interpreter *run)
  * expire. */
 static uint64_t limit_ns(const struct interpreter *run, const struct expect_view *view)
 {
-    uint64_t election_ms = view->coverage.election_ms;
+    uint64_t election_ms = coverage_election_ms(&view->coverage);
     if (program_has(view->coverage.program, OBEYS_SETTINGS))
         election_ms = run->plan->settings.election_max_ns / NS_PER_MS;
 

@@ -456,6 +456,7 @@ static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits,
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
     free(text);
 
+    plan.settings.restated = 0; /* no user has asked for them */
     plan_scale(&plan, USUAL_ELECTION_MS, traits->election_ms);
     text = plan_print(&plan);
     CHECK_ALLOCATED(text);

@@ -42,30 +42,38 @@ void setting_parse(struct line_parser *line, enum setting setting, struct settin
         break;
     case SETTING_COUNT: break;
     }
+
+    unsigned bit = 1u << setting;
+    settings->restated = (uint8_t)((settings->restated | bit) & ~preset_differences(settings));
+}
+
+void setting_print(struct out *out, enum setting setting, const struct settings *settings)
+{
+    const struct features *features = &settings->features;
+    out_add(out, "%s ", setting_rows[setting].word);
+
+    switch (setting) {
+    case SETTING_VOTERS: out_add(out, "%u", settings->voters); break;
+    case SETTING_PRE_VOTE: out_add(out, "%s", switch_words[features->pre_vote]); break;
+    case SETTING_CHECK_QUORUM: out_add(out, "%s", switch_words[features->check_quorum]); break;
+    case SETTING_READS: out_add(out, "%s", read_mode_names[features->reads]); break;
+    case SETTING_ELECTION:
+        out_time(out, settings->election_min_ns);
+        out_add(out, "..");
+        out_time(out, settings->election_max_ns);
+        break;
+    case SETTING_HEARTBEAT: out_time(out, settings->heartbeat_ns); break;
+    case SETTING_COUNT: break;
+    }
 }
 
 void settings_print_overrides(struct out *out, const struct settings *settings)
 {
-    const struct settings preset = preset_settings(settings->preset);
-    const struct features *features = &settings->features;
-    if (settings->voters != 0) out_add(out, " voters %u", settings->voters);
+    unsigned named = preset_differences(settings) | settings->restated;
+    for (enum setting setting = 0; setting < SETTING_COUNT; setting++) {
+        if (!(named >> setting & 1)) continue;
 
-    if (features->pre_vote != preset.features.pre_vote)
-        out_add(out, " pre-vote %s", switch_words[features->pre_vote]);
-    if (features->check_quorum != preset.features.check_quorum)
-        out_add(out, " check-quorum %s", switch_words[features->check_quorum]);
-    if (features->reads != preset.features.reads)
-        out_add(out, " reads %s", read_mode_names[features->reads]);
-
-    if (settings->election_min_ns != preset.election_min_ns ||
-        settings->election_max_ns != preset.election_max_ns) {
-        out_add(out, " election ");
-        out_time(out, settings->election_min_ns);
-        out_add(out, "..");
-        out_time(out, settings->election_max_ns);
-    }
-    if (settings->heartbeat_ns != preset.heartbeat_ns) {
-        out_add(out, " heartbeat ");
-        out_time(out, settings->heartbeat_ns);
+        out_add(out, " ");
+        setting_print(out, setting, settings);
     }
 }

@@ -167,6 +167,17 @@ bool kind_watch_explain(const struct kind_watch *watch, const struct step *step,
     return false;
 }
 
+bool kind_watch_is_hidden(const struct kind_watch *watch, const struct step *step,
+                          const struct expect_view *view)
+{
+    const struct watched_line *line = find_line(watch, step);
+    for (uint32_t i = 0; line != NULL && i < KINDS_MAX; i++) {
+        rpc_set wanted = line->unmatched.at[i].kinds.rpcs;
+        if (wanted != 0 && (wanted & ~tallies_hidden_kinds(view)) == 0) return true;
+    }
+    return false;
+}
+
 void kind_watch_free(struct kind_watch *watch)
 {
     free(watch->lines);

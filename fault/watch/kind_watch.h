@@ -29,6 +29,9 @@ void kind_watch_add(struct kind_watch *watch, const struct step *step,
 /* If a fault of the step has never met a message, say so in `out`, and return true. */
 bool kind_watch_explain(const struct kind_watch *watch, const struct step *step,
                         const struct expect_view *view, struct out *out);
+/* Return true if such a fault names a kind that the nodes' messages conceal. */
+bool kind_watch_is_hidden(const struct kind_watch *watch, const struct step *step,
+                          const struct expect_view *view);
 void kind_watch_free(struct kind_watch *watch);
 
 #endif

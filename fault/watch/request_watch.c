@@ -3,12 +3,14 @@
 
 #include "base/raft/time_scale.h"
 #include "fault/change_order.h"
+#include "fault/expect/tallies.h"
 
 #include <stdlib.h>
 
 /* These times are for the usual election timeout. */
 #define REACTION_NS (200 * NS_PER_MS) /* a correct peer may need this long to act on a request */
 #define HEALTHY_TRANSFER_NS NS_PER_S
+#define TIMER_NS (500 * NS_PER_MS)
 #define SNAPSHOT_NS (2 * NS_PER_S)
 
 enum effect_kind {
@@ -16,6 +18,8 @@ enum effect_kind {
     EFFECT_SNAPSHOT,
     EFFECT_CHANGE,
     EFFECT_DISK_ERROR,
+    EFFECT_ELECTION,
+    EFFECT_HEARTBEAT,
     EFFECT_NONE
 };
 
@@ -34,6 +38,7 @@ struct watched_request {
     uint64_t due_ns, expiry_ns; /* (RW1) and (RW2); the second can be TIME_NEVER */
     bool is_overdue, is_claimed, is_healthy, is_faultless;
     uint64_t tallies[TALLY_COUNT]; /* of its peers, before it */
+    uint64_t messages;             /* see count_timer_messages() */
 };
 
 static bool has_grown(const struct request_watch *watch, const struct watched_request *request,
@@ -224,6 +229,70 @@ static enum request_outcome look_for_disk_error(const struct request_watch *watc
     return view->counts.missed > 0 ? REQUEST_INVISIBLE : REQUEST_OPEN;
 }
 
+/* ---- the timers of users' nodes ---- */
+
+/* Return how many messages the peers have sent that an expired timer could have caused. */
+static uint64_t count_timer_messages(const struct watched_request *request,
+                                     const struct expect_view *view)
+{
+    static const struct tallies start;
+    static const struct kinds_list pre_votes = {
+        1, { { .rpcs = RPC_BIT(RPC_PRE_VOTE, PART_REQUEST) } }
+    };
+    const struct kinds_list *kinds = request->kind == EFFECT_ELECTION ? &pre_votes : NULL;
+    return tallies_count_messages(&start, view, kinds, request->peers, peers_up_to(view->slots));
+}
+
+/* A peer without a vote need not stand, and a leader has no reason to. */
+static bool can_stand(const struct sent_command *sent)
+{
+    const struct expect_view *view = sent->before;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id];
+        bool is_voter = peer_in(configuration_voters(&peer->configuration), id);
+        if (peer_in(sent->peers, id) && is_voter && peer->role != LEADER) return true;
+    }
+    return false;
+}
+
+static enum request_outcome look_for_election(const struct request_watch *watch,
+                                              const struct watched_request *request,
+                                              const struct expect_view *view)
+{
+    bool has_stood = has_grown(watch, request, (enum tally)AWAITED_BECAME_PRE_CANDIDATE) ||
+                     has_grown(watch, request, (enum tally)AWAITED_BECAME_CANDIDATE) ||
+                     has_grown(watch, request, (enum tally)AWAITED_BECAME_LEADER) ||
+                     count_timer_messages(request, view) > request->messages;
+    if (has_stood) return REQUEST_SEEN;
+
+    /* the reports do not show when a pre-candidate starts over */
+    for (uint32_t id = 1; id <= view->slots && !view->coverage.steering.states_kinds; id++)
+        if (peer_in(request->peers, id) && view->peer[id].role == PRE_CANDIDATE)
+            return REQUEST_SEEN;
+
+    bool is_disturbed = (request->peers & view->dead) != 0 || view->counts.missed > 0;
+    return is_disturbed ? REQUEST_DISTURBED : REQUEST_OPEN;
+}
+
+static bool has_followers(const struct sent_command *sent)
+{
+    const struct expect_view *view = sent->before;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        peer_set others = configuration_members(&view->peer[id].configuration) & ~peer_bit(id);
+        if (peer_in(sent->peers, id) && view->peer[id].role == LEADER && others != 0) return true;
+    }
+    return false;
+}
+
+static enum request_outcome look_for_heartbeat(const struct request_watch *watch,
+                                               const struct watched_request *request,
+                                               const struct expect_view *view)
+{
+    UNUSED(watch);
+    if (count_timer_messages(request, view) > request->messages) return REQUEST_SEEN;
+    return (request->peers & view->dead) != 0 ? REQUEST_DISTURBED : REQUEST_OPEN;
+}
+
 /* ---- all kinds ---- */
 
 static const struct effect {
@@ -246,11 +315,22 @@ static const struct effect {
                         .lack = "no peer has reported such members" },
     [EFFECT_DISK_ERROR] = { "disk-errors", 0, false, look_for_disk_error,
                             .lack = "no write has failed" },
+    [EFFECT_ELECTION] = { "candidacies", READS_ROLES, true, look_for_election, can_stand, TIMER_NS,
+                          "the node has not stood for election" },
+    [EFFECT_HEARTBEAT] = { "heartbeats", READS_ROLES, true, look_for_heartbeat, has_followers,
+                           TIMER_NS, "the node has sent no message" },
 };
+
+static bool is_about_timer(enum effect_kind kind)
+{
+    return kind == EFFECT_ELECTION || kind == EFFECT_HEARTBEAT;
+}
 
 static enum effect_kind effect_of(const struct command *command)
 {
     switch (command->verb) {
+    case VERB_TIMEOUT_NOW: return EFFECT_ELECTION;
+    case VERB_HEARTBEAT: return EFFECT_HEARTBEAT;
     case VERB_TRANSFER: return EFFECT_TRANSFER;
     case VERB_SNAPSHOT: return EFFECT_SNAPSHOT;
     case VERB_FAIL_DISK: return command_is_fault(command) ? EFFECT_DISK_ERROR : EFFECT_NONE;
@@ -342,6 +422,7 @@ static void open_request(struct request_watch *watch, const struct sent_command 
         request->witnesses = view->live | view->starting;
         for (enum tally tally = 0; tally < TALLY_COUNT; tally++)
             request->tallies[tally] = event_tally_sum(&watch->events->tally, tally, sent->peers);
+        if (is_about_timer(request->kind)) request->messages = count_timer_messages(request, view);
         request->due_ns = sent->now_ns + time_scale_wait(REACTION_NS, view->coverage.election_ms);
         request->is_overdue = false;
         request->is_healthy = request->kind == EFFECT_TRANSFER && is_healthy(watch, sent);
@@ -354,8 +435,11 @@ void request_watch_add(struct request_watch *watch, const struct sent_command *s
 {
     for (size_t i = 0; i < watch->count; i++) disturb(&watch->requests[i], sent);
 
-    if (effect_of(sent->step->command) != EFFECT_NONE && sent->peers != 0)
-        open_request(watch, sent);
+    /* Ringside's own Raft always obeys these verbs */
+    enum effect_kind kind = effect_of(sent->step->command);
+    bool is_certain =
+        is_about_timer(kind) && !program_has(sent->before->coverage.program, RUNS_PROGRAM);
+    if (kind != EFFECT_NONE && !is_certain && sent->peers != 0) open_request(watch, sent);
     watch->command_ns = sent->now_ns;
 }
 
@@ -427,6 +511,7 @@ static void add_to_result(const struct watched_request *request, struct run_resu
 {
     const char *name = effects[request->kind].name;
     const uint64_t *outcomes = request->outcomes;
+    if (is_about_timer(request->kind)) return; /* a node may refuse, so only the line is judged */
 
     bool is_fault = request->kind == EFFECT_DISK_ERROR;
     struct attempts attempts = { .is_request = !is_fault,

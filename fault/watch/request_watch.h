@@ -1,5 +1,6 @@
 /* fault/watch/request_watch.h - follows each request of a plan until it is known what became of it:
- * a transfer, a snapshot, a change of the members, or an error for the next write to a disk.
+ * a transfer, a snapshot, a change of the members, an error for the next write to a disk, or the
+ * expiry of a node's timer.
  *
  * Sending a request always succeeds, and a node can answer that it is done without doing anything.
  * If a node ignored `snapshot`, a plan that is meant to test a restart from a snapshot would pass

@@ -27,6 +27,7 @@ struct bridge_config {
     struct node_paths paths;
     const struct node_files *files;
     uint64_t seed;
+    uint64_t log_limit;        /* in bytes, or 0 */
     enum program_kind program; /* with RUNS_PROGRAM */
     bool offers_clock;         /* see struct session_config */
 };

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "host/node/plain_json.h"
 #include "host/node/rpc_fields.h"
+#include "host/node/settings_json.h"
 #include "host/shared/node_text.h"
 
 #include <errno.h>
@@ -140,6 +141,10 @@ char *protocol_init(const struct protocol_init *init)
     if (init->trial.start != 0) json_object_set_new(ringside, "trial", trial_json(&init->trial));
     add_buggify(ringside, init->buggify);
 
+    const struct settings *settings = init->settings;
+    if (settings != NULL && (init->log_limit != 0 || steering_is_wanted(settings)))
+        json_object_set_new(ringside, "settings", settings_to_json(settings, init->log_limit));
+
     json_t *body = json_pack("{s:s, s:i, s:s, s:o, s:o}", "type", "init", "msg_id", 1, "node_id",
                              name, "node_ids", ids, "ringside", ringside);
     return message_to("c0", init->self, body, PROTOCOL_REAL_TIME);
@@ -267,6 +272,16 @@ char *protocol_snapshot(uint32_t self, uint64_t now_ms)
     return own_line(self, "\"type\":\"snapshot\"", now_ms);
 }
 
+char *protocol_campaign(uint32_t self, uint64_t now_ms)
+{
+    return own_line(self, "\"type\":\"campaign\"", now_ms);
+}
+
+char *protocol_send_heartbeats(uint32_t self, uint64_t now_ms)
+{
+    return own_line(self, "\"type\":\"send_heartbeats\"", now_ms);
+}
+
 char *protocol_slow(uint32_t self, uint32_t kinds, uint64_t now_ms)
 {
     json_t *words = json_array();
@@ -312,6 +327,9 @@ static enum node_problem decode_forward(const char *text, size_t length, json_t 
 {
     json_t *source = json_object_get(message->line, "src");
     message->term = rpc_fields_term(body);
+    if (!rpc_fields_stated_kind(body, &message->stated_kind))
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE,
+                                "'ringside_kind' must be a kind such as AppendEntries-refused");
 
     if (is_forwardable(text, length, message->line)) {
         message->text = xstrndup(text, length);
@@ -343,7 +361,7 @@ struct packet protocol_packet(uint32_t self, const struct protocol_message *mess
                    .to = (uint8_t)message->to,
                    .term = message->term,
                    .body_bytes = (uint32_t)message->length,
-                   .node = rpc_fields_read(body) },
+                   .node = rpc_fields_read(body, message->stated_kind) },
         .body = (const uint8_t *)message->text,
     };
 }
@@ -558,6 +576,20 @@ static enum node_problem decode_declaration(const struct declaration *rows, cons
     return PROBLEM_NONE;
 }
 
+/* A feature that the settings switch off is no longer declared, so its rules are not checked. */
+static enum node_problem decode_settings(json_t *settings, struct node_traits *traits)
+{
+    struct features *features = &traits->steering.features;
+    features->pre_vote = (traits->members & STATE_BIT(PRE_VOTE)) != 0;
+    features->check_quorum = traits->checks_quorum;
+    if (settings == NULL) return PROBLEM_NONE;
+    if (settings_from_json(settings, &traits->steering) != ERR_OK) return PROBLEM_NOT_A_MESSAGE;
+
+    if (!features->pre_vote) traits->members &= ~STATE_BIT(PRE_VOTE);
+    traits->checks_quorum &= features->check_quorum;
+    return PROBLEM_NONE;
+}
+
 #define STATE_MEMBER(name) state_member_names[STATE_##name], .member = STATE_BIT(name)
 
 static enum node_problem decode_init_ok(json_t *body, struct protocol_message *message)
@@ -572,6 +604,9 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         { "elections_only", .flag = &traits->only_elects },
         { "permanent_removal", .flag = &traits->removes_for_good },
         { "check_quorum", .flag = &traits->checks_quorum },
+        { "campaign", .flag = &traits->steering.takes_campaign },
+        { "send_heartbeats", .flag = &traits->steering.takes_heartbeats },
+        { "states_kinds", .flag = &traits->steering.states_kinds },
         { "buggify", .flag = &message->declares_buggify },
         { "half_elects", .flag = &message->has_unsafe_quorums },
         { "min_nodes", .count = &traits->peers_min, .low = 1, .high = PEER_MAX },
@@ -605,11 +640,13 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
 
     const char *name;
     json_object_foreach (ringside, name, value) {
+        if (strcmp(name, "settings") == 0) continue;
+
         message->has_declarations |= strcmp(name, "clock") != 0 && strcmp(name, "reset") != 0;
         enum node_problem problem = decode_declaration(rows, name, value, message);
         if (problem != PROBLEM_NONE) return problem;
     }
-    return PROBLEM_NONE;
+    return decode_settings(json_object_get(ringside, "settings"), traits);
 }
 
 static enum failure_subject decode_subject(const char *word)

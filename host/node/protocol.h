@@ -41,6 +41,8 @@ struct protocol_init {
     uint64_t seed;
     struct trial_share trial;
     const struct buggify_run *buggify; /* can be NULL */
+    const struct settings *settings;   /* can be NULL */
+    uint64_t log_limit;                /* in bytes, or 0 */
 };
 char *protocol_init(const struct protocol_init *init);
 /* Return a client's command as a request to node `self`. `client` is the client's endpoint, and
@@ -61,6 +63,9 @@ char *protocol_tick(uint32_t self, uint64_t now_ms);
 char *protocol_add_calm(char *line);
 /* Return a request to take a snapshot. */
 char *protocol_snapshot(uint32_t self, uint64_t now_ms);
+/* Return the requests that let a node's election timer or its heartbeat timer expire. */
+char *protocol_campaign(uint32_t self, uint64_t now_ms);
+char *protocol_send_heartbeats(uint32_t self, uint64_t now_ms);
 /* Return the message that lists the slow kinds of work. `kinds` has a bit for each. */
 char *protocol_slow(uint32_t self, uint32_t kinds, uint64_t now_ms);
 /* Return the message that ends deferred work. */
@@ -116,6 +121,7 @@ struct protocol_message {
     size_t length;
     const char *type;
     uint64_t term;
+    rpc_set stated_kind; /* for FORWARD: see rpc_fields_stated_kind() */
     /* for REPLY: the client's endpoint, the number of its request, and the result */
     uint32_t client;
     uint64_t request;

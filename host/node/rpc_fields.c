@@ -84,7 +84,7 @@ static bool may_hold_term(const json_t *value, json_int_t newest)
 /* Return true if a member whose meaning is unknown could hold the term of an entry. */
 static bool may_name_entry_term(json_t *body)
 {
-    static const char known[] = "@(type|term|msgid|inreplyto|*index)";
+    static const char known[] = "@(type|term|msgid|inreplyto|ringsidekind|*index)";
     json_int_t term = (json_int_t)rpc_fields_term(body);
     char letters[NAME_SIZE];
     for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at))
@@ -153,7 +153,24 @@ static uint8_t find_kind_by_name(json_t *body, const char *type, const struct no
     return RPC_KIND(named, find_part(body, type, rpc->is_reply));
 }
 
-struct node_rpc rpc_fields_read(json_t *body)
+bool rpc_fields_stated_kind(json_t *body, rpc_set *stated)
+{
+    const json_t *word = json_object_get(body, "ringside_kind");
+    *stated = 0;
+    if (word == NULL || json_is_null(word)) return true;
+    if (!json_is_string(word)) return false;
+
+    *stated = rpc_set_find(json_string_value(word), json_string_length(word));
+    return *stated != 0;
+}
+
+/* A word with "-reply" names all replies, of which the last one has no result. */
+static uint8_t last_kind_of(rpc_set kinds)
+{
+    return (uint8_t)(31 - __builtin_clz(kinds));
+}
+
+struct node_rpc rpc_fields_read(json_t *body, rpc_set stated)
 {
     const char *type = json_string_value(json_object_get(body, "type"));
     char letters[NAME_SIZE];
@@ -169,7 +186,8 @@ struct node_rpc rpc_fields_read(json_t *body)
     memcpy(rpc.type, type, strnlen(type, sizeof(rpc.type) - 1));
 
     rpc.kind = (uint8_t)kind;
-    rpc.rpc_kind = kind == MESSAGE_NODE ? find_kind_by_name(body, letters, &rpc)
-                                        : rpc_kind_of(kind, rpc.granted);
+    if (stated != 0) rpc.rpc_kind = last_kind_of(stated);
+    else if (kind == MESSAGE_NODE) rpc.rpc_kind = find_kind_by_name(body, letters, &rpc);
+    else rpc.rpc_kind = rpc_kind_of(kind, rpc.granted);
     return rpc;
 }

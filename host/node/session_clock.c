@@ -3,7 +3,6 @@
 
 #include "base/raft/time_scale.h"
 #include "host/shared/clock_jumps.h"
-#include "host/shared/node_warnings.h"
 
 bool session_has_virtual_time(const struct session *session)
 {
@@ -17,67 +16,110 @@ uint64_t session_clock_ms(const struct session *session)
     return session->now_ns / NS_PER_MS - session->lag_ms + lead_ms;
 }
 
-static bool is_leader(const struct session *session)
+uint64_t session_longest_timer_ms(const struct session *session)
 {
-    return session->reported.reporter.now.role == LEADER;
+    const struct steering *steering = &session->traits.steering;
+    return MAX_OF(steering->election_max_ms, steering->heartbeat_ms);
+}
+
+static enum role role_of(const struct session *session)
+{
+    return session->reported.reporter.now.role;
+}
+
+static bool has_leases(const struct session *session)
+{
+    return session->traits.steering.features.reads == READS_LEASE;
 }
 
 void session_catch_up_with_jumps(const struct session *session)
 {
-    clock_jumps_catch_up(session->config.files->jumps, session_self(session), is_leader(session));
+    /* the jump would make a leader's stopped timers expire, which only a lease is worth */
+    bool is_stopped = session->traits.steering.election_min_ms * NS_PER_MS >= STOPPED_TIMER_NS;
+    bool must_jump = role_of(session) == LEADER && (!is_stopped || has_leases(session));
+    clock_jumps_catch_up(session->config.files->jumps, session_self(session), must_jump);
 }
 
-void session_begin_timeout(struct session *session)
+/* Return NULL if only the clock can make the timer expire. */
+static char *encode_expiry(const struct session *session, enum timer_kind kind)
 {
-    if (!session->is_ready || !session_has_virtual_time(session) || is_leader(session)) return;
+    const struct steering *steering = &session->traits.steering;
+    uint64_t now_ms = session_protocol_time(session);
+    if (kind == TIMER_HEARTBEAT)
+        return steering->takes_heartbeats ? protocol_send_heartbeats(session_self(session), now_ms)
+                                          : NULL;
 
-    session->timeout.is_pending = true;
-    session->timeout.term = session->reported.reporter.now.term;
-    session->timeout.jumped_ms = 0;
-    reporter_trace_timeout(&session->reported.reporter);
+    if (!steering_uses_campaign(steering)) return NULL;
+    return protocol_campaign(session_self(session), now_ms);
 }
 
-/* A node with pre-vote keeps its term when it times out, so only its requests show that. */
+char *session_force_timer(struct session *session, enum timer_kind kind)
+{
+    bool has_timer = (role_of(session) == LEADER) == (kind == TIMER_HEARTBEAT);
+    if (!session->is_ready || !has_timer) return NULL;
+
+    char *request = encode_expiry(session, kind);
+    if (request == NULL && !session_has_virtual_time(session)) return NULL;
+
+    if (kind == TIMER_ELECTION) reporter_trace_timeout(&session->reported.reporter);
+    if (request == NULL)
+        session->timer = (struct forced_timer){ .kind = kind,
+                                                .role = role_of(session),
+                                                .term = session->reported.reporter.now.term };
+    return request;
+}
+
+static bool shows_expiry(const struct session *session, uint8_t rpc_kind)
+{
+    bool may_be_anything = rpc_kind == RPC_UNRECOGNIZED && !session->traits.steering.states_kinds;
+    if (session->timer.kind == TIMER_HEARTBEAT)
+        return may_be_anything || rpc_kind == RPC_KIND(RPC_APPEND_ENTRIES, PART_REQUEST) ||
+               rpc_kind == RPC_KIND(RPC_INSTALL_SNAPSHOT, PART_REQUEST);
+
+    /* a pre-candidate that starts over keeps its term and its role, so only its requests show it */
+    bool may_ask = may_be_anything || rpc_kind == RPC_KIND(RPC_REQUEST_VOTE, PART_REQUEST);
+    return rpc_kind == RPC_KIND(RPC_PRE_VOTE, PART_REQUEST) ||
+           (may_ask && role_of(session) == PRE_CANDIDATE);
+}
+
 void session_note_sent(struct session *session, const struct frame *sent)
 {
-    bool is_pre_candidate = session->reported.reporter.now.role == PRE_CANDIDATE;
-    bool asks = sent->node.rpc_kind == RPC_KIND(RPC_PRE_VOTE, PART_REQUEST) ||
-                (sent->node.rpc_kind == RPC_UNRECOGNIZED && is_pre_candidate);
-    if (asks && session->timeout.jumped_ms > 0) session->timeout.is_pending = false;
+    struct forced_timer *timer = &session->timer;
+    if (timer->kind != TIMER_NONE && timer->jumped_ms > 0 &&
+        shows_expiry(session, sent->node.rpc_kind))
+        timer->kind = TIMER_NONE;
 }
 
-static void give_up_timeout(struct session *session)
+/* Return true if the reports show that the timer has expired, or that it no longer runs. */
+static bool has_moved_on(const struct session *session)
 {
-    session->timeout.is_pending = false;
-
-    struct peer_status status = reported_state_status(&session->reported);
-    if (!peer_in(configuration_voters(&status.configuration), session_self(session))) return;
-
-    node_warnings_add(session->config.files->warnings, CAVEAT_PROGRAM_WARNING,
-                      "`timeout` has advanced the clock of peer %u by %llu ms, but the node has "
-                      "not stood for election",
-                      session_self(session), U(session->timeout.jumped_ms));
+    const struct forced_timer *timer = &session->timer;
+    enum role role = role_of(session);
+    if (session->reported.reporter.now.term != timer->term) return true;
+    if (timer->kind == TIMER_HEARTBEAT) return role != LEADER;
+    return role != timer->role && role != FOLLOWER;
 }
 
-/* Ringside cannot tell which of its timers is for that, so it goes from one to the next. */
+/* Ringside cannot tell which of a node's timers is the wanted one, so it tries each in turn. */
 bool session_pursue_timer(struct session *session)
 {
     enum { TIMEOUTS_MAX = 10 }; /* many nodes have a longer timeout than they declare */
-    bool has_stood = session->reported.reporter.now.term != session->timeout.term;
-    if (has_stood || is_leader(session)) session->timeout.is_pending = false;
-    if (!session->timeout.is_pending) return false;
+    struct forced_timer *timer = &session->timer;
+    if (timer->kind != TIMER_NONE && has_moved_on(session)) timer->kind = TIMER_NONE;
+    if (timer->kind == TIMER_NONE) return false;
 
     uint64_t now_ms = session_clock_ms(session);
     bool is_busy = session->wake_ms <= now_ms || session->loopback.lines != NULL;
     if (is_busy) return true;
 
-    uint64_t limit_ms = TIMEOUTS_MAX * MAX_OF(session->traits.election_ms, USUAL_ELECTION_MS);
-    if (session->wake_ms == TIME_NEVER || session->timeout.jumped_ms >= limit_ms) {
-        give_up_timeout(session);
+    uint64_t declared_ms = MAX_OF(session->traits.election_ms, USUAL_ELECTION_MS);
+    uint64_t limit_ms = TIMEOUTS_MAX * declared_ms + 2 * session_longest_timer_ms(session);
+    if (session->wake_ms == TIME_NEVER || timer->jumped_ms >= limit_ms) {
+        timer->kind = TIMER_NONE;
         return false;
     }
 
-    session->timeout.jumped_ms += session->wake_ms - now_ms;
+    timer->jumped_ms += session->wake_ms - now_ms;
     clock_jumps_add(session->config.files->jumps, session_self(session), session->wake_ms - now_ms);
     return true;
 }

@@ -8,12 +8,6 @@
 
 static const uint64_t SEED_MASK = (1ull << 53) - 1; /* JSON numbers are exact up to this limit */
 
-static uint64_t protocol_time(const struct session *session)
-{
-    if (!session_has_virtual_time(session)) return PROTOCOL_REAL_TIME;
-    return session_clock_ms(session);
-}
-
 static char *encode_init(const struct session *session)
 {
     const struct session_config *config = &session->config;
@@ -23,9 +17,11 @@ static char *encode_init(const struct session *session)
                                                   .directory = config->disk.directory,
                                                   .is_restart = config->peer.is_restart,
                                                   .is_debugged = config->child.allows_debugger,
-                                                  .now_ms = protocol_time(session),
+                                                  .now_ms = session_protocol_time(session),
                                                   .trial = session->trial,
                                                   .buggify = config->buggify,
+                                                  .settings = config->peer.settings,
+                                                  .log_limit = config->peer.log_limit,
                                                   .seed = config->disk.seed & SEED_MASK });
 }
 
@@ -33,7 +29,7 @@ static char *encode_init(const struct session *session)
 static char *encode_request(const struct session *session, const struct packet *packet)
 {
     const struct frame *frame = &packet->frame;
-    uint64_t now_ms = protocol_time(session);
+    uint64_t now_ms = session_protocol_time(session);
     struct kv_command command;
 
     switch ((enum message_kind)frame->kind) {
@@ -97,12 +93,13 @@ static char *accept_packet(struct session *session, const struct packet *packet)
 {
     const struct frame *frame = &packet->frame;
     session_catch_up_with_jumps(session);
-    if (frame->kind == MESSAGE_TIMEOUT_NOW) session_begin_timeout(session);
+    if (frame->kind == MESSAGE_TIMEOUT_NOW) return session_force_timer(session, TIMER_ELECTION);
+    if (frame->kind == MESSAGE_HEARTBEAT_NOW) return session_force_timer(session, TIMER_HEARTBEAT);
 
     if (frame->kind == MESSAGE_NODE && session->is_ready) {
         session->sender = frame->from;
         return protocol_forward((const char *)packet->body, frame->body_bytes,
-                                protocol_time(session));
+                                session_protocol_time(session));
     }
     if (frame->kind == MESSAGE_NODE || message_is_raft(frame->kind)) return NULL;
 
@@ -124,11 +121,11 @@ static char *next_disk_input(struct session *session)
     struct node_work work;
     if (deferred_work_announce(&session->deferred, session->traits.members))
         return protocol_slow(session_self(session), session->deferred.announced,
-                             protocol_time(session));
+                             session_protocol_time(session));
 
     session->is_finishing = deferred_work_finish(&session->deferred, session->now_ns, &work);
     if (!session->is_finishing) return NULL;
-    return protocol_finish(session_self(session), work, protocol_time(session));
+    return protocol_finish(session_self(session), work, session_protocol_time(session));
 }
 
 /* Set `*is_own` if the node has sent the line to itself. */
@@ -155,14 +152,14 @@ static char *choose_input(struct session *session, bool *is_own)
 
     if (session->wake_ms <= session_clock_ms(session)) {
         session->ticks++;
-        return protocol_tick(session_self(session), protocol_time(session));
+        return protocol_tick(session_self(session), session_protocol_time(session));
     }
 
     char *own = loopback_receive(&session->loopback);
     if (own == NULL) return NULL;
 
     *is_own = true;
-    line = protocol_forward(own, strlen(own), protocol_time(session));
+    line = protocol_forward(own, strlen(own), session_protocol_time(session));
     free(own);
     return line;
 }
@@ -203,7 +200,8 @@ char *session_next_input(struct session *session)
 
 uint64_t session_input_due_ns(const struct session *session)
 {
-    if (session->loopback.lines != NULL || session->timeout.is_pending) return session->now_ns;
+    if (session->loopback.lines != NULL || session->timer.kind != TIMER_NONE)
+        return session->now_ns;
 
     uint64_t work_ns = deferred_work_due_ns(&session->deferred);
     if (session->wake_ms == TIME_NEVER) return work_ns;

@@ -21,6 +21,13 @@ static inline bool session_is_lab(const struct session *session)
     return session->traits.has_trials;
 }
 
+/* Return the `now_ms` of the functions in host/node/protocol.h. */
+static inline uint64_t session_protocol_time(const struct session *session)
+{
+    if (!session_has_virtual_time(session)) return PROTOCOL_REAL_TIME;
+    return session_clock_ms(session);
+}
+
 /* ---- session.c ---- */
 
 /* End the session with a failure that no fault excuses. `text` continues the words "the node". */
@@ -39,7 +46,8 @@ void session_reach_crash_point(struct session *session, enum crash_point point);
 /* Call this before each input, but after it has arrived: a read that follows the election of
  * another leader must find the lease expired (CJ2). */
 void session_catch_up_with_jumps(const struct session *session);
-void session_begin_timeout(struct session *session);
+/* Let a timer expire. Return the line that asks the node to do so, if it takes such requests. */
+char *session_force_timer(struct session *session, enum timer_kind kind);
 /* Advance the clock to the node's next timer, and return true, until the wanted one has expired. */
 bool session_pursue_timer(struct session *session);
 /* Call this for each message to another node, because it can show that a timer has expired. */

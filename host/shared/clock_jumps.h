@@ -1,6 +1,6 @@
-/* host/shared/clock_jumps.h - how far `timeout` has moved the clocks of a cluster's nodes ahead.
+/* host/shared/clock_jumps.h - how far a plan has moved the clocks of a cluster's nodes ahead.
  *
- * A user's node has no message that starts an election, so `timeout` advances its clock instead.
+ * If a user's node takes no request to start an election, `timeout` advances its clock instead.
  * That also ends the node's promise not to vote, on which a leader's lease may rely [T §6.4.1]. So
  * a leader's clock jumps just as far, and its lease ends no later than that promise.
  *

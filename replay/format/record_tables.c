@@ -151,6 +151,7 @@ static const struct record_field header_fields[] = {
     FIELD(violation.stall_details, 2024, 1024),
     FIELD(violation.drawing, 3048, 1024),
     FIELD(is_log_rebuilt, 4072, 1),
+    FIELD(settings.restated, 4073, 1),
 };
 #undef STRUCT
 
@@ -266,6 +267,16 @@ static const struct record_field peer_fields[] = {
     FIELD(requests.asked, 2984, 8),
     FIELD(probing, 2992, 8),
     FIELD(inbox_bytes, 3000, 8),
+    FIELD(page.node_traits.steering.features.reads, 3008, 4),
+    FIELD(page.node_traits.steering.election_min_ms, 3012, 4),
+    FIELD(page.node_traits.steering.election_max_ms, 3016, 4),
+    FIELD(page.node_traits.steering.heartbeat_ms, 3020, 4),
+    FIELD(page.node_traits.steering.features.pre_vote, 3024, 1),
+    FIELD(page.node_traits.steering.features.check_quorum, 3025, 1),
+    FIELD(page.node_traits.steering.has_noop, 3026, 1),
+    FIELD(page.node_traits.steering.takes_campaign, 3027, 1),
+    FIELD(page.node_traits.steering.takes_heartbeats, 3028, 1),
+    FIELD(page.node_traits.steering.states_kinds, 3029, 1),
 };
 #undef STRUCT
 

@@ -55,6 +55,7 @@ struct cluster_facts state_facts(const struct cluster_state *state)
         if (election_ms <= ELECTION_MS_MAX)
             facts.coverage.election_ms = MAX_OF(facts.coverage.election_ms, election_ms);
 
+        steering_merge(&facts.coverage.steering, &state->peer[id].page.node_traits.steering);
         facts.peer[id] = state_peer_facts(state, id);
     }
     return facts;

@@ -20,7 +20,7 @@ static const struct row {
       "only the node knows when it installs a snapshot" },
     { "pause 1", NULL, NULL },
     { "timeout 1", "`pause leader` causes an election", "report `term` and `role`" },
-    { "heartbeat 1", "their own heartbeat timers", "their own heartbeat timers" },
+    { "heartbeat 1", "do not declare `send_heartbeats`", "report `term` and `role`" },
     { "drop 100% of RequestVote+ping on 1 > 2", NULL, NULL },
     { "drop 100% of RequestVote on clients", "omit `clients`", "omit `clients`" },
     { "snapshot 1", "`snapshots`", "`snapshots`" },

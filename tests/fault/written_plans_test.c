@@ -196,7 +196,7 @@ static const struct row node_rows[] = {
       NAMED "kill old\ntimeout a b\nexpect role = candidate on a b within 10ms\n"
             "expect role = candidate on a b for 200ms\n",
       EXIT_OK, .node = TEMPLATE },
-    { "a node ignores its timer", NAMED "timeout a\nwait 10ms\n", EXIT_UNMET,
+    { "a node ignores its timer", NAMED "timeout a\nwait 1s\n", EXIT_UNMET,
       "has not stood for election", FLAWED "keeps-first-leader" },
 
 #define DEPOSED                                                                                    \

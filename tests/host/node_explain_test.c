@@ -42,7 +42,7 @@ static struct frame frame_with(const char *members)
     json_t *body = json_loads(text, 0, NULL);
     assert_non_null(body);
 
-    struct frame frame = { .kind = MESSAGE_NODE, .term = 7, .node = rpc_fields_read(body) };
+    struct frame frame = { .kind = MESSAGE_NODE, .term = 7, .node = rpc_fields_read(body, 0) };
     json_decref(body);
     return frame;
 }

@@ -459,7 +459,7 @@ static const struct refusal {
     { "in a server is `before-write`", SERVER, "cluster 1\nkill 1 during-snapshot\n" },
     { "only `rate 0` and `rate 1` affect", SERVER, "cluster 1\nrate 2\n" },
     { "would execute a repeated write twice", SERVER, "cluster 1\ndup 10% on clients\n" },
-    { "do not work with --server", SERVER, "cluster 1 pre-vote on\nget k\n" },
+    { "does not work with --server", SERVER, "cluster 1 pre-vote on\nget k\n" },
     { "`voters 1`: serve() has no", SLOPPY " none", "cluster 2 voters 1\nget k\n" },
     { "start() must return the command", SLOPPY " start-hangs", "cluster 1\nget k\n" },
     { "setup() raises ZeroDivisionError", SLOPPY " setup-raises", "cluster 1\nget k\n" },

@@ -33,7 +33,10 @@ static uint64_t shortest_timeout_ns(const struct machine *machine)
 
     uint64_t declared_ms = traits_of(machine)->election_ms;
     uint64_t longest_ns = (declared_ms != 0 ? declared_ms : USUAL_ELECTION_MS) * NS_PER_MS;
-    return longest_ns * SHORTEST_TIMEOUT_PERCENT / 100;
+    uint64_t shortest_ns = longest_ns * SHORTEST_TIMEOUT_PERCENT / 100;
+
+    uint64_t stated_ms = traits_of(machine)->steering.election_min_ms;
+    return stated_ms != 0 ? MIN_OF(shortest_ns, stated_ms * NS_PER_MS) : shortest_ns;
 }
 
 /* Return a leader and the peers that have replied to it within the last `window_ns`. */

@@ -191,7 +191,8 @@ err_t plan_edit_for_own_raft(const struct plan *plan, const struct node_traits *
     free(text);
     if (err != ERR_OK) return err;
 
-    if (traits->election_ms != 0) plan_scale(own, traits->election_ms, USUAL_ELECTION_MS);
+    bool has_own_timers = traits->election_ms != 0 && traits->steering.election_max_ms == 0;
+    if (has_own_timers) plan_scale(own, traits->election_ms, USUAL_ELECTION_MS);
     own->settings.features.pre_vote = (traits->members & STATE_BIT(PRE_VOTE)) != 0;
     own->settings.features.check_quorum = traits->checks_quorum;
 

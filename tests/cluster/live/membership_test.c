@@ -301,12 +301,10 @@ static void bad_settings_are_refused(void **state)
     UNUSED(state);
     assert_contains(RUN("up", "--reads", "lease").err, "need check-quorum on");
     assert_contains(RUN("up", "--election", "1s").err, "invalid --election: expected a range");
-    assert_contains(RUN("up", "--node", "true", "--heartbeat", "1ms").err,
-                    "do not work with --node");
 
-    const char *plan = sandbox_file("a.plan", "cluster 3 preset production\nwait leader\n");
-    assert_contains(RUN("run", "--node", "true", plan).err, "do not work with --node");
-    assert_contains(RUN("sim", "--node", "true", plan).err, "do not work with --node");
+    const char *node = "tests/compatibility/1.0/raft.py";
+    assert_contains(RUN("up", "--headless", "--node", node, "--heartbeat", "1ms").err,
+                    "`heartbeat 1ms` is required");
 }
 
 int main(void)

@@ -67,6 +67,8 @@ static const struct row {
       .plan = WORKS },
     { "a word is no type", CAVEAT_UNKNOWN_TYPE, RAFT, "reads-memory",
       .plan = LED STALE_READ "expect commit_index = 0\n" },
+    { "an encoding hides the kinds", CAVEAT_HIDDEN_KIND, PROGRAMS "encoded.py ", "misspells",
+      .plan = WORKS "drop 100% of AppendEntries\nput x 2 expect no answer\n" },
     { "no write is awaited", CAVEAT_UNCHECKED_HISTORY, RAFT, "never-elects",
       .plan = "cluster 3\nwait leader\nkill followers\nput x 1 expect any result\n" },
 

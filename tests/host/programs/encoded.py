@@ -1,0 +1,41 @@
+#!/usr/bin/python3 -BS
+"""The template, but its messages to other nodes are opaque. Each argument changes one thing.
+
+states-kinds   each message states its kind
+misspells      it states a kind that does not exist
+"""
+import json
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
+import raft
+
+
+def kind_of(body):
+    if body["type"] == "vote":
+        return "RequestVote-granted" if body["granted"] else "RequestVote-refused"
+    if body["type"] == "appended":
+        return "AppendEntries-granted" if body["success"] else "AppendEntries-refused"
+    return {"request_vote": "RequestVote", "append_entries": "AppendEntries"}[body["type"]]
+
+
+def write_message(src, dest, body, write=raft.write_message):
+    if body["type"] == "init_ok":
+        body["ringside"]["states_kinds"] = "states-kinds" in sys.argv
+    elif dest.startswith("n"):
+        kind = "Append" if "misspells" in sys.argv else kind_of(body)
+        is_stated = "states-kinds" in sys.argv or "misspells" in sys.argv
+        body = {"type": "bytes", "data": json.dumps(body), "ringside_kind": kind if is_stated else None}
+    write(src, dest, body)
+
+
+def read_message(wait_s, read=raft.read_message):
+    src, body = read(wait_s)
+    if body["type"] == "bytes":
+        body = {**json.loads(body["data"]), "ringside": body.get("ringside", {})}
+    return src, body
+
+
+raft.write_message, raft.read_message = write_message, read_message
+raft.main()
