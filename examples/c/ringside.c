@@ -44,6 +44,7 @@ static thread_local bool is_kit_thread;
 static struct {
     struct rs_adapter adapter;
     struct rs_config config;
+    struct rs_settings settings;
     json_t *features;
     bool is_virtual;
     int64_t now_ms, last_task;
@@ -334,10 +335,18 @@ static json_t *read_message(int timeout_ms)
 void rs_send(int to, const char *type, int64_t term, const void *data, size_t size)
 {
     REQUIRE_KIT_THREAD();
+    rs_send_kind(to, type, NULL, term, data, size);
+}
+
+void rs_send_kind(int to, const char *type, const char *kind, int64_t term, const void *data,
+                  size_t size)
+{
+    REQUIRE_KIT_THREAD();
     require(to != 0, "rs_send got node 0, but IDs start at 1");
     require(size <= 500000, "rs_send got %zu bytes (expected at most 500000)", size);
 
-    json_t *body = json_pack("{ss so}", "type", type, "data", to_hex(data, size));
+    json_t *body =
+        json_pack("{ss ss* so}", "type", type, "ringside_kind", kind, "data", to_hex(data, size));
     if (term != RS_UNKNOWN) json_object_set_new(body, "term", json_integer(term));
     post(&kit.outbox, name_of(to), body);
 }
@@ -1243,6 +1252,9 @@ static void handle(const json_t *message)
     else if (is_text(type, "change")) handle_change(src, body);
     else if (is_text(type, "finish")) end_task(number_in(body, "id"), true);
     else if (is_text(type, "snapshot") && kit.adapter.snapshot != NULL) kit.adapter.snapshot();
+    else if (is_text(type, "campaign") && kit.adapter.campaign != NULL) kit.adapter.campaign();
+    else if (is_text(type, "send_heartbeats") && kit.adapter.send_heartbeats != NULL)
+        kit.adapter.send_heartbeats();
     else return;
 
     end_event();
@@ -1275,6 +1287,37 @@ static void read_clock(const json_t *message)
                                 : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
+/* Let the adapter adjust a plan's settings, and add the result to the features. */
+static void adopt_settings(const json_t *wanted)
+{
+    static const char *const reads[] = { "log", "index", "lease" };
+    struct rs_settings *own = &kit.settings;
+    own->pre_vote = json_is_true(json_object_get(wanted, "pre_vote"));
+    own->check_quorum = json_is_true(json_object_get(wanted, "check_quorum"));
+    own->noop = json_is_true(json_object_get(wanted, "noop"));
+    for (int mode = RS_READS_LOG; mode <= RS_READS_LEASE; mode++)
+        if (is_text(json_object_get(wanted, "reads"), reads[mode]))
+            own->reads = (enum rs_reads)mode;
+
+    own->election_min_ms = number_in(wanted, "election_min_ms");
+    own->election_max_ms = number_in(wanted, "election_max_ms");
+    own->heartbeat_ms = number_in(wanted, "heartbeat_ms");
+    own->log_limit = json_integer_value(json_object_get(wanted, "log_limit"));
+
+    kit.adapter.adopt(own);
+    kit.config.settings = own;
+    require((unsigned)own->reads <= RS_READS_LEASE, "`adopt` has set an invalid `reads`");
+
+    json_t *stated =
+        json_pack("{sb sb ss sb sI sI sI}", "pre_vote", own->pre_vote, "check_quorum",
+                  own->check_quorum, "reads", reads[own->reads], "noop", own->noop,
+                  "election_min_ms", (json_int_t)own->election_min_ms, "election_max_ms",
+                  (json_int_t)own->election_max_ms, "heartbeat_ms", (json_int_t)own->heartbeat_ms);
+    json_object_update_new(kit.features, json_pack("{so sb sb}", "settings", stated, "campaign",
+                                                   kit.adapter.campaign != NULL, "send_heartbeats",
+                                                   kit.adapter.send_heartbeats != NULL));
+}
+
 /* `init` is never freed, because it owns config.dir. */
 static void start(json_t *init)
 {
@@ -1296,6 +1339,9 @@ static void start(json_t *init)
     kit.values = json_object();
     kit.sessions = json_object();
     memset(&kit.state, RS_UNKNOWN, sizeof(kit.state));
+
+    const json_t *settings = json_object_get(ringside, "settings");
+    if (settings != NULL && kit.adapter.adopt != NULL) adopt_settings(settings);
 
     json_object_update_new(kit.features, json_pack("{ss sb sb}", "clock", "virtual", "buggify", 1,
                                                    "snapshots", kit.adapter.snapshot != NULL));

@@ -31,10 +31,21 @@ extern "C" {
 
 /* ---- The adapter ---- */
 
+/* The settings of a plan's `cluster` line (docs/node-protocol.md). */
+enum rs_reads { RS_READS_LOG, RS_READS_INDEX, RS_READS_LEASE };
+struct rs_settings {
+    bool pre_vote, check_quorum;
+    enum rs_reads reads;
+    bool noop; /* a new leader appends an entry without a command */
+    int64_t election_min_ms, election_max_ms, heartbeat_ms;
+    int64_t log_limit; /* take a snapshot when the log has about so many bytes; 0 means never */
+};
+
 struct rs_config {
     int id, node_count; /* this node, and the highest ID. All nodes run from the start */
     int64_t voters;     /* the first configuration, also after a restart. Others wait to be added */
     const char *dir;    /* for the library's own files. It survives restarts, and stays valid */
+    const struct rs_settings *settings; /* as `adopt` has left them, or NULL. They stay valid */
 };
 
 enum rs_role { RS_FOLLOWER, RS_PRE_CANDIDATE, RS_CANDIDATE, RS_LEADER };
@@ -91,7 +102,7 @@ struct rs_adapter {
      * "{\"syncs\": true}". The kit adds "clock" and "snapshots". */
     const char *features;
 
-    /* Load what is stored, and start the library. This runs once, before all other callbacks. */
+    /* Load what is stored, and start the library. This runs once, and only `adopt` precedes it. */
     void (*start)(const struct rs_config *config);
 
     /* Take the bytes that a peer has passed to rs_send. They are aligned for any type. */
@@ -117,6 +128,15 @@ struct rs_adapter {
     /* Begin a change that `features` declares, and end it with rs_reply_change. If `state` shows
      * that the node does not lead, or that the request makes no sense, the kit refuses it. */
     void (*change)(const struct rs_change *change);
+
+    /* If the plan has settings, this runs before `start`. Change those that the library cannot
+     * obey to what it really does. Ringside then refuses a plan that requires them. */
+    void (*adopt)(struct rs_settings *settings);
+
+    /* Let the election timer or the leader's heartbeat timer expire now. With settings, `timeout`
+     * and `heartbeat` call these. Otherwise, they move the node's clock from timer to timer. */
+    void (*campaign)(void);
+    void (*send_heartbeats)(void);
 };
 
 /* Run the node until its input ends. `argv` is not used. */
@@ -171,6 +191,11 @@ bool rs_buggify_always(const char *point);
  * also repeated or reordered. `type` and `term` appear in diagrams; `term` may be RS_UNKNOWN.
  * Pointers and uninitialized padding in the bytes make runs differ, which `sim --twice` shows. */
 void rs_send(int to, const char *type, int64_t term, const void *data, size_t size);
+
+/* Do the same, and state the message's kind as plans name it, such as "AppendEntries" or
+ * "RequestVote-refused". It is NULL for a message that is no such RPC. Declare "states_kinds". */
+void rs_send_kind(int to, const char *type, const char *kind, int64_t term, const void *data,
+                  size_t size);
 
 /* Helps to encode messages and records. Start with zeros, and free `data` afterwards. */
 struct rs_buffer {

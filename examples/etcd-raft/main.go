@@ -19,19 +19,22 @@ import (
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
+// A plan's settings replace these.
 const (
-	tickMs         = 50
-	heartbeatTicks = 2
-	electionTicks  = 8 // a timeout takes up to twice as many
+	usualTickMs         = 50
+	usualHeartbeatTicks = 2
+	usualElectionTicks  = 8 // a timeout takes up to twice as many
 )
 
 var useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead of ReadOnlySafe")
 
-var declarations = map[string]any{
-	"clock": "virtual", "reset": true, "syncs": true, "retries": true, "buggify": true,
-	"pre_vote": true, "check_quorum": true, "election_timeout_ms": 2 * electionTicks * tickMs,
-	"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true,
-	"snapshots": true, "defers_writes": true, "defers_applies": true, "defers_snapshots": true,
+func usualDeclarations() map[string]any {
+	return map[string]any{
+		"clock": "virtual", "reset": true, "syncs": true, "retries": true, "buggify": true, "states_kinds": true,
+		"pre_vote": true, "check_quorum": true, "election_timeout_ms": 2 * usualElectionTicks * usualTickMs,
+		"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true,
+		"snapshots": true, "defers_writes": true, "defers_applies": true, "defers_snapshots": true,
+	}
 }
 
 // quietLogger does not even format the library's frequent remarks.
@@ -47,6 +50,9 @@ type node struct {
 	nowMs, nextTickMs uint64
 	timers            timers
 	points            points
+
+	tickMs                        uint64
+	heartbeatTicks, electionTicks int64
 
 	isBusy    bool // with saving or applying ready
 	ready     raft.Ready
@@ -116,15 +122,17 @@ func (n *node) start(m message) {
 		port:            port{name: m.word("node_id"), deferred: map[string][]func(){}},
 		id:              idOf(m.word("node_id")),
 		disk:            openDisk(decode[string](m, "dir")),
-		nextTickMs:      m.number("now_ms") + 1 + libraryRandom.Uint64()%tickMs,
+		nextTickMs:      m.number("now_ms") + 1 + libraryRandom.Uint64()%usualTickMs,
+		tickMs:          usualTickMs,
+		heartbeatTicks:  usualHeartbeatTicks,
+		electionTicks:   usualElectionTicks,
 		points:          pointsOf(m),
 		store:           newStore(),
 		snapshotEntries: draw(1, 5, 20, 50, 1000),
 	}
 
 	config := raft.Config{
-		ID: n.id, Storage: n.disk, HeartbeatTick: heartbeatTicks, ElectionTick: electionTicks,
-		PreVote: true, CheckQuorum: true,
+		ID: n.id, Storage: n.disk, PreVote: true, CheckQuorum: true,
 		MaxSizePerMsg: draw(1, 200, 64<<10), MaxCommittedSizePerReady: draw(1, 200, 64<<10),
 		MaxInflightMsgs: int(draw(1, 2, 16, 256)), MaxUncommittedEntriesSize: draw(1, 200, 2000, math.MaxUint64),
 		Logger: quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
@@ -133,6 +141,12 @@ func (n *node) start(m message) {
 	if *useLease {
 		config.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
+
+	declarations := usualDeclarations()
+	if m.from("settings") != "" {
+		n.adopt(decode[settings](m, "settings"), &config, declarations)
+	}
+	config.HeartbeatTick, config.ElectionTick = int(n.heartbeatTicks), int(n.electionTicks)
 	n.RawNode = must(raft.NewRawNode(&config))
 	n.timers = timersOf(n.RawNode)
 
@@ -245,6 +259,10 @@ func (n *node) handle(m message) {
 		n.beginChange(m.request(), m.word("op"), ids)
 	case "tick":
 		n.tick(n.nowMs)
+	case "campaign":
+		n.campaign()
+	case "send_heartbeats":
+		n.sendHeartbeats()
 	case "snapshot":
 		n.takeSnapshot()
 	case "slow":

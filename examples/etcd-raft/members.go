@@ -170,7 +170,7 @@ func (n *node) propose(next pb.ConfChangeV2) bool {
 	entries := []pb.Entry{{Type: pb.EntryConfChangeV2, Data: must(next.Marshal())}}
 	isAccepted := n.Step(pb.Message{Type: pb.MsgProp, Entries: entries}) == nil && entries[0].Type != pb.EntryNormal
 	if !isAccepted {
-		n.refusedUntilMs = n.nowMs + tickMs
+		n.refusedUntilMs = n.nowMs + n.tickMs
 	}
 	return isAccepted
 }

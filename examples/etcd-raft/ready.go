@@ -57,7 +57,7 @@ func (n *node) transmit(m pb.Message) {
 		status = raft.SnapshotFailure
 		n.ReportUnreachable(m.To)
 	} else {
-		n.send(nameOf(m.To), `"type":"`, m.Type.String(), `","term":`, number(m.Term),
+		n.send(nameOf(m.To), `"type":"`, m.Type.String(), `","term":`, number(m.Term), kindMember(m),
 			`,"data":"`, toText(m.Marshal()), `"`)
 	}
 

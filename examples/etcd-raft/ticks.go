@@ -22,8 +22,8 @@ func (n *node) wakeMs() uint64 {
 	t := &n.timers
 	ticks := t.electionTimeout.Int() - t.sinceReset.Int()
 	if n.isLeader() {
-		ticks = electionTicks - t.sinceReset.Int() // until it checks its quorum
-		if untilHeartbeat := heartbeatTicks - t.sinceHeartbeat.Int(); untilHeartbeat < ticks {
+		ticks = n.electionTicks - t.sinceReset.Int() // until it checks its quorum
+		if untilHeartbeat := n.heartbeatTicks - t.sinceHeartbeat.Int(); untilHeartbeat < ticks {
 			ticks = untilHeartbeat
 		}
 	}
@@ -32,7 +32,7 @@ func (n *node) wakeMs() uint64 {
 	if ticks < 1 || hasWork {
 		return n.nextTickMs
 	}
-	return n.nextTickMs + uint64(ticks-1)*tickMs
+	return n.nextTickMs + uint64(ticks-1)*n.tickMs
 }
 
 // catchUp performs the ticks that have no effect. After a pause, only one further tick is due.
@@ -46,7 +46,7 @@ func (n *node) catchUp() {
 }
 
 func (n *node) tick(atMs uint64) {
-	n.nextTickMs = atMs + tickMs
+	n.nextTickMs = atMs + n.tickMs
 	if n.isLeader() || n.mayCampaign() {
 		n.Tick()
 	} else {

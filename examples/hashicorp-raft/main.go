@@ -18,20 +18,22 @@ const timeout = 250 * time.Millisecond // the library's timers expire after up t
 var errBuggify = errors.New("buggify fails this call")
 
 type adapter struct {
-	node    *ringside.Node
-	raft    *raft.Raft
-	storage *storage
-	names   map[string]string // of the nodes, by their addresses
-	commit  uint64            // the highest index that the node has known to be committed
-	leader  string            // the last one that the node has known
+	node      *ringside.Node
+	raft      *raft.Raft
+	storage   *storage
+	transport *transport
+	names     map[string]string // of the nodes, by their addresses
+	commit    uint64            // the highest index that the node has known to be committed
+	leader    string            // the last one that the node has known
 }
 
 func main() {
+	ringside.Adopt = adopt
 	ringside.Main(ringside.Body{
 		"election_timeout_ms": 2 * timeout.Milliseconds(), "retries": true,
 		"syncs": true, "snapshots": true, "defers_applies": true, "defers_snapshots": true,
 		"single_changes": true, "learner_changes": true, "transfers": true, "checks_applies": true,
-		"check_quorum": true, "thesis_membership": true,
+		"check_quorum": true, "thesis_membership": true, "states_kinds": true,
 	}, start)
 }
 
@@ -47,8 +49,14 @@ func start(node *ringside.Node) ringside.Adapter {
 	config.TrailingLogs = 1<<rand.Intn(9) - 1
 	config.MaxAppendEntries = 1 << rand.Intn(7)
 
+	if node.Settings != nil {
+		configureForPlan(config, node.Settings)
+	}
+
+	node.KindOf = kindOf
 	storage := openStorage(node)
-	transport := must(raft.NewTCPTransport(string(address(node.Name)), nil, rand.Intn(4), 2*timeout, os.Stderr))
+	tcp := must(raft.NewTCPTransport(string(address(node.Name)), nil, rand.Intn(4), 2*config.ElectionTimeout, os.Stderr))
+	transport := &transport{NetworkTransport: tcp, checksQuorum: node.Settings == nil || node.Settings.CheckQuorum}
 	snapshots := must(raft.NewFileSnapshotStore(node.Dir, 1+rand.Intn(2), os.Stderr))
 	first := configurationOf(node.Voters)
 	if _, isMember := find(first, node.Name); isMember && !must(raft.HasExistingState(storage, storage, snapshots)) {
@@ -61,7 +69,7 @@ func start(node *ringside.Node) ringside.Adapter {
 	}
 
 	r := must(raft.NewRaft(config, &machine{node: node}, storage, storage, snapshots, transport))
-	a := &adapter{node: node, raft: r, storage: storage, names: names}
+	a := &adapter{node: node, raft: r, storage: storage, transport: transport, names: names}
 	r.RegisterObserver(raft.NewObserver(nil, false, a.rememberLeader))
 	return a
 }
@@ -74,6 +82,10 @@ func (a *adapter) Handle(message ringside.Message) {
 		a.node.Reply(message, a.change(message.Op, message.Nodes[0]))
 	case "snapshot":
 		a.raft.Snapshot()
+	case "campaign":
+		a.campaign()
+	case "send_heartbeats":
+		a.sendHeartbeats()
 	}
 }
 

@@ -34,7 +34,16 @@ func (a *adapter) State() ringside.Body {
 	state := ringside.Body{"term": term, "voted_for": votedFor, "role": role, "commit": a.commit, "applied": a.peek("lastApplied"),
 		"voters": members[raft.Voter], "learners": members[raft.Nonvoter],
 		"configuration": a.node.Log.Position(a.peek("configurations.latestIndex"))}
-	if role == "candidate" && a.leader != "" && ringside.Peek[any](a.raft, "candidateFromLeadershipTransfer") == true {
+
+	state["leader"] = ""
+	if role == "leader" {
+		state["leader"] = a.node.Name
+	} else if leader := a.names[string(ringside.Peek[raft.ServerAddress](a.raft, "leader"))]; leader != a.node.Name {
+		state["leader"] = leader
+	}
+
+	isTransfer := ringside.Peek[any](a.raft, "candidateFromLeadershipTransfer") == true && !a.transport.isCampaign(term)
+	if role == "candidate" && a.leader != "" && isTransfer {
 		state["timeout_now"] = a.leader // the request does not name its sender
 	}
 	if role == "leader" {

@@ -28,6 +28,7 @@ static raft_io_tick_cb on_tick;
 static raft_io_recv_cb on_message;
 static int prompter; /* the sender of the last TimeoutNow */
 static unsigned snapshot_threshold;
+static const struct rs_settings *settings; /* of the plan, or NULL */
 
 /* build.sh redirects malloc here, because the library sends entries with uninitialized bytes. */
 void *__wrap_malloc(size_t size)
@@ -50,7 +51,14 @@ static const char *address_of(raft_id id)
 /* ---- 1. Encoding. The library's own format has a preamble, a header and a payload. ---- */
 
 /* The versions have different names for the same types of messages. */
-enum { INSTALL_SNAPSHOT = 5, TIMEOUT_NOW = 6 };
+enum {
+    APPEND_ENTRIES = 1,
+    APPEND_RESULT,
+    REQUEST_VOTE,
+    VOTE_RESULT,
+    INSTALL_SNAPSHOT,
+    TIMEOUT_NOW
+};
 
 struct preamble {
     uint8_t type, unused, version, padding[5];
@@ -95,11 +103,37 @@ static struct raft_message decode(const struct preamble *preamble)
     return message;
 }
 
+/* Return a message's kind as plans name it. */
+static const char *kind_of(const struct raft_message *message)
+{
+    const struct raft_request_vote_result *vote = &message->request_vote_result;
+    switch ((int)message->type) {
+    case APPEND_ENTRIES: return "AppendEntries";
+    case APPEND_RESULT: /* the library also answers a snapshot in this way */
+        return message->append_entries_result.rejected != 0 ? "AppendEntries-refused"
+                                                            : "AppendEntries-granted";
+    case REQUEST_VOTE: return message->request_vote.pre_vote ? "PreVote" : "RequestVote";
+    case VOTE_RESULT:
+        if (vote->pre_vote == 1) return vote->vote_granted ? "PreVote-granted" : "PreVote-refused";
+        return vote->vote_granted ? "RequestVote-granted" : "RequestVote-refused";
+    case INSTALL_SNAPSHOT: return "InstallSnapshot";
+    default: return "TimeoutNow";
+    }
+}
+
 /* ---- 2. Time and messages ---- */
 
+/* The library takes the time 0 to be long ago, so the clock starts later than any timer lasts. */
 static raft_time io_time(struct raft_io *self)
 {
-    return (raft_time)rs_now_ms();
+    int64_t start_ms = settings != NULL ? settings->election_max_ms + settings->heartbeat_ms : 0;
+    return (raft_time)(start_ms + rs_now_ms());
+}
+
+/* The library has no switch for check-quorum, so the adapter disarms both of its parts. */
+static bool checks_quorum(void)
+{
+    return settings == NULL || settings->check_quorum;
 }
 
 static int io_random(struct raft_io *self, int min, int max)
@@ -110,6 +144,7 @@ static int io_random(struct raft_io *self, int min, int max)
 static void tick(void *unused)
 {
     rs_after(raft.heartbeat_timeout, tick, NULL);
+    if (raft.state == RAFT_LEADER && !checks_quorum()) raft.election_timer_start = io_time(&io);
     on_tick(&io);
 }
 
@@ -125,6 +160,25 @@ static int io_start(struct raft_io *self, unsigned ms, raft_io_tick_cb ticks, ra
     rs_after(rs_random(1, ms), tick, NULL);
     return 0;
 }
+
+/* These two only age a timer, so the library's own tick still decides what the node may do. */
+#if IS_0_22
+#define campaign NULL
+#define send_heartbeats NULL
+#else
+static void campaign(void)
+{
+    raft.election_timer_start = io_time(&io) - (raft_time)settings->election_max_ms;
+    on_tick(&io);
+}
+
+static void send_heartbeats(void)
+{
+    for (unsigned i = 0; raft.state == RAFT_LEADER && i < raft.configuration.n; i++)
+        raft.leader_state.progress[i].last_send = io_time(&io) - raft.heartbeat_timeout;
+    on_tick(&io);
+}
+#endif
 
 static void end_send(void *argument)
 {
@@ -153,7 +207,8 @@ static int io_send(struct raft_io *self, struct raft_io_send *request,
     struct rs_buffer bytes = encode(message);
     bool fails = rs_buggify("failed-send");
     if (!fails)
-        rs_send((int)message->server_id, types[message->type - 1], term, bytes.data, bytes.size);
+        rs_send_kind((int)message->server_id, types[message->type - 1], kind_of(message), term,
+                     bytes.data, bytes.size);
     free(bytes.data);
 
     request->cb = done;
@@ -167,6 +222,8 @@ static void receive(int from, const void *data, size_t size)
     message.server_id = from;
     message.server_address = address_of(from);
     if ((int)message.type == TIMEOUT_NOW) prompter = from;
+    if ((int)message.type == REQUEST_VOTE && !checks_quorum())
+        message.request_vote.disrupt_leader = true;
     on_message(&io, &message);
 }
 
@@ -433,7 +490,8 @@ static void end_event(void)
 
     /* An entry of the leader's own term avoids the most frequent bugs of version 0.15. */
     bool is_leader = raft.state == RAFT_LEADER;
-    if (is_leader && !was_leader && !rs_buggify_always("no-barrier"))
+    bool wants_noop = settings == NULL || settings->noop;
+    if (is_leader && !was_leader && wants_noop && !rs_buggify_always("no-barrier"))
         raft_barrier(&raft, &barrier, NULL);
     was_leader = is_leader;
 }
@@ -539,6 +597,38 @@ static void change_members(const struct rs_change *change)
 
 /* ---- 7. The start ---- */
 
+static void adopt(struct rs_settings *wanted)
+{
+    wanted->reads = RS_READS_LOG;
+    wanted->election_max_ms = 2 * wanted->election_min_ms;
+    wanted->check_quorum |= IS_0_22; /* that version hides the leader's timer */
+    settings = wanted;
+}
+
+/* A written plan counts entries and snapshots, so the seed chooses no sizes for it. */
+static void configure_for_plan(void)
+{
+    enum { ENTRY_BYTES = 64, NEVER = 1 << 30 };
+    raft_set_election_timeout(&raft, (unsigned)settings->election_min_ms);
+    raft_set_heartbeat_timeout(&raft, (unsigned)settings->heartbeat_ms);
+    raft_set_pre_vote(&raft, settings->pre_vote);
+    raft_set_max_catch_up_rounds(&raft, 10);
+
+    snapshot_threshold = settings->log_limit != 0 ? 1 + settings->log_limit / ENTRY_BYTES : NEVER;
+    raft_set_snapshot_threshold(&raft, snapshot_threshold);
+    raft_set_snapshot_trailing(&raft, 1);
+}
+
+static void configure_by_seed(void)
+{
+    raft_set_election_timeout(&raft, 300);
+    raft_set_heartbeat_timeout(&raft, 50);
+    raft_set_max_catch_up_rounds(&raft, (unsigned)rs_random(1, 10));
+    raft_set_pre_vote(&raft, !rs_buggify_always("no-pre-vote"));
+    raft_set_snapshot_threshold(&raft, snapshot_threshold = 1u << rs_random(0, 10));
+    raft_set_snapshot_trailing(&raft, 1u << rs_random(0, 8));
+}
+
 static void start(const struct rs_config *config)
 {
     static struct raft_fsm fsm = {
@@ -560,14 +650,10 @@ static void start(const struct rs_config *config)
     if (raft_init(&raft, &io, &fsm, config->id, address_of(config->id)) != 0)
         rs_fail("raft_init: %s", raft.errmsg);
 
-    raft_set_election_timeout(&raft, 300);
-    raft_set_heartbeat_timeout(&raft, 50);
+    if (settings != NULL) configure_for_plan();
+    else configure_by_seed();
     raft_set_install_snapshot_timeout(&raft, 500);
     raft_set_max_catch_up_round_duration(&raft, 1000);
-    raft_set_max_catch_up_rounds(&raft, (unsigned)rs_random(1, 10));
-    raft_set_pre_vote(&raft, !rs_buggify_always("no-pre-vote"));
-    raft_set_snapshot_threshold(&raft, snapshot_threshold = 1u << rs_random(0, 10));
-    raft_set_snapshot_trailing(&raft, 1u << rs_random(0, 8));
 #if IS_0_22
     raft_set_capacity_threshold(&raft, 0);
 #endif
@@ -583,10 +669,11 @@ int main(int argc, char **argv)
 {
     /* "pre_vote" is missing, because a candidate repeats its election without another pre-vote. */
     static const struct rs_adapter adapter = {
-        .features = "{\"syncs\": true, \"retries\": true, \"checks_applies\": true,"
-                    " \"defers_writes\": true, \"defers_snapshots\": true, \"ordered_links\": true,"
-                    " \"single_changes\": true, \"learner_changes\": true, \"transfers\": true,"
-                    " \"check_quorum\": true, \"election_timeout_ms\": 600}",
+        .features =
+            "{\"syncs\": true, \"retries\": true, \"checks_applies\": true,"
+            " \"defers_writes\": true, \"defers_snapshots\": true, \"ordered_links\": true,"
+            " \"single_changes\": true, \"learner_changes\": true, \"transfers\": true,"
+            " \"check_quorum\": true, \"states_kinds\": true, \"election_timeout_ms\": 600}",
         .start = start,
         .receive = receive,
         .request = request,
@@ -595,6 +682,9 @@ int main(int argc, char **argv)
         .entry = describe_entry,
         .snapshot = snapshot_soon,
         .change = change_members,
+        .adopt = adopt,
+        .campaign = campaign,
+        .send_heartbeats = send_heartbeats,
     };
     rs_main(argv, &adapter);
 }

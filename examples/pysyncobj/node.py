@@ -19,7 +19,17 @@ QUICK_MESSAGES = 100                            # so many messages of a turn tak
 ROLES = "follower", "candidate", "leader"
 VERBS = {"read": "get", "write": "put", "cas": "cas"}
 DECLARATIONS = {"clock": "virtual", "reset": True, "ordered_links": True, "snapshots": True,
+                "states_kinds": True,
                 "election_timeout_ms": round(SyncObjConf().raftMaxTimeout * 1000)}
+
+
+def kind_of(message):
+    """Return a message's kind as plans name it, or None. The library never refuses a vote aloud."""
+    if message["type"] == "append_entries":
+        return "InstallSnapshot" if "serialized" in message else "AppendEntries"
+    if message["type"] == "next_node_idx":
+        return "AppendEntries-granted" if message["success"] else "AppendEntries-refused"
+    return {"request_vote": "RequestVote", "response_vote": "RequestVote-granted"}.get(message["type"])
 
 
 class Store(SyncObj):
@@ -102,6 +112,7 @@ class Adapter(Transport):
     def send(self, node, message):
         body = {name: message[name] for name in ("type", "term") if name in message}
         body["data"] = base64.b64encode(pickle.dumps(message)).decode()
+        body["ringside_kind"] = kind_of(message)
         self.messages.append((name_of(node.id), body))
 
         # While its snapshot is not ready, a leader sends empty chunks until the clock has advanced.

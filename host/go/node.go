@@ -28,7 +28,12 @@ type Adapter interface {
 // A Node is the adapter's side of one peer.
 type Node struct {
 	Config
-	Log Log
+	Log      Log
+	Settings *Settings // as Adopt has left them, or nil
+
+	// KindOf may return the kind of the bytes that one turn has written to a connection, such as "AppendEntries", or
+	// "" if they are no such RPC. request is the kind of the last request that has arrived on that connection, or "".
+	KindOf func(data []byte, request string) string
 
 	conn    *Conn
 	group   sched.Group
@@ -66,7 +71,7 @@ func Main(features Body, start func(*Node) Adapter) {
 		n := &Node{Config: conn.Config, conn: conn, unhandled: map[string][]Message{}, calls: map[int64]chan Message{},
 			firings:  map[string]int{},
 			lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
-		conn.Accept(features.with(Body{"defers_writes": true, "buggify": true}))
+		conn.Accept(n.adoptSettings(features).with(Body{"defers_writes": true, "buggify": true}))
 
 		n.syncTime, sched.Disk = syncTimes[sched.Rand.Intn(len(syncTimes))], n.performOnDisk
 		n.provideNetwork()
@@ -89,7 +94,7 @@ func (n *Node) handle(message Message) {
 }
 
 // Send sends a message after the next report. The body needs a "type". A "term" appears in diagrams, and the
-// receiver gets the bytes of "data" in Message.Data.
+// receiver gets the bytes of "data" in Message.Data. "ringside_kind" states the kind, as plans name it.
 func (n *Node) Send(to string, body Body) {
 	sched.Release(&sched.Traffic)
 	n.outbox = append(n.outbox, outgoing{to: to, body: body.with(nil)})
@@ -213,7 +218,7 @@ func (n nodeDriver) Receive(messages ...Message) {
 func (n nodeDriver) deliver(message Message) {
 	switch {
 	case message.TCP.From != 0 || message.TCP.To != 0:
-		n.receiveSegment(message.Src, segment{message.TCP, message.Type, message.Data})
+		n.receiveSegment(message.Src, segment{message.TCP, message.Type, message.Data, message.StatedKind})
 	case message.InReplyTo != 0:
 		sched.Offer(n.calls[message.InReplyTo], message)
 	case message.Src == "ringside" && message.Type == "finish":

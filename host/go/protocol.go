@@ -62,18 +62,20 @@ type Prefix struct {
 
 // ownMembers contains the members that only this package reads.
 type ownMembers struct {
-	TCP      header
-	Work     json.RawMessage
-	WorkID   int64    `json:"id"`
-	NodeID   string   `json:"node_id"`
-	NodeIDs  []string `json:"node_ids"`
-	Ringside struct {
+	TCP        header
+	StatedKind string `json:"ringside_kind"`
+	Work       json.RawMessage
+	WorkID     int64    `json:"id"`
+	NodeID     string   `json:"node_id"`
+	NodeIDs    []string `json:"node_ids"`
+	Ringside   struct {
 		Dir, Clock string
 		Voters     []string
 		Now        int64 `json:"now_ms"`
 		Seed       int64
 		Trial      *trial
 		Stall      *Stall
+		Settings   *Settings
 
 		Calm        bool
 		Buggify     map[string]bool

@@ -6,6 +6,7 @@ package ringside
 
 import (
 	"net"
+	"strings"
 	"syscall"
 	"time"
 
@@ -45,6 +46,7 @@ type segment struct {
 	header
 	kind string
 	data []byte
+	rpc  string // see Node.KindOf
 }
 
 // A stream is this node's end of a connection with another node. It is the sched.Wire of its conn.
@@ -58,6 +60,7 @@ type stream struct {
 	unacked        []segment // including those that wait
 	received       int
 	early          map[int]segment // they have overtaken an earlier one
+	request        string          // see Node.KindOf
 
 	hasEnded, isClosed bool
 	timer              *sched.Timer
@@ -141,12 +144,28 @@ func (s *stream) End(isClosed bool) {
 // flushStreams sends what the goroutines have written in this turn.
 func (n *Node) flushStreams() {
 	for _, s := range n.written {
-		for _, next := range s.unacked[len(s.unacked)-(s.numbered-s.sent):] {
+		written := s.unacked[len(s.unacked)-(s.numbered-s.sent):]
+		s.stateKind(written)
+		for _, next := range written {
 			s.send(next)
 		}
 		s.sent = s.numbered
 	}
 	n.written = n.written[:0]
+}
+
+// stateKind gives all data of one turn the kind of its first bytes, because a large message has several segments.
+func (s *stream) stateKind(written []segment) {
+	rpc, isKnown := "", false
+	for i := range written {
+		if written[i].kind != tcpData || s.node.KindOf == nil {
+			continue
+		}
+		if !isKnown {
+			rpc, isKnown = s.node.KindOf(written[i].data, s.request), true
+		}
+		written[i].rpc = rpc
+	}
 }
 
 func (s *stream) send(next segment) {
@@ -158,6 +177,9 @@ func (n *Node) sendSegment(peer string, next segment) {
 	body := Body{"type": next.kind, "tcp": next.header}
 	if next.data != nil {
 		body["data"] = next.data
+	}
+	if next.rpc != "" {
+		body["ringside_kind"] = next.rpc
 	}
 	n.outbox = append(n.outbox, outgoing{peer, body, true})
 }
@@ -228,6 +250,9 @@ func (s *stream) takeData(got segment) {
 	for next := s.early[s.received+1]; next.Number != 0; next = s.early[s.received+1] {
 		s.received++
 		delete(s.early, s.received)
+		if isRequest := next.rpc != "" && !strings.Contains(next.rpc, "-"); isRequest {
+			s.request = next.rpc
+		}
 		if s.conn.Carry(next.data); next.kind == tcpEnd {
 			s.conn.End(false)
 		}
