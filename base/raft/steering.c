@@ -7,8 +7,10 @@
 
 bool steering_is_wanted(const struct settings *settings)
 {
-    bool has_other_preset = settings->preset[0] != '\0' && strcmp(settings->preset, "fast") != 0;
-    return has_other_preset || steering_required(settings) != 0;
+    /* plans and `up` have these presets unless the user chooses another */
+    const char *preset = settings->preset;
+    bool is_default = strcmp(preset, "fast") == 0 || strcmp(preset, "watch") == 0;
+    return !is_default || steering_required(settings) != 0;
 }
 
 unsigned steering_required(const struct settings *settings)

@@ -20,7 +20,7 @@ struct steering {
     bool states_kinds; /* a message without a kind is none of the known RPCs */
 };
 
-/* Return true if the settings go beyond those of random plans, which leave a node its own. */
+/* Return true if the settings go beyond the defaults, which leave a node its own. */
 bool steering_is_wanted(const struct settings *settings);
 /* Return the SETTING_BITs that a node must obey, apart from `voters`. */
 unsigned steering_required(const struct settings *settings);

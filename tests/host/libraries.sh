@@ -27,6 +27,9 @@ reports_timeout_now() {
     says '^ *timeout-now: '
 }
 
+# is_steered OPTION PROGRAM
+is_steered() { passes sim --seeds 1..5 --strict --buggify none "$@" tests/host/steered.plan; }
+
 etcd_raft() {
     needs_go
     needs_version golang-etcd-server-dev 3.4
@@ -37,6 +40,7 @@ etcd_raft() {
     # shellcheck disable=SC2046 # several options
     passes sim --seeds 1..20 --node "$node" $(known_bugs)
     reports_timeout_now --node "$node"
+    is_steered --node "$node"
     passes sim --node "$node" --buggify none $dir/lease.plan
     finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
 
@@ -75,6 +79,9 @@ hashicorp_raft() {
     dir=examples/hashicorp-raft
     passes sim --seeds 1..1 --twice --buggify late-apply --go $dir $dir/features.plan
     reports_timeout_now --go $dir
+    is_steered --go $dir
+    printf '%s\n' 'cluster 3' 'put x 1' 'expect leader on all within 1s' >"$work/leader.plan"
+    passes sim --buggify none --go $dir "$work/leader.plan"
 
     # shows CODE PATTERN PLAN [IGNORED]
     shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --buggify none ${4:+--ignore "$4"} --go $dir "$dir/$3.plan"; }
@@ -109,6 +116,10 @@ libraft() {
     passes sim --seeds 1..2 --twice --node "$node" --buggify none $dir/features.plan
     reports_timeout_now --node "$node"
 
+    printf '%s\n' 'cluster 3' 'put x 1' 'name follower as f' 'timeout f' \
+        'expect role = pre-candidate on f within 100ms' 'wait 1s' >"$work/pre-vote.plan"
+    passes sim --strict --node "$node" --buggify none "$work/pre-vote.plan"
+
     # shows CODE PATTERN PLAN [POINT]
     shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --node "$node" --buggify "${4:-none}" "$dir/$3.plan"; }
     shows 3 election-safety/two-winners single-voter no-barrier
@@ -117,6 +128,7 @@ libraft() {
     shows 2 unmet-expectation/leader removed-leader
     case $(dpkg-query -W -f '${Version}' libraft-dev) in
     0.15.*)
+        is_steered --node "$node"
         passes sim --node "$node" --buggify none $dir/features.plan
         expect 3 '^not ok' sim --seeds 1..30 --all --no-shrink --node "$node" --buggify -no-barrier --buggify -failed-write
         never_says 'the state machine of peer'
@@ -185,6 +197,9 @@ pysyncobj() {
     dir=examples/pysyncobj
     passes sim --seeds 1..1 --twice --buggify none --node "$dir/node.py" $dir/replication.plan
     passes sim --buggify none --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
+    printf '%s\n' 'cluster 3' 'put x 1' 'wait 1s' 'drop 100% of AppendEntries-granted' 'propose a on leader' \
+        'expect commits = 0 for 300ms' >"$work/kinds.plan"
+    passes sim --buggify none --node $dir/node.py "$work/kinds.plan"
     finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
     finds 'returned old' "$dir/node.py --no-reports --leader-only" $dir/lost-write.plan

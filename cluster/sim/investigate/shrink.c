@@ -810,6 +810,13 @@ static bool reset_setting(struct plan *plan, uint32_t number)
     }
 }
 
+static bool switches_on(const struct features *old, const struct features *now)
+{
+    bool has_other_reads = now->reads != old->reads && now->reads != READS_LOG;
+    return has_other_reads || (now->pre_vote && !old->pre_vote) ||
+           (now->check_quorum && !old->check_quorum);
+}
+
 /* Try fewer peers and default settings. */
 static void simplify_cluster(struct shrink *shrink)
 {
@@ -819,8 +826,13 @@ static void simplify_cluster(struct shrink *shrink)
     struct plan plan;
     bool has_more = true;
     for (uint32_t number = 0; has_more && parse_plan(shrink->text, &plan); number++) {
+        struct features old = plan.settings.features;
         has_more = reset_setting(&plan, number);
-        if (has_more) try_plan(shrink, print_plan(&plan));
+
+        /* nodes would refuse a plan whose preset requires a feature that they lack */
+        bool can_run = program_has(runner_program(&shrink->config), OBEYS_SETTINGS) ||
+                       !switches_on(&old, &plan.settings.features);
+        if (has_more && can_run) try_plan(shrink, print_plan(&plan));
         plan_free(&plan);
     }
 }

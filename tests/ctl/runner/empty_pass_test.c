@@ -250,6 +250,7 @@ static void verdict_follows_the_attempts(void **state)
 #define FLAWED "--node=tests/host/programs/flawed.py "
 /* It serves reads, so it has no outage. */
 #define STUCK FLAWED "never-commits reads-memory"
+#define STUCK_WITHOUT_SETTINGS STUCK " ignores-settings"
 
 static const struct fault_row {
     const char *faults;
@@ -344,7 +345,7 @@ static const struct tolerance_row {
 
     { "timers that never expire explain a stall", "sim", NULL, "cluster 3 preset hand\n" STALL,
       true },
-    { "a preset that nodes ignore is none", "sim", STUCK,
+    { "a preset that nodes ignore is none", "sim", STUCK_WITHOUT_SETTINGS,
       "cluster 3 preset hand\nwait leader\n" STALL, false },
 };
 

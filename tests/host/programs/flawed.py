@@ -164,5 +164,7 @@ def write_message(src, dest, body, write=raft.write_message):
         write(src, dest, body)
 
 
+if "ignores-settings" in sys.argv:
+    Raft.adopt = lambda self, settings: {}
 raft.Raft, raft.write_message = Raft, write_message
 raft.main()
