@@ -90,7 +90,8 @@ state_hash() {
 
 buggify() {
     plan 'repeat 30' 'put x 1' end
-    passes applies-rarely-twice sim --buggify twice # these writes must succeed, so the point is silent
+    fails applies-rarely-twice sim --buggify twice # these writes must succeed, so the point is silent
+    says 'the buggify point twice did not fire'
     plan 'repeat 30' 'put x 1 expect any result' end
     fails applies-rarely-twice sim --seeds 1..40 --no-shrink
     says 'points that fired: .*twice'
