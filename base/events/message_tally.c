@@ -70,7 +70,8 @@ uint64_t message_tally_count(const struct message_tally *tally, const struct kin
     return count;
 }
 
-void message_tally_copy(struct message_tally *copy, const struct message_tally *tally)
+void message_tally_copy(struct message_tally *copy, const struct message_tally *tally,
+                        uint32_t slots)
 {
     uint32_t count = message_tally_rows(tally);
     copy->row_count = count;
@@ -80,7 +81,7 @@ void message_tally_copy(struct message_tally *copy, const struct message_tally *
         const struct tally_row *row = &tally->rows[i];
         copy->rows[i].rpc_kind = row->rpc_kind;
         memcpy(copy->rows[i].type, row->type, sizeof(row->type));
-        for (uint32_t to = 0; to <= PEER_MAX; to++)
+        for (uint32_t to = 1; to <= slots; to++)
             write_count(&copy->rows[i], to, read_count(row, to));
     }
 }

@@ -33,7 +33,9 @@ struct message_label message_tally_label(const struct message_tally *tally, uint
  * a `list` that is NULL. */
 uint64_t message_tally_count(const struct message_tally *tally, const struct kinds_list *list,
                              peer_set receivers);
-/* Copy the rows that are in use. The sender may go on counting meanwhile. */
-void message_tally_copy(struct message_tally *copy, const struct message_tally *tally);
+/* Copy the rows that are in use, with their counts for the receivers 1..slots. The sender may go on
+ * counting meanwhile. */
+void message_tally_copy(struct message_tally *copy, const struct message_tally *tally,
+                        uint32_t slots);
 
 #endif

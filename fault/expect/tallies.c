@@ -13,7 +13,7 @@ void tallies_copy(struct tallies *tallies, const struct expect_view *view, bool 
     tallies->senders = view->slots;
     tallies->sent = xreallocarray(tallies->sent, view->slots, sizeof(*tallies->sent));
     for (uint32_t id = 1; id <= view->slots; id++)
-        message_tally_copy(&tallies->sent[id - 1], view->sent[id]);
+        message_tally_copy(&tallies->sent[id - 1], view->sent[id], view->slots);
 }
 
 void tallies_free(struct tallies *tallies)
@@ -33,11 +33,12 @@ uint64_t tallies_count_messages(const struct tallies *since, const struct expect
                                 const struct kinds_list *kinds, peer_set from, peer_set to)
 {
     uint64_t count = 0;
+    peer_set old_to = to & peers_up_to(since->senders);
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(from, id)) continue;
 
         count += message_tally_count(view->sent[id], kinds, to);
-        if (id <= since->senders) count -= message_tally_count(&since->sent[id - 1], kinds, to);
+        if (id <= since->senders) count -= message_tally_count(&since->sent[id - 1], kinds, old_to);
     }
     return count;
 }

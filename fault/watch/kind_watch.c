@@ -22,17 +22,40 @@ static uint32_t general_faults(const struct link_rule *rule)
            (rule->unreliable != UNRELIABLE_OFF ? RULE_FIELD(VERB_UNRELIABLE) : 0);
 }
 
-static void update_exposure(const struct kind_watch *watch, struct watched_line *line,
+/* Return the receivers of the line's links from one sender that have a fault without a message. */
+static peer_set find_unexposed(const struct watched_line *line, const struct expect_view *view,
+                               uint32_t from)
+{
+    peer_set found = 0, receivers = line->receivers[from] & peers_up_to(view->slots);
+    for (; receivers != 0; receivers &= receivers - 1) {
+        uint32_t to = (uint32_t)__builtin_ctzll(receivers);
+        if (general_faults(&view->links->rule[from][to]) & line->unexposed) found |= peer_bit(to);
+    }
+    return found;
+}
+
+/* Return true if one of these faults is still on a link. */
+static bool update_exposure(const struct kind_watch *watch, struct watched_line *line,
                             const struct expect_view *view)
 {
-    for (uint32_t from = 1; from <= view->slots && line->unexposed != 0; from++)
-        for (uint32_t to = 1; to <= view->slots; to++) {
-            uint32_t faults = general_faults(&view->links->rule[from][to]) & line->unexposed;
-            if (faults == 0 || !peer_in(line->receivers[from], to)) continue;
+    uint32_t present = 0;
+    for (uint32_t from = 1; from <= view->slots && line->unexposed != 0; from++) {
+        peer_set faulty = find_unexposed(line, view, from), sender = peer_bit(from);
+        if (faulty == 0) continue;
 
-            if (tallies_count_messages(&watch->last, view, NULL, peer_bit(from), peer_bit(to)) > 0)
+        bool has_sent = tallies_count_messages(&watch->last, view, NULL, sender, faulty) > 0;
+        for (; faulty != 0; faulty &= faulty - 1) {
+            uint32_t to = (uint32_t)__builtin_ctzll(faulty);
+            uint32_t faults = general_faults(&view->links->rule[from][to]) & line->unexposed;
+            present |= faults;
+
+            bool may_be_exposed = has_sent && faults != 0;
+            if (may_be_exposed &&
+                tallies_count_messages(&watch->last, view, NULL, sender, peer_bit(to)) > 0)
                 line->unexposed &= ~faults;
         }
+    }
+    return (present & line->unexposed) != 0;
 }
 
 /* Return true if the link still has a fault of this sort for one kind, or for a type. */
@@ -85,16 +108,25 @@ static void update_fault(const struct kind_watch *watch, const struct watched_li
     }
 }
 
+static bool has_unmatched_kinds(const struct watched_line *line)
+{
+    for (uint32_t i = 0; i < KINDS_MAX; i++)
+        if (!message_kinds_is_empty(&line->unmatched.at[i].kinds)) return true;
+    return false;
+}
+
 void kind_watch_update(struct kind_watch *watch, const struct expect_view *view)
 {
-    if (watch->count == 0) return;
+    if (!watch->is_active) return;
 
+    watch->is_active = false;
     for (struct watched_line *line = watch->lines; line < watch->lines + watch->count; line++) {
-        update_exposure(watch, line, view);
-        for (uint32_t i = 0; i < KINDS_MAX; i++)
+        watch->is_active |= update_exposure(watch, line, view);
+        for (uint32_t i = 0; i < KINDS_MAX && has_unmatched_kinds(line); i++)
             update_fault(watch, line, view, &line->unmatched.at[i]);
+        watch->is_active |= has_unmatched_kinds(line);
     }
-    tallies_copy(&watch->last, view, true);
+    if (watch->is_active) tallies_copy(&watch->last, view, true);
 }
 
 static struct watched_line *find_line(const struct kind_watch *watch, const struct step *step)
@@ -133,7 +165,8 @@ void kind_watch_add(struct kind_watch *watch, const struct step *step,
 {
     uint32_t general = countable_faults(step->command, view);
     if (general == 0 && kind_faults_count(&step->command->rule.of_kinds) == 0) return;
-    if (watch->count == 0) tallies_copy(&watch->last, view, true);
+    if (!watch->is_active) tallies_copy(&watch->last, view, true);
+    watch->is_active = true;
 
     struct watched_line *line = find_line(watch, step);
     if (line == NULL) line = add_line(watch, step, general);

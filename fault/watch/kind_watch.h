@@ -18,6 +18,7 @@ struct watched_line;
 struct kind_watch {
     struct watched_line *lines;
     size_t count;
+    bool is_active;      /* a fault still waits for a message; only then is `last` kept up */
     struct tallies last; /* at the last update */
 };
 
