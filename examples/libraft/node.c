@@ -162,10 +162,7 @@ static int io_start(struct raft_io *self, unsigned ms, raft_io_tick_cb ticks, ra
 }
 
 /* These two only age a timer, so the library's own tick still decides what the node may do. */
-#if IS_0_22
-#define campaign NULL
-#define send_heartbeats NULL
-#else
+#if !IS_0_22
 static void campaign(void)
 {
     raft.election_timer_start = io_time(&io) - (raft_time)settings->election_max_ms;
@@ -683,8 +680,10 @@ int main(int argc, char **argv)
         .snapshot = snapshot_soon,
         .change = change_members,
         .adopt = adopt,
+#if !IS_0_22
         .campaign = campaign,
         .send_heartbeats = send_heartbeats,
+#endif
     };
     rs_main(argv, &adapter);
 }
