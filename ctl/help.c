@@ -132,6 +132,8 @@ static void print_placeholders(FILE *file, const char *arguments)
         { "PEERS", "PEERS is one or more of: a number, leader, follower, followers, candidate, "
                    "random, minority, majority, all, rest." },
         { "on PEER]", "PEER is a number, leader, follower, candidate or random." },
+        { "MESSAGES", "MESSAGES is [N] [of KINDS] [skip N] [on LINKS]: the oldest N messages that "
+                      "match, or else all. `skip` leaves older ones alone." },
         { "LINKS", "LINKS is `all` (the default), two sides as in `leader > rest`, or some peers, "
                    "for all links from and to them." },
         { "KINDS", "KINDS is one or more of RequestVote, AppendEntries, InstallSnapshot, PreVote, "

@@ -9,6 +9,7 @@
 #define FAULT_COMMAND_H
 
 #include "base/err.h"
+#include "base/events/hold_rules.h"
 #include "base/events/link_rule.h"
 #include "base/events/trace_event.h"
 #include "base/raft/change.h"
@@ -34,6 +35,8 @@
  *   LINKS    `all` (the default), PEERS > PEERS, or PEERS: all links from and to them. The
  *            word `clients` adds the links of clients, which `all` omits, except in `heal`
  *   KINDS    kinds of messages, joined by + (fault/syntax/kinds_syntax.h)
+ *   MESSAGES [N] [of KINDS] [skip N] [on LINKS]: the oldest N that match, or else all. Or one
+ *            message by its number on a link: PEER > PEER message N
  *   PERCENT  0% to 100%, with up to four decimals (skew: with a sign, -99% to +900%)
  *   TIME     300ms, 1.5s, 20us, 2m
  * One line can combine the link faults, from drop to unreliable, such as "drop 5% delay 1ms..20ms
@@ -87,23 +90,23 @@
       "peers' links, and PEERS > PEERS to one direction",                                          \
       NETWORK, "remove cuts and other faults of links", "heal")                                    \
     X(DROP, 11, "drop", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                       \
-      "PERCENT [of KINDS] [on LINKS] | PEER > PEER message N", 'D', "drop %h",                     \
-      "drop some messages, or one held message", NETWORK,                                          \
-      "drop some messages, or only some kinds", "drop 10% on leader")                              \
+      "PERCENT [of KINDS] [on LINKS] | held [MESSAGES] | PEER > PEER message N", 'D', "drop %h",   \
+      "drop some messages, or held ones", NETWORK, "drop some messages, or only some kinds",       \
+      "drop 10% on leader")                                                                        \
     X(DELAY, 12, "delay", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                          \
       "TIME[..TIME] [of KINDS] [on LINKS]", 'L', NULL, "delay messages", NETWORK,                  \
       "delay messages, or only some kinds", "delay 5ms..50ms")                                     \
     X(DUP, 13, "dup", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                         \
-      "PERCENT [old] [on LINKS] | PEER > PEER message N", 'U', "dup %h",                           \
-      "deliver some messages twice, or duplicate one held message", NETWORK,                       \
+      "PERCENT [old] [on LINKS] | held [MESSAGES] | PEER > PEER message N", 'U', "dup %h",         \
+      "deliver some messages twice, or add a held copy of held messages", NETWORK,                 \
       "deliver some messages twice", "dup 10%")                                                    \
     X(REORDER, 14, "reorder", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                      \
       "[PERCENT] [on LINKS]", 0, NULL, "let later messages overtake earlier ones (default: 100%)", \
       NETWORK, "let later messages overtake earlier ones", "reorder 50%")                          \
     X(CORRUPT, 15, "corrupt", fault_or_message, FAULT | DISTURBS_NETWORK, BY_HEAL,                 \
-      "PERCENT [on LINKS] | PEER > PEER message N", 'C', "corrupt %h",                             \
-      "flip a bit in some messages, or in one held message", NETWORK,                              \
-      "flip a bit in some messages", "corrupt 1%")                                                 \
+      "PERCENT [on LINKS] | held [MESSAGES] | PEER > PEER message N", 'C', "corrupt %h",           \
+      "flip a bit in some messages, or in held ones", NETWORK, "flip a bit in some messages",      \
+      "corrupt 1%")                                                                                \
     X(BANDWIDTH, 16, "bandwidth", link_faults, FAULT | DISTURBS_NETWORK, BY_HEAL,                  \
       "RATE|off [on LINKS]", 0, NULL,                                                              \
       "limit each link to a RATE such as 500kB/s or 10Mbit/s; messages queue for up to 2s",        \
@@ -138,14 +141,19 @@
     X(STEP, 24, "step", step, NO_PEERS, NO_FAULT, "[TIME]", 0, NULL,                               \
       "advance a stopped clock by TIME, or to the next timeout or delivery", TIME,                 \
       "advance a stopped clock", "step 10ms")                                                      \
-    X(HOLD, 25, "hold", hold, NO_PEERS | PACES_CLUSTER, NO_FAULT, "on|off", 0, NULL,               \
-      "hold all messages between peers until you deliver or drop them", TIME,                      \
-      "hold all messages between peers", "hold on")                                                \
-    X(DELIVER, 26, "deliver", message, ONE_PEER, NO_FAULT, "PEER > PEER message N", 0, NULL,       \
-      "deliver a held message now", TIME, "deliver a held message now", "deliver 1 > 2 message 1") \
-    X(KEEP, 27, "keep", message, ONE_PEER, NO_FAULT, "PEER > PEER message N", 'h', "keep %h",      \
-      "hold a delayed message until you deliver or drop it", TIME, "hold a delayed message",       \
-      "keep 1 > 2 message 1")                                                                      \
+    X(HOLD, 25, "hold", hold, PACES_CLUSTER, NO_FAULT, "[N] [of KINDS] [on LINKS] | on | off", 0,  \
+      NULL,                                                                                        \
+      "hold the next N such messages between peers, or all, until you deliver or drop them; off "  \
+      "ends all holds, and delivers their messages",                                               \
+      TIME, "hold messages between peers", "hold 1 of RequestVote")                                \
+    X(DELIVER, 26, "deliver", messages, 0, NO_FAULT, "[MESSAGES] | PEER > PEER message N", 0,      \
+      NULL, "wait until these messages are held, and deliver them, even over a cut link", TIME,    \
+      "deliver held messages", "deliver 1 on 1 > 2")                                               \
+    X(KEEP, 27, "keep", messages, 0, NO_FAULT, "[MESSAGES] | PEER > PEER message N", 'h',          \
+      "keep %h",                                                                                   \
+      "hold messages that are on their way, even after `hold off`, until you deliver or drop "     \
+      "them",                                                                                      \
+      TIME, "hold messages that are on their way", "keep 1 > 2 message 1")                         \
     X(HEARTBEAT, 28, "heartbeat", peers, ON_PEERS | NEEDS_LIVE_PEER, NO_FAULT, "PEERS", 0, NULL,   \
       "make leaders send heartbeats now", RAFT, "make leaders send heartbeats now",                \
       "heartbeat leader")                                                                          \
@@ -290,6 +298,14 @@ static inline uint32_t load_processes(uint32_t clients)
 }
 #define RULE_FIELD(verb) (1u << (verb)) /* `verb` must be one of VERB_DROP .. VERB_UNRELIABLE */
 
+/* Which messages a command holds, or which of the held ones it acts on. Its groups are links. */
+struct message_choice {
+    bool is_used;
+    uint32_t count;          /* the next or the oldest so many; 0 for all */
+    uint32_t skips;          /* so many older ones are left alone */
+    struct kinds_list kinds; /* empty for all kinds */
+};
+
 struct command {
     /* the verb; if a line sets several link faults, the one that comes first in VERB_LIST */
     enum verb verb;
@@ -304,6 +320,7 @@ struct command {
     /* A `drop` or `delay` with kinds has them in rule.of_kinds, and leaves the general field 0. */
     struct link_rule rule;
     uint64_t sequence; /* for commands on one message: its number on the link; otherwise 0 */
+    struct message_choice choice; /* `hold on` and `hold off` do not use it */
     /* for slow-disk, the delay; for step, the time by which to advance the clock, or 0 to advance
      * to the next event */
     uint64_t time_ns;
@@ -338,7 +355,8 @@ struct command_effect {
     peer_set unchanged; /* affected peers whose state did not change */
     uint32_t from, to;  /* sender and receiver of the message, for commands on one message */
     /* For commands on links, the number of links whose rule changed, and the number of links that
-     * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting. */
+     * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting.
+     * For a choice of held messages, it is their number. */
     uint32_t changed, cut;
     /* For commands on links, the senders and the receivers. If the command names only one side, it
      * is in both, and `is_any_end` says that it suffices for a link to have one end there. */
@@ -350,6 +368,7 @@ struct command_effect {
     peer_set bridges;           /* live peers that a partition has left linked to all its groups */
     uint64_t moved_ns;          /* how far `step` has advanced the clock */
     bool holding;               /* true if messages are held */
+    uint32_t hold_rule;         /* for hold: its index in struct hold_rules */
     struct prospects prospects; /* the answer to `electable` */
 };
 /* Describe the effect in a few words, truncated to `size`. */
@@ -375,10 +394,10 @@ static inline bool verb_is_link_fault(enum verb verb)
 }
 /* Return true for the other verbs that disturb the network, such as partition. */
 bool verb_cuts_links(enum verb verb);
-/* Return true if the command decides what happens to one held or delayed message. */
+/* Return true if the command decides what happens to held or delayed messages. */
 static inline bool command_targets_message(const struct command *command)
 {
-    return command->sequence != 0;
+    return command->sequence != 0 || (command->choice.is_used && command->verb != VERB_HOLD);
 }
 /* Return true for the client operations: put, get, del, append and cas. */
 bool verb_is_operation(enum verb verb);

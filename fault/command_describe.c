@@ -106,8 +106,24 @@ static void describe_message(struct out *out, const struct command *command,
                                                      [VERB_DUP] = "duplicated",
                                                      [VERB_CORRUPT] = "corrupted",
                                                      [VERB_KEEP] = "held" };
+    if (command->choice.is_used) {
+        out_add(out, "%u message%s %s", effect->changed, effect->changed == 1 ? "" : "s",
+                results[command->verb]);
+        return;
+    }
     out_add(out, "message %llu from %u to %u: %s", U(command->sequence), effect->from, effect->to,
             results[command->verb]);
+}
+
+static void describe_hold(struct out *out, const struct command *command,
+                          const struct command_effect *effect)
+{
+    if (!command->is_on) out_add(out, "messages are delivered normally");
+    else if (!command->choice.is_used) out_add(out, "messages are held until you deliver them");
+    else if (effect->changed == 0) out_add(out, "no peer matches");
+    else if (command->choice.count == 0) out_add(out, "such messages are held from now on");
+    else if (command->choice.count == 1) out_add(out, "the next such message will be held");
+    else out_add(out, "the next %u such messages will be held", command->choice.count);
 }
 
 static void describe_change(struct out *out, const struct command *command,
@@ -192,11 +208,7 @@ void command_describe(const struct command *command, const struct command_effect
     switch (command->verb) {
     case VERB_RATE:
     case VERB_STEP: describe_time(&out, command, effect); break;
-    case VERB_HOLD:
-        out_add(&out, "%s",
-                effect->holding ? "messages are held until you deliver them"
-                                : "messages are delivered normally");
-        break;
+    case VERB_HOLD: describe_hold(&out, command, effect); break;
     case VERB_ELECTABLE: electable_describe(&out, &effect->prospects); break;
     case VERB_LOAD: out_add(&out, "load %s", command->load.ops != 0 ? "on" : "off"); break;
     default:

@@ -392,19 +392,7 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
 static err_t execute_on_message(const struct execute_target *target, const struct command *command,
                                 struct command_effect *effect)
 {
-    struct cluster_view view;
-    uint32_t ends[2];
-    target->driver->view(target->state, &view);
-    for (uint32_t i = 0; i < 2; i++) {
-        peer_set peers = selector_resolve(&command->group[i], &view, 0, target->rng);
-        if (peer_count(peers) != 1)
-            return err_set(ERR_INPUT, "a message has one sender and one receiver, not %u",
-                           peer_count(peers));
-        ends[i] = (uint32_t)__builtin_ctzll(peers);
-    }
-    effect->from = ends[0];
-    effect->to = ends[1];
-    err_t err = target->driver->decide_message(target->state, command, ends[0], ends[1]);
+    err_t err = execute_on_messages(target, command, effect);
     if (err == ERR_OK && command_is_fault(command)) trace_injected(target, command);
     return err;
 }
@@ -535,9 +523,7 @@ err_t execute_command(const struct execute_target *target, const struct command 
     case VERB_RATE: return set_rate(target, command->rate_ppm, effect);
     case VERB_STEP: return step_clock(target, command->time_ns, effect);
     case VERB_LOAD: return set_load(target, command, effect);
-    case VERB_HOLD:
-        effect->changed = target->driver->hold(target->state, command->is_on);
-        return ERR_OK;
+    case VERB_HOLD: return execute_hold(target, command, effect);
     case VERB_ELECTABLE: effect->prospects = judge_candidacies(target); return ERR_OK;
 
     case VERB_PUT: /* a client runs the operations */

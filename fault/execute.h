@@ -31,6 +31,24 @@ enum peer_fault {
 
 enum disk_damage { DAMAGE_LOG, DAMAGE_SNAPSHOT, DAMAGE_WIPE };
 
+struct waiting_message {
+    uint64_t number; /* on its link; copies have the same */
+    uint64_t sent_ns;
+    uint32_t from, to;
+    uint8_t rpc_kind; /* this and `type` are as in struct message_label */
+    char type[MESSAGE_TYPE_SIZE];
+    bool is_held;      /* it waits for a command, and not for a time */
+    bool is_kept;      /* it also outlasts `hold off` */
+    bool keeps_order;  /* its link does, because the nodes declare `ordered_links` */
+    bool is_overtaken; /* such a link has let a later message pass */
+};
+struct message_list { /* a zeroed list is empty */
+    struct waiting_message *at;
+    uint64_t count, capacity;
+    peer_set hiding; /* the receivers with more messages than the driver can see */
+};
+void message_list_add(struct message_list *list, const struct waiting_message *message);
+
 /* Functions that return bool return false if nothing changed. Functions that return err_t leave a
  * message in err_context() if they fail. */
 struct cluster_driver {
@@ -64,9 +82,15 @@ struct cluster_driver {
      * is no next event. */
     bool (*step)(void *state, uint64_t time_ns, uint64_t *moved_ns);
     err_t (*load)(void *state, const struct command *command, bool *changed);
-    /* `hold` starts or stops holding all messages, and `decide_message` decides what happens to one
-     * of them. The simulator has no `hold`, and can only drop a message. */
-    bool (*hold)(void *state, bool on);
+
+    struct hold_rules *(*hold_rules)(void *state);
+    /* Deliver the messages that the ended rules have caught, except kept ones. Lose those that are
+     * overtaken. */
+    void (*release_messages)(void *state);
+    /* Add all held and delayed messages between peers, in any order. */
+    void (*list_messages)(void *state, struct message_list *list);
+    /* Apply the command's verb to the message with its number. Return ERR_EMPTY if there is
+     * none. */
     err_t (*decide_message)(void *state, const struct command *command, uint32_t from, uint32_t to);
 };
 
@@ -85,5 +109,21 @@ err_t execute_command(const struct execute_target *target, const struct command 
  * command_count_new_peers, add_peers and change_order_prepare. */
 err_t execute_prepare_change(const struct execute_target *target, const struct command *command,
                              struct change_order *order);
+
+/* ---- execute_messages.c ---- */
+
+/* `effect` must be zeroed for both functions. */
+err_t execute_hold(const struct execute_target *target, const struct command *command,
+                   struct command_effect *effect);
+/* Return ERR_EMPTY, and change nothing, if the chosen messages are not there yet. */
+err_t execute_on_messages(const struct execute_target *target, const struct command *command,
+                          struct command_effect *effect);
+
+/* The number of a message differs from run to run. Translate a command with such a number into
+ * commands that choose the same message by its kind and its place on the link. Call this before the
+ * command is executed. Return how many there are, or 0 if the message is unknown. */
+enum { REPEATING_COMMANDS_MAX = 3 };
+size_t execute_translate_number(const struct execute_target *target, const struct command *command,
+                                struct command repeating[REPEATING_COMMANDS_MAX]);
 
 #endif

@@ -191,6 +191,7 @@ static err_t check_kind_faults(const struct command *command, enum program_kind 
         return err_set(ERR_INPUT, "only messages between peers have kinds; omit `clients`");
 
     err_t err = node_restrictions_check_kinds(&lost, program);
+    if (err == ERR_OK) err = node_restrictions_check_kinds(&command->choice.kinds, program);
     return err != ERR_OK ? err : node_restrictions_check_kinds(&delayed, program);
 }
 
@@ -206,11 +207,6 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (program_has(coverage.program, USES_STORE) && command->leaves_zeros)
         return err_set(ERR_INPUT, "`zeros` needs a program whose files Ringside intercepts, such "
                                   "as a --node; omit it");
-    bool needs_held_message = command_targets_message(command) && command->verb != VERB_DROP;
-    if (is_virtual && (command->verb == VERB_HOLD || needs_held_message))
-        return err_set(
-            ERR_INPUT,
-            "the simulator cannot hold messages: it derives delivery times from the seed");
 
     bool crashes = command->verb == VERB_CRASH_POINTS && command->is_on;
     if (crashes && !is_virtual)

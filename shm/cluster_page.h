@@ -25,7 +25,7 @@ struct cluster_page {
     uint64_t operations;    /* number of successful operations of all loads */
     uint64_t load_on;       /* 1 if the load is running, otherwise 0 */
     uint64_t load_per_s;    /* the load's target rate, or 0 if it runs at full speed */
-    uint64_t holding;       /* 1 if the user delivers messages manually, otherwise 0 */
+    uint64_t holding;       /* enum holding */
     /* The peers that Ringside has paused after a failure, and the cluster time at which it did. The
      * set is empty again as soon as any peer runs. */
     peer_set halted;

@@ -31,7 +31,7 @@ struct control_page {
     /* the point at which the peer kills itself with SIGKILL (enum crash_point) */
     uint64_t crash_point;
     uint64_t unpowered_incarnation; /* the last one that a power cut has hit, or 0 */
-    uint64_t hold;                  /* 1 if messages wait for a manual command, otherwise 0 */
+    uint64_t hold; /* release the messages of earlier periods (struct hold_rules) */
     /* number of commands so far; the newest is manual[(manual_count - 1) % MANUAL_COMMANDS] */
     uint64_t manual_count;
     struct manual_command manual[MANUAL_COMMANDS];

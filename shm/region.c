@@ -49,6 +49,7 @@ struct layout {
     /* pages that the supervisor writes; link rules are indexed as [to][from] */
     uint64_t clock, cluster_page, lesson_page, link_rules, process_pages, control_pages;
     uint64_t command_log;
+    uint64_t hold_rules;      /* they follow the doorbells, because receivers also write them */
     uint64_t doorbells, size; /* offset of the doorbells, which are on the last pages */
     struct area area[ENDPOINT_MAX];
 };
@@ -136,6 +137,7 @@ static void layout_compute(const struct region_config *config, struct layout *la
     for (uint32_t i = 0; i < endpoint_count(config); i++) reserve_area(config, layout, i, &cursor);
     layout->doorbells =
         reserve(&cursor, endpoint_count(config) * sizeof(struct doorbell), AREA_ALIGNMENT);
+    layout->hold_rules = reserve(&cursor, sizeof(struct hold_rules), CACHE_LINE);
     layout->size = reserve(&cursor, 0, AREA_ALIGNMENT);
 }
 
@@ -167,6 +169,7 @@ static uint64_t layout_hash(const struct layout *layout)
         LINK_RULE_WORDS,
         LESSON_PAGE_WORDS,
         sizeof(struct command_log),
+        sizeof(struct hold_rules),
         HELD_SLOTS,
         TERM_RUNS_MAX,
         PREVIEW_ENTRIES,
@@ -467,6 +470,11 @@ struct latch *region_lesson_page(const struct region *region)
 struct command_log *region_command_log(const struct region *region)
 {
     return address(region, region->layout.command_log);
+}
+
+struct hold_rules *region_hold_rules(const struct region *region)
+{
+    return address(region, region->layout.hold_rules);
 }
 
 struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to)

@@ -14,6 +14,7 @@
 #define SHM_REGION_H
 
 #include "base/err.h"
+#include "base/events/hold_rules.h"
 #include "base/events/message_tally.h"
 #include "base/raft/program.h"
 #include "base/raft/settings.h"
@@ -97,12 +98,16 @@ struct latch *region_control_page(const struct region *region, uint32_t peer);
 struct latch *region_cluster_page(const struct region *region);
 struct latch *region_lesson_page(const struct region *region);
 struct command_log *region_command_log(const struct region *region);
+/* The supervisor writes the rules, and the receivers count the messages that they catch. */
+struct hold_rules *region_hold_rules(const struct region *region);
 
 /* Message counters for the link between two peers. The receiver `to` writes these counters. */
 struct link_counts {
     _Atomic uint64_t delivered, lost, cut, corrupted, duplicated, delayed, held, delay_ns;
     /* number of delivered vote and append requests, which is the number of RPCs */
     _Atomic uint64_t requests;
+    /* the newest message that was not held, if the link keeps its order; otherwise 0 */
+    _Atomic uint64_t passed_sequence;
 };
 
 #endif

@@ -582,8 +582,10 @@ static peer_set possible_successors(const struct diagnosis *diagnosis)
 
 void cause_held_messages(struct diagnosis *diagnosis)
 {
-    if (diagnosis->facts.holds_messages && diagnosis->facts.slots > 1)
-        diagnosis_add(diagnosis, (struct finding){ .kind = FINDING_HELD });
+    enum holding holding = diagnosis->facts.holding;
+    enum finding_kind kind = holding == HOLDING_ALL ? FINDING_HELD : FINDING_SOME_HELD;
+    if (holding != HOLDING_NONE && diagnosis->facts.slots > 1)
+        diagnosis_add(diagnosis, (struct finding){ .kind = kind });
 }
 
 void cause_no_timers(struct diagnosis *diagnosis)

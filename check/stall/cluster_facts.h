@@ -5,6 +5,7 @@
 #ifndef CHECK_STALL_CLUSTER_FACTS_H
 #define CHECK_STALL_CLUSTER_FACTS_H
 
+#include "base/events/hold_rules.h"
 #include "base/events/link_rule.h"
 #include "base/raft/peer_error.h"
 #include "base/raft/settings.h"
@@ -42,7 +43,7 @@ struct cluster_facts {
     /* Return the rule of a link. One side can be LINK_CLIENTS. */
     const struct link_rule *(*rule)(const void *links, uint32_t from, uint32_t to);
     const void *links;
-    bool holds_messages; /* the user delivers each message by hand */
+    enum holding holding;
 
     const struct evidence *evidence; /* NULL if the past is unknown */
     struct peer_error error;

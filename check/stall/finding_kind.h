@@ -118,6 +118,7 @@
     X(FALLS_BEHIND, "falls-behind", NO_SUBJECT)                                                    \
     X(NO_WINNER, "no-winner", NO_SUBJECT)                                                          \
     X(ALL_LOSSY, "all-lossy", NO_SUBJECT)                                                          \
+    X(SOME_HELD, "some-held", NO_SUBJECT)                                                          \
     X(HELD, "held", NO_SUBJECT)                                                                    \
     X(UNKNOWN_VOTERS, "unknown-voters", NO_SUBJECT)                                                \
     X(UNREPEATED_WRITE, "unrepeated-write", NO_SUBJECT)

@@ -363,6 +363,10 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_FALLS_BEHIND] = { .predicate = "replication lags" },
     [FINDING_NO_WINNER] = { .predicate = "no election succeeds" },
     [FINDING_ALL_LOSSY] = { .predicate = "{count}% of all messages between peers are lost" },
+    [FINDING_SOME_HELD] = {
+        .predicate = "some messages are held, and the peers may need them",
+        .details = " (use `deliver` or `hold off`)",
+    },
     [FINDING_HELD] = {
         .predicate = "all messages are held until you deliver them",
         .details = " (use `hold off`)",

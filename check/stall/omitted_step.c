@@ -828,7 +828,7 @@ void cause_missing_step(struct diagnosis *diagnosis)
     const struct cluster_facts *facts = &diagnosis->facts;
     const struct evidence *past = facts->evidence;
     CHECK(past != NULL);
-    if (!facts_has_timers(facts) || facts->holds_messages) return;
+    if (!facts_has_timers(facts) || facts->holding != HOLDING_NONE) return;
 
     struct pair pair = { diagnosis, facts, past, .reign = needless_end(diagnosis),
                          .patience_ns = facts_quiet_ns(facts) / 2 };

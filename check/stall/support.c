@@ -330,8 +330,8 @@ static bool has_fast_clock(const struct cluster_facts *facts, uint32_t id)
 static bool would_serve(const struct diagnosis *diagnosis, uint32_t leader)
 {
     if (has_slow_clock(&diagnosis->facts, leader)) return false;
-    if (diagnosis->facts.holds_messages && !support_suffices(diagnosis, leader, peer_bit(leader)))
-        return false;
+    bool holds_messages = diagnosis->facts.holding != HOLDING_NONE;
+    if (holds_messages && !support_suffices(diagnosis, leader, peer_bit(leader))) return false;
 
     return support_is_unhindered(diagnosis, LINK_CLIENTS, leader) &&
            support_has_majority(diagnosis, speed_obstacle, leader);
@@ -408,6 +408,6 @@ bool support_can_any_voters_serve(const struct diagnosis *diagnosis)
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         if (support_of(diagnosis, speed_obstacle, id) != all) return false;
 
-    bool is_calm = !diagnosis->facts.holds_messages && undisturbed_peers(diagnosis) == all;
+    bool is_calm = diagnosis->facts.holding == HOLDING_NONE && undisturbed_peers(diagnosis) == all;
     return is_calm && support_can_serve(diagnosis);
 }

@@ -518,7 +518,6 @@ static err_t add_peer(struct cluster *cluster)
     if (err != ERR_OK) return err;
 
     cluster->peers = id;
-    cluster->control_page[id].hold = cluster->page.holding;
     cluster_publish_control_page(cluster, id);
 
     siginfo_t info;

@@ -82,7 +82,7 @@ struct cluster_facts live_facts(const struct supervisor *supervisor)
                                    .coverage = status_coverage(cluster),
                                    .rule = link_table_rule,
                                    .links = &cluster->links,
-                                   .holds_messages = cluster->page.holding != 0,
+                                   .holding = (enum holding)cluster->page.holding,
                                    .evidence = supervisor->monitor != NULL
                                                    ? trace_monitor_evidence(supervisor->monitor)
                                                    : NULL,

@@ -9,7 +9,11 @@ struct encoded_packet {     /* a packet as bytes */
     struct delayed delayed; /* must be the first member, because network_take() relies on it */
     struct encoded_packet *prev, *next; /* for utlist, in a machine's inbox or outbox */
     uint32_t from, to;
-    bool is_old; /* it is a copy from cluster/sim/old_messages.h */
+    bool is_old;          /* it is a copy from cluster/sim/old_messages.h */
+    bool can_be_held;     /* a peer has sent it to a running peer */
+    bool is_kept;         /* `keep` has named it, so `hold off` does not release it */
+    uint64_t number;      /* on its link between peers, as in a live cluster; otherwise 0 */
+    uint64_t released_ns; /* when it was sent, or delivered by a command */
     size_t length;
     size_t attached_bytes; /* a checker's data follows the bytes; peers and faults ignore it */
     uint64_t bytes[];

@@ -131,6 +131,7 @@ void machine_kill(struct machine *machine)
     bug_remove(machine->hooks);
     machine->hooks = NULL;
     free(machine->last_received);
+    machine_lose_held(machine);
     machine->inbox_count = 0;
     while (machine->inbox != NULL) free(packet_take_first(&machine->inbox));
     while (machine->outbox != NULL) free(packet_take_first(&machine->outbox));

@@ -36,8 +36,10 @@ void machine_kill(struct machine *machine);
 void machine_cut_power(struct machine *machine, bool leaves_zeros);
 /* Deliver a packet to the machine, which takes ownership of it. */
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded);
-/* Lose a message that is on its way to the machine. Return false if there is no such message. */
-bool machine_drop_message(struct machine *machine, uint32_t from, uint64_t sequence);
+/* Report that a packet has been received or lost, or that it waits in the network. */
+void machine_trace_arrival(struct world *world, const struct encoded_packet *encoded,
+                           enum trace_kind kind);
+void machine_trace_held(struct world *world, const struct encoded_packet *encoded, bool is_copy);
 /* Run the next turn at `at_ns`, unless it is due earlier. */
 void machine_schedule_turn(struct machine *machine, uint64_t at_ns);
 /* Return the time of the peer's next action. */

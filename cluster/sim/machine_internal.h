@@ -21,5 +21,7 @@ struct net machine_net(struct machine *machine);
 void machine_send(struct machine *machine, struct encoded_packet *encoded);
 /* Check what a user's node may spread over several reports, now that its turn has ended. */
 void machine_node_check_turn(struct machine *machine);
+/* Lose the packets that are held for a peer that dies, as a live peer does. */
+void machine_lose_held(struct machine *machine);
 
 #endif

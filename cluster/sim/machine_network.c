@@ -45,8 +45,8 @@ static void trace_message(struct world *world, const struct frame *frame,
     world->observer.each_message(world->observer.context, &event);
 }
 
-static void trace_arrival(struct world *world, const struct encoded_packet *encoded,
-                          enum trace_kind kind)
+void machine_trace_arrival(struct world *world, const struct encoded_packet *encoded,
+                           enum trace_kind kind)
 {
     struct frame frame = { 0 };
     memcpy(&frame, encoded->bytes, MIN_OF(encoded->length, sizeof(frame)));
@@ -75,7 +75,7 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
     if (!machine->up || machine->inbox_count == INBOX_MAX) {
         if (machine->up) world->counts[COUNT_FULL]++;
         else world->counts[COUNT_DOWN]++;
-        trace_arrival(world, encoded, machine->up ? TRACE_LOST_FULL : TRACE_LOST_DEAD);
+        machine_trace_arrival(world, encoded, machine->up ? TRACE_LOST_FULL : TRACE_LOST_DEAD);
         network_link(&world->network, encoded->from, encoded->to)->losses++;
         free(encoded);
         return;
@@ -88,23 +88,32 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
     machine_schedule_turn(machine, world->now_ns + rng_range(&world->rng, 0, world->lag_ns));
 }
 
-bool machine_drop_message(struct machine *machine, uint32_t from, uint64_t sequence)
+void machine_trace_held(struct world *world, const struct encoded_packet *encoded, bool is_copy)
+{
+    trace_message(world, (const struct frame *)(const void *)encoded->bytes,
+                  (struct message_event){ .event = TRACE_HELD,
+                                          .from = (uint8_t)encoded->from,
+                                          .to = (uint8_t)encoded->to,
+                                          .is_copy = is_copy,
+                                          .detail = encoded->delayed.deliver_at_ns });
+}
+
+void machine_lose_held(struct machine *machine)
 {
     struct network *network = &machine->world->network;
-    for (size_t i = 0; i < network->queue.count; i++) {
-        struct encoded_packet *encoded = (struct encoded_packet *)network->queue.heap[i];
-        const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
-        if (encoded->from != from || encoded->to != machine->id || frame->sequence != sequence)
-            continue;
+    size_t at = 0;
+    while (network->held_count > 0 && at < network->queue.count) {
+        struct encoded_packet *encoded = (struct encoded_packet *)network->queue.heap[at++];
+        if (encoded->to != machine->id || encoded->delayed.deliver_at_ns != TIME_NEVER) continue;
 
-        delay_queue_remove(&network->queue, i);
-        network->counts[COUNT_LOST]++;
-        network_link(network, from, machine->id)->losses++;
-        trace_arrival(machine->world, encoded, TRACE_LOST_LOSS);
+        delay_queue_remove(&network->queue, at - 1);
+        at = 0; /* that has rearranged the heap */
+        network->held_count--;
+        network->counts[COUNT_DOWN]++;
+        network_link(network, encoded->from, encoded->to)->losses++;
+        machine_trace_arrival(machine->world, encoded, TRACE_LOST_DEAD);
         free(encoded);
-        return true;
     }
-    return false;
 }
 
 /* ---- the network as the peer sees it ---- */
@@ -164,8 +173,10 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
                                      .to = (uint8_t)encoded->to };
     struct frame sent = *frame; /* network_send() can change or free the packet */
     trace_message(world, &sent, message);
-    if (network_rule_index(&world->network, sent.to) != LINK_CLIENTS)
+    if (network_rule_index(&world->network, sent.to) != LINK_CLIENTS) {
         message_tally_add(&machine->sent, frame_label(&sent), sent.to);
+        encoded->can_be_held = world->machines[sent.to].up;
+    }
 
     struct link_outcome outcome = network_send(&world->network, encoded, world->now_ns);
     if (outcome.copies == 0) {
@@ -216,8 +227,8 @@ static bool net_receive(void *state, struct packet *packet)
         machine->has_received = true;
         bool valid =
             machine_decode(machine->world, machine->last_received, machine->scratch, packet);
-        trace_arrival(machine->world, machine->last_received,
-                      valid ? TRACE_RECEIVED : TRACE_LOST_CORRUPT);
+        machine_trace_arrival(machine->world, machine->last_received,
+                              valid ? TRACE_RECEIVED : TRACE_LOST_CORRUPT);
         if (!valid) continue;
 
         struct knowledge *knowledge = machine->world->oracle.knowledge;

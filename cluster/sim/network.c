@@ -36,9 +36,14 @@ static void put_in_flight(struct network *network, struct encoded_packet *encode
                           uint64_t deliver_at_ns, struct network_link *link)
 {
     encoded->delayed = (struct delayed){ deliver_at_ns, ++network->order };
+    delay_queue_add(&network->queue, &encoded->delayed);
+    if (deliver_at_ns == TIME_NEVER) {
+        network->held_count++;
+        return;
+    }
+
     network->counts[COUNT_OVERTOOK] += deliver_at_ns < link->latest_ns;
     link->latest_ns = MAX_OF(link->latest_ns, deliver_at_ns);
-    delay_queue_add(&network->queue, &encoded->delayed);
 }
 
 static bool is_peer(const struct network *network, uint32_t endpoint)
@@ -49,6 +54,13 @@ static bool is_peer(const struct network *network, uint32_t endpoint)
 uint32_t network_rule_index(const struct network *network, uint32_t endpoint)
 {
     return is_peer(network, endpoint) ? endpoint : LINK_CLIENTS;
+}
+
+static bool is_caught(struct network *network, const struct encoded_packet *encoded)
+{
+    return hold_rules_exist(&network->holds) && encoded->can_be_held &&
+           hold_rules_catch(&network->holds, encoded->from, encoded->to,
+                            frame_label((const void *)encoded->bytes));
 }
 
 /* An old message has had its delay, so it arrives at once. */
@@ -68,7 +80,7 @@ static void deliver_old(struct network *network, const struct encoded_packet *ol
 
     struct encoded_packet *copy = packet_copy(old);
     copy->is_old = true;
-    put_in_flight(network, copy, now_ns, link);
+    put_in_flight(network, copy, is_caught(network, copy) ? TIME_NEVER : now_ns, link);
 }
 
 /* Remember a message, even if it is about to be lost, and perhaps let an old one precede it. */
@@ -109,7 +121,11 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
     bool is_request = is_between_peers ? frame_is_request(frame) : is_peer(network, encoded->to);
     link_decide(&link->state, &rule, is_request, encoded->length, now_ns, &outcome);
     link->sent_bytes += encoded->length;
-    if (is_between_peers) mix_in_old_messages(network, encoded, now_ns);
+    encoded->released_ns = now_ns;
+    if (is_between_peers) {
+        encoded->number = ++link->last_number;
+        mix_in_old_messages(network, encoded, now_ns);
+    }
 
     network->counts[COUNT_CUT] += outcome.cause == LINK_CUT;
     network->counts[COUNT_LOST] += outcome.cause == LINK_LOST;
@@ -119,6 +135,10 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
         return outcome;
     }
     network->counts[COUNT_DELAYED] += outcome.deliver_at_ns[0] > now_ns;
+    if (is_caught(network, encoded))
+        outcome.deliver_at_ns[0] = outcome.deliver_at_ns[1] = TIME_NEVER;
+    else link->passed_number = encoded->number;
+
     struct encoded_packet *second = outcome.copies == 2 ? packet_copy(encoded) : NULL;
     if (outcome.corrupt) {
         uint64_t bit = rng_range(&network->rng, 0, 8 * encoded->length - 1);

@@ -11,6 +11,7 @@
 #ifndef CLUSTER_SIM_NETWORK_H
 #define CLUSTER_SIM_NETWORK_H
 
+#include "base/events/hold_rules.h"
 #include "cluster/sim/encoded_packet.h"
 #include "node/network/link_faults.h"
 #include "node/network/wire.h"
@@ -22,6 +23,8 @@ struct network_link {
     uint64_t sent_bytes; /* includes lost messages */
     uint64_t losses;     /* number of messages lost for any reason */
     uint64_t duplicates;
+    uint64_t last_number;     /* of the newest packet between peers */
+    uint64_t passed_number;   /* of the newest one that was not held */
     struct old_messages *old; /* NULL until the link first has `dup ... old` */
 };
 
@@ -34,7 +37,15 @@ struct network {
     struct delay_queue queue;
     uint64_t order;   /* last sequence number assigned to a packet or a delivery */
     uint64_t *counts; /* the world's counters, indexed by enum run_count */
+    struct hold_rules holds;
+    size_t held_count; /* the packets in `queue` that wait for a command */
 };
+
+static inline enum holding network_holding(const struct network *network)
+{
+    if (!hold_rules_exist(&network->holds) && network->held_count == 0) return HOLDING_NONE;
+    return hold_rules_holding(&network->holds, network->held_count > 0);
+}
 
 void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed);
 void network_close(struct network *network);

@@ -39,6 +39,11 @@ static bool misses_with_own_raft(const struct plan *plan)
     runner_run_in_memory(&(struct runner_config){ 0 }, &demanding, &(struct tap){ 0 }, &result);
 
     bool has_idle_line = result.idle_count > 0 && result.idle_lines[0].is_needed;
+    /* without the bug, a message that the plan waits for may never be sent */
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        bool has_failed = result.end == PLAN_UNMET && step->line == result.line;
+        has_idle_line |= has_failed && step->command != NULL && step->command->choice.is_used;
+    }
     return has_idle_line || caveat_list_find(&result.caveats, CAVEAT_DOUBTFUL_LINE) != NULL;
 }
 

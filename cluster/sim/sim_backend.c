@@ -3,6 +3,7 @@
 #include "cluster/sim/sim_backend.h"
 
 #include "check/history/verdict.h"
+#include "cluster/sim/held_packets.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
 #include "host/disk/crash_search.h"
@@ -258,13 +259,31 @@ static void publish_links(void *state)
     }
 }
 
-/* Only `drop` gets here, because node_restrictions_check() refuses the other decisions. */
+/* ---- held messages ---- */
+
+static struct hold_rules *hold_rules(void *state)
+{
+    return &((struct sim_backend *)state)->world->network.holds;
+}
+
+static void release_messages(void *state)
+{
+    held_packets_release(((struct sim_backend *)state)->world);
+}
+
+static void list_messages(void *state, struct message_list *list)
+{
+    held_packets_list(((struct sim_backend *)state)->world, list);
+}
+
 static err_t decide_message(void *state, const struct command *command, uint32_t from, uint32_t to)
 {
-    struct world *world = ((struct sim_backend *)state)->world;
-    if (machine_drop_message(&world->machines[to], from, command->sequence)) return ERR_OK;
-    return err_set(ERR_INPUT, "no message %llu is on its way from peer %u to peer %u",
-                   U(command->sequence), from, to);
+    return held_packets_decide(((struct sim_backend *)state)->world, command, from, to);
+}
+
+static bool is_settled(void *state, uint64_t since_ns)
+{
+    return held_packets_have_settled(((struct sim_backend *)state)->world, since_ns);
 }
 
 /* ---- clients ---- */
@@ -485,6 +504,7 @@ static void observe(void *state, struct expect_view *view)
                                            .term = world->oracle.newest_term,
                                            .commits = world->oracle.committed.count };
     view->events = &world->watch.tally;
+    view->holding = network_holding(&world->network);
     if (world->crash_search != NULL) {
         view->counts.crashes = world->crash_search->crashes.count;
         view->counts.lacks_crashes = world->crash_search->has_skipped;
@@ -528,6 +548,7 @@ static void diagnose_world(void *state, struct question question, struct diagnos
                    .coverage = sim_backend_coverage(world),
                    .rule = link_table_rule,
                    .links = &backend->table,
+                   .holding = network_holding(&world->network),
                    .evidence = world->evidence,
                    .error = client_last_error(client, world->now_ns) },
     };
@@ -561,6 +582,9 @@ static const struct cluster_driver driver = {
     .set_rate = set_rate,
     .step = step,
     .load = load,
+    .hold_rules = hold_rules,
+    .release_messages = release_messages,
+    .list_messages = list_messages,
     .decide_message = decide_message,
 };
 
@@ -650,6 +674,8 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .get_answer = get_answer,
                                          .count_served = count_served,
                                          .observe = observe,
+                                         .hold_rules = hold_rules,
+                                         .is_settled = is_settled,
                                          .check_history = check_history,
                                          .get_violation = get_violation,
                                          .add_node_problems = add_node_problems,

@@ -172,6 +172,8 @@ static bool link_is_healthy(struct world *world, uint32_t from, uint32_t to)
 
 bool world_is_healthy(struct world *world)
 {
+    if (network_holding(&world->network) != HOLDING_NONE) return false;
+
     for (uint32_t id = 1; id <= world->slots; id++) {
         const struct machine *machine = &world->machines[id];
         if (!machine->up || world_is_paused(world, id)) continue;
@@ -230,7 +232,7 @@ void world_start(struct world *world)
 void world_close(struct world *world)
 {
     /* hide the final kills from the observer */
-    world->observer.each_event = NULL;
+    world->observer.each_event = world->observer.each_message = NULL;
     for (uint32_t id = 1; id <= world->slots; id++) {
         if (world->machines[id].up) machine_kill(&world->machines[id]);
         real_journal_free(world->machines[id].journal);

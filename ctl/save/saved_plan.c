@@ -47,9 +47,11 @@ static bool is_before_election(const struct recording *recording)
 static bool has_drift(const struct plan *commands, bool lacks_roles)
 {
     struct role_drift drift = { .lacks_roles = lacks_roles };
+    bool omits_holding = plan_writer_omits_holding(commands);
     for (size_t i = 0; i < commands->count && !drift.has_drifted; i++) {
         const struct command *command = commands->steps[i].command;
-        if (command != NULL && plan_writer_keeps(command)) role_drift_add(&drift, command);
+        if (command != NULL && plan_writer_keeps(command, omits_holding))
+            role_drift_add(&drift, command);
     }
     return drift.has_drifted;
 }
@@ -57,13 +59,10 @@ static bool has_drift(const struct plan *commands, bool lacks_roles)
 static void list_omissions(const struct recording *recording, const struct plan *commands,
                            struct saved_plan *saved)
 {
-    bool omits_holding = false, omits_burst = false;
+    bool omits_holding = plan_writer_omits_holding(commands), omits_burst = false;
     for (size_t i = 0; i < commands->count; i++) {
         const struct command *command = commands->steps[i].command;
-        if (command == NULL || plan_writer_keeps(command)) continue;
-
-        if (command->verb == VERB_LOAD) omits_burst = true;
-        else omits_holding = true;
+        omits_burst |= command != NULL && !plan_writer_keeps(command, false);
     }
 
     const struct recording_header *header = recording_get_header(recording);
@@ -77,7 +76,7 @@ static void list_omissions(const struct recording *recording, const struct plan 
     add_caveat(saved, is_before_election(recording),
                "no peer has led yet, so there is little to test");
     add_caveat(saved, omits_holding,
-               "messages that were held, as by V or in step mode, are not repeated");
+               "messages that were held are not repeated, because only their numbers are known");
     add_caveat(saved, omits_burst, "bursts of operations are not repeated");
     add_caveat(saved, has_drift(commands, header->lacks_roles),
                "overlapping faults may hit other peers, so only safety is tested while they last");
@@ -107,9 +106,7 @@ static char *find_exact_plan(const struct recording *recording, const struct pla
 {
     static const struct plan_style styles[] = {
         { .is_exact = true, .guesses_values = true },
-        { .is_exact = true, .guesses_values = true, .splits_votes = true },
         { .is_exact = true },
-        { .is_exact = true, .splits_votes = true },
     };
     /* Real peers wake up a little late for each heartbeat. So a command that hit a certain moment
      * of an election must come earlier in the simulator. */

@@ -512,6 +512,7 @@ static bool holds(const struct expect_view *view, const struct step *step,
     case EXPECT_COMMIT: return has_committed(view, number, observed, size);
     case EXPECT_COMPARISON:
     case EXPECT_VALUE:
+    case EXPECT_SETTLED:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;
     }

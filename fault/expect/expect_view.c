@@ -43,6 +43,7 @@ void expect_view_get_facts(const struct expect_view *view, struct cluster_facts 
     facts->coverage = view->coverage;
     facts->rule = link_table_rule;
     facts->links = view->links;
+    facts->holding = view->holding;
 
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (peer_in(view->live, id)) facts->peer[id] = view->peer[id];

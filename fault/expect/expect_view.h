@@ -44,6 +44,7 @@ struct expect_view {
      * each other if their link blocks all messages in either direction. */
     peer_set reaches[PEER_MAX + 1];
     const struct link_table *links; /* the backend's */
+    enum holding holding;
     /* the state of each peer, which is valid only for live peers */
     struct peer_facts peer[PEER_MAX + 1];
     uint64_t match_index[PEER_MAX + 1]; /* those of expect_view_leader(), if there is one */

@@ -77,6 +77,11 @@ struct backend {
     uint64_t (*count_served)(void *state);
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
+    struct hold_rules *(*hold_rules)(void *state);
+    /* Return true if the running peers have received and handled all messages that are not held.
+     * Delayed messages from before the cluster time `since_ns` do not count. In real time, this
+     * waits for a turn of each peer. */
+    bool (*is_settled)(void *state, uint64_t since_ns);
     /* Stop the load, wait for its outstanding operations, and check the history of all operations
      * so far. Return false until the check is done. The next call then starts another check. */
     bool (*check_history)(void *state, struct expected_failures expected, struct verdict *verdict);

@@ -216,6 +216,7 @@ static void begin_step(struct interpreter *run, const struct step *step)
     run->livelock_turns = 0;
     run->allows_lag = interpreter_compares_growing_logs(run, step);
     run->pending = NULL;
+    run->message_phase = MESSAGES_UNSEEN;
     run->next_call_ns = run->report_due_ns = 0;
     run->failed_attempts = 0;
     run->has_read_value = run->has_expectation = false;

@@ -122,7 +122,11 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     bool awaits = awaits_snapshots(run->plan, step);
     if (command->verb == VERB_SNAPSHOT) sent.is_nowait = !awaits;
 
+    if (command->verb == VERB_HOLD) interpreter_collect_catches(run);
+
     err_t err = run->backend->execute(run->backend->state, &sent, &effect);
+    bool is_new_hold = err == ERR_OK && command->verb == VERB_HOLD && command->is_on;
+    if (is_new_hold && effect.changed > 0) run->holds[effect.hold_rule] = step;
     if (err == ERR_OK && run->effects != NULL) kind_watch_add(&run->kinds, step, &effect, &before);
     if (err == ERR_OK && awaits) await_snapshots(run, effect.peers, &before);
     if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
@@ -217,6 +221,7 @@ bool interpreter_run_command(struct interpreter *run, const struct step *step)
     char outcome[MESSAGE_SIZE] = "";
     if (verb_is_operation(step->command->verb)) return interpreter_run_operation(run, step);
     if (command_awaits_change(step->command)) return interpreter_run_change(run, step);
+    if (command_targets_message(step->command)) return interpreter_run_on_messages(run, step);
     if (run->burst_left > 0) return run_burst(run, step);
     if (run->restarting != 0) return all_have_started(run);
     if (run->compacting != 0) return all_have_snapshots(run);

@@ -115,6 +115,8 @@ static bool should_act(const struct command *command, const struct step_effect *
 
     enum verb verb = command->verb;
     if (effect->left_behind != 0 || (verb == VERB_CAS && !command->is_nowait)) return true;
+    if (verb == VERB_HOLD) return command->is_on;
+    if (command_targets_message(command)) return true;
     if (verb == VERB_SKEW) return command->rate_ppm != PPM;
     if (verb == VERB_SNAPSHOT || verb == VERB_HEARTBEAT) return true;
 
@@ -182,6 +184,12 @@ static const char *find_late_lack(const struct interpreter *run, const struct st
     bool is_pending =
         effect->kill_pending != 0 && (effect->kill_pending & ~view->kill_pending) == 0;
     if (is_pending) return "no peer was seen at that point";
+
+    if (command->verb == VERB_HOLD && command->is_on && !effect->has_caught) {
+        out_add(text, "it has caught no message; in the whole run, ");
+        tallies_list_seen(text, view, command->choice.kinds.at[0].type[0] != '\0');
+        return text->text;
+    }
 
     const char *brevity = find_brevity(run->plan, step);
     if (brevity != NULL) return brevity;
@@ -313,6 +321,7 @@ void interpreter_list_ineffective(struct interpreter *run)
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     kind_watch_update(&run->kinds, &view);
+    interpreter_collect_catches(run);
 
     for (size_t i = 0; i < run->plan->count; i++) {
         note_doubt(run, &run->plan->steps[i], &view);

@@ -89,11 +89,24 @@ static bool keeps_up(struct interpreter *run, const struct step *step,
     return has_caught_up || run->now_ns < run->lag_start_ns + interpreter_patience_ns(run, LAG_NS);
 }
 
+/* In real time, a request of the previous line may stay in the client until the next poll. */
+static enum truth check_settled(struct interpreter *run, const struct step *step)
+{
+    const struct backend *backend = run->backend;
+    bool is_first_poll = !backend->is_virtual && run->now_ns == run->step_start_ns;
+    bool is_too_early = is_first_poll && step->within_ns != 0;
+    if (!is_too_early && backend->is_settled(backend->state, 0)) return TRUTH_MET;
+
+    snprintf(run->observed, sizeof(run->observed), "messages are still on their way");
+    return TRUTH_UNMET;
+}
+
 /* If `describes`, set run->observed unless the expectation is met. */
 static enum truth check(struct interpreter *run, const struct step *step, bool describes)
 {
     struct expect_view view;
     if (step->expect == EXPECT_VALUE) return is_value_met(run, step) ? TRUTH_MET : TRUTH_UNMET;
+    if (step->expect == EXPECT_SETTLED) return check_settled(run, step);
     run->backend->observe(run->backend->state, &view);
     run->must_catch_up = false;
 
@@ -180,6 +193,7 @@ static struct question question_of_failure(struct interpreter *run, const struct
         break;
     case EXPECT_NO_LEADER:
     case EXPECT_DEAD:
+    case EXPECT_SETTLED:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;
     }

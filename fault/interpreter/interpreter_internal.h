@@ -32,6 +32,7 @@ struct background { /* a command that `every` repeats */
 };
 struct step_effect { /* summary of all executions of a command */
     bool has_effect;
+    bool has_caught;       /* a `hold` has held a message */
     bool has_found_leader; /* a `timeout` was needless, because its peer had already won */
     /* the dead or paused peers that a `restart` or `resume` has left alone, when it matched none */
     peer_set left_behind;
@@ -51,6 +52,12 @@ struct outage_watch {           /* see interpreter_outage.c; next_* are on the p
     bool has_failed; /* the failure that is being reported belongs to no step */
     struct pending_operation *read;
     uint64_t next_sample_ns, next_read_ns;
+};
+enum message_phase { /* of a line that acts on held messages */
+                     MESSAGES_UNSEEN,
+                     MESSAGES_GATHERING, /* the messages of earlier lines are under way */
+                     MESSAGES_AWAITED,
+                     MESSAGES_SETTLING /* the command has been executed */
 };
 enum phase {
     PHASE_STEPS,
@@ -100,8 +107,11 @@ struct interpreter {
     uint64_t old_first_index[PEER_MAX + 1]; /* of their logs */
     uint64_t report_due_ns; /* a change is done, and the voters must show it by then; or 0 */
     struct expect_view before_change; /* the cluster when the change was sent */
-    uint64_t burst_left;  /* its operations that had not succeeded at the last poll, or 0 */
-    uint64_t progress_ns; /* when the step last made progress, or else its start */
+    enum message_phase message_phase;
+    uint64_t message_phase_ns; /* when that phase began */
+    uint64_t decided_ns;       /* cluster time at which the line has acted on its messages */
+    uint64_t burst_left;       /* its operations that had not succeeded at the last poll, or 0 */
+    uint64_t progress_ns;      /* when the step last made progress, or else its start */
     /* the same for progress in real time that Ringside could only assume (CP5) */
     uint64_t doubtful_progress_ns;
     uint64_t next_sample_ns; /* for `catch_up` */
@@ -130,7 +140,8 @@ struct interpreter {
     struct fault_log faults;
     struct request_watch requests;
     struct kind_watch kinds;
-    bool counts_messages; /* a comparison of the plan does */
+    const struct step *holds[HOLD_RULES_MAX]; /* the line of each of the backend's rules, or NULL */
+    bool counts_messages;                     /* a comparison of the plan does */
     struct conditions conditions;
     struct outage_watch outage;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
@@ -182,6 +193,15 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
                           char outcome[MESSAGE_SIZE]);
 /* Execute a command. Return true when the step is done, whether it passed or failed. */
 bool interpreter_run_command(struct interpreter *run, const struct step *step);
+
+/* ---- interpreter_messages.c ---- */
+
+/* Note which `hold` lines have caught a message. Call this before the rules change, and at the end
+ * of the run. */
+void interpreter_collect_catches(struct interpreter *run);
+/* Run a command on held messages. Return true when the step is done, whether it passed or
+ * failed. */
+bool interpreter_run_on_messages(struct interpreter *run, const struct step *step);
 
 /* ---- interpreter_operation.c ---- */
 

@@ -128,6 +128,9 @@ enum expect_trait {
     X(CANDIDATE, "candidate", "", READS_ROLES, IS_WAITABLE | NEEDS_PROGRESS,                       \
       "a live peer is a candidate or a pre-candidate", "a live peer is a candidate")               \
     X(DEAD, "dead", "PEER", 0, IS_WAITABLE, "PEER is not running", "PEER is not running")          \
+    X(SETTLED, "settled", "", 0, IS_WAITABLE,                                                      \
+      "the running peers have received and handled all messages that are not held",                \
+      "all messages that are not held have arrived")                                               \
     X(VOTERS, "voters", "PEERS", READS_ROLES | STATE_BIT(VOTERS) | STATE_BIT(COMMIT),              \
       IS_WAITABLE | NEEDS_PROGRESS,                                                                \
       "the configuration is committed, is not joint and has exactly these voters",                 \

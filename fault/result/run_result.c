@@ -258,6 +258,7 @@ static bool expects_harm(const struct step *step)
 
     switch (step->expect) {
     case EXPECT_DEAD:
+    case EXPECT_SETTLED:
     case EXPECT_NO_LEADER:
     case EXPECT_CANDIDATE:
     case EXPECT_TERM: return true;

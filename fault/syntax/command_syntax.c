@@ -443,17 +443,67 @@ static void print_message(struct out *out, const struct command *command)
     out_add(out, " message %llu", U(command->sequence));
 }
 
-/* Parse what follows drop, dup and corrupt: "1 > 2 message 5" or "5% on 1 > 2". */
+/* Parse "[N] [of KINDS] [skip N] [on LINKS]". */
+static void parse_choice(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    enum { MESSAGES_MAX = 1000000 };
+    struct message_choice *choice = &command->choice;
+    choice->is_used = true;
+
+    if (line_at_digit(line))
+        choice->count = (uint32_t)line_number(line, "a number of messages", 1, MESSAGES_MAX);
+    if (line_accept(line, "of")) choice->kinds = kinds_parse(line);
+    if (command->verb != VERB_HOLD && line_accept(line, "skip"))
+        choice->skips = (uint32_t)line_number(line, "a number of messages", 1, MESSAGES_MAX);
+
+    if (line_accept(line, "on")) parse_links(line, peers, command);
+    else if (line_at_end(line)) select_all_peers(command);
+    else line_expected(line, "[N] [of KINDS] [on LINKS], as in: 1 of RequestVote on 1 > 2");
+
+    if (command->group[0].has_clients || command->group[1].has_clients)
+        line_error(line, "only messages between peers can be held; omit `clients`");
+}
+
+static void print_choice(struct out *out, const struct command *command)
+{
+    const struct message_choice *choice = &command->choice;
+    if (choice->count > 0) out_add(out, " %u", choice->count);
+    if (choice->kinds.count > 0) out_add(out, " of ");
+    kinds_print(out, &choice->kinds, false);
+    if (choice->skips > 0) out_add(out, " skip %u", choice->skips);
+
+    const struct selector *first = &command->group[0];
+    bool is_everywhere =
+        command->groups == 1 && first->words == SELECT_BIT(ALL) && first->peers == 0;
+    if (!is_everywhere || choice->count + choice->kinds.count == 0) print_on_peers(out, command);
+}
+
+/* Parse what follows deliver and keep: "1 > 2 message 5" or "1 of RequestVote on 1 > 2". */
+static void parse_messages(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    if (line_is_before(line, '>')) parse_message(line, peers, command);
+    else parse_choice(line, peers, command);
+}
+
+static void print_messages(struct out *out, const struct command *command)
+{
+    if (command->choice.is_used) print_choice(out, command);
+    else print_message(out, command);
+}
+
+/* Parse what follows drop, dup and corrupt: "1 > 2 message 5", "held 1" or "5% on 1 > 2". */
 static void parse_fault_or_message(struct line_parser *line, uint32_t peers,
                                    struct command *command)
 {
     if (line_is_before(line, '>')) parse_message(line, peers, command);
+    else if (line_accept(line, "held")) parse_choice(line, peers, command);
     else parse_link_faults(line, peers, command);
 }
 
 static void print_fault_or_message(struct out *out, const struct command *command)
 {
-    if (command_targets_message(command)) print_message(out, command);
+    if (command->choice.is_used) out_add(out, " held");
+    if (command_targets_message(command)) print_messages(out, command);
     else print_link_faults(out, command);
 }
 
@@ -607,14 +657,20 @@ static void print_nothing(struct out *out, const struct command *command)
 
 static void parse_hold(struct line_parser *line, uint32_t peers, struct command *command)
 {
-    static const char *const words[] = { "on", "off" };
-    UNUSED(peers);
-    command->is_on = line_one_of(line, "a word", words, COUNT(words)) == 0;
+    command->is_on = !line_accept(line, "off");
+    if (!command->is_on) return;
+
+    /* `on` is the whole argument, or else it precedes links */
+    struct line_parser after = *line;
+    if (line_at_end(line)) line_expected(line, "on, off, or messages such as: 1 of RequestVote");
+    else if (line_accept(&after, "on") && line_at_end(&after)) *line = after;
+    else parse_choice(line, peers, command);
 }
 
 static void print_hold(struct out *out, const struct command *command)
 {
-    out_add(out, command->is_on ? " on" : " off");
+    if (command->choice.is_used) print_choice(out, command);
+    else out_add(out, command->is_on ? " on" : " off");
 }
 
 static void parse_propose(struct line_parser *line, uint32_t peers, struct command *command)

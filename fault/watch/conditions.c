@@ -30,6 +30,8 @@ bool conditions_is_disturbance(const struct command *command)
 
 static bool is_whole(const struct expect_view *view, peer_set members)
 {
+    if (view->holding != HOLDING_NONE) return false;
+
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(members & view->live, id)) continue;
 
@@ -65,8 +67,7 @@ uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum h
 void conditions_observe(struct conditions *conditions, const struct expect_view *view,
                         uint64_t now_ns)
 {
-    struct diagnosis diagnosis = { .facts = { .settings = conditions->settings,
-                                              .holds_messages = conditions->holds_messages } };
+    struct diagnosis diagnosis = { .facts = { .settings = conditions->settings } };
     expect_view_get_facts(view, &diagnosis.facts);
     bool can_serve = conditions->has_unknown_voters ? support_can_any_voters_serve(&diagnosis)
                                                     : support_can_serve(&diagnosis);
@@ -94,7 +95,6 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
 void conditions_add_command(struct conditions *conditions, const struct command *command,
                             const struct expect_view *view, uint64_t now_ns)
 {
-    if (command->verb == VERB_HOLD) conditions->holds_messages = command->is_on;
     if (command->verb == VERB_RATE)
         conditions->has_slow_clock = is_slow_for_clients(conditions, command->rate_ppm);
     if (verb_changes_members(command->verb))

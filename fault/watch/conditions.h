@@ -39,7 +39,7 @@ struct conditions {
     bool expects_stall; /* a step has expected one, with or without a majority */
 
     /* what a view does not show */
-    bool holds_messages, has_slow_clock, has_unknown_voters;
+    bool has_slow_clock, has_unknown_voters;
 
     bool is_harsh;          /* a correct program may be unable to serve */
     uint64_t observed_ns;   /* when that was last decided */

@@ -18,9 +18,9 @@ struct queued_message {
      * TIME_NEVER. */
     struct delayed delayed;
     uint32_t from, length;
-    uint8_t flags; /* enum held_flag */
-    bool is_kept;  /* `keep` has named it, so `hold off` does not release it */
-    int slot;      /* number of the page that shows the message, or NO_SLOT */
+    uint8_t flags;   /* enum held_flag */
+    uint64_t period; /* of the rule that has caught it (struct hold_rules) */
+    int slot;        /* number of the page that shows the message, or NO_SLOT */
     uint64_t bytes[];
 };
 struct held_messages {
@@ -28,13 +28,18 @@ struct held_messages {
     struct delay_queue queue;
     uint64_t order;                  /* the highest `order` that has been assigned so far */
     uint64_t slots[HELD_SLOTS / 64]; /* bitmap of the pages in use */
-    bool is_manual;                  /* true if new messages wait for a manual command */
+    bool keeps_order;                /* true if no message may arrive after a later one */
+    uint64_t period;                 /* the messages of earlier periods have been released */
+    uint64_t caught_period;          /* in which the newest message was caught */
     uint64_t commands_done;
 };
 
 /* Initialize `held` and clear the pages left behind by an earlier incarnation of this peer. */
 void held_messages_open(struct held_messages *held, const struct traffic *traffic);
 void held_messages_close(struct held_messages *held);
+/* Return true if a `hold` catches this message from a peer. The caller must then add it, with
+ * TIME_NEVER as its time. */
+bool held_messages_catch(struct held_messages *held, uint32_t from, const struct frame *frame);
 /* Copy a message and hold it until `deliver_at_ns`. */
 void held_messages_add(struct held_messages *held, uint32_t from, const void *bytes, size_t length,
                        uint64_t deliver_at_ns, bool is_copy);

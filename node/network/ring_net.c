@@ -219,7 +219,7 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
         uint64_t bit = rng_range(&link->state.rng, 0, length * 8 - 1);
         net->record[bit / 8] ^= (uint8_t)(1u << (bit % 8));
     }
-    if (net->held.is_manual && is_between_peers)
+    if (is_between_peers && held_messages_catch(&net->held, from, &frame))
         outcome.deliver_at_ns[0] = outcome.deliver_at_ns[1] = TIME_NEVER;
     if (outcome.copies == 2) {
         traffic_duplicated(&net->traffic, from);
@@ -239,7 +239,8 @@ static bool read_ring(struct ring_net *net, uint32_t from, struct packet *packet
     if (err == ERR_CORRUPT) traffic_event(&net->traffic, TRACE_DROPPED_CORRUPT, from);
     if (err != ERR_OK) return false;
 
-    bool has_rule = !link->is_faultless || net->held.is_manual || link->state.keeps_order;
+    bool has_rule = !link->is_faultless || link->state.keeps_order ||
+                    hold_rules_exist(region_hold_rules(net->region));
     if (has_rule && !apply_rule(net, from, length)) return false;
     return decode_message(net, from, net->record, length, packet);
 }
@@ -330,6 +331,7 @@ uint64_t ring_net_deadline(const struct ring_net *net)
 void ring_net_keep_order(struct ring_net *net)
 {
     for (uint32_t from = 1; from <= net->peers; from++) net->links[from].state.keeps_order = true;
+    net->held.keeps_order = true;
 }
 
 uint64_t ring_net_held_count(const struct ring_net *net)

@@ -11,6 +11,8 @@
 
 /* The supervisor sends a change again within this time if the leader was not ready for it. */
 #define RESEND_NS (20 * NS_PER_MS)
+/* A simulated peer handles a message within this time. */
+#define MOMENT_NS NS_PER_MS
 enum { VALUES_MAX = 10 }; /* only the newest values are expected, to keep the plan readable */
 
 struct action {
@@ -18,8 +20,7 @@ struct action {
     /* the steps since the previous action, which include the names that this one needs */
     const struct step *first_step, *step;
     uint64_t time_ns;
-    uint64_t delay_ns;     /* the longest delay that any link has had so far */
-    bool is_held;          /* messages were held for manual delivery */
+    bool is_held;          /* a `hold` was in force after it */
     bool follows_election; /* a peer has become the leader since the previous action */
     bool may_lack_leader;  /* the faults before it may hit other peers in the next run */
     bool is_unsure;        /* its recorded answer says nothing about the next run */
@@ -41,8 +42,18 @@ struct writer {
     struct role_drift drift; /* after the last action */
 };
 
-bool plan_writer_keeps(const struct command *command)
+bool plan_writer_omits_holding(const struct plan *commands)
 {
+    for (const struct step *step = commands->steps; step < commands->steps + commands->count;
+         step++)
+        if (step->command != NULL && step->command->sequence != 0) return true;
+    return false;
+}
+
+bool plan_writer_keeps(const struct command *command, bool omits_holding)
+{
+    if (command->verb == VERB_HOLD || command_targets_message(command)) return !omits_holding;
+
     /* the simulator can repeat any kind that the recorded program has accepted */
     struct command without_kinds = *command;
     without_kinds.rule.of_kinds = (struct kind_faults){ 0 };
@@ -84,9 +95,8 @@ static void refuse_latest(struct writer *writer, enum verb verb)
 
 static void collect_actions(struct writer *writer, const struct plan *commands)
 {
-    struct action action = { .delay_ns = commands->settings.latency_max_ns,
-                             .answered_ns = TIME_NEVER,
-                             .first_step = commands->steps };
+    struct action action = { .answered_ns = TIME_NEVER, .first_step = commands->steps };
+    bool omits_holding = plan_writer_omits_holding(commands);
     for (const struct step *step = commands->steps; step < commands->steps + commands->count;
          step++) {
         if (step->kind == STEP_AT) action.time_ns = step->time_ns;
@@ -100,10 +110,9 @@ static void collect_actions(struct writer *writer, const struct plan *commands)
 
         action.step = step;
         action.command = step->command;
-        action.delay_ns = MAX_OF(action.delay_ns, step->command->rule.delay_max_ns);
         enum verb verb = step->command->verb;
+        if (!plan_writer_keeps(step->command, omits_holding)) continue;
         if (verb == VERB_HOLD) action.is_held = step->command->is_on;
-        if (!plan_writer_keeps(step->command)) continue;
 
         action.may_lack_leader = writer->drift.has_drifted;
         action.is_unsure = role_drift_add(&writer->drift, step->command);
@@ -215,6 +224,7 @@ static bool is_sent_again(const struct action *action, const struct action *next
 static bool is_awaited(const struct action *action, const struct action *next)
 {
     if (action->answer == ANSWER_NONE) return false;
+    if (action->is_held && next != NULL) return false; /* its answer may need the next lines */
     return next == NULL || action->answered_ns <= next->time_ns;
 }
 
@@ -238,23 +248,15 @@ static void print_names(const struct writer *writer, const struct action *action
     }
 }
 
-/* Let the requests of a forced election arrive, but no reply. As after a split vote, all peers are
- * then in the new term, which has no leader. */
-static void print_lost_votes(const struct writer *writer, const struct action *timeout)
+/* A real peer handles a request even while the clock is stopped. Return true if a simulated one
+ * needs a moment for that, before the next action changes what happens to its messages. */
+static bool needs_moment(const struct action *action, const struct action *next)
 {
-    struct command drop = { .verb = VERB_DROP,
-                            .groups = 2,
-                            .group = { { .words = SELECT_BIT(ALL) }, timeout->command->group[0] },
-                            .rule_fields = RULE_FIELD(VERB_DROP),
-                            .rule.loss_ppm = PPM };
-    const struct step step = { .kind = STEP_COMMAND, .command = &drop };
-
-    print_step(writer, (struct step){ .kind = STEP_WAIT, .time_ns = 2 * NS_PER_MS }, "\n");
-    print_step(writer, step, "   # in place of the split vote\n");
-    print_step(writer, (struct step){ .kind = STEP_WAIT, .time_ns = MAX_OF(timeout->delay_ns, 1) },
-               "\n");
-    drop.rule.loss_ppm = 0;
-    print_step(writer, step, "\n");
+    enum verb verb = action->command->verb;
+    bool is_request = verb == VERB_TIMEOUT_NOW || verb == VERB_HEARTBEAT || verb == VERB_PROPOSE ||
+                      verb_is_operation(verb) || verb_is_change(verb);
+    bool is_hurried = next->time_ns < action->time_ns + MOMENT_NS;
+    return action->is_held && is_request && is_hurried && !command_targets_message(next->command);
 }
 
 /* Return true if the action is the first to name a role since an election. Operations on a named
@@ -262,6 +264,7 @@ static void print_lost_votes(const struct writer *writer, const struct action *t
 static bool needs_new_leader(const struct writer *writer, const struct action *action)
 {
     if (!names_roles(action) || action->may_lack_leader) return false;
+    if (action > writer->actions && action[-1].is_held) return false;
 
     while (!action->follows_election && action > writer->actions) {
         action--;
@@ -295,8 +298,8 @@ static void print_action(const struct writer *writer, size_t index)
 
     print_time(writer, action->time_ns, " ");
     print_step(writer, step, "\n");
-    if (command.verb == VERB_TIMEOUT_NOW && action->is_held && writer->style.splits_votes)
-        print_lost_votes(writer, action);
+    if (!is_last && needs_moment(action, action + 1))
+        print_step(writer, (struct step){ .kind = STEP_WAIT, .time_ns = MOMENT_NS }, "\n");
 }
 
 /* ---- expectations ---- */
@@ -430,6 +433,14 @@ static bool is_healed(const struct cluster_state *state)
     return state_is_faultless(state) && state_has_quorum(state, PEER_NONE, working);
 }
 
+static void print_eventual_leader(const struct writer *writer)
+{
+    enum { ELECTIONS_S = 30 }; /* the preset `watch` needs 3 s for each attempt */
+    print_expectation(
+        writer, (struct step){ .expect = EXPECT_LEADER, .within_ns = ELECTIONS_S * NS_PER_S });
+    print_values(writer);
+}
+
 static void print_expectations(const struct writer *writer, const struct cluster_state *state)
 {
     if (state_running(state) == 0) return; /* an expectation fails if there is nothing to check */
@@ -447,10 +458,7 @@ static void print_expectations(const struct writer *writer, const struct cluster
     /* an election that happens to be under way is nothing that a test should demand */
     bool will_elect_leader = !has_leader && is_healed(state) && state_has_timers(state);
     if (will_elect_leader && writer->count > 0) {
-        enum { ELECTIONS_S = 30 }; /* the preset `watch` needs 3 s for each attempt */
-        print_expectation(
-            writer, (struct step){ .expect = EXPECT_LEADER, .within_ns = ELECTIONS_S * NS_PER_S });
-        print_values(writer);
+        print_eventual_leader(writer);
         return;
     }
 
@@ -478,6 +486,31 @@ void plan_writer_expect_state(FILE *file, const struct cluster_state *state)
     print_expectations(&(struct writer){ .file = file, .style.is_exact = true }, state);
 }
 
+/* Return when the simulator has run the last action. A stopped clock gives many actions the same
+ * time, but each of them then takes a moment. */
+static uint64_t last_action_ns(const struct writer *writer)
+{
+    uint64_t time_ns = 0;
+    for (size_t i = 0; i < writer->count; i++) {
+        const struct action *action = &writer->actions[i];
+        time_ns = MAX_OF(time_ns, action->time_ns) + (action->is_held ? MOMENT_NS : 0);
+    }
+    return time_ns;
+}
+
+/* Held messages can keep a correct cluster from meeting any expectation. So a plan that ends with a
+ * hold releases them, and expects only what must follow. */
+static void print_release(const struct writer *writer, const struct cluster_state *state)
+{
+    struct command release = { .verb = VERB_HOLD };
+    print_step(writer, (struct step){ .kind = STEP_COMMAND, .command = &release }, "\n");
+
+    bool will_elect = is_healed(state) && state_has_timers(state) &&
+                      state_knows(state, STATE_ROLE) && !writer->drift.has_drifted;
+    if (will_elect) print_eventual_leader(writer);
+    else print_step(writer, (struct step){ .kind = STEP_WAIT, .time_ns = NS_PER_S }, "\n");
+}
+
 char *plan_writer_print(const struct recording *recording, const struct plan *commands,
                         struct plan_style style)
 {
@@ -499,7 +532,9 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
     for (size_t i = 0; i < writer.count; i++) print_action(&writer, i);
 
     /* round up, so that the plan contains the recording's last event */
-    uint64_t end_ns = MIN_OF(writer.end_ns, TIME_MAX_NS / 2) + style.grain_ns / 2;
+    uint64_t end_ns = MAX_OF(writer.end_ns, last_action_ns(&writer));
+    end_ns = MIN_OF(end_ns, TIME_MAX_NS / 2) + style.grain_ns / 2;
+    bool ends_with_hold = writer.count > 0 && writer.actions[writer.count - 1].is_held;
     if (writer.has_failed) {
         enum failure_kind failure = plan_writer_failure(recording);
         fprintf(writer.file, "\n# The run then %s %s, which every plan checks.\n",
@@ -510,7 +545,8 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
     } else if (!recording_get_header(recording)->is_log_full) {
         fprintf(writer.file, "\n# The end of the recording, and what was true then.\n");
         print_time(&writer, end_ns, "\n");
-        print_expectations(&writer, recording_end_state(recording));
+        if (ends_with_hold) print_release(&writer, recording_end_state(recording));
+        else print_expectations(&writer, recording_end_state(recording));
     }
 
     CHECK(fclose(writer.file) == 0);

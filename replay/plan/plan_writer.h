@@ -25,12 +25,12 @@ struct plan_style {
     /* Also expect the values that a failed write may have replaced. The caller must then check
      * that the plan passes. */
     bool guesses_values;
-    /* Take a timeout while messages were held for a split vote, and let no candidate win. */
-    bool splits_votes;
 };
 
-/* Return false for a command that is left out, because the simulator would refuse it. */
-bool plan_writer_keeps(const struct command *command);
+/* Return true if a log of commands names a message by its number, which no other run repeats. */
+bool plan_writer_omits_holding(const struct plan *commands);
+/* Return false for a command that is left out, because the simulator cannot repeat it. */
+bool plan_writer_keeps(const struct command *command, bool omits_holding);
 /* Return true if the run has failed in a way that every plan checks, such as a broken rule or a
  * crash. Its plan then ends at the failure and expects nothing, so that a repaired program passes.
  */

@@ -48,7 +48,8 @@ struct cluster_facts state_facts(const struct cluster_state *state)
                                    .coverage = state_coverage(state),
                                    .rule = rule_of,
                                    .links = state,
-                                   .holds_messages = state->page.holding != 0 };
+                                   .holding =
+                                       (enum holding)MIN_OF(state->page.holding, HOLDING_SOME) };
 
     for (uint32_t id = 1; id <= state->slots; id++) {
         uint32_t election_ms = state->peer[id].page.node_traits.election_ms;

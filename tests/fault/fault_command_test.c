@@ -417,8 +417,9 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
 {
     for (enum verb verb = 0; verb < VERB_COUNT; verb++) {
         const struct verb_row *row = &verb_rows[verb];
-        bool takes_many =
-            strstr(row->arguments, "PEERS") != NULL || strstr(row->arguments, "LINKS") != NULL;
+        bool takes_many = strstr(row->arguments, "PEERS") != NULL ||
+                          strstr(row->arguments, "LINKS") != NULL ||
+                          strstr(row->arguments, "MESSAGES") != NULL;
         bool takes_one = takes_many || strstr(row->arguments, "PEER") != NULL;
         assert_int_equal((verb_selector_words(verb) & SELECT_BIT(MAJORITY)) != 0, takes_many);
         assert_int_equal((verb_selector_words(verb) & SELECT_BIT(LEADER)) != 0, takes_one);

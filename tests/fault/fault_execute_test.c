@@ -43,10 +43,9 @@ static void publish_links(void *state)
     assert_string_not_equal(cluster->injected, "");
 }
 
-static bool hold(void *state, bool on)
+static void list_messages(void *state, struct message_list *list)
 {
-    UNUSED(state);
-    return on;
+    UNUSED(state), UNUSED(list);
 }
 
 static err_t decide_message(void *state, const struct command *command, uint32_t from, uint32_t to)
@@ -81,7 +80,7 @@ static void trace_contains_what_was_injected(void **state)
                                                   .trace = trace,
                                                   .set_fault = set_fault,
                                                   .publish_links = publish_links,
-                                                  .hold = hold,
+                                                  .list_messages = list_messages,
                                                   .decide_message = decide_message };
     const struct row *row = *state;
     struct cluster cluster = { 0 };

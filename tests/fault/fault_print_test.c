@@ -140,7 +140,12 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
         groups(rng, peers, (uint32_t)rng_range(rng, 1, 2), &command);
         break;
     case VERB_DELIVER:
-    case VERB_KEEP: command.sequence = number(rng, 1, UINT64_MAX); /* fall through */
+    case VERB_KEEP:
+        groups(rng, peers, 2, &command);
+        command.choice = (struct message_choice){ .is_used = true,
+                                                  .count = (uint32_t)below(rng, 3),
+                                                  .skips = (uint32_t)below(rng, 3) };
+        break;
     case VERB_CUT: groups(rng, peers, 2, &command); break;
     case VERB_PARTITION:
         groups(rng, peers, (uint32_t)rng_range(rng, 2, GROUPS_MAX), &command);

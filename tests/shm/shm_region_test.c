@@ -76,6 +76,7 @@ static void collect_parts(const struct region *region)
     uint32_t all = region_endpoint_count(region), peers = region_config(region)->slots;
     part_count = 0;
     add_part(SUPERVISOR, region_clock(region), latch_bytes(CLOCK_WORDS));
+    add_part(ANY_ENDPOINT, region_hold_rules(region), sizeof(struct hold_rules));
     add_part(SUPERVISOR, region_cluster_page(region), latch_bytes(CLUSTER_PAGE_WORDS));
     for (uint32_t i = 0; i < all; i++) {
         add_part(ANY_ENDPOINT, region_doorbell(region, i), sizeof(struct doorbell));

@@ -139,7 +139,8 @@ static void reply_to_verb(struct control_request *request, const struct command_
     peer_set peers = effect->hub != 0 ? peer_bit(effect->hub) : effect->peers;
     if (command->verb == VERB_TIMEOUT_NOW) peers &= ~effect->leaders;
     if (command->crash_point != CRASH_NOWHERE) peers = 0;
-    uint32_t links = command->groups > 0 && !verb_is_change(command->verb) ? effect->changed : 0;
+    bool has_links = command->groups > 0 && !verb_is_change(command->verb);
+    uint32_t links = has_links && !command->choice.is_used ? effect->changed : 0;
 
     reply(request, json_pack("{s:b,s:s,s:s,s:o,s:i}", "ok", 1, "done", text, "verb",
                              verb_rows[command->verb].word, "peers", peer_set_json(peers), "links",
@@ -343,10 +344,32 @@ static void send_history(struct supervisor *supervisor, struct control_request *
                              (json_int_t)(lost_ns / NS_PER_MS)));
 }
 
+/* Execute a verb that needs no answer from a peer. If it names messages that are not held yet,
+ * leave the request without a reply, so that it is tried again. */
+static void execute_verb(struct supervisor *supervisor, struct control_request *request)
+{
+    static const uint64_t MESSAGES_WITHIN_NS = 2 * NS_PER_S;
+    struct command_effect effect;
+    err_t err = live_execute(supervisor, &request->command, &effect);
+
+    bool may_wait = err == ERR_EMPTY && request->command.choice.is_used;
+    if (may_wait && real_now_ns() < request->created_ns + MESSAGES_WITHIN_NS) return;
+
+    if (err != ERR_OK) reply_error(request, NULL, "%s", err_context());
+    else reply_to_verb(request, &effect);
+    if (err == ERR_OK && request->command.verb != VERB_RATE && supervisor->lesson_reader != NULL)
+        supervisor->lesson_reader->has_changed_cluster = true;
+}
+
 void control_request_send(struct supervisor *supervisor, struct control_request *request)
 {
     CHECK(request->reply == NULL);
     CHECK(!request->sent);
+    if (request->command.choice.is_used) {
+        execute_verb(supervisor, request);
+        return;
+    }
+
     if (live_client_outstanding(supervisor->client) >= CLIENT_OUTSTANDING_MAX - RESERVED_SLOTS) {
         if (live_is_held_by_clock(supervisor, request->created_ns))
             reply_error(request, "fail", "too many requests wait for the stopped cluster clock");
@@ -610,19 +633,15 @@ static void on_help(struct supervisor *supervisor, struct control_request *reque
 static void on_verb(struct supervisor *supervisor, struct control_request *request, char *line)
 {
     struct parse_error error;
-    struct command_effect effect;
     err_t err = command_parse_line(line, supervisor->cluster->peers, &request->command, &error);
     if (err != ERR_OK) {
         reply_to_invalid(request, &error);
     } else if (!verb_is_operation(request->command.verb) &&
                !command_awaits_change(&request->command)) {
-        err = live_check_disk_reach(supervisor, &request->command);
-        if (err == ERR_OK) err = live_execute(supervisor, &request->command, &effect);
-        if (err != ERR_OK) reply_error(request, NULL, "%s", err_context());
-        else reply_to_verb(request, &effect);
-    }
-    if (err == ERR_OK && request->command.verb != VERB_RATE && supervisor->lesson_reader != NULL)
+        execute_verb(supervisor, request);
+    } else if (supervisor->lesson_reader != NULL) {
         supervisor->lesson_reader->has_changed_cluster = true;
+    }
 }
 
 static void on_patiently(struct supervisor *supervisor, struct control_request *request, char *rest)

@@ -5,6 +5,7 @@
 #include "base/words/trace_text.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/live_execute.h"
+#include "cluster/live/control/live_messages.h"
 #include "cluster/live/control/live_verdict.h"
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/load/load_generator.h"
@@ -77,7 +78,9 @@ void live_backend_await_peers(struct live_backend *live)
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct live_backend *live = state;
-    if (command->verb == VERB_STEP) live_backend_await_peers(live);
+
+    /* a receiver decides about a message when it reads it, so it must first read the older ones */
+    if (command->verb == VERB_STEP || command->verb == VERB_HOLD) live_backend_await_peers(live);
     err_t err = live_execute(live->supervisor, command, effect);
 
     /* a peer can still reach its crash point in the current turn, and `restart` would miss it */
@@ -85,6 +88,27 @@ static err_t execute(void *state, const struct command *command, struct command_
     if (err == ERR_OK && cancels_kill && command_had_effect(command, effect))
         live_backend_await_peers(live);
     return err;
+}
+
+/* No snapshot shows all peers at once, so nothing may arrive while each takes another turn. A
+ * user's program does not say when it has handled a message, and gets some time for that. */
+static bool is_settled(void *state, uint64_t since_ns)
+{
+    enum { PROGRAM_REACTION_US = 15000 };
+    struct live_backend *live = state;
+    const struct cluster *cluster = live->supervisor->cluster;
+    uint64_t arrivals = live_messages_count_arrivals(cluster);
+    if (live_messages_are_under_way(cluster, since_ns)) return false;
+
+    if (program_has(cluster->config.program.kind, RUNS_PROGRAM)) usleep(PROGRAM_REACTION_US);
+    live_backend_await_peers(live);
+    return !live_messages_are_under_way(cluster, since_ns) &&
+           live_messages_count_arrivals(cluster) == arrivals;
+}
+
+static struct hold_rules *hold_rules(void *state)
+{
+    return live_messages_rules(((struct live_backend *)state)->supervisor);
 }
 
 static uint32_t choose_peer(void *state, const struct selector *selector, uint32_t name)
@@ -249,6 +273,8 @@ static void observe(void *state, struct expect_view *view)
                 view->counts.rpcs +=
                     counter_read(&region_link_counts(cluster->region, a, b)->requests);
     view->events = &cluster->watch.tally;
+    if (cluster->page.holding != HOLDING_NONE)
+        view->holding = live_messages_update_holding(live->supervisor->cluster);
     observe_followers(cluster, view);
     expect_view_infer(view);
     expect_view_connect(view, &cluster->links);
@@ -448,6 +474,8 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .get_answer = get_answer,
                      .count_served = count_served,
                      .observe = observe,
+                     .hold_rules = hold_rules,
+                     .is_settled = is_settled,
                      .check_history = check_history,
                      .get_violation = get_violation,
                      .get_crash = get_crash,

@@ -4,6 +4,7 @@
 
 #include "check/history/history_event.h"
 #include "cluster/live/command_logger.h"
+#include "cluster/live/control/live_messages.h"
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/load/load_generator.h"
 #include "fault/command_event.h"
@@ -267,65 +268,6 @@ static err_t load(void *state, const struct command *command, bool *changed)
     return err;
 }
 
-/* ---- held messages ---- */
-
-static bool hold(void *state, bool on)
-{
-    struct cluster *cluster = ((struct supervisor *)state)->cluster;
-    bool changed = cluster->page.holding != on;
-    cluster->page.holding = on;
-    cluster_publish_page(cluster);
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
-        cluster->control_page[id].hold = on;
-        cluster_publish_control_page(cluster, id);
-    }
-    return changed;
-}
-
-/* Return ERR_INPUT if this message is not held at `to`. Until a restarted peer has published its
- * status, the region shows the messages of its previous process. */
-static err_t find_held(const struct cluster *cluster, uint32_t from, uint32_t to, uint64_t sequence)
-{
-    struct status_page page;
-    for (uint32_t slot = 0; slot < HELD_SLOTS && cluster_peer_has_started(cluster, to); slot++) {
-        struct held_message held;
-        if (latch_read(region_held_message(cluster->region, to, slot), &held, HELD_MESSAGE_WORDS,
-                       NULL) &&
-            held.deliver_at_ns != 0 && held.from == from && held.sequence == sequence)
-            return ERR_OK;
-    }
-    if (cluster_read_status(cluster, to, &page) && page.held > HELD_SLOTS) return ERR_OK;
-    return err_set(ERR_INPUT, "no message %llu from peer %u is held at peer %u", U(sequence), from,
-                   to);
-}
-
-/* The effect of each verb on a held message. */
-static const enum manual_action manual_actions[VERB_COUNT] = { [VERB_DELIVER] = MANUAL_DELIVER,
-                                                               [VERB_DROP] = MANUAL_DROP,
-                                                               [VERB_DUP] = MANUAL_DUP,
-                                                               [VERB_CORRUPT] = MANUAL_CORRUPT,
-                                                               [VERB_KEEP] = MANUAL_HOLD };
-
-static err_t decide_message(void *state, const struct command *command, uint32_t from, uint32_t to)
-{
-    struct cluster *cluster = ((struct supervisor *)state)->cluster;
-    if (!cluster_peer_is_alive(cluster, to))
-        return err_set(ERR_DOWN, "peer %u is dead, and the messages that it held are lost", to);
-    err_t err = find_held(cluster, from, to, command->sequence);
-    if (err != ERR_OK) return err;
-    struct control_page *control_page = &cluster->control_page[to];
-    struct status_page page;
-    if (cluster_read_status(cluster, to, &page) &&
-        control_page->manual_count >= page.manual_done + MANUAL_COMMANDS)
-        return err_set(ERR_FULL, "peer %u has not executed the last %u commands yet", to,
-                       MANUAL_COMMANDS);
-    control_page->manual[control_page->manual_count++ % MANUAL_COMMANDS] = (struct manual_command){
-        .action = manual_actions[command->verb], .from = from, .sequence = command->sequence
-    };
-    cluster_publish_control_page(cluster, to);
-    return ERR_OK;
-}
-
 /* ---- commands ---- */
 
 static const struct cluster_driver driver = {
@@ -342,8 +284,10 @@ static const struct cluster_driver driver = {
     .set_rate = set_rate,
     .step = step,
     .load = load,
-    .hold = hold,
-    .decide_message = decide_message,
+    .hold_rules = live_messages_rules,
+    .release_messages = live_messages_release,
+    .list_messages = live_messages_list,
+    .decide_message = live_messages_decide,
 };
 
 err_t live_execute(struct supervisor *supervisor, const struct command *command,
@@ -358,8 +302,16 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     if (err != ERR_OK) return err;
 
     struct command_moment moment = command_logger_moment(cluster);
+    struct command repeating[REPEATING_COMMANDS_MAX];
+    size_t count =
+        command->sequence != 0 ? execute_translate_number(&target, command, repeating) : 0;
+
     err = execute_command(&target, command, effect);
-    effect->holding = cluster->page.holding != 0;
+    effect->holding = live_messages_update_holding(cluster) != HOLDING_NONE;
+
+    for (size_t i = 0; i < count && err == ERR_OK; i++)
+        command_logger_add(&supervisor->logger, cluster, moment, &repeating[i], 0);
+    if (count > 0) return err;
 
     /* a command can fail at one peer after it has acted on others */
     bool is_on_peers = verb_has(command->verb, ON_PEERS);

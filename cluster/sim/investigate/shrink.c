@@ -180,6 +180,7 @@ static bool needs_progress(const struct step *step)
     case EXPECT_NO_LEADER:
     case EXPECT_CANDIDATE:
     case EXPECT_DEAD:
+    case EXPECT_SETTLED:
     case EXPECT_TERM:
     case EXPECT_LINEARIZABLE:
     case EXPECT_COUNT: break;

@@ -413,7 +413,8 @@ static const struct hostile_row {
     const char *name, *plan, *member, *text;
 } hostile_rows[] = {
     { "mistake_is_named_with_its_line", WATCH "kill 9\n", "error", "playground.plan:2:6: " },
-    { "verb_of_live_clusters_is_refused", WATCH "hold on\n", "error", "playground.plan:2: hold" },
+    { "verb_of_live_clusters_is_refused", WATCH "load put burst 5\n", "error",
+      "playground.plan:2: load" },
     { "large_cluster_is_refused", "cluster 63\n", "error", "at most 9" },
     { "long_plan_is_stopped", "cluster 3 preset hand\nwait 999m\n", "limit", "ten minutes" },
     { "endless_questions_are_stopped", "repeat 99999\nsay a\nwith right-choice b\nend\n", "limit",

@@ -200,20 +200,54 @@ static void refused_commands_have_no_effect(void **state)
     assert_passes(RUN("sim", sandbox_file("a.plan", saved.out)));
 }
 
-static void held_messages_are_admitted(void **state)
+static void plan_that_ends_with_a_hold_passes(void **state)
 {
     UNUSED(state);
     UP("--headless", "-n3", "--preset", "hand");
     act("timeout 1");
     WAIT_UNTIL(has_flag("state 1", "isLeader"));
     act("hold on");
-    act("kill 1");
+    act("heartbeat 1");
 
     struct output saved = stop_and_save(0);
-    assert_contains(saved.out, "# Note: messages that were held");
-    assert_contains(saved.out, "\nexpect no leader");
-    assert_contains(saved.err, "note: messages that were held");
+    assert_contains(saved.out, " hold on\n");
+    assert_contains(saved.out, "\nhold off\n");
     assert_passes(RUN("sim", sandbox_file("a.plan", saved.out)));
+}
+
+/* Execute a command on one message, as the dashboard does, once that message is there. */
+static void decide(const char *line)
+{
+    WAIT_UNTIL(has_flag(line, "ok"));
+}
+
+static void stale_vote_built_by_hand_is_repeated(void **state)
+{
+    UNUSED(state);
+    UP("--headless", "-n3", "--preset", "hand");
+    decide("hold on");
+    decide("rate 0");
+    decide("timeout 1");
+    decide("deliver 1 > 2 message 1");
+    decide("timeout 1");
+    decide("drop 1 > 2 message 2");
+    decide("dup 2 > 1 message 1");
+    decide("deliver 2 > 1 message 1");
+    decide("timeout 2");
+    decide("deliver 2 > 3 message 1");
+    decide("deliver 3 > 2 message 1");
+    decide("deliver 1 > 3 message 2");
+    WAIT_UNTIL(has_flag("state 2", "isLeader"));
+
+    struct output saved = stop_and_save(0);
+    assert_contains(saved.out, " drop held 1 of RequestVote on 1 > 2\n");
+    assert_contains(saved.out, " dup held 1 of RequestVote-reply on 2 > 1\n");
+    assert_contains(saved.out, " deliver 1 of RequestVote skip 1 on 1 > 3\n");
+    assert_lacks(saved.out, "Note");
+
+    const char *path = sandbox_file("a.plan", saved.out);
+    assert_passes(RUN("sim", path));
+    assert_int_equal(RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", path).code, 3);
 }
 
 static void plan_of_a_node_names_roles(void **state)
@@ -350,8 +384,9 @@ static const struct log_row {
       NULL, "\nexpect leader 2 ", "value x 1" },
     { "a change is not awaited", WATCH "at 3s add 6\nat 4s kill 6\nat 5s\n", NULL,
       "at 3s add 6 nowait\n", "Note" },
-    { "a split vote needs no held messages", WATCH "at 3s timeout all\nat 8s\n",
-      WATCH "at 3s hold on\ntimeout 1\nhold off\n", "\ndrop 100% on all > 1 ", "in sim" },
+    { "messages with only a number are admitted", WATCH "at 3s timeout 1\nat 8s\n",
+      WATCH "at 3s hold on\ntimeout 1\nkeep 1 > 2 message 9\ndeliver 1 > 2 message 9\nhold off\n",
+      "# Note: messages that were held", "hold o" },
     { "a refused write cannot succeed next time",
       WATCH "at 3s put x 1\nat 4s put x 2 on 1 nowait\nat 5s\n",
       WATCH "at 3s put x 1\nat 4s put x 2\n", "\nexpect value x 1 ", "\nat 4s put" },
@@ -481,7 +516,8 @@ int main(void)
         IN_SANDBOX_FAILED(stale_read_fails_the_plan_only_with_the_bug),
         IN_SANDBOX_FAILED(crash_fails_the_plan_until_it_is_repaired),
         IN_SANDBOX(refused_commands_have_no_effect),
-        IN_SANDBOX(held_messages_are_admitted),
+        IN_SANDBOX(plan_that_ends_with_a_hold_passes),
+        IN_SANDBOX_FAILED(stale_vote_built_by_hand_is_repeated),
         IN_SANDBOX(plan_of_a_node_names_roles),
         IN_SANDBOX(one_of_several_dead_peers_gets_a_name),
         IN_SANDBOX_FAILED(early_ok_fails_and_its_plan_is_tried),

@@ -337,14 +337,13 @@ struct model *scene_flight(void)
     struct model *model = scene_steady();
     uint64_t now = model->cluster.time_ns;
     model->cluster.clock.rate_ppm = PPM / 100;
-    model->held[0] = (struct held_message){
-        now - NS_PER_MS, now - 9 * NS_PER_MS, 7, 3, 48, 5, 2, MESSAGE_VOTE_REPLY, 0
-    };
-    model->held[1] = (struct held_message){
-        now + NS_PER_MS, now - 9 * NS_PER_MS, 8, 4, 1234, 2, 1, MESSAGE_APPEND_REQUEST, 0
-    };
-    model->held[2] =
-        (struct held_message){ now + 20 * NS_PER_MS, now, 9, 4, 64, 4, 2, MESSAGE_APPEND_REPLY, 0 };
+    model->held[0] = (struct held_message){ now - NS_PER_MS,    now - 9 * NS_PER_MS, 7, 3, 48, 5, 2,
+                                            MESSAGE_VOTE_REPLY, .flags = 0 };
+    model->held[1] =
+        (struct held_message){ now + NS_PER_MS,        now - 9 * NS_PER_MS, 8, 4, 1234, 2, 1,
+                               MESSAGE_APPEND_REQUEST, .flags = 0 };
+    model->held[2] = (struct held_message){ now + 20 * NS_PER_MS, now,       9, 4, 64, 4, 2,
+                                            MESSAGE_APPEND_REPLY, .flags = 0 };
     model->held_count = 3;
     return model;
 }
@@ -360,12 +359,12 @@ struct model *scene_manual(void)
     model_set_baseline(model);
     model->cluster.peer[1].page.voted_for = 2;
     model->cluster.peer[1].page.timer_deadline_ns += 5 * NS_PER_MS;
-    model->held[0] =
-        (struct held_message){ TIME_NEVER, sent, 40, 1, 48, 2, 5, MESSAGE_VOTE_REQUEST, 0 };
-    model->held[1] =
-        (struct held_message){ TIME_NEVER, sent, 41, 1, 48, 2, 3, MESSAGE_VOTE_REQUEST, 0 };
+    model->held[0] = (struct held_message){ TIME_NEVER,           sent,      40, 1, 48, 2, 5,
+                                            MESSAGE_VOTE_REQUEST, .flags = 0 };
+    model->held[1] = (struct held_message){ TIME_NEVER,           sent,      41, 1, 48, 2, 3,
+                                            MESSAGE_VOTE_REQUEST, .flags = 0 };
     model->held[2] =
-        (struct held_message){ TIME_NEVER, now, 7, 1, 40, 1, 2, MESSAGE_VOTE_REPLY, 0 };
+        (struct held_message){ TIME_NEVER, now, 7, 1, 40, 1, 2, MESSAGE_VOTE_REPLY, .flags = 0 };
     model->held_count = 3;
     return model;
 }

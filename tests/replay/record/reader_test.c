@@ -282,13 +282,13 @@ static void held_messages_are_sorted(void **state)
     struct status_page page = { .held = 4 };
     struct process_page shown_process = { .pid = 1234, .alive = 1, .paused = 0, .starts = 1 };
     static const struct held_message held[] = {
-        { 30, 1, 1, 1, 10, 1, 2, MESSAGE_APPEND_REQUEST, 0 },
-        { 10, 1, 2, 1, 10, 3, 2, MESSAGE_APPEND_REQUEST, 0 },
+        { 30, 1, 1, 1, 10, 1, 2, MESSAGE_APPEND_REQUEST, .flags = 0 },
+        { 10, 1, 2, 1, 10, 3, 2, MESSAGE_APPEND_REQUEST, .flags = 0 },
         /* this message has an invalid sender */
-        { 20, 1, 3, 1, 10, 200, 2, MESSAGE_APPEND_REQUEST, 0 },
+        { 20, 1, 3, 1, 10, 200, 2, MESSAGE_APPEND_REQUEST, .flags = 0 },
         /* this message is for another peer */
-        { 20, 1, 4, 1, 10, 1, 3, MESSAGE_APPEND_REQUEST, 0 },
-        { 0, 1, 5, 1, 10, 1, 2, MESSAGE_APPEND_REQUEST, 0 }, /* a free slot */
+        { 20, 1, 4, 1, 10, 1, 3, MESSAGE_APPEND_REQUEST, .flags = 0 },
+        { 0, 1, 5, 1, 10, 1, 2, MESSAGE_APPEND_REQUEST, .flags = 0 }, /* a free slot */
     };
     latch_write(region_status_page(region, 2), &page, STATUS_PAGE_WORDS);
     latch_write(region_process_page(region, 2), &shown_process, PROCESS_PAGE_WORDS);
