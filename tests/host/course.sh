@@ -63,7 +63,8 @@ follower_indexes() {
     seeds_are_fully_checked
 
     # a late reply may lower a match index
-    plan=$root/examples/etcd-raft/late-rejection.plan
+    plan=$work/late-replies.plan
+    printf '%s\n' 'cluster 3' 'wait leader' 'load put 20/s' 'drop 5% dup 30% reorder 30% delay 0s..70ms' 'wait 5s' >"$plan"
     variant 's/if reply.Index > rf.matchIndex\[i\] {/{/'
     passes sim "$plan"
     never_says warning

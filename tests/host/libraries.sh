@@ -17,6 +17,11 @@ passes() { expect 0 '^ok 1' "$@"; }
 # finds PATTERN NODE PLAN [POINT]: any seed may find the failure, and the run ends there.
 finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --buggify "${4:-none}" --node "$2" "$3"; }
 
+# always CODE FAILURE NODE PLAN POINT: each of 20 seeds ends with this failure.
+always() {
+    expect "$1" "$2.*20 runs" sim --seeds 1..20 --all --no-shrink --node "$3" --buggify "$5" "$4"
+}
+
 # known_bugs: print the options with which the seeds of the adapter in $dir pass.
 known_bugs() { sed 's/#.*//' "$dir/known-bugs"; }
 
@@ -50,12 +55,19 @@ etcd_raft() {
         expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node" --buggify "$1" "$dir/$1.plan"
         says "points that fired: $1\$"
     }
-    exposes auto-leave 3 "can't leave a non-joint config"
-    exposes joint-snapshot 2 'expect voters 1'
-    exposes unapplied-change 3 leader-completeness
-    exposes repeated-read 3 '<<WRONG_ANSWER>>'
-    exposes pending-snapshot 3 'error getting unapplied entries'
-    exposes late-rejection 3 match-index/next-not-above-match
+
+    # steers BUG CODE FAILURE [PATTERN]: the same for a plan that leaves nothing to the seed.
+    steers() {
+        passes sim --seeds 1..20 --node "$node" --buggify none "$dir/$1.plan"
+        always "$2" "$3" "$node" "$dir/$1.plan" "$1"
+        says "$(worded "${4:-$3}")"
+    }
+    steers auto-leave 3 crash/ "can't leave a non-joint config"
+    steers joint-snapshot 2 unmet-expectation/voters
+    steers unapplied-change 2 unmet-expectation/candidacies
+    steers repeated-read 3 linearizability/wrong-answer
+    steers pending-snapshot 3 crash/ 'error getting unapplied entries'
+    steers late-rejection 3 match-index/next-not-above-match
     exposes removed-leader 2 unmet-expectation/leader
     exposes leaving-leader 2 unmet-expectation/leader
     expect 2 'points that fired: .*removed-leader' sim --seeds 1..100 --no-shrink --node "$node" $dir/removed-leader.plan
@@ -133,9 +145,11 @@ libraft() {
         expect 3 '^not ok' sim --seeds 1..30 --all --no-shrink --node "$node" --buggify -no-barrier --buggify -failed-write
         never_says 'the state machine of peer'
         shows 3 leader-append-only/leader-deletes failed-write failed-write
-        shows 3 commit-quorum/commits-old-term old-term no-barrier
-        shows 3 commit-quorum/too-few-holders stale-suffix no-barrier
-        shows 3 one-vote/voted-twice second-vote
+        always 3 commit-quorum/commits-old-term "$node" $dir/old-term.plan none
+        always 3 commit-quorum/too-few-holders "$node" $dir/stale-suffix.plan none
+        always 3 one-vote/voted-twice "$node" $dir/second-vote.plan none
+        # the library has no switch for its fixes, so Ringside's Raft shows that the plans can pass
+        passes sim --seeds 1..20 $dir/old-term.plan $dir/stale-suffix.plan $dir/second-vote.plan
         shows 3 'at configurationDecode' rollback
         shows 2 unmet-expectation/logs-equal restored-change
         shows 3 'at refsDecr' log-from-start
