@@ -135,6 +135,7 @@ void coverage_merge(struct coverage *sum, struct coverage other)
     sum->is_simulated |= other.is_simulated;
     sum->election_ms = MAX_OF(sum->election_ms, other.election_ms);
     sum->disk_gaps |= other.disk_gaps;
+    steering_merge(&sum->steering, &other.steering);
 }
 
 /* ---- text ---- */

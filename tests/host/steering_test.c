@@ -77,6 +77,8 @@ static const struct row {
       LED "kill 1\nput x 2 expect any result\nwait 70s\ntimeout 2\nput x 3\n", EXIT_OK, NULL },
 
     { "a message states its kind", "sim", ENCODED "states-kinds", DROPS_ACKS, EXIT_OK, NULL },
+    { "stated kinds are complete in real time", "run", ENCODED "states-kinds gossips",
+      LED "expect InstallSnapshot = 0\n", EXIT_OK, NULL },
     { "a hidden kind blames no node", "sim", ENCODED, DROPS_ACKS, EXIT_INPUT,
       "line 3 names a kind that Ringside cannot recognize" },
     { "a wrong kind is named", "sim", ENCODED "misspells", "cluster 3\nput x 1\n", EXIT_UNSAFE,

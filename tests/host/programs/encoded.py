@@ -2,6 +2,7 @@
 """The template, but its messages to other nodes are opaque. Each argument changes one thing.
 
 states-kinds   each message states its kind
+gossips        each message is followed by one that is no RPC
 misspells      it states a kind that does not exist
 """
 import json
@@ -28,6 +29,8 @@ def write_message(src, dest, body, write=raft.write_message):
         is_stated = "states-kinds" in sys.argv or "misspells" in sys.argv
         body = {"type": "bytes", "data": json.dumps(body), "ringside_kind": kind if is_stated else None}
     write(src, dest, body)
+    if body["type"] == "bytes" and "gossips" in sys.argv:
+        write(src, dest, {"type": "bytes", "data": json.dumps({"type": "tick"})})
 
 
 def read_message(wait_s, read=raft.read_message):
