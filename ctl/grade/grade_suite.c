@@ -72,7 +72,6 @@ struct grade_suite grade_suite_built_in(char last_part)
         struct plan plan = { 0 };
         if (row->text != NULL)
             CHECK(plan_parse(row->text, strlen(row->text), &plan, &error) == ERR_OK);
-        plan.has_optional_faults = true; /* no student can repair these plans */
         suite.tests[suite.count++] = (struct grade_test){
             row->name,          row->part, row->first_seed,
             row->last_seed,     plan,      .file_bytes_max = row->file_bytes_max,

@@ -154,11 +154,15 @@ s/rf\.First/(rf.Low + 64*rf.High)/g; s/First int/Low, High int/'
 hidden() {
     hide='s/^\tpersistent$/\tbox [1]persistent/; s/rf\.persistent/rf.box[0]/g; s/rf\.\(Term\|VotedFor\|First\|Log\)\b/rf.box[0].\1/g'
     variant "$hide"
-    passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan" "$plans/d4-short-logs.plan"
+    passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan"
     expect '^unchecked: .*log-matching'
-    expect 'warning: not checked: line .*expect length < 100'
     [ "$(grep -c RingsideState table)" = 1 ]
     expect '^the score is provisional'
+
+    # A line of the teacher's own plan must be checked.
+    grade "$plans/d4-short-logs.plan"
+    expect 'not checked: line .*expect length < 100'
+    expect '^total .* not checked$'
 
     # Part A needs no log.
     grade --part A --json - "$plans/a1-first-election.plan"

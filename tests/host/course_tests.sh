@@ -425,10 +425,9 @@ rules() {
 
     # The tester does not notice a lost vote.
     plant bugs/forget-vote
-    exits 0 tests AfterCuts --seeds 1
-    says 'warning: raft/TestCommitAfterCuts passes, but breaks a safety rule .* one-vote: peer . voted'
     exits 0 tests AfterCuts --seeds 1 --strict --ignore one-vote --ignore store-first
-    exits 2 tests AfterCuts --seeds 1 --strict
+    exits 3 tests AfterCuts --seeds 1
+    says 'the tester is satisfied, but a safety rule is broken'
     says 'first broken rule: at [0-9.]* s, one-vote'
     says 'peer . restarts'
     says 'vote peer . -> none'
@@ -436,7 +435,7 @@ rules() {
     new_lab
     sed -i 's/^\tvotes := 1$/&; rf.lead()/' lab/raft/raft.go
     fail_late 't.Fatal("on purpose")'
-    exits 2 tests AfterCuts --seeds 1
+    exits 3 tests AfterCuts --seeds 1
     says 'first broken rule: .* election-safety: peer .* became leader'
     says 'follower -> leader' # two lines have changed the role, so neither gets this change
     says 'peer . gets from peer .: RequestVote'
