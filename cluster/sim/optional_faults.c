@@ -23,10 +23,24 @@ static bool step_may_miss(const struct step *step)
     return !kills_at_once || words != 0;
 }
 
+static bool precedes_wait(const struct plan *plan, const struct step *step)
+{
+    const struct step *next = step + 1;
+    if (next == plan->steps + plan->count) return false;
+    return next->command == NULL || verb_is_operation(next->command->verb);
+}
+
 static bool may_miss(const struct plan *plan)
 {
-    for (size_t i = 0; i < plan->count; i++)
-        if (step_may_miss(&plan->steps[i])) return true;
+    bool has_waited = false;
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        bool is_load = step->command != NULL && step->command->verb == VERB_LOAD;
+        bool may_be_brief = is_load && !precedes_wait(plan, step);
+        bool may_be_late = step->kind == STEP_AT && has_waited;
+        if (step_may_miss(step) || may_be_brief || may_be_late) return true;
+
+        has_waited |= (step->kind == STEP_WAIT && step->time_ns > 0) || step->for_ns > 0;
+    }
     return false;
 }
 

@@ -245,7 +245,7 @@ char *junit_refusal(const struct plan_files *files, const char *error)
 char *junit_document(const char *name, const struct summary *summary, const char *error)
 {
     struct junit_case *cases = xcalloc(summary->test_count, sizeof(*cases));
-    bool has_any_run = false;
+    bool has_any_run = summary->shards > 1; /* another shard may have one */
     for (size_t i = 0; i < summary->test_count; i++) {
         cases[i] = junit_case_of(summary, &summary->tests[i]);
         has_any_run |= cases[i].status != JUNIT_SKIPPED;

@@ -315,9 +315,10 @@ static enum test_verdict judge(const struct summary *summary, const struct total
     bool fails_strictly = worst == CONSEQUENCE_WARNING && summary->is_strict;
     if (worst == CONSEQUENCE_INCONCLUSIVE) return TEST_INCONCLUSIVE;
 
-    /* A test may be skipped, and one of the course's may also have a known failure. */
-    bool is_skipped =
-        totals->name != NULL && (summary->is_foreign || totals->skipped == totals->runs);
+    /* A test may be skipped, and one of the course's may also have a known failure. All tests of a
+     * shard may be skipped, because --merge judges their sum. */
+    bool is_part = totals->name != NULL || (summary->shards > 1 && !summary->is_foreign);
+    bool is_skipped = is_part && (summary->is_foreign || totals->skipped == totals->runs);
     if (lack != NULL && !is_skipped) return TEST_UNTESTED;
     if (worst == CONSEQUENCE_FAILURE) return TEST_IDLE;
     if (fails_strictly) return TEST_WARNED;

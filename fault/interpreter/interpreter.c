@@ -110,6 +110,7 @@ static void begin_round(struct interpreter *run, uint64_t number)
     struct round *round = &run->rounds[run->depth];
     round->number = number;
     round->start_ns = run->now_ns;
+    round->waited_ns = 0;
     round->counts = begin_period(run, &round->tallies);
 }
 
@@ -272,6 +273,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
     bool is_expectation =
         step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
     if (is_expectation) interpreter_end_expectation(run, step);
+    interpreter_record_time(run, step);
     if (step->kind == STEP_COMMAND) {
         run->command_ns = run->now_ns;
         run->command_commits = interpreter_counts_now(run).commits;

@@ -17,6 +17,7 @@ static void end_background(struct interpreter *run, size_t index)
                 background->first_error);
         interpreter_add_caveat(run, CAVEAT_FAILED_REPETITION, background->step, text);
     }
+    interpreter_record_repetitions(run, background);
     interpreter_comment_step(run, background->step, text);
     run->backgrounds[index] = run->backgrounds[--run->background_count];
 }

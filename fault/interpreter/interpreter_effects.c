@@ -105,18 +105,49 @@ void interpreter_record_lack(struct interpreter *run, const struct step *step, c
         summary->no_effect_text = describe_lack(run, step, lack);
 }
 
+void interpreter_record_time(struct interpreter *run, const struct step *step)
+{
+    uint64_t *waited_ns = &run->rounds[run->depth].waited_ns;
+    if (step->kind == STEP_WAIT) *waited_ns += step->time_ns;
+    if (step->kind == STEP_EXPECT) *waited_ns += step->for_ns;
+    if (step->kind != STEP_AT) return;
+
+    bool has_passed = step->time_ns < *waited_ns;
+    interpreter_record_lack(
+        run, step,
+        has_passed ? "the lines before it wait for longer; write a later time, or `wait`" : NULL);
+    *waited_ns = MAX_OF(*waited_ns, step->time_ns);
+}
+
+void interpreter_record_repetitions(struct interpreter *run, const struct background *background)
+{
+    /* a repeated request or repair is only a way to try again */
+    const struct step *step = background->step;
+    if (run->effects == NULL || !command_is_fault(step->command)) return;
+
+    bool has_end = background->until_ns != TIME_NEVER;
+    bool is_cut_off =
+        has_end ? background->next_ns < background->until_ns && run->now_ns < background->until_ns
+                : background->runs < 2;
+
+    struct step_effect *effect = &run->effects[step - run->plan->steps];
+    effect->is_cut_off |= is_cut_off;
+    effect->has_repeated |= !is_cut_off;
+}
+
 /* ---- at its end ---- */
 
 /* Return true if the command should make something happen. Others, such as `heal` and `rate 1`,
  * ask for a state, and lose nothing if the cluster is already in it. */
 static bool should_act(const struct command *command, const struct step_effect *effect)
 {
-    if (command == NULL) return true; /* an `await` or a `name` */
+    if (command == NULL) return true; /* an `at`, an `await` or a `name` */
 
     enum verb verb = command->verb;
     if (effect->left_behind != 0 || (verb == VERB_CAS && !command->is_nowait)) return true;
     if (verb == VERB_HOLD) return command->is_on;
     if (command_targets_message(command)) return true;
+    if (verb == VERB_LOAD) return command->load.ops != 0 && effect->has_effect;
     if (verb == VERB_SKEW) return command->rate_ppm != PPM;
     if (verb == VERB_SNAPSHOT || verb == VERB_HEARTBEAT) return true;
 
@@ -128,9 +159,10 @@ static bool should_act(const struct command *command, const struct step_effect *
     return command_is_fault(command) && !effect->has_found_leader;
 }
 
-/* Return true if the fault stays until a repair, and acts only as time passes. */
+/* Return true if the fault or the load stays until a line ends it, and acts only as time passes. */
 static bool needs_time(const struct command *command)
 {
+    if (command->verb == VERB_LOAD) return command->load.ops != 0 && command->load.burst == 0;
     if (!command_is_fault(command) || command_targets_message(command)) return false;
 
     enum repaired repaired = verb_rows[command->verb].repaired;
@@ -150,6 +182,7 @@ static bool undoes(const struct step *step, const struct command *fault)
 {
     const struct command *repair = step->kind == STEP_COMMAND ? step->command : NULL;
     if (repair == NULL || command_is_fault(repair)) return false;
+    if (fault->verb == VERB_LOAD) return repair->verb == VERB_LOAD;
 
     bool is_for_all = repair->group[0].words == SELECT_BIT(ALL);
     bool has_same_peers = fault->groups == 1 && are_same_peers(repair->group, fault->group);
@@ -183,7 +216,12 @@ static const char *find_late_lack(const struct interpreter *run, const struct st
 
     bool is_pending =
         effect->kill_pending != 0 && (effect->kill_pending & ~view->kill_pending) == 0;
-    if (is_pending) return "no peer was seen at that point";
+    if (is_pending) return "no peer was seen at that point, which may need a later `put`";
+
+    if (effect->is_cut_off && !effect->has_repeated)
+        return step->until_ns != TIME_NEVER
+                   ? "the plan ends before the time after `until`; add a `wait` or an `at`"
+                   : "the plan ends before its second time; add a `wait` or an `at`";
 
     if (command->verb == VERB_HOLD && command->is_on && !effect->has_caught) {
         out_add(text, "it has caught no message; in the whole run, ");

@@ -20,6 +20,7 @@ static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 
 struct round { /* a round of `repeat`, or the whole plan */
     uint64_t number, start_ns;
+    uint64_t waited_ns;          /* the least time that its lines so far take, on any cluster */
     struct expect_counts counts; /* totals of the cluster at the start of the round */
     struct tallies tallies;
 };
@@ -32,8 +33,9 @@ struct background { /* a command that `every` repeats */
 };
 struct step_effect { /* summary of all executions of a command */
     bool has_effect;
-    bool has_caught;       /* a `hold` has held a message */
-    bool has_found_leader; /* a `timeout` was needless, because its peer had already won */
+    bool has_caught;               /* a `hold` has held a message */
+    bool is_cut_off, has_repeated; /* an `every` has ended too soon, or has not */
+    bool has_found_leader;         /* a `timeout` was needless, because its peer had already won */
     /* the dead or paused peers that a `restart` or `resume` has left alone, when it matched none */
     peer_set left_behind;
     /* result of the first execution that had no effect, or NULL if there is none */
@@ -289,6 +291,11 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
 /* The same for a step that has no command_effect, such as an `await`. `lack` says why it has had
  * no effect, or is NULL if it has had one. */
 void interpreter_record_lack(struct interpreter *run, const struct step *step, const char *lack);
+/* Record whether an `at` has a time that earlier lines leave room for. Call this once for each step
+ * that has ended. */
+void interpreter_record_time(struct interpreter *run, const struct step *step);
+/* Record whether an `every` has had the time for its repetitions. Call this when it ends. */
+void interpreter_record_repetitions(struct interpreter *run, const struct background *background);
 /* Add the lines that never had an effect to the result. */
 void interpreter_list_ineffective(struct interpreter *run);
 

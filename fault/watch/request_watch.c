@@ -18,6 +18,7 @@ enum effect_kind {
     EFFECT_SNAPSHOT,
     EFFECT_CHANGE,
     EFFECT_DISK_ERROR,
+    EFFECT_SLOW_WRITE,
     EFFECT_ELECTION,
     EFFECT_HEARTBEAT,
     EFFECT_NONE
@@ -37,6 +38,7 @@ struct watched_request {
     peer_set witnesses;         /* the peers that were running before it */
     uint64_t due_ns, expiry_ns; /* (RW1) and (RW2); the second can be TIME_NEVER */
     bool is_overdue, is_claimed, is_healthy, is_faultless;
+    uint64_t stored;               /* see sum_stored(), before it */
     uint64_t tallies[TALLY_COUNT]; /* of its peers, before it */
     uint64_t messages;             /* see count_timer_messages() */
 };
@@ -293,6 +295,33 @@ static enum request_outcome look_for_heartbeat(const struct request_watch *watch
     return (request->peers & view->dead) != 0 ? REQUEST_DISTURBED : REQUEST_OPEN;
 }
 
+/* ---- slow disks ---- */
+
+/* Return a number that changes if one of these peers stores a term, a vote, an entry or a
+ * snapshot. */
+static uint64_t sum_stored(const struct expect_view *view, peer_set peers)
+{
+    uint64_t sum = 0;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        if (!peer_in(peers & view->live, id)) continue;
+
+        const struct peer_facts *peer = &view->peer[id];
+        sum += peer->term + peer->voted_for + peer->first_index + peer->last_index +
+               peer->durable_index;
+    }
+    return sum;
+}
+
+static enum request_outcome look_for_slow_write(const struct request_watch *watch,
+                                                const struct watched_request *request,
+                                                const struct expect_view *view)
+{
+    UNUSED(watch);
+    if (program_has(view->coverage.program, RUNS_PROGRAM))
+        return REQUEST_SEEN; /* host/disk/node_disk.h judges that */
+    return sum_stored(view, request->peers) != request->stored ? REQUEST_SEEN : REQUEST_OPEN;
+}
+
 /* ---- all kinds ---- */
 
 static const struct effect {
@@ -313,8 +342,12 @@ static const struct effect {
                           SNAPSHOT_NS, "no peer has reported a new snapshot soon afterwards" },
     [EFFECT_CHANGE] = { "changes", STATE_BIT(VOTERS), false, look_for_change,
                         .lack = "no peer has reported such members" },
+    [EFFECT_SLOW_WRITE] = { "slow-writes", 0, false, look_for_slow_write,
+                            .lack = "no peer has written to such a disk; add a `put` or a `load` "
+                                    "after this line" },
     [EFFECT_DISK_ERROR] = { "disk-errors", 0, false, look_for_disk_error,
-                            .lack = "no write has failed" },
+                            .lack =
+                                "no write has failed; add a `put` or a `load` after this line" },
     [EFFECT_ELECTION] = { "candidacies", READS_ROLES, true, look_for_election, can_stand, TIMER_NS,
                           "the node has not stood for election" },
     [EFFECT_HEARTBEAT] = { "heartbeats", READS_ROLES, true, look_for_heartbeat, has_followers,
@@ -333,6 +366,7 @@ static enum effect_kind effect_of(const struct command *command)
     case VERB_HEARTBEAT: return EFFECT_HEARTBEAT;
     case VERB_TRANSFER: return EFFECT_TRANSFER;
     case VERB_SNAPSHOT: return EFFECT_SNAPSHOT;
+    case VERB_SLOW_DISK: return command_is_fault(command) ? EFFECT_SLOW_WRITE : EFFECT_NONE;
     case VERB_FAIL_DISK: return command_is_fault(command) ? EFFECT_DISK_ERROR : EFFECT_NONE;
     default: return verb_is_change(command->verb) ? EFFECT_CHANGE : EFFECT_NONE;
     }
@@ -348,6 +382,11 @@ static bool is_visible(const struct watched_request *request, const struct expec
 
     state_set learners = request->step->command->as_learner ? STATE_BIT(LEARNERS) : 0;
     return coverage_has(view->coverage, effect->reads | learners);
+}
+
+static bool needs_write(const struct watched_request *request)
+{
+    return request->kind == EFFECT_DISK_ERROR || request->kind == EFFECT_SLOW_WRITE;
 }
 
 /* Give the requests that have one outcome another. */
@@ -388,9 +427,9 @@ static void disturb(struct watched_request *request, const struct sent_command *
             abandon(request);
     }
 
-    bool replaces_error = command->verb == VERB_FAIL_DISK && (request->peers & ~sent->peers) == 0;
-    if (request->kind == EFFECT_DISK_ERROR && replaces_error)
-        move(request, REQUEST_OPEN, REQUEST_MISSED);
+    bool is_replaced =
+        command->verb == request->step->command->verb && (request->peers & ~sent->peers) == 0;
+    if (needs_write(request) && is_replaced) move(request, REQUEST_OPEN, REQUEST_MISSED);
 }
 
 static struct watched_request *find_or_add(struct request_watch *watch,
@@ -419,6 +458,7 @@ static void open_request(struct request_watch *watch, const struct sent_command 
 
     if (request->outcomes[REQUEST_OPEN]++ == 0) {
         request->term = view->counts.term;
+        request->stored = sum_stored(view, sent->peers);
         request->witnesses = view->live | view->starting;
         for (enum tally tally = 0; tally < TALLY_COUNT; tally++)
             request->tallies[tally] = event_tally_sum(&watch->events->tally, tally, sent->peers);
@@ -501,7 +541,7 @@ static void close_request(struct watched_request *request, const struct expect_v
     } else if (request->outcomes[REQUEST_MISSED] > 0) {
         request->lack = lack;
     } else if (is_cut_off) {
-        bool needs_time = request->kind != EFFECT_DISK_ERROR; /* that needs a write instead */
+        bool needs_time = !needs_write(request);
         request->lack =
             needs_time ? "the plan ends before the peers can react; add a `wait`" : lack;
     }
@@ -513,7 +553,7 @@ static void add_to_result(const struct watched_request *request, struct run_resu
     const uint64_t *outcomes = request->outcomes;
     if (is_about_timer(request->kind)) return; /* a node may refuse, so only the line is judged */
 
-    bool is_fault = request->kind == EFFECT_DISK_ERROR;
+    bool is_fault = needs_write(request);
     struct attempts attempts = { .is_request = !is_fault,
                                  .is_disturbed = true,
                                  .tried = outcomes[REQUEST_SEEN] + outcomes[REQUEST_MISSED],

@@ -91,7 +91,7 @@ class Terminal:
         os.close(master)
 
         screen = self.screen(output.decode(errors="replace"))
-        has_verdict = "ringside " in command and (code in FAILURE_CODES or "inconclusive" in screen)
+        has_verdict = "ringside " in command and (code in FAILURE_CODES or "no verdict:" in " ".join(screen.split()))
         if code != 0 and not has_verdict:
             sys.exit(f"$ {command}{screen}exit code {code}")
         return "" if FULL_SCREEN in output else screen

@@ -1139,7 +1139,8 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
     drop_idle_times(&shrink);
 
     bool has_repaired_program = config->nodes == NULL && shrink.correct != NULL;
-    shrink.text = optional_faults_choose(shrink.text, has_repaired_program);
+    bool has_changed = strcmp(shrink.text, text) != 0;
+    if (has_changed) shrink.text = optional_faults_choose(shrink.text, has_repaired_program);
     if (smallest != NULL) *smallest = shrink.ending.result;
 
     free(shrink.tried);

@@ -51,6 +51,31 @@ static const struct row {
       "the next line undoes it" },
     { "another peer resumes", WORKS "pause 1\nwait 1s\npause 2\nresume 1\nput x 2\n",
       .code = EXIT_OK },
+    { "a load ends the plan", WORKS "load 50/s\n", .code = EXIT_UNMET, "the plan ends at once" },
+    { "a load is stopped at once", WORKS "load 50/s\nload off\nget x\n", .code = EXIT_UNMET,
+      "the next line undoes it" },
+    { "a load may be stopped by the last line", WORKS "load 50/s\nwait 1s\nload off\n",
+      .code = EXIT_OK },
+    { "the end cuts off a repeated fault",
+      WORKS "every 1s until 5s kill random\nexpect leader within 5s\n", .code = EXIT_UNMET,
+      "line 3: every 1s until 5s kill random: the plan ends" },
+    { "a fault is never repeated", WORKS "every 1s kill follower\nput x 2\n", .code = EXIT_UNMET,
+      "before its second time" },
+    { "a fault is repeated until its time",
+      WORKS "every 1s until 2500ms pause follower\nat 2400ms resume all\nput x 2\n",
+      .code = EXIT_OK },
+    { "a repeated request may succeed at once",
+      "cluster 3\nevery 1s until 9s put x 1\nwait value x 1\n", .code = EXIT_OK },
+    { "the time of an at has passed", WORKS "wait 3s\nat 1s kill leader\nput x 2\n",
+      .code = EXIT_UNMET, "line 4: at 1s: the lines before it wait for longer" },
+    { "only the cluster makes an at late", WORKS "at 1ms kill leader\nput x 2\n", .code = EXIT_OK },
+    { "each round has its own times", WORKS "repeat 2\nat 1s put x 2\nwait 2s\nend\n",
+      .code = EXIT_OK },
+    { "a slow disk meets no write",
+      WORKS "wait 1s\nslow-disk 200ms on leader\nwait 2s\nslow-disk 0\nput x 2\n",
+      .code = EXIT_UNMET, "line 4: slow-disk 200ms on leader: no peer has written" },
+    { "a slow disk meets a write", WORKS "slow-disk 200ms on leader\nput x 2\nslow-disk 0\n",
+      .code = EXIT_OK },
     { "a cut ends the plan", WORKS "isolate leader\n", .code = EXIT_UNMET,
       "the plan ends at once" },
     { "a cut of an idle link lasts",
@@ -212,6 +237,15 @@ static void only_strict_fails_a_skipped_plan(void **state)
     assert_contains(strict.out, "a.plan: --strict allows no skip");
 }
 
+static void shard_may_skip_all_its_plans(void **state)
+{
+    UNUSED(state);
+    const char *folder = make_folder(WORKS "snapshot all\n", WORKS);
+    struct output output = RUN("sim", NODE, "--shard=1/2", "--junit=-", folder);
+    assert_int_equal(output.code, EXIT_OK);
+    assert_contains(output.out, " failures=\"0\" errors=\"0\" skipped=\"1\" ");
+}
+
 static void total_names_the_failed_plans(void **state)
 {
     UNUSED(state);
@@ -284,6 +318,7 @@ int main(void)
         IN_SANDBOX(merge_judges_a_line_over_all_shards),
         IN_SANDBOX(plan_that_has_run_is_never_skipped),
         IN_SANDBOX(only_strict_fails_a_skipped_plan),
+        IN_SANDBOX(shard_may_skip_all_its_plans),
         IN_SANDBOX(total_names_the_failed_plans),
         IN_SANDBOX(all_syntax_errors_are_shown),
         IN_SANDBOX_FAILED(failed_plan_keeps_its_junit_name),
