@@ -5,6 +5,7 @@
 #include "check/stall/support.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static const uint64_t ANSWER_NS = NS_PER_S; /* how long a correct program may take to answer */
 
@@ -64,13 +65,25 @@ uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum h
     return lacks_it ? TIME_NEVER : MAX_OF(conditions->since_ns, conditions->fault_ns);
 }
 
+/* The facts have room for the largest cluster, and are too large to clear at each command. */
+static const struct diagnosis *gather_facts(struct conditions *conditions,
+                                            const struct expect_view *view)
+{
+    if (conditions->scratch == NULL) conditions->scratch = xcalloc(1, sizeof(struct diagnosis));
+
+    struct cluster_facts *facts = &conditions->scratch->facts;
+    memset(facts->peer, 0, (facts->slots + 1) * sizeof(facts->peer[0]));
+    facts->settings = conditions->settings;
+    expect_view_get_facts(view, facts);
+    return conditions->scratch;
+}
+
 void conditions_observe(struct conditions *conditions, const struct expect_view *view,
                         uint64_t now_ns)
 {
-    struct diagnosis diagnosis = { .facts = { .settings = conditions->settings } };
-    expect_view_get_facts(view, &diagnosis.facts);
-    bool can_serve = conditions->has_unknown_voters ? support_can_any_voters_serve(&diagnosis)
-                                                    : support_can_serve(&diagnosis);
+    const struct diagnosis *diagnosis = gather_facts(conditions, view);
+    bool can_serve = conditions->has_unknown_voters ? support_can_any_voters_serve(diagnosis)
+                                                    : support_can_serve(diagnosis);
     bool is_harsh = conditions->has_slow_clock || !can_serve;
 
     /* A crash point or a failed disk takes effect at some time between two observations. */
@@ -86,9 +99,9 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
     conditions->whole_ns =
         is_whole(view, members) ? MIN_OF(conditions->whole_ns, now_ns) : TIME_NEVER;
     conditions->has_faults =
-        (members & view->kill_pending) != 0 || has_faults(&diagnosis.facts, members);
+        (members & view->kill_pending) != 0 || has_faults(&diagnosis->facts, members);
 
-    bool has_lasted = now_ns - conditions->since_ns > facts_quiet_ns(&diagnosis.facts);
+    bool has_lasted = now_ns - conditions->since_ns > facts_quiet_ns(&diagnosis->facts);
     conditions->had_time_to_elect |= !is_harsh && has_lasted;
 }
 
@@ -149,6 +162,7 @@ void conditions_finish(struct conditions *conditions, const struct expect_view *
 void conditions_free(struct conditions *conditions)
 {
     free(conditions->stalls);
+    free(conditions->scratch);
     *conditions = (struct conditions){ 0 };
 }
 

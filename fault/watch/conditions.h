@@ -27,6 +27,7 @@ enum health {
     HEALTH_FAULTLESS, /* no member has any fault */
 };
 
+struct diagnosis;
 struct expected_stall {
     uint64_t start_ns, stop_ns; /* TIME_NEVER while it lasts */
 };
@@ -52,6 +53,8 @@ struct conditions {
     uint64_t leader_ns; /* the last time at which the plan was waiting for a leader */
     uint64_t end_ns;
     uint32_t election_ms;
+
+    struct diagnosis *scratch; /* for conditions_observe(); NULL before the first call */
 };
 
 /* Decide whether a majority can work. Call this before and after anything that may change that. */

@@ -256,9 +256,23 @@ static uint32_t count_lasting_faults(const struct plan *plan, uint32_t end, enum
     return count;
 }
 
+/* Return true if a `hold` before line `end` has no `hold off` after it. */
+static bool has_lasting_hold(const struct plan *plan, uint32_t end)
+{
+    bool is_on = false;
+    for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command != NULL && command->verb == VERB_HOLD) is_on = command->is_on;
+    }
+    return is_on;
+}
+
 /* Return true if more faults last until line `end` than until the original plan's failure. */
 static bool has_lost_repair(const struct shrink *shrink, const struct plan *plan, uint32_t end)
 {
+    if (has_lasting_hold(plan, end) && !has_lasting_hold(&shrink->original, shrink->failed->line))
+        return true;
+
     for (enum verb verb = 0; verb < VERB_COUNT; verb++)
         if (count_lasting_faults(plan, end, verb) >
             count_lasting_faults(&shrink->original, shrink->failed->line, verb))
