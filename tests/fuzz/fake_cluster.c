@@ -189,6 +189,13 @@ err_t cluster_add_peers(struct cluster *c, uint32_t count)
     return err_set(ERR_INPUT, "there is no slot for a new peer");
 }
 
+err_t cluster_protect_data(const struct cluster *c, const struct command *command)
+{
+    UNUSED(c);
+    UNUSED(command);
+    return ERR_OK;
+}
+
 bool cluster_peer_has_started(const struct cluster *c, uint32_t peer)
 {
     return cluster_peer_is_alive(c, peer) && c->children[peer].incarnation < 2;
