@@ -14,7 +14,7 @@
 static const char setup[] =
     "mkdir -p 'my dir'; cp \"$S/examples/raft.py\" \"$S/examples/etcd-server/server.py\" .\n"
     "cp raft.py 'my dir'; cp raft.py plain.py; chmod -x plain.py; echo 'imprt json' >typo.py\n"
-    "printf 'cluster 1\\nput x 1\\nget x\\n' >good.plan; printf 'drop 1 > 2\\n' >bad.plan\n";
+    "printf 'cluster 1\\nput x 1\\nget x\\n' >good.plan; printf 'cut 1 >\\n' >bad.plan\n";
 
 /* Run a script in the sandbox's folder, where $R is Ringside. Return its exit code and output. */
 static struct output shell(const char *script)
@@ -51,7 +51,7 @@ static const struct mistake {
       "--node 'python3 raft.py'" },
     { "server as a node", "--node ./server.py good.plan", "No module named", "run --server" },
     { "mistyped plan", "--node ./raft.py good", "No such file", "did you mean 'good.plan'?" },
-    { "wrong arguments of a verb", "--node ./raft.py bad.plan", "bad.plan:1:", "usage: drop " },
+    { "wrong arguments of a verb", "--node ./raft.py bad.plan", "bad.plan:1:", "usage: cut " },
     { "mistyped option", "--ndoe ./raft.py", "unknown option '--ndoe'", "did you mean --node?" },
     { "option with capitals", "--Node ./raft.py", "unknown option", "did you mean --node?" },
     { "option without dashes", "node=x", "is not a plan", "did you mean --node=x?" },
