@@ -72,6 +72,7 @@ static bool is_refused_for_template(struct output output)
 {
     bool blames_node = strstr(output.err, "--node") != NULL ||
                        strstr(output.err, "only with Ringside's own Raft") != NULL ||
+                       strstr(output.err, "the nodes do not confirm") != NULL ||
                        strstr(output.err, "the nodes do not declare") != NULL;
     return output.code == EXIT_INPUT && blames_node;
 }
