@@ -350,7 +350,8 @@ static void execute_verb(struct supervisor *supervisor, struct control_request *
 {
     static const uint64_t MESSAGES_WITHIN_NS = 2 * NS_PER_S;
     struct command_effect effect;
-    err_t err = live_execute(supervisor, &request->command, &effect);
+    err_t err = live_check_disk_reach(supervisor, &request->command);
+    if (err == ERR_OK) err = live_execute(supervisor, &request->command, &effect);
 
     bool may_wait = err == ERR_EMPTY && request->command.choice.is_used;
     if (may_wait && real_now_ns() < request->created_ns + MESSAGES_WITHIN_NS) return;
