@@ -198,6 +198,8 @@ static void fill_by_votes(struct scene *scene, uint32_t id, uint32_t other, uint
         if (tries == 200) fail_msg("the ring of the paused peer did not fill up");
         assert_true(control_send(scene->control, lines, size));
         for (int i = 0; i < FLOOD; i++) json_decref(control_receive(scene->control));
+        /* The peer answers this after the flood. A backlog of floods could overrun its trace. */
+        json_decref(control_ask_ok(scene->control, "start %u refused", id));
     }
     control_do(scene->control, "heal");
     free(lines);

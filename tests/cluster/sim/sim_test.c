@@ -52,12 +52,12 @@ static void lines_without_effect_are_listed(void **state)
     static const char text[] =
         "cluster 3\nkill leader\nresume all\nwait leader\nheal\ntimeout leader\nslow-disk 0\n"
         "fail-disk off\nskew 0%\nrate 1\nload off\nkill all off\ndrop 1%\nslow-disk 1ms\n"
-        "skew 1%\nload put 10/s\nload off\nkill 1\nrestart all\nat 1s heal\n";
+        "skew 1%\nload put 10/s\nwait 200ms\nload off\nkill 1\nrestart all\nat 1s heal\n";
     UNUSED(state);
     struct output output = RUN("sim", sandbox_file("a.plan", text));
     /* `drop` and both `heal` commands count as link changes */
     assert_int_equal(summary_number(output.out, "link_changes"), 3);
-    for (int line = 2; line <= 20; line++) {
+    for (int line = 2; line <= 21; line++) {
         char item[32];
         snprintf(item, sizeof(item), "\n    - \"line %d: ", line);
         bool idle = line <= 12 && line != 4;

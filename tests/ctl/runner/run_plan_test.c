@@ -136,7 +136,7 @@ static const struct plan_row {
       "kill 3 after-write\ntimeout 3\nwait leader 3 within 300ms\n",
       2,
       { "  lines_without_effect:\n    - \"line 4: kill 1 2 after-raft-commit: no peer was seen at "
-        "that point\"\n  invariant: " } },
+        "that point, which may need a later `put`\"\n  invariant: " } },
     { "`expect commits` counts a commit when the client gets the reply",
       "cluster 3\nwait leader\nput a 0\nrepeat 20\nput a 1\nexpect commits < 2\n"
       "expect commits < 1 for 2ms\nend\n",

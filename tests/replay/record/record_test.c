@@ -369,7 +369,7 @@ static void contradictory_events_are_shown(void **state)
         bool cut;
         char *bytes = write_bytes(recording, &size);
         size_t begin = 0;
-        for (size_t at = 0; at + 24 < size; at += 8) { /* find a long section with a correct hash */
+        for (size_t at = 0; at + 24 < size; at++) { /* find a long section with a correct hash */
             uint64_t length, hash;
             memcpy(&length, bytes + at + 8, 8);
             memcpy(&hash, bytes + at + 16, 8);

@@ -33,7 +33,9 @@ static void keys_move_to_the_past(void **state)
     struct view *view = new_view(live, true);
     keys_handle(view, live, true, KEY_LEFT);
     assert_true(view->past);
-    assert_int_equal(view->at, recording_end(recording) - 1);
+    /* it is the last event that is no message */
+    for (uint64_t at = view->at; recording_event(recording, at, &event); at++)
+        assert_int_equal(trace_is_message(event.kind), at != view->at);
     type_keys(view, live, "<");
     assert_true(recording_event(recording, view->at, &event));
     assert_int_equal(event.kind, TRACE_BECAME_LEADER);
