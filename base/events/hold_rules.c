@@ -86,10 +86,11 @@ static bool catches_everything(const struct hold_rule *rule)
 
 enum holding hold_rules_holding(const struct hold_rules *rules, bool has_messages)
 {
-    bool holds_some = has_messages;
+    bool has_rule = false;
     for (uint32_t i = 0; i < count_rules(rules); i++) {
         if (catches_everything(&rules->rule[i])) return HOLDING_ALL;
-        holds_some |= rules->rule[i].left != 0;
+        has_rule |= rules->rule[i].left != 0;
     }
-    return holds_some ? HOLDING_SOME : HOLDING_NONE;
+    if (has_messages) return HOLDING_SOME;
+    return has_rule ? HOLDING_LATER : HOLDING_NONE;
 }

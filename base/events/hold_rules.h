@@ -17,7 +17,12 @@
 #include <stdatomic.h>
 
 /* Which messages are held, or will be. Recordings store these numbers. */
-enum holding { HOLDING_NONE = 0, HOLDING_ALL = 1, HOLDING_SOME = 2 };
+enum holding {
+    HOLDING_NONE = 0,
+    HOLDING_ALL = 1,
+    HOLDING_SOME = 2,
+    HOLDING_LATER = 3 /* a rule is in force, but no message is held now */
+};
 
 struct message_filter {
     peer_set senders, receivers;

@@ -584,7 +584,8 @@ void cause_held_messages(struct diagnosis *diagnosis)
 {
     enum holding holding = diagnosis->facts.holding;
     enum finding_kind kind = holding == HOLDING_ALL ? FINDING_HELD : FINDING_SOME_HELD;
-    if (holding != HOLDING_NONE && diagnosis->facts.slots > 1)
+    bool may_block = holding == HOLDING_ALL || holding == HOLDING_SOME;
+    if (may_block && diagnosis->facts.slots > 1)
         diagnosis_add(diagnosis, (struct finding){ .kind = kind });
 }
 

@@ -2,6 +2,7 @@
 #include "cluster/live/live_facts.h"
 
 #include "base/raft/time_scale.h"
+#include "cluster/live/control/live_messages.h"
 #include "host/shared/node_warnings.h"
 
 struct coverage status_coverage(const struct cluster *cluster)
@@ -82,7 +83,9 @@ struct cluster_facts live_facts(const struct supervisor *supervisor)
                                    .coverage = status_coverage(cluster),
                                    .rule = link_table_rule,
                                    .links = &cluster->links,
-                                   .holding = (enum holding)cluster->page.holding,
+                                   .holding = cluster->page.holding != HOLDING_NONE
+                                                  ? live_messages_holding(cluster)
+                                                  : HOLDING_NONE,
                                    .evidence = supervisor->monitor != NULL
                                                    ? trace_monitor_evidence(supervisor->monitor)
                                                    : NULL,

@@ -138,7 +138,7 @@ void machine_kill(struct machine *machine)
     free(machine->pending_save);
     machine->last_received = NULL;
     machine->pending_save = NULL;
-    machine->up = machine->has_crashed = machine->is_blocked = false;
+    machine->up = machine->has_crashed = machine->is_blocked = machine->has_work = false;
     machine->crash_at = CRASH_NOWHERE;
     machine->wake_ns = machine->write_done_ns = TIME_NEVER;
     machine->world->healthy_since_ns = TIME_NEVER;
@@ -532,6 +532,7 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
         return local_ns;
     }
 
+    machine->has_work = session->is_busy || deferred_work_due_ns(&session->deferred) != TIME_NEVER;
     machine->is_blocked = session_is_blocked(session);
     world->counts[COUNT_WRITES_SLOWED] += machine->is_blocked;
     if (session->end == SESSION_DAMAGED) stop_for_damage(machine);

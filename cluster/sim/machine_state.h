@@ -64,6 +64,7 @@ struct machine {
     struct real_journal *journal; /* can be NULL */
     uint64_t write_delay_ns;      /* duration of a write */
     enum disk_work slow_work;     /* the work of a user's node that takes so long */
+    bool has_work;                /* true while a user's node has begun work, and not finished it */
     bool is_blocked;              /* true while a user's node waits for a slow write */
     bool reports_early;           /* true once such a node has reported a change before a sync */
     bool shows_log; /* true once a user's node has reported its log, in the current incarnation */

@@ -63,6 +63,16 @@ static bool is_caught(struct network *network, const struct encoded_packet *enco
                             frame_label((const void *)encoded->bytes));
 }
 
+static bool has_held_packet(const struct network *network, uint32_t from, uint32_t to)
+{
+    for (size_t i = 0; i < network->queue.count; i++) {
+        const struct encoded_packet *packet = (const void *)network->queue.heap[i];
+        bool is_held = packet->delayed.deliver_at_ns == TIME_NEVER;
+        if (is_held && packet->from == from && packet->to == to) return true;
+    }
+    return false;
+}
+
 /* An old message has had its delay, so it arrives at once. */
 static void deliver_old(struct network *network, const struct encoded_packet *old,
                         uint32_t chance_ppm, uint64_t now_ns)
@@ -117,6 +127,9 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
     bool is_between_peers = is_peer(network, encoded->from) && is_peer(network, encoded->to);
     if (is_between_peers) rule = link_rule_with_latency(&rule, &network->latency);
     else if (!link_affects_client_message(frame->kind)) rule = (struct link_rule){ 0 };
+    if (network->held_count > 0 && frame_is_resent(frame) &&
+        has_held_packet(network, encoded->from, encoded->to))
+        rule.loss_ppm = PPM;
 
     bool is_request = is_between_peers ? frame_is_request(frame) : is_peer(network, encoded->to);
     link_decide(&link->state, &rule, is_request, encoded->length, now_ns, &outcome);

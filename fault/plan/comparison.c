@@ -222,8 +222,10 @@ static void parse_subject(struct line_parser *line, uint32_t peers, struct compa
 {
     if (comparison->measure == MEASURE_MESSAGES) {
         if (line_is(line, "on") && comparison->kinds.at[0].rpcs == 0)
-            line_error(line, "`on` needs a field or an event " SEE_HELP
-                             "; messages have `from PEERS` and `to PEERS`");
+            line_error(line,
+                       "`on` needs a field or an event, and '%s' is neither " SEE_HELP
+                       "; messages have `from PEERS` and `to PEERS`",
+                       comparison->kinds.at[0].type);
         else if (line_is(line, "on"))
             line_error(line, "name the links of messages with `from PEERS` and `to PEERS`");
         if (line_accept(line, "from")) parse_peers(line, peers, true, on);

@@ -94,6 +94,9 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			conn.Write("ringside", idle)
 		} else {
 			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)
+			if driver.isBusy() {
+				wake += `,"busy":true`
+			}
 			stdout.WriteString(`{"src":"` + conn.Name + `","dest":"ringside","body":{"type":"idle","wake_ms":` + wake + "}}\n")
 		}
 		Flush()

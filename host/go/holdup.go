@@ -46,6 +46,12 @@ func (d *holdupDriver) sleep(now time.Duration) {
 	d.wake = (sched.NextTimer(now+sleepMax) + time.Millisecond - 1).Truncate(time.Millisecond)
 }
 
+// isBusy returns true if the node has not finished its reaction to a message.
+func (d *holdupDriver) isBusy() bool {
+	node, isNode := d.Driver.(nodeDriver)
+	return len(d.held) > 0 || isNode && node.working > 0
+}
+
 func (d *holdupDriver) mustFollowHeld(message Message) bool {
 	isOrdered := d.conn.features["ordered_links"] == true || message.Src == "ringside"
 	for i := 0; isOrdered && i < len(d.held); i++ {

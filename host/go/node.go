@@ -218,7 +218,7 @@ func (n nodeDriver) Receive(messages ...Message) {
 func (n nodeDriver) deliver(message Message) {
 	switch {
 	case message.TCP.From != 0 || message.TCP.To != 0:
-		n.receiveSegment(message.Src, segment{message.TCP, message.Type, message.Data, message.StatedKind})
+		n.receiveSegment(message.Src, segment{header: message.TCP, kind: message.Type, data: message.Data, rpc: message.StatedKind})
 	case message.InReplyTo != 0:
 		sched.Offer(n.calls[message.InReplyTo], message)
 	case message.Src == "ringside" && message.Type == "finish":

@@ -47,6 +47,8 @@ type segment struct {
 	kind string
 	data []byte
 	rpc  string // see Node.KindOf
+
+	isResent bool
 }
 
 // A stream is this node's end of a connection with another node. It is the sched.Wire of its conn.
@@ -181,6 +183,9 @@ func (n *Node) sendSegment(peer string, next segment) {
 	if next.rpc != "" {
 		body["ringside_kind"] = next.rpc
 	}
+	if next.isResent {
+		body["ringside_resent"] = true
+	}
 	n.outbox = append(n.outbox, outgoing{peer, body, true})
 }
 
@@ -194,6 +199,7 @@ func (s *stream) ask() {
 	question := segment{kind: tcpAck}
 	if len(s.unacked) > 0 && s.unacked[0].Number <= s.sent {
 		question = s.unacked[0]
+		question.isResent = true
 	}
 	question.Asks = s.sent
 	s.send(question)
@@ -271,6 +277,7 @@ func (s *stream) takeAck(got header) {
 	for _, lost := range s.unacked {
 		if lost.Number <= got.Answers {
 			lost.Asks = 0 // an answer must not cause the next one
+			lost.isResent = true
 			s.send(lost)
 		}
 	}

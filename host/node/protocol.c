@@ -667,6 +667,7 @@ static enum node_problem decode_idle(json_t *body, struct protocol_message *mess
     json_t *wake = json_object_get(body, "wake_ms");
     message->kind = PROTOCOL_IDLE;
     message->wake_ms = TIME_NEVER;
+    message->is_busy = json_is_true(json_object_get(body, "busy"));
     message->failure = json_string_value(json_object_get(body, "failure"));
     message->is_strict = json_is_true(json_object_get(body, "strict"));
     message->is_unsafe = json_is_true(json_object_get(body, "unsafe"));

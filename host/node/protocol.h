@@ -131,6 +131,7 @@ struct protocol_message {
     char *value; /* result of a read, or NULL if there is none */
     size_t value_bytes;
     uint64_t wake_ms;          /* for IDLE: time at which the node needs a tick, or TIME_NEVER */
+    bool is_busy;              /* for IDLE: the node goes on with its work in a later turn */
     struct state_report state; /* for STATE: the decoded report */
 };
 /* Return a packet that contains a message to another node. `message` must stay valid until the

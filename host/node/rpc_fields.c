@@ -183,6 +183,7 @@ struct node_rpc rpc_fields_read(json_t *body, rpc_set stated)
     bool may_acknowledge = kind == MESSAGE_APPEND_REPLY || kind == MESSAGE_NODE;
     rpc.may_name_entry_term = may_acknowledge && may_name_entry_term(body);
     rpc.is_reply = json_object_get(body, "in_reply_to") != NULL;
+    rpc.is_resent = json_is_true(json_object_get(body, "ringside_resent"));
     memcpy(rpc.type, type, strnlen(type, sizeof(rpc.type) - 1));
 
     rpc.kind = (uint8_t)kind;

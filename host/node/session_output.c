@@ -110,6 +110,7 @@ static void fail_with_race(struct session *session, const struct protocol_messag
 static void process_idle(struct session *session, const struct protocol_message *message)
 {
     session->is_idle = true;
+    session->is_busy = message->is_busy;
     if (!session->is_past_crash_point) excerpt_emit_subject(&session->sink, message);
     if (message->failure != NULL && message->racers != NULL) fail_with_race(session, message);
     else if (message->failure != NULL && !session->is_past_crash_point)

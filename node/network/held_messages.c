@@ -104,6 +104,15 @@ static void note_passage(struct held_messages *held, uint32_t from, uint64_t seq
     if (held->keeps_order && sequence > *passed) *passed = sequence;
 }
 
+bool held_messages_has_any_from(const struct held_messages *held, uint32_t from)
+{
+    for (size_t i = 0; i < held->queue.count; i++) {
+        const struct queued_message *message = (const void *)held->queue.heap[i];
+        if (message->from == from && message->delayed.deliver_at_ns == TIME_NEVER) return true;
+    }
+    return false;
+}
+
 bool held_messages_catch(struct held_messages *held, uint32_t from, const struct frame *frame)
 {
     struct hold_rules *rules = region_hold_rules(held->traffic->region);

@@ -37,6 +37,8 @@ struct held_messages {
 /* Initialize `held` and clear the pages left behind by an earlier incarnation of this peer. */
 void held_messages_open(struct held_messages *held, const struct traffic *traffic);
 void held_messages_close(struct held_messages *held);
+/* Return true if a message from this peer waits for a command. */
+bool held_messages_has_any_from(const struct held_messages *held, uint32_t from);
 /* Return true if a `hold` catches this message from a peer. The caller must then add it, with
  * TIME_NEVER as its time. */
 bool held_messages_catch(struct held_messages *held, uint32_t from, const struct frame *frame);

@@ -209,6 +209,8 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
     uint64_t now_ns = net->traffic.now_ns;
     bool is_request = is_between_peers ? frame_is_request(&frame) : is_peer(net, net->self);
     struct link_rule rule = link_rule_for_message(&link->rule, frame_label(&frame));
+    if (frame_is_resent(&frame) && held_messages_has_any_from(&net->held, from))
+        rule.loss_ppm = PPM;
     link_decide(&link->state, &rule, is_request, length, now_ns, &outcome);
     if (outcome.copies == 0) {
         traffic_lost(&net->traffic, from, &frame,

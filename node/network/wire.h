@@ -50,7 +50,8 @@ struct node_rpc {
     uint8_t is_reply; /* it has `in_reply_to` */
     uint8_t is_pre_vote;
     uint8_t may_name_entry_term; /* it may hold the term of an acknowledged entry */
-    uint8_t unused[2];
+    uint8_t is_resent;           /* the node's transport repeats an earlier message */
+    uint8_t unused;
 };
 
 struct frame {
@@ -140,6 +141,11 @@ void packet_from_message(const struct message *message, struct packet *packet);
 bool frame_is_request(const struct frame *frame);
 /* Return what a message between peers is. The result points into the frame. */
 struct message_label frame_label(const struct frame *frame);
+/* Such a message is lost while its link holds any message, because it could be a copy of that. */
+static inline bool frame_is_resent(const struct frame *frame)
+{
+    return frame->kind == MESSAGE_NODE && frame->node.is_resent != 0;
+}
 /* Fill in a message event from a frame, which may be damaged. The caller sets `event`, `from`, `to`
  * and, unless the event is TRACE_SENT, `detail`. */
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame);

@@ -5,6 +5,8 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
+#include <string.h>
+
 #define HAND "cluster 3 preset hand\n"
 #define LED HAND "timeout 1\nput x 1\nwait settled\n"
 #define ELECT "hold off\ntimeout 1\nexpect leader within 5s\n"
@@ -116,8 +118,24 @@ static void in_both(void **state)
     if (row->option != NULL && row->code != 0) sandbox_delete_node_logs();
 }
 
+static void empty_hold_is_not_blamed(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_file(
+        "a.plan", LED "hold of AppendEntries on 1 > 3\nheartbeat 1\ndeliver\nexpect leader 2\n");
+
+    static const char *const modes[] = { "sim", "run" };
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        struct output output = RUN(modes[i], path);
+        assert_int_equal(output.code, 2);
+        assert_null(strstr(output.out, "some messages are held"));
+    }
+}
+
 int main(void)
 {
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
+        empty_hold_is_not_blamed, sandbox_setup, sandbox_teardown_failed));
     GROUP_ROWS_WITH(both_rows, name, in_both, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(sim_rows, name, in_sim, sandbox_setup, sandbox_teardown_failed);
 

@@ -92,6 +92,7 @@ hashicorp_raft() {
     passes sim --seeds 1..1 --twice --buggify late-apply --go $dir $dir/features.plan
     reports_timeout_now --go $dir
     is_steered --go $dir
+    passes sim --seeds 1..20 --buggify none --go $dir tests/host/held_segment.plan
     printf '%s\n' 'cluster 3' 'put x 1' 'expect leader on all within 1s' >"$work/leader.plan"
     passes sim --buggify none --go $dir "$work/leader.plan"
 

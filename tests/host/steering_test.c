@@ -26,6 +26,9 @@
 #define DROPS_ACKS                                                                                 \
     "cluster 3\nput x 1\ndrop 100% of AppendEntries-granted\npropose a on leader\n"                \
     "expect commits = 0 for 200ms\nexpect InstallSnapshot = 0\n"
+#define HOLDS_A_REQUEST                                                                            \
+    STOPPED "\ncut 3 > 1\nhold 1 on 1 > 2\ntimeout 1\nwait settled\nexpect term = 0 on 2\n"        \
+            "hold off\nexpect leader 1 within 1s\n"
 
 static const struct row {
     const char *name, *subcommand, *node, *plan;
@@ -79,6 +82,10 @@ static const struct row {
     { "a message states its kind", "sim", ENCODED "states-kinds", DROPS_ACKS, EXIT_OK, NULL },
     { "stated kinds are complete in real time", "run", ENCODED "states-kinds gossips",
       LED "expect InstallSnapshot = 0\n", EXIT_OK, NULL },
+    { "no resent copy passes a held message", "sim", ENCODED "resends", HOLDS_A_REQUEST, EXIT_OK,
+      NULL },
+    { "no resent copy passes in real time", "run", ENCODED "resends", HOLDS_A_REQUEST, EXIT_OK,
+      NULL },
     { "a hidden kind blames no node", "sim", ENCODED, DROPS_ACKS, EXIT_INPUT,
       "line 3 names a kind that Ringside cannot recognize" },
     { "a wrong kind is named", "sim", ENCODED "misspells", "cluster 3\nput x 1\n", EXIT_UNSAFE,

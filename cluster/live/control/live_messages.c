@@ -125,13 +125,19 @@ static bool has_held_messages(const struct cluster *cluster)
     return is_any_held;
 }
 
+enum holding live_messages_holding(const struct cluster *cluster)
+{
+    return hold_rules_holding(region_hold_rules(cluster->region), has_held_messages(cluster));
+}
+
 enum holding live_messages_update_holding(struct cluster *cluster)
 {
-    enum holding holding =
-        hold_rules_holding(region_hold_rules(cluster->region), has_held_messages(cluster));
-    if (holding == cluster->page.holding) return holding;
+    enum holding holding = live_messages_holding(cluster);
+    /* the page stays as it is while peers catch messages */
+    enum holding published = holding == HOLDING_LATER ? HOLDING_SOME : holding;
+    if (published == cluster->page.holding) return holding;
 
-    cluster->page.holding = holding;
+    cluster->page.holding = published;
     cluster_publish_page(cluster);
     return holding;
 }

@@ -3,6 +3,7 @@
 
 states-kinds   each message states its kind
 gossips        each message is followed by one that is no RPC
+resends        each message is followed by a copy that says so
 misspells      it states a kind that does not exist
 """
 import json
@@ -29,6 +30,8 @@ def write_message(src, dest, body, write=raft.write_message):
         is_stated = "states-kinds" in sys.argv or "misspells" in sys.argv
         body = {"type": "bytes", "data": json.dumps(body), "ringside_kind": kind if is_stated else None}
     write(src, dest, body)
+    if body["type"] == "bytes" and "resends" in sys.argv:
+        write(src, dest, {**body, "ringside_resent": True})
     if body["type"] == "bytes" and "gossips" in sys.argv:
         write(src, dest, {"type": "bytes", "data": json.dumps({"type": "tick"})})
 
