@@ -263,14 +263,18 @@ static size_t list_idle_lines(struct interpreter *run, const struct expect_view 
     struct run_result *result = &run->result;
     size_t count = 0;
 
+    /* a plan is not to blame if it could not find its peers; the run then has no verdict */
+    bool lacks_roles = run->step_by_role != NULL &&
+                       !coverage_has(view->coverage, coverage_leader_members(view->coverage));
+    bool may_miss = run->plan->has_optional_faults || lacks_roles;
+
     for (size_t i = 0; i < run->plan->count; i++) {
         const struct step *step = &run->plan->steps[i];
         char text[MESSAGE_SIZE];
         const char *lack = find_lack(run, step, view, &(struct out){ text, sizeof(text), 0 });
         if (lack == NULL) continue;
 
-        bool is_needed =
-            !run->plan->has_optional_faults && should_act(step->command, &run->effects[i]);
+        bool is_needed = !may_miss && should_act(step->command, &run->effects[i]);
         count += is_needed == are_needed;
         if (is_needed != are_needed || result->idle_count == IDLE_LINES_MAX) continue;
 

@@ -16,7 +16,7 @@
  * server, and a failed step is then inconclusive. */
 static inline int idle_exit_code(struct output output)
 {
-    bool is_inconclusive = output.code == EXIT_INPUT && strstr(output.err, "no verdict: ") != NULL;
+    bool is_inconclusive = output.code == EXIT_INPUT && strstr(output.out, "too busy") != NULL;
     return is_inconclusive ? EXIT_UNMET : output.code;
 }
 

@@ -201,7 +201,8 @@ static struct output recover(const char *flaw, const char *steps)
     assert_contains(dense, "wait voters 1 2 3 4 5 ");
 
     char plan[4096];
-    snprintf(plan, sizeof(plan), LED("5") "put 0 0\n%s%s", steps, strstr(dense, "load off"));
+    snprintf(plan, sizeof(plan), LED("5 faults optional") "put 0 0\n%s%s", steps,
+             strstr(dense, "load off"));
     return RUN("run", "--server", command, sandbox_file("plan", plan));
 }
 
@@ -235,8 +236,8 @@ static void leader_need_not_remove_itself(void **state)
     while (strncmp(begin, "\nrepeat", strlen("\nrepeat")) != 0) begin--;
 
     char plan[1024];
-    snprintf(plan, sizeof(plan), LED("3") "%.*s\nend\n", (int)(strstr(end, "\nend") - begin),
-             begin);
+    snprintf(plan, sizeof(plan), LED("3 faults optional") "%.*s\nend\n",
+             (int)(strstr(end, "\nend") - begin), begin);
     struct output output = RUN("run", "--server", command, sandbox_file("plan", plan));
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
 }

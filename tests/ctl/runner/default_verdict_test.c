@@ -166,6 +166,18 @@ static void plan_gets_its_verdict(void **state)
     assert_string_equal(output.err, "");
 }
 
+static void unknown_roles_blame_no_line(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", WORKS "kill candidate\n");
+    struct output output = program_run_for_people(
+        (const char *[]){ "sim", "--node=tests/host/programs/variant.py raft state", plan, NULL });
+
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.out, "line 3 needs the peers' roles");
+    assert_null(strstr(output.out, "failure"));
+}
+
 /* ---- shards ---- */
 
 static int run_shard(const char *plan, int shard, int shards)
@@ -315,6 +327,7 @@ static void run_fails_at_an_outage(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(unknown_roles_blame_no_line),
         IN_SANDBOX(merge_judges_a_line_over_all_shards),
         IN_SANDBOX(plan_that_has_run_is_never_skipped),
         IN_SANDBOX(only_strict_fails_a_skipped_plan),

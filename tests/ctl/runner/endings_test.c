@@ -54,7 +54,7 @@ static const struct mode {
 };
 
 #define WRITE "wait value a\nput a 1\n"
-#define IDLE_FAULT WRITE "kill candidate\n"
+#define IDLE_FAULT WRITE "cas a 5 6\n"
 static const struct ending {
     const char *name, *steps, *course_test, *options[2];
     int signal_number;
@@ -232,7 +232,7 @@ static void all_outputs_agree(void **state)
     if (cell->mode->style == GRADED && ending.cannot_start && cell->program->bit == COURSE)
         ending = (struct ending){ .code = EXIT_INPUT, .element = "<failure", .text = "not built" };
     /* in real time, a failed step is tolerated on a busy machine */
-    if (ending.code == EXIT_UNMET && strstr(output.out, "no verdict: ") != NULL)
+    if (ending.code == EXIT_UNMET && strstr(output.out, "too busy") != NULL)
         ending = (struct ending){ .code = EXIT_INPUT, "inconclusive", "<error", "too busy" };
     /* a shell stops its loop only if the command has ended by the signal */
     if (output.code != (ending.signal_number != 0 ? -ending.signal_number : ending.code))
