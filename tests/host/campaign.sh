@@ -117,7 +117,7 @@ go_library_counts_and_copies_leave_the_cache() {
     equals_single_run "$@"
     programs=$(grep -lF "$PWD/" "${XDG_CACHE_HOME:-$HOME/.cache}"/ringside/*/*.stamp | wc -l)
     echo 'var Changed bool' >>library/library.go
-    ringside sim --merge single.json >"$work/out"
+    if ringside sim --merge single.json >"$work/out"; then fail "the results of other code have passed"; fi
     says 'library has changed since'
     [ "$programs" = 1 ] || fail "the cache has $programs programs"
 }

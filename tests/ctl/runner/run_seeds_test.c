@@ -262,7 +262,7 @@ static void prompt_answers_show_that_time_was_not_lacking(void **state)
     assert_int_equal(RUN("run", "--node", node, "--seeds", "1", plan).code, EXIT_UNMET);
 
     node = NODE " stops-child drops-read";
-    assert_contains(RUN("run", "--node", node, "--seeds", "1", plan).err, "too busy");
+    assert_contains(RUN("run", "--node", node, "--seeds", "1", plan).out, "too busy");
 }
 
 /* The node stops Ringside when it is asked for the key `freeze`. */
@@ -273,7 +273,7 @@ static void standstill_extends_only_its_own_wait(void **state)
     assert_int_equal(RUN("run", "--node", NODE, "--seeds", "1", plan).code, EXIT_UNMET);
 
     plan = sandbox_file("plan", "cluster 1\nexpect value freeze 1 within 2s");
-    assert_contains(RUN("run", "--node", NODE, "--seeds", "1", plan).err, "too busy");
+    assert_contains(RUN("run", "--node", NODE, "--seeds", "1", plan).out, "too busy");
 }
 
 static void only_stalled_peers_may_lose_their_leader(void **state)
@@ -287,7 +287,7 @@ static void only_stalled_peers_may_lose_their_leader(void **state)
     node = "tests/host/programs/flawed.py is-stopped";
     struct output output = RUN("run", "--node", node, "--seeds", "1", plan);
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.err, "too busy");
+    assert_contains(output.out, "too busy");
 }
 
 static void correct_raft_passes_random_plans(void **state)
