@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <xxhash.h>
 
+enum { WRITE_COPIES_MAX = 32 };
+
 static uint64_t make_key(uint64_t kind, bool is_granted, bool has_entries)
 {
     return kind << 2 | (uint64_t)is_granted << 1 | has_entries;
@@ -41,17 +43,22 @@ bool old_messages_add(struct old_messages *old, const struct encoded_packet *enc
     type->key = key;
     type->term = frame->term;
     type->sent++;
+    type->copies = 0;
 
     replace(&type->latest, encoded);
     if (rng_range(rng, 1, type->sent) == 1) replace(&type->sample, encoded);
     return is_first_in_term;
 }
 
-const struct encoded_packet *old_messages_choose(const struct old_messages *old, struct rng *rng)
+const struct encoded_packet *old_messages_choose(struct old_messages *old, struct rng *rng)
 {
     if (old->count == 0) return NULL;
 
-    const struct old_type *type = &old->types[rng_range(rng, 0, old->count - 1)];
+    struct old_type *type = &old->types[rng_range(rng, 0, old->count - 1)];
+    const struct frame *frame = (const void *)type->latest->bytes;
+    bool may_be_write = frame->kind == MESSAGE_NODE && frame->node.rpc_kind == RPC_UNRECOGNIZED;
+    if (may_be_write && type->copies++ >= WRITE_COPIES_MAX) return NULL;
+
     return rng_chance(rng, PPM / 2) ? type->latest : type->sample;
 }
 
