@@ -26,6 +26,7 @@
 enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_NAMES, SELECT_COUNT };
 #undef SELECT_ENUM
 #define SELECT_BIT(name) (1u << SELECT_##name)
+#define SELECT_ANY_WORD ((1u << SELECT_COUNT) - 1)
 #define SELECT_BY_ROLE                                                                             \
     (SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(FOLLOWERS) | SELECT_BIT(CANDIDATE))
 /* the words that name at most one peer */
@@ -48,9 +49,10 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_NAMES, SELECT
  *              words omit it
  *   a name     the peer that a `name` line of the plan has chosen (fault/syntax/peer_names.h) */
 struct selector {
-    uint32_t words;   /* one bit per enum selector_word; the SELECT_SET bit is never set */
-    peer_set peers;   /* the peers given by number */
-    bool has_clients; /* true if it names `clients`, which only an end of links can */
+    /* Each line of a plan has ten selectors, so the first two members share a word. */
+    uint32_t words : 31;  /* one bit per enum selector_word; the SELECT_SET bit is never set */
+    bool has_clients : 1; /* true if it names `clients`, which only an end of links can */
+    peer_set peers;       /* the peers given by number */
     /* The names, and the plan's table of them. They are set if `words` has the bit SELECT_NAMES. */
     name_set names;
     const struct peer_names *name_table;

@@ -86,7 +86,8 @@ static void name_numbers(struct command *command, struct command_moment *moment,
 
 static peer_set peers_called(uint32_t word, struct command_moment *moment)
 {
-    return selector_resolve(&(struct selector){ .words = word }, &moment->view, 0, &moment->rng);
+    return selector_resolve(&(struct selector){ .words = word & SELECT_ANY_WORD }, &moment->view, 0,
+                            &moment->rng);
 }
 
 /* If the group has all of `peers`, call them `word`. */
@@ -95,7 +96,7 @@ static void replace_peers(struct selector *group, peer_set peers, uint32_t word)
     if (peers == 0 || (peers & ~group->peers) != 0) return;
 
     group->peers &= ~peers;
-    group->words |= word;
+    group->words |= word & SELECT_ANY_WORD;
 }
 
 /* One command, while its numbers are replaced. */
@@ -131,7 +132,7 @@ static void give_name(struct naming *naming, uint32_t peer, uint32_t role)
     append_step(naming->log, naming->moment->time_ns,
                 (struct step){ .kind = STEP_NAME,
                                .number = index,
-                               .chosen.words = role,
+                               .chosen.words = role & SELECT_ANY_WORD,
                                .name_table = &logger->names });
 }
 

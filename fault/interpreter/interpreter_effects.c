@@ -30,7 +30,8 @@ static char *describe_left_behind(const struct command *command, peer_set peers)
 {
     bool is_restart = command->verb == VERB_RESTART;
     uint32_t role = command->group[0].words & SELECT_BY_ROLE & SELECT_ONE_PEER;
-    struct selector chosen = { .words = role != 0 ? role & -role : SELECT_BIT(RANDOM) };
+    uint32_t word = role != 0 ? role & -role : SELECT_BIT(RANDOM);
+    struct selector chosen = { .words = word & SELECT_ANY_WORD };
 
     char text[MESSAGE_SIZE];
     struct out out = { text, sizeof(text), 0 };

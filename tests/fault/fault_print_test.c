@@ -51,15 +51,16 @@ static struct selector selector(struct rng *rng, uint32_t peers, peer_set but, b
 {
     struct selector s = { 0 };
     do {
-        s.words = (uint32_t)below(rng, 1u << SELECT_NAMES) & ~SELECT_BIT(SET);
+        s.words = (uint32_t)below(rng, 1u << SELECT_NAMES) & SELECT_ANY_WORD & ~SELECT_BIT(SET);
         s.peers = rng_next(rng) & peers_up_to(peers) & ~but;
-        if (first) s.words &= ~SELECT_BIT(REST);
+        if (first) s.words &= SELECT_ANY_WORD & ~SELECT_BIT(REST);
         if (below(rng, 2)) s.words = 0;
         else if (below(rng, 2)) s.peers = 0;
 
         /* a typed command is refused if its peers overlap */
         if (s.words & SELECT_BIT(ALL)) s = (struct selector){ .words = SELECT_BIT(ALL) };
-        if (s.peers != 0 || (s.words & SELECT_BIT(FOLLOWER))) s.words &= ~SELECT_BIT(FOLLOWERS);
+        if (s.peers != 0 || (s.words & SELECT_BIT(FOLLOWER)))
+            s.words &= SELECT_ANY_WORD & ~SELECT_BIT(FOLLOWERS);
     } while (s.words == 0 && s.peers == 0);
     return s;
 }
