@@ -156,8 +156,8 @@ static void later_line_keeps_a_share_of_the_crashes(void **state)
 
     struct output output = RUN("sim", "--node", FILES "many-files", "--log", sandbox_path("log"),
                                sandbox_file("plan", plan));
-    assert_int_equal(output.code, EXIT_OK);
-    assert_contains(output.out, "warning: crash-points has skipped new points");
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "crash-points has skipped new points");
 
     char *log = file_read_text(sandbox_path("log"));
     assert_contains(strstr(log, "line 9: crash-points on"), "kills 1");

@@ -119,7 +119,7 @@ static void starved_boot_is_inconclusive(void **state)
     busy_loops_stop(&loops);
 
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.out, "inconclusive: unmet-expectation/value in line 6");
+    assert_contains(output.out, "no verdict: unmet-expectation/value in line 6");
     assert_null(strstr(strstr(output.out, "\n  failure: ") + 1, "\n  failure: "));
 }
 
