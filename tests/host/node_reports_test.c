@@ -153,8 +153,8 @@ static const struct script {
     { SCRIPTED "reports-each-assignment", NULL },
     { SCRIPTED "has-odd-slots", NULL },
     { SCRIPTED "adds-again", NULL },
-    { SCRIPTED "index-of-nobody", NULL },
-    { SCRIPTED "next-becomes-a-list", NULL },
+    { SCRIPTED "index-of-nobody", "invalid member 'match_index'" },
+    { SCRIPTED "next-becomes-a-list", "invalid member 'next_index'" },
     { SCRIPTED "wins-without-own-vote", "<<WINS_WITHOUT_OWN_VOTE peer=1 term=1>>" },
     { SCRIPTED "sole-voter-needs-no-vote", NULL },
     { SCRIPTED "outsider-needs-no-own-vote", NULL },
@@ -318,14 +318,12 @@ static void removed_leader_must_not_resume_its_term(void **state)
 }
 
 /* Version 1.0 ignored these members, so its nodes may have them in any form. */
-static void unusable_indexes_are_unchecked(void **state)
+static void unusable_indexes_are_refused(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 3\n");
     struct output output = RUN("sim", "--node", SCRIPTED "lists-indexes", plan);
-    assert_verdict(output, NULL);
-    assert_contains(output.out, "'match_index' of `state` is ignored");
-    assert_contains(output.out, "no `match_index`, `next_index` and `state_hash` in the reports");
+    assert_verdict(output, "invalid member 'match_index'");
 }
 
 /* If a plan ends with a write, the followers have not yet applied the leader's last entry. */
@@ -601,7 +599,7 @@ int main(void)
         IN_SANDBOX(log_does_not_guess_where_an_entry_comes_from),
         IN_SANDBOX_FAILED(removed_leader_must_step_down),
         IN_SANDBOX_FAILED(removed_leader_must_not_resume_its_term),
-        IN_SANDBOX_FAILED(unusable_indexes_are_unchecked),
+        IN_SANDBOX_FAILED(unusable_indexes_are_refused),
         IN_SANDBOX(lagging_follower_without_a_hash_is_named),
         IN_SANDBOX_FAILED(situations_need_their_reports),
     };

@@ -25,7 +25,7 @@ import threading
 
 LOG_LINE = re.compile(r"^at (\d+) ms, n(\d+) (reads |writes to stderr: |writes |)(.*)$", re.M)
 MEMBER = re.compile(r' (\S+?)=("(?:[^"\\]|\\.)*"|\[\d+ items?\]|\S+)')
-ENVELOPE = "type", "msg_id", "in_reply_to", "ringside"
+ENVELOPE = "type", "msg_id", "in_reply_to", "ringside", "ringside_kind", "ringside_resent"
 LAB_ENVELOPE = "op", "data", "lab_prefix"
 
 
