@@ -221,7 +221,7 @@ static bool handle_help_key(struct view *view, bool is_function_key, wint_t key)
     bool page = is_function_key && (key == KEY_NPAGE || key == KEY_PPAGE);
     bool down = is_function_key ? key == KEY_DOWN || key == KEY_NPAGE : key == 'j';
     bool up = is_function_key ? key == KEY_UP || key == KEY_PPAGE : key == 'k';
-    uint32_t rows = page ? PAGE : 1, last = 2 * VERB_COUNT + VIEW_KEY_COUNT + GLYPH_COUNT;
+    uint32_t rows = page ? PAGE : 1, last = 5 * VERB_COUNT / 2 + VIEW_KEY_COUNT + GLYPH_COUNT;
     if (down) view->help_top = MIN_OF(view->help_top + rows, last);
     else if (up) view->help_top -= MIN_OF(view->help_top, rows);
     else view->help = false;
