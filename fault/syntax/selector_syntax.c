@@ -69,7 +69,8 @@ static bool accept_name(struct line_parser *line, uint32_t peers, bool first,
         if (!line_is(line, select_words[i])) continue;
         if (i == SELECT_REST && first && !memchr(line->next, '>', (size_t)(line->end - line->next)))
             line_error(line, "'rest' needs an earlier group, as in: partition leader | rest");
-        selector->words |= (1u << i) & SELECT_ANY_WORD;
+        uint32_t bit = 1u << i;
+        selector->words |= bit & SELECT_ANY_WORD;
         line_next(line);
         return true;
     }
