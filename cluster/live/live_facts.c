@@ -2,7 +2,6 @@
 #include "cluster/live/live_facts.h"
 
 #include "base/raft/time_scale.h"
-#include "cluster/live/control/live_messages.h"
 #include "host/shared/node_warnings.h"
 
 struct coverage status_coverage(const struct cluster *cluster)
@@ -74,6 +73,18 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
     return facts;
 }
 
+/* The cluster's page does not say whether a `hold` has a message at the moment. */
+static enum holding find_holding(const struct cluster *cluster)
+{
+    if (cluster->page.holding != HOLDING_SOME) return (enum holding)cluster->page.holding;
+
+    bool has_messages = false;
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        for (uint32_t to = 1; to <= cluster->peers; to++)
+            has_messages |= from != to && region_link_counts(cluster->region, from, to)->held != 0;
+    return hold_rules_holding(region_hold_rules(cluster->region), has_messages);
+}
+
 struct cluster_facts live_facts(const struct supervisor *supervisor)
 {
     const struct cluster *cluster = supervisor->cluster;
@@ -83,9 +94,7 @@ struct cluster_facts live_facts(const struct supervisor *supervisor)
                                    .coverage = status_coverage(cluster),
                                    .rule = link_table_rule,
                                    .links = &cluster->links,
-                                   .holding = cluster->page.holding != HOLDING_NONE
-                                                  ? live_messages_holding(cluster)
-                                                  : HOLDING_NONE,
+                                   .holding = find_holding(cluster),
                                    .evidence = supervisor->monitor != NULL
                                                    ? trace_monitor_evidence(supervisor->monitor)
                                                    : NULL,

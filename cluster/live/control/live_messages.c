@@ -125,14 +125,10 @@ static bool has_held_messages(const struct cluster *cluster)
     return is_any_held;
 }
 
-enum holding live_messages_holding(const struct cluster *cluster)
-{
-    return hold_rules_holding(region_hold_rules(cluster->region), has_held_messages(cluster));
-}
-
 enum holding live_messages_update_holding(struct cluster *cluster)
 {
-    enum holding holding = live_messages_holding(cluster);
+    enum holding holding =
+        hold_rules_holding(region_hold_rules(cluster->region), has_held_messages(cluster));
     /* the page stays as it is while peers catch messages */
     enum holding published = holding == HOLDING_LATER ? HOLDING_SOME : holding;
     if (published == cluster->page.holding) return holding;

@@ -15,7 +15,6 @@ void live_messages_release(void *state);
 void live_messages_list(void *state, struct message_list *list);
 err_t live_messages_decide(void *state, const struct command *command, uint32_t from, uint32_t to);
 
-enum holding live_messages_holding(const struct cluster *cluster);
 /* Find out which messages are held now, and publish that on the cluster's page. */
 enum holding live_messages_update_holding(struct cluster *cluster);
 /* Return true if a running peer has yet to receive a message that is not held. Delayed messages
