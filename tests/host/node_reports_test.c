@@ -267,7 +267,8 @@ static void step_gets_its_verdict(void **state)
 {
     const struct script *script = *state;
     bool restarts = strstr(script->node, "restores") != NULL;
-    const char *plan = sandbox_file("plan", "cluster 3 faults optional\ndelay 35ms on 2 > 1\nwait 150ms\n");
+    const char *plan =
+        sandbox_file("plan", "cluster 3 faults optional\ndelay 35ms on 2 > 1\nwait 150ms\n");
     assert_verdict(restarts ? run_script(script->node)
                             : RUN("sim", "--no-shrink", "--node", script->node, plan),
                    script->failure);

@@ -230,7 +230,8 @@ static void plan_that_has_run_is_never_skipped(void **state)
 {
     UNUSED(state);
     const char *folder = make_folder(WORKS "expect vote = 1\n", WORKS);
-    struct output output = RUN("sim", NODE "voted_for", "--no-shrink", folder);
+    const char *node = NODE "voted_for";
+    struct output output = RUN("sim", node, "--no-shrink", folder);
 
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.out, "\nnot ok 1 ");
