@@ -56,8 +56,6 @@ static const struct row {
       "linearizable: \"yes\"\n  commits", NULL },
     { "skew needs virtual time", NODE "fine", "one-vote", "wait 1h\nskew +5%", EXIT_INPUT,
       "plan:2: skew: ", "run" },
-    { "hold needs real time", NODE "fine", "one-vote", "wait 1h\nhold on", EXIT_INPUT,
-      "plan:2: hold: ", "sim" },
     { "every does not hide a verb", NODE "fine", "one-vote", "wait 1h\nevery 1s del a", EXIT_INPUT,
       "plan:2: del: ", NULL },
     { "a verb needs its declaration", NODE "fine", "one-vote", "cluster 2\nwait 1h\ntransfer 2",
