@@ -79,8 +79,10 @@ static err_t execute(void *state, const struct command *command, struct command_
 {
     struct live_backend *live = state;
 
-    /* a receiver decides about a message when it reads it, so it must first read the older ones */
-    if (command->verb == VERB_STEP || command->verb == VERB_HOLD) live_backend_await_peers(live);
+    /* A receiver decides about a message when it reads it, so it must first read the older ones.
+     * A delivery takes another way than a request, and must not overtake an earlier `timeout`. */
+    bool is_on_messages = command->verb == VERB_HOLD || command_targets_message(command);
+    if (command->verb == VERB_STEP || is_on_messages) live_backend_await_peers(live);
     err_t err = live_execute(live->supervisor, command, effect);
 
     /* a peer can still reach its crash point in the current turn, and `restart` would miss it */
