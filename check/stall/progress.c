@@ -12,6 +12,9 @@ static bool has_cause(struct diagnosis *diagnosis, struct question question)
 
 enum cluster_progress progress_diagnose(struct diagnosis *diagnosis)
 {
+    /* nothing has failed here, and the peers may well do without the few messages that are held */
+    if (diagnosis->facts.holding == HOLDING_SOME) diagnosis->facts.holding = HOLDING_LATER;
+
     struct question of_client = { .wait = { LIMIT_CLIENT, COMMAND_GIVE_UP_NS } };
     if (has_cause(diagnosis, of_client)) {
         /* if the command is certain to fail, ask exactly what its client would ask */

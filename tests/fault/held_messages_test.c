@@ -1,10 +1,12 @@
 /* tests/fault/held_messages_test.c - lines that hold and deliver messages mean the same in `sim`
  * and in `run`, and no plan blames a program for them. */
+#include "tests/harness/control.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define HAND "cluster 3 preset hand\n"
@@ -132,8 +134,30 @@ static void empty_hold_is_not_blamed(void **state)
     }
 }
 
+static void one_held_message_is_no_stall(void **state)
+{
+    UNUSED(state);
+    struct ringside cluster;
+    ringside_up(&cluster, 3, (const char *[]){ "--preset", "hand", NULL });
+    control_do(&cluster.control, "timeout 1");
+    control_do(&cluster.control, "put x 1");
+    control_do(&cluster.control, "hold 1 on 1 > 2");
+    control_do(&cluster.control, "put x 2");
+    WAIT_UNTIL(ringside_peer_number(&cluster, 2, "held") > 0);
+
+    json_t *status = control_ask_ok(&cluster.control, "status");
+    char *text = json_dumps(status, 0);
+    assert_null(strstr(text, "some messages are held"));
+    free(text);
+    json_decref(status);
+
+    assert_int_equal(ringside_down(&cluster), 0);
+    ringside_close(&cluster);
+}
+
 int main(void)
 {
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(one_held_message_is_no_stall));
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         empty_hold_is_not_blamed, sandbox_setup, sandbox_teardown_failed));
     GROUP_ROWS_WITH(both_rows, name, in_both, sandbox_setup, sandbox_teardown_failed);
