@@ -205,8 +205,8 @@ static bool is_busy(const struct world *world, const struct machine *machine)
     if (!machine->up || machine->paused_ns > world->now_ns) return false;
 
     bool is_writing = machine->write_done_ns != TIME_NEVER || machine->is_blocked;
-    return is_writing || machine->has_work || machine->inbox_count > 0 ||
-           machine->wake_ns <= world->now_ns;
+    bool has_input = machine->inbox_count > 0 || machine->wake_ns <= world->now_ns;
+    return is_writing || machine->has_work || has_input;
 }
 
 bool held_packets_have_settled(const struct world *world, uint64_t since_ns)

@@ -488,7 +488,8 @@ static void end_event(void)
     /* An entry of the leader's own term avoids the most frequent bugs of version 0.15. */
     bool is_leader = raft.state == RAFT_LEADER;
     bool wants_noop = settings == NULL || settings->noop;
-    if (is_leader && !was_leader && wants_noop && !rs_buggify_always("no-barrier"))
+    bool has_just_won = is_leader && !was_leader;
+    if (has_just_won && wants_noop && !rs_buggify_always("no-barrier"))
         raft_barrier(&raft, &barrier, NULL);
     was_leader = is_leader;
 }

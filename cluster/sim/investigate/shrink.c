@@ -828,8 +828,9 @@ static bool reset_setting(struct plan *plan, uint32_t number)
 static bool switches_on(const struct features *old, const struct features *now)
 {
     bool has_other_reads = now->reads != old->reads && now->reads != READS_LOG;
-    return has_other_reads || (now->pre_vote && !old->pre_vote) ||
-           (now->check_quorum && !old->check_quorum);
+    bool adds_pre_vote = now->pre_vote && !old->pre_vote;
+    bool adds_check_quorum = now->check_quorum && !old->check_quorum;
+    return has_other_reads || adds_pre_vote || adds_check_quorum;
 }
 
 /* Try fewer peers and default settings. */
