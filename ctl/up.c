@@ -342,13 +342,34 @@ static void collect_result(const struct up *up, struct supervisor *supervisor,
         interpreter != NULL && interpreter_result(interpreter)->failure[0] != '\0';
 
     live_verdict_finish(supervisor);
-    if (has_plan_failed && !supervisor->violated) *result = *interpreter_result(interpreter);
-    else result->end = PLAN_DONE;
+    result->end = PLAN_DONE;
+    if (interpreter != NULL && !supervisor->violated) {
+        if (has_plan_failed) *result = *interpreter_result(interpreter);
+        else result->caveats = interpreter_result(interpreter)->caveats;
+    }
     live_verdict_collect(supervisor, result);
 
     disk_gap_add_caveats(node_disk_gaps(supervisor->cluster->node_files.root, 0), &result->caveats);
     node_warnings_read(supervisor->cluster->node_files.warnings, true, &result->caveats);
     node_warnings_read_counted(supervisor->cluster->node_files.warnings, &result->caveats);
+}
+
+/* A script must not take an expectation for met that the plan has not reached. A reader of the
+ * dashboard sees how far the plan has come, and may leave at any page. */
+static void refuse_unfinished_plan(struct up *up)
+{
+    if (!up->is_headless || up->plans.count == 0 || up->is_plan_over) return;
+
+    const struct plan *plan = up->plans.plans;
+    const struct step *step = interpreter_current_step(up->runner.interpreter);
+    for (; step != NULL && step < plan->steps + plan->count; step++) {
+        if (step->kind != STEP_EXPECT) continue;
+
+        fprintf(stderr, "ringside up: %s: no verdict: the cluster stopped before line %u was met\n",
+                up->plans.paths[0], step->line);
+        up->has_error = true;
+        return;
+    }
 }
 
 static void print_verdict(const struct up *up, const struct run_result *result)
@@ -413,6 +434,7 @@ static int run(struct up *up, char *plan_path)
     if (has_all_events && program_has(up->shared.program.kind, RUNS_PROGRAM))
         failure_story_add_to_result(up->recorder.recording, &result);
     print_verdict(up, &result);
+    if (result.end == PLAN_DONE) refuse_unfinished_plan(up);
     if (up->runner.interpreter != NULL) page_runner_close(&up->runner);
     close_recorder(up);
     return suite_judge_run("up", &up->results, &(struct test){ "cluster", .job_count = 1 }, &result,
@@ -478,8 +500,9 @@ const struct syntax up_syntax = {
     "If you name a PLAN, it sets the size of the cluster and its settings, and runs first. The "
     "cluster keeps running after the plan, even if the plan has failed.\n\n"
     "Ringside checks the safety rules and the clients' answers while the cluster runs. It exits "
-    "with 3 if your node crashes or breaks a safety rule, or if a client gets a wrong answer. It "
-    "exits with 2 if the plan fails, or if one of Ringside's own peers crashes.",
+    "with 3 if your node crashes, writes an invalid line or breaks a safety rule, or if a client "
+    "gets a wrong answer. It exits with 2 if the plan fails, or if one of Ringside's own peers "
+    "crashes, and with 1 if something could not be checked.",
     0,
     1,
     .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",

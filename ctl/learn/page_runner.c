@@ -265,7 +265,7 @@ void page_runner_open(struct page_runner *runner, struct supervisor *supervisor,
     backend->count_served = NULL;
     backend->get_violation = get_violation;
     backend->record_failure = record_failure;
-    runner->interpreter = interpreter_open(backend, plan, NULL);
+    runner->interpreter = interpreter_open(backend, plan, &runner->silent_tap);
 
     lesson_apply_directions(&runner->page, plan, plan->steps);
     if (first->state == LESSON_RUNS) mark_running(runner);
@@ -286,10 +286,21 @@ bool page_runner_poll(struct page_runner *runner, uint64_t *until_ns)
     return true;
 }
 
+/* Return why the plan does not pass, or "". */
+static const char *find_failure(const struct run_result *result)
+{
+    if (result->failure[0] != '\0') return result->failure;
+
+    const struct caveat *worst = caveat_list_worst(&result->caveats);
+    return worst != NULL && worst->consequence > CONSEQUENCE_WARNING ? worst->text : "";
+}
+
 void page_runner_finish(struct page_runner *runner)
 {
+    interpreter_leave_running(runner->interpreter);
+
     struct lesson_page *page = &runner->page;
-    const char *failure = interpreter_result(runner->interpreter)->failure;
+    const char *failure = find_failure(interpreter_result(runner->interpreter));
     bool is_skipping = page->state == LESSON_RUNS && runner->reader.continued != runner->continued;
     if (is_skipping) cluster_set_clock_rate(cluster_of(runner), runner->plan_rate_ppm);
 

@@ -15,6 +15,7 @@ struct page_runner {
     struct backend plain; /* the backend's own functions, some of which this module wraps */
     const struct plan *plan;
     struct interpreter *interpreter;
+    struct tap silent_tap; /* only with a writer does the interpreter find the idle lines */
     struct lesson_page page;
     struct lesson_reader reader;
 
@@ -42,8 +43,8 @@ void page_runner_open(struct page_runner *runner, struct supervisor *supervisor,
 /* Run the steps that are due. Return false if the plan is over. Otherwise, set *until_ns to the
  * real time of the next call. Call supervisor_poll between the calls. */
 bool page_runner_poll(struct page_runner *runner, uint64_t *until_ns);
-/* Call this once when a user's plan is over. If it has failed, or still owes the reader an answer,
- * show a last page. */
+/* Call this once when a user's plan is over. It completes the interpreter's result. If the plan
+ * does not pass, or still owes the reader an answer, show a last page. */
 void page_runner_finish(struct page_runner *runner);
 /* Show runner->page. `enter` is the label of the Enter key. */
 void page_runner_show(struct page_runner *runner, enum lesson_state state, const char *enter);

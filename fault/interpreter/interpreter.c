@@ -506,6 +506,18 @@ void interpreter_skip_steps(struct interpreter *run)
     interpreter_wake_at(run, run->now_ns);
 }
 
+void interpreter_leave_running(struct interpreter *run)
+{
+    if (run->phase == PHASE_END) return;
+
+    run->phase = PHASE_END;
+    run->is_left_running = true;
+    if (run->result.end == PLAN_RUNNING) run->result.end = PLAN_DONE;
+
+    note_unknown_state(run);
+    interpreter_list_ineffective(run);
+}
+
 bool interpreter_awaits_result(const struct interpreter *run)
 {
     if (run->phase == PHASE_RECOVERY) return true;

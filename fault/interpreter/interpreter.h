@@ -53,6 +53,9 @@ uint64_t interpreter_wake_ns(const struct interpreter *run);
 uint64_t interpreter_watch_leader(struct interpreter *run);
 /* Skip the remaining steps. The next polls check the history so far, and end the run. */
 void interpreter_skip_steps(struct interpreter *run);
+/* End a plan that has failed or has no steps left, but whose cluster goes on. This makes no last
+ * check, and holds no line against the plan that may still have its effect. */
+void interpreter_leave_running(struct interpreter *run);
 /* Return true if the plan is waiting for the cluster or for a check, and not only for a time. */
 bool interpreter_awaits_result(const struct interpreter *run);
 /* Write what the plan is doing, such as "line 12: wait leader". */

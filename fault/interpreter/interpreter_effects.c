@@ -260,6 +260,11 @@ static const char *find_lack(const struct interpreter *run, const struct step *s
     const struct step_effect *effect = &run->effects[step - run->plan->steps];
     if (!effect->has_effect && effect->no_effect_text != NULL) return effect->no_effect_text;
 
+    /* if the cluster goes on, any other line may still have its effect */
+    bool is_last = step + 1 == run->plan->steps + run->plan->count;
+    if (run->is_left_running)
+        return effect->has_effect && !is_last ? find_brevity(run->plan, step) : NULL;
+
     /* a failure that --ignore names may have ended the run before the effect was due */
     const struct ignore_list *ignored = run->backend->ignored;
     bool is_cut_short = ignored != NULL && ignore_list_total(ignored).ended_early > 0;

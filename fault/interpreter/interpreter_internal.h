@@ -139,6 +139,7 @@ struct interpreter {
     const struct step
         *step_by_role;        /* the first one that has chosen peers by their roles, or NULL */
     bool has_unknown_measure; /* a comparison has failed because Ringside cannot see its value */
+    bool is_left_running;     /* the cluster outlasts the plan */
     struct fault_log faults;
     struct request_watch requests;
     struct kind_watch kinds;

@@ -258,8 +258,8 @@ static void misbehaving_node_is_reported_once(void **state)
     WAIT_UNTIL(ringside_peer_number(&cluster, 2, "protocol_errors") > 0);
     assert_in_range(private_kib(2), 1, MEMORY_KIB);
 
-    /* as in `run`, an invalid report is a failure, and any other invalid line a warning */
-    bool is_failure = strcmp(bad->mode, "bad_report") == 0;
+    /* as in `run`, an invalid line is a failure, but a silent or a hasty node is only reported */
+    bool is_failure = !strstr(bad->event, "does not react") && !strstr(bad->event, "faster");
     assert_int_equal(ringside_down(&cluster), is_failure ? 3 : 0);
     assert_int_equal(count_problems(), 1);
 }
@@ -273,7 +273,7 @@ static void silence_is_not_reported_after_another_problem(void **state)
     WAIT_UNTIL(count_problems() > 0);
     send_request();
     sleep(7);
-    assert_int_equal(ringside_down(&cluster), 0);
+    assert_int_equal(ringside_down(&cluster), EXIT_UNSAFE);
     assert_int_equal(count_problems(), 1);
 }
 

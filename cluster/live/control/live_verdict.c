@@ -27,15 +27,10 @@ uint64_t live_verdict_fail(struct supervisor *supervisor, const struct violation
 
 /* ---- crashes ---- */
 
-/* A test fails at any invalid line. A watched cluster goes on without that line, unless it is a
- * report, because the checker would then judge the node by an outdated state. */
-static bool find_invalid_line(const struct supervisor *supervisor, const struct trace_event *event,
-                              struct node_failure *failure)
+/* Any invalid line is a failure, because it may have been meant as a report or an answer. */
+static bool find_invalid_line(const struct trace_event *event, struct node_failure *failure)
 {
-    bool is_judged = program_has(supervisor->cluster->config.program.kind, REPORTS_EACH_CHANGE);
-    uint32_t fatal = PROBLEMS_OF_INVALID_LINES;
-    if (supervisor->config.is_watched) fatal = is_judged ? 1u << PROBLEM_BAD_REPORT : 0;
-    if ((node_problem_bit(event) & fatal) == 0) return false;
+    if ((node_problem_bit(event) & PROBLEMS_OF_INVALID_LINES) == 0) return false;
 
     failure->violation = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
     trace_event_text(event, failure->violation.detail, sizeof(failure->violation.detail));
@@ -74,7 +69,7 @@ void live_verdict_see(struct supervisor *supervisor, const struct trace_event *e
 
     bool has_failed = false;
     if (event->kind == TRACE_DIED) has_failed = find_crash(supervisor->cluster, event, failure);
-    if (node_problem_bit(event) != 0) has_failed = find_invalid_line(supervisor, event, failure);
+    if (node_problem_bit(event) != 0) has_failed = find_invalid_line(event, failure);
 
     /* the signal that stops the cluster may also have been sent to its peers */
     if (has_failed && supervisor->config.is_watched && !supervisor->stop)

@@ -17,7 +17,7 @@
 #include "cluster/live/control/supervisor_state.h"
 #include "fault/result/run_result.h"
 
-/* Look for a crash, or for a report that makes a node's state unknown. Call this for each event. */
+/* Look for a crash, or for a node's invalid line. Call this for each event. */
 void live_verdict_see(struct supervisor *supervisor, const struct trace_event *event);
 /* Continue the check of the clients' answers. Call this in each turn of the event loop. */
 void live_verdict_poll(struct supervisor *supervisor);
