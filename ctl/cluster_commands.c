@@ -372,6 +372,14 @@ const struct syntax cas_syntax = { "KEY EXPECTED VALUE [on PEER]",
                                                  "ringside cas lock free mine on leader" },
                                    .options = name_option_rows };
 
+/* `put x=hello world` could mean the key x. A plan's advice to quote the key would mislead here,
+ * because quotes that survive the shell become part of the key. */
+static bool is_unclear_key(const char *key)
+{
+    const char *equals = strchr(key, '=');
+    return equals != NULL && equals != key && !text_has_space(key, strlen(key));
+}
+
 int key_main(int argc, char **argv)
 {
     const struct syntax *syntax = subcommand_find(argv[0])->syntax;
@@ -393,6 +401,14 @@ int key_main(int argc, char **argv)
     bool has_peer = cli.count == count + 2 && strcmp(cli.arguments[count], "on") == 0;
     if (cli.count != count && !has_peer) {
         err_set(ERR_INPUT, "usage: ringside %s %s", argv[0], syntax->arguments);
+        return subcommand_fail(argv[0]);
+    }
+
+    if (count == 2 && is_unclear_key(cli.arguments[0])) {
+        err_set(ERR_INPUT,
+                "unclear where the key ends; write x=1 or x \"a b\", or for a key with =: "
+                "ringside do '%s \"a=b\" c'",
+                argv[0]);
         return subcommand_fail(argv[0]);
     }
     return run_words(&cli, argv[0], cli.count, cli.arguments, count);
