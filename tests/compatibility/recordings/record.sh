@@ -53,6 +53,20 @@ get a on 1 expect any result
 END
 printf 'cluster 3\nwait leader\nkill followers\npropose x\nexpect commit 2 within 300ms\n' | record stall sim --no-shrink
 
+record held sim --no-shrink --bug stale-vote-reply <<'END'
+cluster 3 preset hand
+hold of RequestVote-reply
+timeout 1
+wait settled
+dup held 1 on 2 > 1
+drop held 1 on 3 > 1
+cut 1 > 2 3
+timeout 1
+deliver 1 of RequestVote-granted on 2 > 1
+expect role = candidate on 1
+END
+printf 'cluster 3\nput 1 2\nisolate leader\nwait 1s\nget 1\n' | record unmodified sim --go tests/host/go-unmodified
+
 # This node and this lab forget their state when they restart.
 sed 's/open(path, "a+")/open(path, "w+")/' examples/raft.py >$work/forgetful.py
 cp -r tests/course $work
