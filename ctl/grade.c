@@ -179,7 +179,6 @@ static err_t run_jobs(struct grading *grading)
     loop.order = ORDER_SIDE_BY_SIDE;
     loop.end_test = end_test;
 
-    grade_report_begin(&grade->report);
     err_t err = job_loop_run(&loop, &grading->summary);
 
     bool has_full_marks = err == ERR_OK && grade->report.submission.worst == GRADE_PASSED;
@@ -316,6 +315,8 @@ static err_t grade_submissions(struct grade *grade)
 {
     grade->report.program = &grade->options.shared.program;
     grade->report.tap = test_options_tap(&grade->options);
+    grade->report.tap.style = TAP_BRIEF_TEXT; /* the totals are no TAP, even under prove(1) */
+    grade->report.is_verbose = grade->options.is_verbose;
     grade->report.has_sandbox = !grade->no_sandbox;
     if (!grade->no_sandbox && check_sandbox() != ERR_OK) return ERR_SYSTEM;
 
@@ -440,7 +441,7 @@ static const struct option_row option_rows[] = {
       "passed",
       .brief = "skip the search that follows if all tests pass", SETS_FLAG(grade, no_extra_seeds) },
     { INCLUDES(grade, options, test_options, test_option_rows) },
-    { "verbose", 'v', NULL, "print a table with the time of each test, and all notes",
+    { "verbose", 'v', NULL, "also print the time and all notes of each test",
       SETS_FLAG(grade, options.is_verbose) },
     { .heading = "Sandbox" },
     { "allow", 0, "PATH",

@@ -20,17 +20,6 @@ enum { REMARKS_SIZE = CAVEATS_MAX * (CAVEAT_TEXT_SIZE + 16) };
 static const char PROVISIONAL[] = "the score is provisional, because Ringside could not read "
                                   "Raft's log or its commit index";
 
-/* The parts in which the table of -v differs from the usual brief rows. */
-struct grade_printer {
-    void (*begin)(const struct grade_report *report); /* may be NULL */
-    void (*row)(struct grade_report *report, const struct grade_test *test,
-                const struct grade_result *result);
-    void (*remarks)(struct grade_report *report, const struct summary *summary, const int *total);
-    /* Print a line below the row of a whole submission, unless it is empty. */
-    void (*reason)(struct grade_report *report, const char *text);
-};
-static const struct grade_printer *grade_printer_of(const struct grade_report *report);
-
 static const char *const verdict_names[] = {
     [GRADE_PASSED] = "passed", [GRADE_NOT_CHECKED] = "not checked", [GRADE_FAILED] = "failed"
 };
@@ -84,47 +73,36 @@ void grade_report_select(struct grade_report *report, const char *name)
     if (realpath(name, submission->folder) == NULL) submission->folder[0] = '\0';
 }
 
-static void print_heading(const struct grade_report *report)
-{
-    if (report->submission.name != NULL) print_folder("folder: ", &report->submission);
-    if (report->sandbox == NULL) return;
-
-    printf("sandbox: nodes can read the system");
-    for (size_t i = 0; i < report->sandbox->readable_count; i++)
-        print_path(", ", report->sandbox->readable[i]);
-    printf(" (--allow adds more)\n\n");
-}
-
-void grade_report_begin(const struct grade_report *report)
-{
-    if (report->is_summary) return;
-
-    const struct grade_printer *printer = grade_printer_of(report);
-    if (printer->begin != NULL) printer->begin(report);
-}
-
 /* ---- rows ---- */
 
-/* Join the warnings of a test into one clean line. Omit those in `shown`, unless it is NULL, and
- * add the others to it. */
-static void join_remarks(const struct totals *totals, struct caveat_list *shown, bool omits_notes,
-                         char text[REMARKS_SIZE])
+/* Return the label of a warning or a note, or NULL. The row itself has any worse caveat. */
+static const char *remark_label(const struct caveat *caveat)
 {
-    struct out out = { text, REMARKS_SIZE, 0 };
-    text[0] = '\0';
-    for (size_t i = 0; i < totals->caveats.count; i++) {
-        const struct caveat *caveat = &totals->caveats.items[i];
-        const char *label = caveat_label(caveat);
-        if (caveat->consequence > CONSEQUENCE_WARNING) continue; /* the row has such a reason */
-        if (label == NULL || (caveat->consequence == CONSEQUENCE_NOTE && omits_notes)) continue;
+    return caveat->consequence <= CONSEQUENCE_WARNING ? caveat_label(caveat) : NULL;
+}
 
-        bool concerns_program = caveat->runs == 0;
-        if (shown != NULL && concerns_program && caveat_list_has_id(shown, caveat->id)) continue;
-
-        if (shown != NULL) caveat_list_add(shown, caveat);
-        out_add(&out, "%s%s: %s", out.length > 0 ? " " : "", label, caveat->text);
-    }
+static void print_remark(struct tap *tap, const char *label, const struct caveat *caveat)
+{
+    char text[CAVEAT_TEXT_SIZE];
+    snprintf(text, sizeof(text), "%s", caveat->text);
     clean_text(text);
+    tap_comment(tap, "%s: %s", label, text);
+}
+
+/* A warning about the program as a whole is printed only below the first test that has it. */
+static void print_remarks(struct grade_report *report, const struct caveat_list *caveats)
+{
+    struct caveat_list *shown = &report->submission.warnings;
+    for (size_t i = 0; i < caveats->count; i++) {
+        const struct caveat *caveat = &caveats->items[i];
+        const char *label = remark_label(caveat);
+        if (label == NULL) continue;
+
+        bool is_note = caveat->consequence == CONSEQUENCE_NOTE;
+        bool is_repeated = caveat->runs == 0 && caveat_list_has_id(shown, caveat->id);
+        if (is_note ? report->is_verbose : !is_repeated) print_remark(&report->tap, label, caveat);
+        if (!is_note) caveat_list_add(shown, caveat);
+    }
 }
 
 static void print_command(const char *command)
@@ -139,23 +117,6 @@ static void print_command(const char *command)
 
 static void print_row(struct grade_report *report, const struct grade_test *test,
                       const struct grade_result *result)
-{
-    const struct artifacts *files = &result->artifacts;
-    char remarks[REMARKS_SIZE];
-    join_remarks(result->totals, &report->submission.warnings, false, remarks);
-
-    printf("%-11s %6.1f s  %s\n", verdict_names[result->verdict], result->totals->seconds,
-           test->name);
-    if (result->reason[0] != '\0') printf("    %s\n", result->reason);
-    if (remarks[0] != '\0') printf("    %s\n", remarks);
-    if (files->recording[0] != '\0')
-        printf("    ringside play %s\n", shell_path(files->recording).text);
-    if (files->logs[0] != '\0') printf("    stderr of the nodes: %s\n", files->logs);
-    print_command(result->command);
-}
-
-static void print_brief_row(struct grade_report *report, const struct grade_test *test,
-                            const struct grade_result *result)
 {
     struct tap *tap = &report->tap;
     char text[REMARKS_SIZE] = "";
@@ -177,8 +138,8 @@ static void print_brief_row(struct grade_report *report, const struct grade_test
     if (result->failed != NULL) result_print_evidence(result->failed, tap);
     if (result->verdict == GRADE_PASSED) tap_comment(tap, "%s", result->reason);
 
-    join_remarks(result->totals, &report->submission.warnings, true, text);
-    tap_comment(tap, "%s", text);
+    print_remarks(report, &result->totals->caveats);
+    if (report->is_verbose) tap_comment(tap, "time: %.1f s", result->totals->seconds);
     result_print_logs(&result->artifacts, tap);
     result_print_recording(&result->artifacts, tap);
     print_command(result->command);
@@ -189,11 +150,24 @@ static void set_text(json_t *object, const char *key, const char *text)
     if (text[0] != '\0') json_object_set_new(object, key, json_any_text(text));
 }
 
+/* Join the warnings and notes of a test into one clean line. */
+static void join_remarks(const struct caveat_list *caveats, char text[REMARKS_SIZE])
+{
+    struct out out = { text, REMARKS_SIZE, 0 };
+    text[0] = '\0';
+    for (size_t i = 0; i < caveats->count; i++) {
+        const char *label = remark_label(&caveats->items[i]);
+        if (label != NULL)
+            out_add(&out, "%s%s: %s", out.length > 0 ? " " : "", label, caveats->items[i].text);
+    }
+    clean_text(text);
+}
+
 static json_t *row_json(const struct grade_test *test, const struct grade_result *result)
 {
     const struct failure_list *failures = &result->totals->failures;
     char remarks[REMARKS_SIZE];
-    join_remarks(result->totals, NULL, false, remarks);
+    join_remarks(&result->totals->caveats, remarks);
 
     json_t *row = json_object();
     set_text(row, "plan", test->name);
@@ -263,7 +237,7 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
     clean_text(shown.reason);
     keep_if_worst(report, test, &shown);
 
-    if (!report->is_summary) grade_printer_of(report)->row(report, test, &shown);
+    if (!report->is_summary) print_row(report, test, &shown);
     if (report->json != NULL && report->is_summary) keep_row(submission, row_json(test, &shown));
     else if (report->json != NULL) print_json(report, row_json(test, &shown));
     fflush(stdout);
@@ -287,7 +261,7 @@ void grade_report_add_extra(struct grade_report *report, const struct grade_test
     keep_if_worst(report, test, &shown);
 
     if (report->json != NULL) submission->extra_row = row_json(test, &shown);
-    if (!report->is_summary) grade_printer_of(report)->row(report, test, &shown);
+    if (!report->is_summary) print_row(report, test, &shown);
 
     fflush(stdout);
     free(totals);
@@ -322,35 +296,8 @@ static void print_counts(const char *label, const int *counts, const char *verdi
            counts[GRADE_NOT_CHECKED], verdict);
 }
 
-static void print_distinct_failures(const struct summary *summary)
-{
-    struct totals *total = summary_total(summary);
-    const struct failure_list *list = &total->failures;
-    for (size_t i = 0; i < list->distinct_count; i++)
-        printf("%s%s (%llu)%s", i == 0 ? "\ndistinct failures: " : ", ",
-               list->distinct[i].first.id.text, U(list->distinct[i].count),
-               i + 1 == list->distinct_count ? "\n" : "");
-    totals_delete(total);
-}
-
-static void print_unchecked(struct coverage coverage)
-{
-    char text[COVERAGE_TEXT];
-    if (coverage_describe(coverage, text)[0] != '\0') printf("\nunchecked: %s\n", text);
-    for (unsigned gap = 0; gap < GAP_NONE; gap++)
-        if (coverage.disk_gaps >> gap & 1) printf("unchecked: %s\n", disk_gap_rows[gap].text);
-}
-
-static void print_remarks(struct grade_report *report, const struct summary *summary,
-                          const int *total)
-{
-    UNUSED(total);
-    print_distinct_failures(summary);
-    print_unchecked(report->submission.coverage);
-}
-
-static void print_brief_remarks(struct grade_report *report, const struct summary *summary,
-                                const int *total)
+static void print_closing_remarks(struct grade_report *report, const struct summary *summary,
+                                  const int *total)
 {
     bool has_failed = total[GRADE_FAILED] > 0;
     if (!has_failed && summary->stop == STOP_NONE)
@@ -362,26 +309,6 @@ static void print_brief_remarks(struct grade_report *report, const struct summar
         printf("\nthe nodes run in a sandbox; if they need more files, add --allow\n");
 
     if (report->submission.name != NULL) print_folder("\nfolder: ", &report->submission);
-}
-
-static void print_reason(struct grade_report *report, const char *text)
-{
-    UNUSED(report);
-    if (text[0] != '\0') printf("    %s\n", text);
-}
-
-static void print_brief_reason(struct grade_report *report, const char *text)
-{
-    tap_comment(&report->tap, "%s", text);
-}
-
-static const struct grade_printer *grade_printer_of(const struct grade_report *report)
-{
-    static const struct grade_printer table = { print_heading, print_row, print_remarks,
-                                                print_reason };
-    static const struct grade_printer brief = { NULL, print_brief_row, print_brief_remarks,
-                                                print_brief_reason };
-    return report->tap.style == TAP_BRIEF_TEXT ? &brief : &table;
 }
 
 static void print_races(struct grade_report *report, const struct summary *summary)
@@ -399,7 +326,7 @@ static void print_totals(struct grade_report *report, const struct summary *summ
     if (counts_from_zero && has_failed) printf("\n%s\n", COURSE_NUMBERS);
 
     print_races(report, summary);
-    grade_printer_of(report)->remarks(report, summary, total);
+    print_closing_remarks(report, summary, total);
 
     printf("\npart   passed  failed  not checked  verdict\n");
     for (int part = 0; part < GRADE_PARTS; part++) {
@@ -424,9 +351,9 @@ static void print_summary(struct grade_report *report, const int *total)
         print_share((char[]){ (char)('A' + part), '\0' }, submission->counts[part]);
     print_share("total", total);
     print_folder("  ", submission);
-    grade_printer_of(report)->reason(report, submission->reason);
+    tap_comment(&report->tap, "%s", submission->reason);
     print_command(submission->command);
-    if (submission->is_provisional) grade_printer_of(report)->reason(report, PROVISIONAL);
+    if (submission->is_provisional) tap_comment(&report->tap, "%s", PROVISIONAL);
 }
 
 static json_t *counts_json(const int *counts)

@@ -1,4 +1,4 @@
-/* ctl/grade/grade_report.h - prints the results of `ringside grade`, as a table and as JSON lines.
+/* ctl/grade/grade_report.h - prints the results of `ringside grade`, as text and as JSON lines.
  * Always (GP1) text from a submission is printed without control characters, in an indented
  *              line or in a JSON string, so it cannot forge a row. */
 #ifndef CTL_GRADE_GRADE_REPORT_H
@@ -14,7 +14,7 @@ struct grade_submission {
     bool is_provisional;   /* a lab has passed a test in which Ringside could not read its log */
     int counts[GRADE_PARTS][GRADE_VERDICT_COUNT];
     struct coverage coverage;
-    struct caveat_list warnings; /* that the table has shown */
+    struct caveat_list warnings; /* that the rows have shown */
     enum grade_verdict worst;    /* of the tests and the extra seeds */
     bool is_unsafe;              /* one of them has broken a safety rule */
     char reason[2048]; /* for the first one that is unsafe, or else has the worst verdict */
@@ -25,9 +25,10 @@ struct grade_submission {
 struct grade_report {
     FILE *json;      /* of --json, or NULL */
     bool is_summary; /* each submission has one row, instead of one for each test */
+    bool is_verbose; /* each row also has its time and its notes */
     bool has_sandbox;
     const struct program_under_test *program;
-    struct tap tap;                /* if it is brief, the rows look like those of `run` and `sim` */
+    struct tap tap;                /* the rows look like those of `run` and `sim` */
     const struct sandbox *sandbox; /* that of the running tests, or NULL */
     struct grade_submission submission;
     int code; /* the worst exit code so far */
@@ -40,7 +41,6 @@ void grade_report_select(struct grade_report *report, const char *name);
 void grade_report_not_run(struct grade_report *report, const struct grade_suite *suite,
                           const struct summary *summary, const char *obstacle, const char *reason);
 
-void grade_report_begin(const struct grade_report *report);
 /* Count a result and print its row. */
 void grade_report_add(struct grade_report *report, const struct grade_test *test,
                       const struct grade_result *result);
@@ -48,7 +48,7 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
  */
 void grade_report_add_extra(struct grade_report *report, const struct grade_test *test,
                             const struct grade_result *result);
-/* Print the distinct failures, what was not checked, and the totals of each part. */
+/* Print what was not checked, and the totals of each part. */
 void grade_report_end(struct grade_report *report, const struct summary *summary);
 
 #endif

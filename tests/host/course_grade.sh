@@ -2,6 +2,7 @@
 # tests/host/course_grade.sh - grade tests/course, and incomplete versions of it. Needs Go. Run by `make test-long`.
 # Arguments select tests.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
+unset HARNESS_ACTIVE
 cd "$work" # the built-in plans must not depend on the source tree
 
 sandbox=
@@ -18,7 +19,7 @@ variant() { # arguments: those of sed, for raft.go
     cp -r "$root/tests/course" lab
     sed -i "$@" lab/raft/raft.go
 }
-grade() { "$bin/ringside" grade $sandbox --course lab "$@" >table || true; }
+grade() { "$bin/ringside" grade $sandbox --json scores --course lab "$@" >table || true; }
 expect() { grep -Eq "$1" table || { cat table; echo "expected: $1"; exit 1; }; }
 lacks() { ! grep -Eq "$1" table || { cat table; echo "did not expect: $1"; exit 1; }; }
 exits() {
@@ -27,7 +28,17 @@ exits() {
     "$@" >table 2>&1 || code=$?
     [ $code = "$expected" ] || { cat table; echo "$* exits with $code"; exit 1; }
 }
-passes() { grade "$@"; expect '^total .* passed$'; }
+# holds EXPRESSION: in this Python expression, `last` is the last line of the JSON, and `lines` has all of them.
+holds() {
+    python3 -c 'import json, sys
+lines = [json.loads(line) for line in open("scores")]
+last = lines[-1]
+sys.exit(not eval("(" + sys.argv[1] + ")"))' "$1" || { cat table scores; echo "expected: $1"; exit 1; }
+}
+verdict_is() { holds "last['verdict'] == '$1'"; }
+# counts PART PASSED FAILED NOT_CHECKED: PART can also be "total".
+counts() { holds "[{**last['parts'], 'total': last['total']}['$1'][key] for key in ('passed', 'failed', 'not_checked')] == [$2, $3, $4]"; }
+passes() { grade "$@"; verdict_is passed; }
 
 # The course accepts all of this: a median that is wrong for four peers, slow timers, entries that wait for the next
 # heartbeat, and a log file.
@@ -36,6 +47,8 @@ correct() {
         -e '/^func (rf \*Raft) Start/,/^}/{/sendEntries/d}; s/"sort"/&; "os"/' \
         -e '$a func init() { if _, err := os.Create("debug.log"); err != nil { panic(err) } }'
     grade --no-extra-seeds
+    counts total 24 0 0
+    holds 'not last["provisional"] and "extra_seeds" not in last'
     expect '^total +24 +0 +0 +passed$'
     lacks 'provisional|not possible for nodes|extra-seeds'
 
@@ -49,19 +62,21 @@ extra_seeds() {
     # Slow timers stall some extra seeds, but stalls do not count there.
     variant 's/= 400 \*/= 1000 */; s/= 100 \*/= 150 */'
     passes --part A
-    expect 'passed .*extra-seeds-1..100'
+    holds 'last["extra_seeds"]["passed"]'
+    expect '^ok +extra-seeds-1..100'
 
     # No test has an even number of peers.
     variant 's|stored\[(len(stored)-1)/2\]|stored[len(stored)/2]|'
     exits 3 "$bin/ringside" grade $sandbox --part B --json scores --junit junit.xml --course lab "$root/tests/course"
     expect '^unsafe +A 4/4 +B 9/9 +total 13/13 +lab '
     expect '^passed +A 4/4 +B 9/9'
-    grep -q '"verdict":"failed","unsafe":true.*"extra_seeds":{.*"failure_id":"commit-quorum' scores
+    holds '[(line["verdict"], line["unsafe"]) for line in lines] == [("failed", True), ("passed", False)]'
+    holds 'lines[0]["extra_seeds"]["failure_id"].startswith("commit-quorum")'
     grep -q '<failure' junit.xml
 
     command=$(sed -n 's/^ *ringside \(sim .*\)/\1/p' table)
     eval "exits 3 \"\$bin/ringside\" $command --no-shrink"
-    expect commit-quorum
+    expect 'early commit'
 }
 
 # No test has a cluster of four peers.
@@ -69,8 +84,10 @@ crash_in_extra_seeds() {
     variant '/^func Make(/,/{$/{/{$/a if len(peers) == 4 { panic("four peers") }
 }'
     exits 3 "$bin/ringside" grade $sandbox --part A --json scores --course lab
+    counts total 4 0 0
+    verdict_is failed
+    holds 'not last["unsafe"] and last["extra_seeds"]["failure_id"].startswith("node-failed")'
     expect '^total +4 +0 +0 +failed$'
-    grep -q '"verdict":"failed","unsafe":false.*"extra_seeds":{.*"failure_id":"node-failed' scores
 
     command=$(sed -n 's/^ *ringside \(sim .*\)/\1/p' table)
     eval "exits 3 \"\$bin/ringside\" $command --no-shrink"
@@ -78,7 +95,6 @@ crash_in_extra_seeds() {
 }
 
 extra_seeds_are_those_of_sim() {
-    unset HARNESS_ACTIVE # only the text for people has the totals of the extra seeds
     variant ''
     grade --part A
     graded=$(sed -n 's/^.*extra-seeds-1..100: //p' table)
@@ -89,7 +105,8 @@ extra_seeds_are_those_of_sim() {
 incomplete() {
     variant -e '/^func (rf \*Raft) Start(/a return -1, -1, true' -e '/^func (rf \*Raft) persist(/a return'
     grade --part B
-    expect '^A +4 +0 +0 +passed$'
+    counts A 4 0 0
+    counts B 0 9 0
     expect '^B +0 +9 +0 +failed$'
 }
 
@@ -98,7 +115,7 @@ size() {
     variant 's/rf.persister.Save(/state.Write(make([]byte, 30*rf.First)); &/'
     grade "$plans/d4-short-logs.plan"
     expect 'Snapshot does not discard the log: the files of peer'
-    expect '^total .* failed$'
+    verdict_is failed
 }
 
 applies() {
@@ -106,6 +123,7 @@ applies() {
     passes --part C plan
     grade plan
     expect 'applies index 1, but the next index is 2'
+    holds 'last["unsafe"]'
     expect '^total .* unsafe$'
 
     # With this method, the tester in the folder tells 2021 from 2022.
@@ -139,7 +157,8 @@ $a func (p *persistent) get() *persistent { return p }'
     variant -e "$behind_interface" \
         -e 's/^func (rf \*Raft) persist.*/& if rf.last() > 70 { rf.state = struct{ *persistent }{rf.state.get()} }/'
     passes plan
-    expect '^unchecked: .*log-matching.*Ringside can no longer read'
+    holds 'any(gap["rule"] == "log-matching" for gap in lines[0]["unchecked"])'
+    expect 'not checked: some rules, because .*Ringside can no longer read'
     expect 'stopped fitting'
 
     # After the calibration, First no longer is the first index.
@@ -155,27 +174,28 @@ hidden() {
     hide='s/^\tpersistent$/\tbox [1]persistent/; s/rf\.persistent/rf.box[0]/g; s/rf\.\(Term\|VotedFor\|First\|Log\)\b/rf.box[0].\1/g'
     variant "$hide"
     passes "$plans/a2-new-election.plan" "$plans/c1-restart.plan"
-    expect '^unchecked: .*log-matching'
+    holds 'any(gap["rule"] == "log-matching" for gap in lines[1]["unchecked"])'
+    expect 'not checked: some rules'
     [ "$(grep -c RingsideState table)" = 1 ]
     expect '^the score is provisional'
 
     # A line of the teacher's own plan must be checked.
     grade "$plans/d4-short-logs.plan"
     expect 'not checked: line .*expect length < 100'
-    expect '^total .* not checked$'
+    verdict_is 'not checked'
 
     # Part A needs no log.
-    grade --part A --json - "$plans/a1-first-election.plan"
-    expect '"provisional":false'
-    grade --json - "$plans/b1-agreement.plan"
-    expect '"provisional":true'
+    grade --part A "$plans/a1-first-election.plan"
+    holds 'not last["provisional"]'
+    grade "$plans/b1-agreement.plan"
+    holds 'last["provisional"]'
     grade lab "$plans/b1-agreement.plan"
-    expect '^    the score is provisional'
+    expect '^     the score is provisional'
 
     variant -e 's/for rf.lastApplied == rf.commitIndex/& || rf.role != leader/' -e "$hide"
     grade "$plans/b1-agreement.plan"
     expect 'expect caught up.* applied'
-    expect '^total .* failed$'
+    verdict_is failed
 
     # No client notices this, because the leader answers.
     variant -e 's/^\t\t\tcommand := .*/&; if rf.role != leader \&\& rf.lastApplied == 2 { command = nil }/' -e "$hide"
@@ -198,13 +218,13 @@ submissions() {
     grade --part A "$forged" dangling --course link "$plans/a1-first-election.plan"
     expect "^passed +A 1/1 +total 1/1 +link -> $work/lab$"
     expect '^not built +A 0/1 .* dangling$'
-    expect '^    compiler error: raft/raft.go.*misspelled'
+    expect '^     compiler error: raft/raft.go.*misspelled'
     [ "$(grep -c '^passed' table)" = 2 ]
 
-    grade --part A --json - "$forged" link "$plans/a1-first-election.plan"
-    expect "\"link\",\"folder\":\"$work/lab\",\"verdict\":\"passed\".*\"tests\":\[{\"plan\""
-    expect '"verdict":"not built","failure":"compiler error'
-    [ "$(wc -l <table)" = 3 ]
+    grade --part A "$forged" link "$plans/a1-first-election.plan"
+    holds '[line["verdict"] for line in lines] == ["passed", "not built", "passed"]'
+    holds "(last['submission'], last['folder']) == ('link', '$work/lab') and last['tests'][0]['plan']"
+    holds 'lines[1]["failure"].startswith("compiler error")'
 
     # The assembler would read any file.
     [ -z "$sandbox" ] || return 0

@@ -44,36 +44,65 @@ static const struct verdict_row {
     { "a false empty log fails", FLAWED "claims-empty-log", "b1-agreement", "failed", "commit 2" },
 };
 
+/* Return the last line of grade's JSON, which has the totals. */
+static json_t *totals_of(const char *lines)
+{
+    const char *last = lines + strlen(lines) - 1;
+    assert_true(last > lines);
+    while (last > lines && last[-1] != '\n') last--;
+
+    json_t *totals = json_loads(last, 0, NULL);
+    assert_non_null(totals);
+    return totals;
+}
+
+static void assert_counts(json_t *counts, int passed, int failed, int not_checked)
+{
+    assert_int_equal(json_number(counts, "passed"), passed);
+    assert_int_equal(json_number(counts, "failed"), failed);
+    assert_int_equal(json_number(counts, "not_checked"), not_checked);
+}
+
+/* With --json -, the text for people is on stderr. */
 static void plan_gives_verdict(void **state)
 {
     const struct verdict_row *row = *state;
     char plan[64];
     snprintf(plan, sizeof(plan), "plans/course/%s.plan", row->plan);
-    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", row->node, plan);
+    struct output output =
+        RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node", row->node, plan);
     json_t *result = json_loads(output.out, JSON_DISABLE_EOF_CHECK, NULL);
+    json_t *totals = totals_of(output.out);
 
     bool has_failed = strcmp(row->verdict, "failed") == 0;
     assert_string_equal(json_text(result, "verdict"), row->verdict);
     bool is_unsafe = row->reason != NULL && strcmp(row->reason, "<<WRONG_ANSWER>>") == 0;
-    if (is_unsafe) assert_contains(output.out, "\"unsafe\":true");
-    if (!has_failed) assert_contains(output.out, "\"unsafe\":false");
+    if (is_unsafe || !has_failed) assert_int_equal(json_flag(totals, "unsafe"), is_unsafe);
     assert_int_equal(output.code == EXIT_OK, row->reason == NULL);
-    if (row->reason != NULL)
+    if (row->reason != NULL) {
+        assert_contains(output.err, row->reason);
         assert_contains(json_text(result, has_failed ? "failure" : "reason"), row->reason);
+    }
     if (has_failed) {
         assert_int_equal(unlink(json_text(result, "recording")), 0);
         assert_int_equal(unlink(json_text(result, "stderr")), 0);
     }
     json_decref(result);
+    json_decref(totals);
 }
 
 static void node_that_does_not_start_fails(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", "false",
-                               "plans/course/a1-first-election.plan");
-    assert_contains(output.out, "\"total\":{\"verdict\":\"failed\"");
-    assert_contains(output.out, "{\"verdict\":\"not started\",\"failure\":\"peer ");
+    struct output output = RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node", "false",
+                                          "plans/course/a1-first-election.plan");
+    json_t *totals = totals_of(output.out);
+    assert_string_equal(json_text(json_object_get(totals, "total"), "verdict"), "failed");
+    assert_string_equal(json_text(totals, "verdict"), "not started");
+    assert_contains(json_text(totals, "failure"), "peer ");
+    json_decref(totals);
+
+    assert_contains(output.err, "ringside grade: peer ");
     assert_int_equal(output.code, EXIT_INPUT);
 }
 
@@ -82,12 +111,13 @@ static void node_without_virtual_time_runs_in_real_time(void **state)
     UNUSED(state);
     const char *blind = sandbox_file("blind", "cluster 1\nput 0 1\nexpect leader\n");
     const char *wrong = sandbox_file("wrong", "cluster 1\nput 0 1\nexpect value 0 2\n");
-    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node",
-                               "tests/host/programs/register.py", blind, wrong);
+    struct output output = RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node",
+                                          "tests/host/programs/register.py", blind, wrong);
 
-    assert_contains(
-        output.out,
-        "\"total\":{\"verdict\":\"failed\",\"passed\":0,\"failed\":1,\"not_checked\":1}");
+    json_t *totals = totals_of(output.out);
+    assert_string_equal(json_text(totals, "verdict"), "failed");
+    assert_counts(json_object_get(totals, "total"), 0, 1, 1);
+    json_decref(totals);
     assert_int_equal(output.code, EXIT_UNMET);
     sandbox_delete_node_logs();
 }
@@ -97,18 +127,26 @@ static void stalls_in_real_time_are_not_graded(void **state)
     UNUSED(state);
     const char *node = "tests/host/programs/variant.py flawed is-stopped clock";
     const char *plan = sandbox_file("plan", "cluster 3\nwait leader\nexpect elections < 1 for 60s");
-    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", node, plan);
+    struct output output =
+        RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node", node, plan);
 
-    assert_contains(output.out, "\"verdict\":\"not checked\"");
-    assert_contains(output.out, "too busy");
+    json_t *totals = totals_of(output.out);
+    assert_string_equal(json_text(totals, "verdict"), "not checked");
+    json_decref(totals);
+    assert_contains(output.err, "too busy");
 }
 
 static void part_a_needs_only_elections(void **state)
 {
     UNUSED(state);
     const char *node = FLAWED "only-elects";
-    struct output output = RUN("grade", "--no-sandbox", "--part", "A", "--node", node);
-    assert_contains(output.out, "\nA           4       0            0  passed\ntotal ");
+    struct output output =
+        RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--part", "A", "--node", node);
+
+    json_t *totals = totals_of(output.out);
+    assert_counts(json_object_get(totals, "total"), 4, 0, 0);
+    json_decref(totals);
+    assert_contains(output.err, "\nA           4       0            0  passed\ntotal ");
     assert_int_equal(output.code, EXIT_OK);
 }
 
@@ -117,7 +155,8 @@ static void no_option_leaves_out_a_test_or_a_failure(void **state)
     UNUSED(state);
     static const char *const options[] = { "--ignore=crash", "--for=0", "--shard=1/2" };
     for (size_t i = 0; i < COUNT(options); i++) {
-        struct output output = RUN("grade", "--no-sandbox", "--node", "false", options[i]);
+        struct output output =
+            RUN_FOR_PEOPLE("grade", "--no-sandbox", "--node", "false", options[i]);
         assert_int_equal(output.code, EXIT_INPUT);
         assert_contains(output.err, "unknown option");
     }
@@ -144,9 +183,13 @@ static void correct_node_passes_everything(void **state)
 {
     UNUSED(state);
     skip_without_bubblewrap();
-    struct output output =
-        RUN("grade", "--allow", "examples", "--node", "tests/host/programs/snapshots.py");
-    assert_contains(output.out, "\ntotal      24       0            0  passed\n");
+    struct output output = RUN_FOR_PEOPLE("grade", "--json=-", "--allow", "examples", "--node",
+                                          "tests/host/programs/snapshots.py");
+
+    json_t *totals = totals_of(output.out);
+    assert_string_equal(json_text(totals, "verdict"), "passed");
+    assert_counts(json_object_get(totals, "total"), 24, 0, 0);
+    json_decref(totals);
     assert_int_equal(output.code, EXIT_OK);
 }
 
