@@ -24,7 +24,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_GRANTED_TWICE] =
         "peer {peer} granted its vote to {vote} and to {other_vote} in term {term}",
     [VIOLATION_VOTE_FORGOTTEN] =
-        "peer {peer} voted for {vote} in term {term}, but has no vote after a restart",
+        "peer {peer} had a vote for {vote} in term {term}, but has none after a restart",
     [VIOLATION_VOTE_ERASED] =
         "peer {peer} had stored a vote for {vote} in term {term}, but now erases it",
     [VIOLATION_VOTE_REPLACED] =

@@ -129,6 +129,17 @@ static uint32_t vote_of(const struct trace_event *event)
     return event->kind == TRACE_BECAME_CANDIDATE ? event->self : PEER_NONE;
 }
 
+/* A node that forgets to clear its vote in a new term reports the same as one that votes for the
+ * same peer again. Either binds it, but a verdict can only say what it had stored. */
+static bool may_be_leftover(const struct safety *safety, const struct trace_event *vote)
+{
+    const struct observed_disk *disk = &safety->disks[vote->self];
+    if (program_has(safety->program, SHOWS_ALL_STATE) || !disk->known) return false;
+    if (vote->kind == TRACE_BECAME_CANDIDATE) return false;
+
+    return disk->event.term < vote->term && disk->event.other == vote_of(vote);
+}
+
 static bool check_vote(struct safety *safety, const struct trace_event *event)
 {
     uint32_t voted_for = vote_of(event);
@@ -147,14 +158,23 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
         vote = xcalloc(1, sizeof(*vote));
         vote->key = key;
         vote->event = *event;
+        vote->may_be_leftover = may_be_leftover(safety, event);
         vote->next = peer->new_votes;
         peer->new_votes = vote;
         HASH_ADD(hh, safety->votes, key, sizeof(vote->key), vote);
     }
 
     if (vote_of(&vote->event) == voted_for) return false;
-    return REPORT(safety, &vote->event, VOTED_TWICE, .peer = event->self,
-                  .vote = vote_of(&vote->event), .other_vote = voted_for, .term = event->term);
+
+    struct violation violation =
+        VIOLATION(VOTED_TWICE, .peer = event->self, .vote = vote_of(&vote->event),
+                  .other_vote = voted_for, .term = event->term);
+    if (!vote->may_be_leftover) return report_violation(safety, &vote->event, &violation);
+
+    violation.reason = VIOLATION_VOTE_REPLACED;
+    violation_set_detail(&violation, "if the first is left from an earlier term, clear the vote "
+                                     "together with the change of the term");
+    return report_violation(safety, &safety->disks[event->self].event, &violation);
 }
 
 bool safety_has_stepped_down(const struct safety *safety, uint32_t id)

@@ -22,7 +22,8 @@ struct vote {
         uint64_t term, peer;
     } key;
     struct trace_event event;
-    struct vote *next; /* the next element of the list new_votes */
+    bool may_be_leftover; /* a node has reported the same vote in an earlier term */
+    struct vote *next;    /* the next element of the list new_votes */
     UT_hash_handle hh;
 };
 

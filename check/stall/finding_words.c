@@ -245,7 +245,8 @@ static const struct finding_words words[FINDING_NONE] = {
         .predicate = "got the votes of a majority in term {count}, but did not become the leader",
     },
     [FINDING_UNSEEN_VOTES] = {
-        .predicate = "a majority has voted for peer {other} in term {count}, but it does not lead",
+        .predicate =
+            "a majority reports votes for peer {other} in term {count}, but it does not lead",
         .details = " (Ringside has not seen the votes arrive)",
     },
     [FINDING_RARE_HEARTBEATS] = {
