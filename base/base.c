@@ -5,7 +5,6 @@
 #include "base/last_error.h"
 #include "base/progress_line.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,9 +34,6 @@ void check_format(const struct failed_check *check, char *text, size_t size)
 
 _Noreturn void check_failed(const char *file, int line, const char *condition)
 {
-    /* many CHECKs guard a call that fails only without memory, such as asprintf() */
-    if (errno == ENOMEM) check_out_of_memory();
-
     check_abort(&(struct failed_check){ file, line, .condition = condition });
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/base.h"
 #include "base/hash_table.h"
+#include "base/memory_check.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -34,7 +35,7 @@ const char *text_keep_formatted(const char *format, ...)
     char *text;
     va_list arguments;
     va_start(arguments, format);
-    CHECK(vasprintf(&text, format, arguments) >= 0);
+    CHECK_ALLOCATING(vasprintf(&text, format, arguments) >= 0);
     va_end(arguments);
 
     const char *kept = text_keep(text);

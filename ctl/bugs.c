@@ -1,4 +1,5 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
+#include "base/memory_check.h"
 #include "ctl/client/dashboard.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/options/options.h"
@@ -81,7 +82,7 @@ static void describe_plan(const struct bug *bug)
     struct parse_error error;
     struct plan plan;
     struct excerpt text = bug_plan(bug);
-    CHECK(plan_parse(text.text, text.bytes, &plan, &error) == ERR_OK);
+    CHECK_ALLOCATING(plan_parse(text.text, text.bytes, &plan, &error) == ERR_OK);
     printf("\n--play shows a run with %u peers. Its peer numbers, terms and steps can differ\n"
            "from the schedule above. --plan describes that run.\n",
            plan.peers);

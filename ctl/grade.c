@@ -1,4 +1,5 @@
 /* ctl/grade.c - `ringside grade`: parse the command line, and run the tests of each submission. */
+#include "base/memory_check.h"
 #include "base/process/interrupt.h"
 #include "ctl/grade/grade_report.h"
 #include "ctl/runner/junit.h"
@@ -75,7 +76,7 @@ static void keep_verdict(const struct grade_result *result, struct failure_list 
     result_print_logs(&result->artifacts, &tap);
     result_print_recording(&result->artifacts, &tap);
     if (result->command[0] != '\0') tap_command(&tap, "to run it again", "%s", result->command);
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
 }
 
 /* Keep what the exit code and JUnit need. */
@@ -404,7 +405,7 @@ static int grade_all(struct grade *grade)
     fputs(JUNIT_BEGIN, grade->junit);
     int code = grade_with_json(grade) == ERR_OK ? EXIT_OK : subcommand_fail("grade");
     fputs(code == EXIT_OK ? JUNIT_END : JUNIT_INCOMPLETE JUNIT_END, grade->junit);
-    CHECK(fclose(grade->junit) == 0);
+    CHECK_ALLOCATING(fclose(grade->junit) == 0);
 
     const char *path = grade->options.junit_path;
     if (path != NULL && output_write("--junit", path, xml) != ERR_OK)

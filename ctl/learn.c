@@ -246,10 +246,10 @@ static int run_guided(struct learn *learn)
      * type stays on from one part to the next. */
     learn->dashboard.big_type =
         mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(learn->dashboard.big_type != MAP_FAILED);
+    if (learn->dashboard.big_type == MAP_FAILED) check_out_of_memory();
     learn->dashboard.what_if = mmap(NULL, sizeof(struct what_if), PROT_READ | PROT_WRITE,
                                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(learn->dashboard.what_if != MAP_FAILED);
+    if (learn->dashboard.what_if == MAP_FAILED) check_out_of_memory();
     int code = learn->is_headless ? record_lessons(learn, &shown) : show_lessons(learn, &shown);
     bool should_save = shown.count > 0 && (code == EXIT_OK || !learn->is_headless);
     if (should_save && save_lessons(&learn->exports, &shown) != ERR_OK)

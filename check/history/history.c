@@ -1,6 +1,7 @@
 /* check/history/history.c - stores operations in memory, and writes them as JSON lines. */
 #include "check/history/history.h"
 
+#include "base/memory_check.h"
 #include "base/text.h"
 
 #include <errno.h>
@@ -132,7 +133,7 @@ static bool intern_value(struct history *history, const char **value)
 
 const char *history_intern(struct history *history, const char *string)
 {
-    CHECK(intern_string(history, &string));
+    CHECK_ALLOCATING(intern_string(history, &string));
     return string;
 }
 

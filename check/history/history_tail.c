@@ -3,6 +3,7 @@
 #include "check/history/history_tail.h"
 
 #include "base/hash_table.h"
+#include "base/memory_check.h"
 
 #include <stdlib.h>
 
@@ -155,7 +156,7 @@ void history_forget(struct history *history)
         if (is_open(operation) || !matters) continue;
 
         if (anchor == NULL || cut(operation, anchor, &kept))
-            CHECK(history_add(&rest, &kept) == ERR_OK);
+            CHECK_ALLOCATING(history_add(&rest, &kept) == ERR_OK);
     }
 
     keys_close(&keys);

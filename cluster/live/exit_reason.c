@@ -14,7 +14,7 @@ struct last_error *exit_errors_new(void)
 {
     void *memory =
         mmap(NULL, ERRORS_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(memory != MAP_FAILED);
+    if (memory == MAP_FAILED) check_out_of_memory();
     return memory;
 }
 

@@ -2,6 +2,7 @@
  * storage to accept. */
 #include "cluster/live/peer_stores.h"
 
+#include "base/memory_check.h"
 #include "base/process/spawn.h"
 #include "base/progress_line.h"
 #include "cluster/live/mark_keeper.h"
@@ -127,7 +128,7 @@ err_t peer_stores_open(struct peer_stores *stores, const struct cluster_size *si
     uint32_t voters = size->voters != 0 ? size->voters : size->peers;
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
         char *path = NULL;
-        if (data_dir != NULL) CHECK(asprintf(&path, "%s/peer-%u", data_dir, id) > 0);
+        if (data_dir != NULL) CHECK_ALLOCATING(asprintf(&path, "%s/peer-%u", data_dir, id) > 0);
         stores->peer[id] = (struct store_config){
             .directory = path, .file_fd = -1, .durable = durable, .peer = id, .peers = voters
         };

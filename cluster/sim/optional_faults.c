@@ -1,6 +1,7 @@
 /* cluster/sim/optional_faults.c - looks for lines that may miss, and edits the `cluster` line. */
 #include "cluster/sim/optional_faults.h"
 
+#include "base/memory_check.h"
 #include "cluster/sim/runner.h"
 
 #include <stdio.h>
@@ -77,7 +78,7 @@ static char *replace_header(const char *text, const struct plan *plan)
     }
 
     char *edited;
-    CHECK(asprintf(&edited, "%.*s%s%s", (int)(line - text), text, header, rest) >= 0);
+    CHECK_ALLOCATING(asprintf(&edited, "%.*s%s%s", (int)(line - text), text, header, rest) >= 0);
     free(header);
     return edited;
 }

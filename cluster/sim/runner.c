@@ -2,6 +2,7 @@
  * longjmp(). */
 #include "cluster/sim/runner.h"
 
+#include "base/memory_check.h"
 #include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/machine_checks.h"
 #include "cluster/sim/given_disk.h"
@@ -369,7 +370,7 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
     struct parse_error error;
     struct run_result outcome;
     snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
-    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
     run_probe(nodes, &plan, &outcome);
     plan_free(&plan);

@@ -2,6 +2,7 @@
  * peers. */
 #include "cluster/sim/sim_backend.h"
 
+#include "base/memory_check.h"
 #include "check/history/verdict.h"
 #include "cluster/sim/held_packets.h"
 #include "fault/execute.h"
@@ -374,7 +375,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     FILE *file = open_memstream(&verdict->report, &bytes);
     CHECK_ALLOCATED(file);
     verdict->linearizable = verdict_write(file, history, &limits, &verdict->violation);
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     safety_blame_clock(backend->world->oracle.safety, &verdict->violation);
     history->count = completed;
 }

@@ -2,6 +2,7 @@
  * the results. */
 #include "cluster/sim/workload.h"
 
+#include "base/memory_check.h"
 #include "fault/change_order.h"
 
 #include <stdio.h>
@@ -286,7 +287,7 @@ static void add_pending(struct workload *workload, const struct sim_client *clie
     operation.status = HISTORY_UNKNOWN;
     operation.return_ns = TIME_NEVER;
     operation.left_ns = workload->world->now_ns;
-    CHECK(history_add(&workload->history, &operation) == ERR_OK);
+    CHECK_ALLOCATING(history_add(&workload->history, &operation) == ERR_OK);
 }
 
 void workload_add_pending(struct workload *workload)
@@ -313,7 +314,7 @@ static void end_operation(struct workload *workload, struct sim_client *client,
     operation->return_ns = status == HISTORY_UNKNOWN ? TIME_NEVER : workload->world->now_ns;
     operation->left_ns = workload->world->now_ns;
     count_operation(workload->world, operation);
-    CHECK(history_add(&workload->history, operation) == ERR_OK);
+    CHECK_ALLOCATING(history_add(&workload->history, operation) == ERR_OK);
     if (operation->number != 0)
         client_record_answer(workload->world->client_record, operation, workload->world->now_ns);
 

@@ -3,6 +3,7 @@
  * crashes. */
 #include "ctl/client/dashboard.h"
 
+#include "base/memory_check.h"
 #include "base/process/spawn.h"
 #include "base/suggestion.h"
 #include "base/text.h"
@@ -65,7 +66,7 @@ static err_t send_operation(struct connection *connection, const char *line)
 
         /* the user may stop the clock to look at the messages, and then wants the real answer */
         char *patient_line;
-        CHECK(asprintf(&patient_line, "patiently %s", line) >= 0);
+        CHECK_ALLOCATING(asprintf(&patient_line, "patiently %s", line) >= 0);
         err_t err = open_client(connection, &operation->client);
         if (err == ERR_OK) err = control_client_send(&operation->client, patient_line);
         free(patient_line);

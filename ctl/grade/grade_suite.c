@@ -2,6 +2,7 @@
 #include "ctl/grade/grade_suite.h"
 
 #include "base/embed.h"
+#include "base/memory_check.h"
 #include "ctl/runner/plan_files.h"
 
 #include <stdlib.h>
@@ -71,7 +72,7 @@ struct grade_suite grade_suite_built_in(char last_part)
         struct parse_error error;
         struct plan plan = { 0 };
         if (row->text != NULL)
-            CHECK(plan_parse(row->text, strlen(row->text), &plan, &error) == ERR_OK);
+            CHECK_ALLOCATING(plan_parse(row->text, strlen(row->text), &plan, &error) == ERR_OK);
         suite.tests[suite.count++] = (struct grade_test){
             row->name,          row->part, row->first_seed,
             row->last_seed,     plan,      .file_bytes_max = row->file_bytes_max,

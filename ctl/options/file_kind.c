@@ -1,6 +1,7 @@
 /* ctl/options/file_kind.c - looks at the start of a file. */
 #include "ctl/options/file_kind.h"
 
+#include "base/memory_check.h"
 #include "base/text.h"
 #include "base/text_file.h"
 #include "ctl/options/output_guard.h"
@@ -41,7 +42,7 @@ static char *read_head(const char *path)
 static bool matches(const char *text, const char *pattern)
 {
     regex_t compiled;
-    CHECK(regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) == 0);
+    CHECK_ALLOCATING(regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) == 0);
     bool is_match = regexec(&compiled, text, 0, NULL, 0) == 0;
     regfree(&compiled);
     return is_match;

@@ -2,6 +2,7 @@
 #include "ctl/options/output_guard.h"
 
 #include "base/base.h"
+#include "base/memory_check.h"
 #include "cluster/live/data_marks.h"
 #include "cluster/temporary_files.h"
 #include "ctl/options/shell_command.h"
@@ -106,7 +107,7 @@ static bool begins_with(const char *path, const char *signature)
 
     regex_t pattern;
     regmatch_t match;
-    CHECK(regcomp(&pattern, signature, REG_EXTENDED) == 0);
+    CHECK_ALLOCATING(regcomp(&pattern, signature, REG_EXTENDED) == 0);
     bool is_match = regexec(&pattern, start, 1, &match, 0) == 0 && match.rm_so == 0;
     regfree(&pattern);
     return is_match;

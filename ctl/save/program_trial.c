@@ -1,6 +1,7 @@
 /* ctl/save/program_trial.c - starts `ringside sim` in a child, and compares its verdict. */
 #include "ctl/save/program_trial.h"
 
+#include "base/memory_check.h"
 #include "base/process/spawn.h"
 #include "host/shared/node_files.h"
 #include "replay/plan/plan_writer.h"
@@ -31,8 +32,8 @@ static int run_sim(void *context)
         return EXIT_FAILURE;
 
     setenv("TMPDIR", trial->temporary.root, 1);
-    CHECK(asprintf(&script, "exec \"$0\" sim%s --no-shrink --json \"$1\" \"$2\"", trial->options) >
-          0);
+    CHECK_ALLOCATING(asprintf(&script, "exec \"$0\" sim%s --no-shrink --json \"$1\" \"$2\"",
+                              trial->options) > 0);
     execl("/bin/sh", "sh", "-c", script, program, trial->json_path, trial->plan_path, NULL);
     return EXIT_FAILURE;
 }

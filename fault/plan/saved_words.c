@@ -1,6 +1,7 @@
 /* fault/plan/saved_words.c - splits lines only at ASCII blanks, as 2.1 did. */
 #include "fault/plan/saved_words.h"
 
+#include "base/memory_check.h"
 #include "fault/syntax/line_parser.h"
 
 #include <stdio.h>
@@ -91,6 +92,6 @@ char *saved_words_quote(const char *plan, size_t *length)
         free(line);
     }
 
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     return text;
 }

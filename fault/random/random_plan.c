@@ -2,6 +2,7 @@
  * phase. */
 #include "fault/random/random_plan.h"
 
+#include "base/memory_check.h"
 #include "base/raft/settings.h"
 #include "base/raft/time_scale.h"
 #include "fault/plan/plan.h"
@@ -443,7 +444,7 @@ static char *generate(uint64_t seed, enum program_kind program, uint32_t traits,
     if (!phase.is_whole_plan) generator_print_liveness_phase(&plan);
     generator_print_agreement(&plan);
 
-    CHECK(fclose(plan.file) == 0);
+    CHECK_ALLOCATING(fclose(plan.file) == 0);
     return text;
 }
 
@@ -455,7 +456,7 @@ static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits,
 
     struct plan plan;
     struct parse_error error;
-    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
     free(text);
 
     plan.settings.restated = 0; /* no user has asked for them */

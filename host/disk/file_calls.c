@@ -2,6 +2,7 @@
  * the help of /proc (FO1, FO2). */
 #include "host/disk/file_calls.h"
 
+#include "base/memory_check.h"
 #include "base/process/descriptor_message.h"
 #include "host/shared/node_files.h"
 
@@ -181,7 +182,7 @@ void file_calls_enable_sigio(int listener)
     CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, listener, &event) == 0);
 
     pthread_t thread;
-    CHECK(pthread_create(&thread, NULL, raise_signals, &epoll) == 0);
+    CHECK_ALLOCATING(pthread_create(&thread, NULL, raise_signals, &epoll) == 0);
     pthread_detach(thread);
 }
 

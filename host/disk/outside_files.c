@@ -75,7 +75,7 @@ static void visit_list(struct outside_files *files, const char *list,
     if (fd < 0) return;
 
     DIR *folder = fdopendir(fd);
-    CHECK(folder != NULL);
+    CHECK_ALLOCATED(folder);
     for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
         char path[PATH_MAX] = "";
         if (readlinkat(fd, entry->d_name, path, sizeof(path) - 1) > 0) visit(files, path);

@@ -2,6 +2,7 @@
 #include "host/node/protocol.h"
 
 #include "base/base.h"
+#include "base/memory_check.h"
 #include "base/raft/peer_error.h"
 #include "base/raft/time_scale.h"
 #include "base/text.h"
@@ -242,8 +243,8 @@ static char *extend_line(char *line, const char *member)
     const char *braces = strcmp(line + length - strlen("}}}"), "}}}") == 0 ? "}}}" : "}}";
 
     char *longer;
-    CHECK(asprintf(&longer, "%.*s,%s%s", (int)(length - strlen(braces)), line, member, braces) >=
-          0);
+    CHECK_ALLOCATING(
+        asprintf(&longer, "%.*s,%s%s", (int)(length - strlen(braces)), line, member, braces) >= 0);
     free(line);
     return longer;
 }
@@ -351,10 +352,10 @@ static char *rearrange(struct json_span line)
     }
 
     char *text;
-    CHECK(asprintf(&text, "{\"src\":%.*s,\"dest\":%.*s,\"body\":%.*s%.*s}",
-                   span_length(source.value), source.value.start, span_length(dest.value),
-                   dest.value.start, span_length(before), before.start, span_length(after),
-                   after.start) >= 0);
+    CHECK_ALLOCATING(asprintf(&text, "{\"src\":%.*s,\"dest\":%.*s,\"body\":%.*s%.*s}",
+                              span_length(source.value), source.value.start,
+                              span_length(dest.value), dest.value.start, span_length(before),
+                              before.start, span_length(after), after.start) >= 0);
 
     /* some readers end a line at a carriage return */
     for (char *at = text; (at = strchr(at, '\r')) != NULL;) *at = ' ';

@@ -1,6 +1,8 @@
 /* host/process/server_output.c - recognizes alarms by their words. */
 #include "host/process/server_output.h"
 
+#include "base/memory_check.h"
+
 #include <regex.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +33,8 @@ static size_t find(enum pattern pattern, const char *line)
     static regex_t compiled[PATTERN_COUNT];
     static bool is_compiled[PATTERN_COUNT];
     if (!is_compiled[pattern])
-        CHECK(regcomp(&compiled[pattern], texts[pattern], REG_EXTENDED | REG_ICASE) == 0);
+        CHECK_ALLOCATING(regcomp(&compiled[pattern], texts[pattern], REG_EXTENDED | REG_ICASE) ==
+                         0);
     is_compiled[pattern] = true;
 
     regmatch_t match;

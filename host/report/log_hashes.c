@@ -19,7 +19,7 @@ struct log_hashes *log_hashes_new(void)
 {
     void *memory = mmap(NULL, sizeof(struct log_hashes), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(memory != MAP_FAILED);
+    if (memory == MAP_FAILED) check_out_of_memory();
     return memory;
 }
 

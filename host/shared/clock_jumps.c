@@ -18,7 +18,7 @@ struct clock_jumps *clock_jumps_new(void)
 {
     void *memory = mmap(NULL, sizeof(struct clock_jumps), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(memory != MAP_FAILED);
+    if (memory == MAP_FAILED) check_out_of_memory();
     return memory;
 }
 

@@ -54,7 +54,7 @@ struct node_warnings *node_warnings_new(void)
 {
     void *memory =
         mmap(NULL, total_bytes(), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(memory != MAP_FAILED);
+    if (memory == MAP_FAILED) check_out_of_memory();
     return memory;
 }
 

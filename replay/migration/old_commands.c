@@ -2,6 +2,7 @@
 #include "replay/migration/old_commands.h"
 
 #include "base/events/operation_event.h"
+#include "base/memory_check.h"
 #include "base/raft/preset.h"
 #include "fault/command_event.h"
 #include "fault/plan/plan.h"
@@ -80,7 +81,7 @@ char *old_commands_respell(const char *plan)
         plan = end;
     }
 
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     return text;
 }
 
@@ -167,6 +168,6 @@ char *old_commands_rebuild_log(const struct recording_header *header,
         fprintf(file, "at %lluns %s\n", U(time_ns), line);
     }
 
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     return text;
 }

@@ -2,6 +2,7 @@
 #include "replay/plan/plan_writer.h"
 
 #include "base/events/operation_event.h"
+#include "base/memory_check.h"
 #include "fault/node_restrictions.h"
 #include "replay/model/client_operations.h"
 #include "replay/plan/role_drift.h"
@@ -549,7 +550,7 @@ char *plan_writer_print(const struct recording *recording, const struct plan *co
         else print_expectations(&writer, recording_end_state(recording));
     }
 
-    CHECK(fclose(writer.file) == 0);
+    CHECK_ALLOCATING(fclose(writer.file) == 0);
     free(writer.actions);
     free(writer.operations);
     return text;

@@ -2,6 +2,7 @@
  * reply (CR1..CR3). */
 #include "cluster/live/control/control_request.h"
 
+#include "base/memory_check.h"
 #include "base/raft/time_scale.h"
 #include "base/words/violation_text.h"
 #include "cluster/live/command_logger.h"
@@ -53,7 +54,7 @@ __attribute__((format(printf, 3, 4))) static void reply_error(struct control_req
     char *error;
     va_list arguments;
     va_start(arguments, format);
-    CHECK(vasprintf(&error, format, arguments) >= 0);
+    CHECK_ALLOCATING(vasprintf(&error, format, arguments) >= 0);
     va_end(arguments);
     reply(request, json_pack("{s:b,s:s*,s:o}", "ok", 0, "status", status, "error",
                              bytes_json((const uint8_t *)error, strlen(error))));

@@ -50,7 +50,7 @@ struct slow_motion_wishes *slow_motion_open(struct supervisor *supervisor)
     slow->supervisor = supervisor;
     slow->wishes = mmap(NULL, sizeof(*slow->wishes), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(slow->wishes != MAP_FAILED);
+    if (slow->wishes == MAP_FAILED) check_out_of_memory();
 
     supervisor->slow_motion = slow;
     return slow->wishes;

@@ -1,6 +1,8 @@
 /* cluster/live/load/abandoned_keys.c - weighs the keys of a history, and filters it. */
 #include "cluster/live/load/abandoned_keys.h"
 
+#include "base/memory_check.h"
+
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -85,7 +87,7 @@ void abandoned_keys_remove(const struct abandoned_keys *keys, struct history *hi
     for (size_t i = 0; i < history->count; i++) {
         uint32_t slot = slot_of(history->operations[i].key);
         bool is_abandoned = (keys->bits[slot / CHAR_BIT] >> slot % CHAR_BIT & 1) != 0;
-        if (!is_abandoned) CHECK(history_add(&rest, &history->operations[i]) == ERR_OK);
+        if (!is_abandoned) CHECK_ALLOCATING(history_add(&rest, &history->operations[i]) == ERR_OK);
     }
 
     history_free(history);

@@ -16,7 +16,7 @@ struct load_brake *load_brake_new(void)
 {
     void *memory = mmap(NULL, sizeof(struct load_brake), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(memory != MAP_FAILED);
+    if (memory == MAP_FAILED) check_out_of_memory();
     return memory;
 }
 

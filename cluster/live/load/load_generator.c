@@ -42,7 +42,7 @@ static struct load *load_new(struct cluster *cluster)
     load->kill_at_ns = TIME_NEVER;
     load->counts = mmap(NULL, CLIENT_MAX * sizeof(*load->counts), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(load->counts != MAP_FAILED);
+    if (load->counts == MAP_FAILED) check_out_of_memory();
     load->brake = load_brake_new();
     return load;
 }

@@ -242,7 +242,7 @@ err_t load_records_open(struct load_records *records, bool has_numeric_keys)
                                       .unknown_writes.bytes_max = UNKNOWN_WRITES_BYTES_MAX };
     records->shared = mmap(NULL, sizeof(*records->shared), PROT_READ | PROT_WRITE,
                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(records->shared != MAP_FAILED);
+    if (records->shared == MAP_FAILED) check_out_of_memory();
     return ERR_OK;
 }
 

@@ -2,6 +2,7 @@
  * waits with those of the original. */
 #include "cluster/sim/investigate/fairness.h"
 
+#include "base/memory_check.h"
 #include "cluster/sim/investigate/plan_edit.h"
 
 #include <stdio.h>
@@ -47,7 +48,7 @@ static char *print_non_faults(const struct plan *plan, uint32_t end)
         step_print(step, line, sizeof(line));
         fprintf(file, "%s\n", line);
     }
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     return text;
 }
 

@@ -1,6 +1,8 @@
 /* cluster/sim/investigate/investigate.c - reruns and shrinks failed plans. */
 #include "cluster/sim/investigate/investigate.h"
 
+#include "base/memory_check.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +11,7 @@ void plan_run_parse(char *text, struct plan_run *run)
     struct parse_error error;
     CHECK_ALLOCATED(text);
     *run = (struct plan_run){ .text = text };
-    CHECK(plan_parse(text, strlen(text), &run->plan, &error) == ERR_OK);
+    CHECK_ALLOCATING(plan_parse(text, strlen(text), &run->plan, &error) == ERR_OK);
 }
 
 void plan_run_simulate(const struct runner_config *config, char *text, struct plan_run *run)
@@ -33,7 +35,8 @@ static char *explain_last_line(char *plan)
         strchr(last + strlen("\nat "), ' ') != NULL)
         return plan;
     char *explained;
-    CHECK(asprintf(&explained, "%.*s  # run at least until this time\n", length, plan) >= 0);
+    CHECK_ALLOCATING(asprintf(&explained, "%.*s  # run at least until this time\n", length, plan) >=
+                     0);
     free(plan);
     return explained;
 }

@@ -2,6 +2,7 @@
  * (Zeller and Hildebrandt 2002), and then tries small changes one by one. */
 #include "cluster/sim/investigate/shrink.h"
 
+#include "base/memory_check.h"
 #include "base/raft/preset.h"
 #include "cluster/sim/investigate/fairness.h"
 #include "cluster/sim/investigate/plan_edit.h"
@@ -685,7 +686,7 @@ static void cut_after_failure(struct shrink *shrink)
 static bool try_last_line(struct shrink *shrink, const char *line)
 {
     char *start = text_without(shrink->text, text_count_lines(shrink->text) - 1, 1), *text;
-    CHECK(asprintf(&text, "%s%s\n", start, line) >= 0);
+    CHECK_ALLOCATING(asprintf(&text, "%s%s\n", start, line) >= 0);
     free(start);
     struct plan plan;
     bool is_valid = parse_plan(text, &plan);
@@ -736,7 +737,7 @@ static void add_first_election(struct shrink *shrink)
         if (ending_of(&plan, &outcome).step == plan.count)
             out_add(&out, "at %llums\n", U(outcome.counts[COUNT_VIRTUAL_MS] + 1));
         fairness_add_recovery(&out, &plan);
-        CHECK(asprintf(&text, "%s%s", shrink->text, ending) >= 0);
+        CHECK_ALLOCATING(asprintf(&text, "%s%s", shrink->text, ending) >= 0);
         try_plan(shrink, text);
     }
     plan_free(&plan);
@@ -815,7 +816,7 @@ static void shrink_all(struct shrink *shrink)
 static void calibrate_fairness(struct shrink *shrink)
 {
     struct plan plan;
-    CHECK(parse_plan(shrink->text, &plan));
+    CHECK_ALLOCATING(parse_plan(shrink->text, &plan));
     fairness_calibrate(&shrink->fairness, &plan);
     plan_free(&plan);
 }
@@ -860,7 +861,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
     CHECK_ALLOCATED(shrink.text);
 
     struct plan original;
-    CHECK(parse_plan(text, &original));
+    CHECK_ALLOCATING(parse_plan(text, &original));
     shrink.fairness.config = &shrink.config;
     fairness_open(&shrink.fairness, &original, failed);
     shrink.ending = ending_of(&original, failed);

@@ -8,6 +8,7 @@
 
 #include "base/embed.h"
 #include "base/json_text.h"
+#include "base/memory_check.h"
 #include "base/words/trace_text.h"
 #include "base/words/violation_text.h"
 #include "base/xml_text.h"
@@ -269,7 +270,8 @@ static void put_compressed(FILE *file, const char *text, size_t size)
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     uLongf length = compressBound(size);
     uint8_t *bytes = xcalloc(1, length + 2);
-    CHECK(compress2(bytes, &length, (const uint8_t *)text, size, Z_BEST_COMPRESSION) == Z_OK);
+    CHECK_ALLOCATING(compress2(bytes, &length, (const uint8_t *)text, size, Z_BEST_COMPRESSION) ==
+                     Z_OK);
     for (size_t i = 0; i < length; i += 3) {
         uint32_t group = (uint32_t)bytes[i] << 16 | (uint32_t)bytes[i + 1] << 8 | bytes[i + 2];
         for (size_t digit = 0; digit < 4; digit++)
