@@ -22,7 +22,7 @@ enum { SIGNATURE_BYTES = 4096 };
 #define HISTORY_SIGNATURE "\\{\"client\":[0-9]+,\"op\":"
 #define JSON_SIGNATURE                                                                             \
     "\\{(\"verdict\":\"incomplete\"|[^{]*\"shard\":[0-9]+,\"shards\":[0-9]+,\"bug\")"              \
-    "|\\{\"(plan|submission|verdict)\":\".*\",\"parts?\":" /* of `grade` */
+    "|\\{\"(plan|submission|verdict)\":\".*\",\"(parts?|unsafe)\":" /* of `grade` */
 #define JUNIT_SIGNATURE "<\\?xml[^>]*>\n<testsuites name=\"Ringside\""
 #define HTML_SIGNATURE "<!doctype html>.*Content-Security-Policy.* Ringside</title>"
 #define CAST_SIGNATURE "\\{\"version\":2,\"width\":[0-9]+,\"height\":[0-9]+,\"title\":"

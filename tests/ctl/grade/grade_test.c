@@ -106,6 +106,17 @@ static void node_that_does_not_start_fails(void **state)
     assert_int_equal(output.code, EXIT_INPUT);
 }
 
+/* Such a file begins with the totals, as does that of several submissions. */
+static void json_without_a_test_row_can_be_replaced(void **state)
+{
+    UNUSED(state);
+    for (int round = 0; round < 2; round++) {
+        struct output output = RUN_FOR_PEOPLE("grade", "--no-sandbox", "--node", "false", "--json",
+                                              sandbox_path("scores.json"));
+        assert_contains(output.err, "the node exited with code 1");
+    }
+}
+
 static void node_without_virtual_time_runs_in_real_time(void **state)
 {
     UNUSED(state);
@@ -202,6 +213,7 @@ int main(void)
         cmocka_unit_test(graded_plans_skew_no_clock),
         IN_SANDBOX_FAILED(node_without_virtual_time_runs_in_real_time),
         IN_SANDBOX(node_that_does_not_start_fails),
+        IN_SANDBOX(json_without_a_test_row_can_be_replaced),
     };
     const struct CMUnitTest long_tests[] = { IN_SANDBOX(correct_node_passes_everything) };
     GROUP_ROWS_WITH(verdicts, name, plan_gives_verdict, sandbox_setup, sandbox_teardown);
@@ -210,7 +222,7 @@ int main(void)
 
     TESTS_IN(MEDIUM_RUN, "reads through the log pass", "a false empty log fails",
              "hidden roles are not checked", "node_without_virtual_time_*", "no_option_*",
-             "graded_plans_*");
+             "graded_plans_*", "json_without_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("grade");
 }
