@@ -194,7 +194,7 @@ hidden() {
 
     variant -e 's/for rf.lastApplied == rf.commitIndex/& || rf.role != leader/' -e "$hide"
     grade "$plans/b1-agreement.plan"
-    expect 'expect caught up.* applied'
+    expect 'have not applied entry .*expect caught up'
     verdict_is failed
 
     # No client notices this, because the leader answers.

@@ -24,7 +24,7 @@ static const struct row {
 /* Each run has files of its own. */
 static size_t length_before_files(const char *line)
 {
-    const char *file = strstr(line, getenv("TMPDIR"));
+    const char *file = strstr(line, "/tmp/ringside-");
     return file != NULL ? (size_t)(file - line) : strlen(line);
 }
 
