@@ -57,17 +57,22 @@ struct tap tap_plain_text(FILE *file)
     return (struct tap){ .file = file, .style = TAP_BRIEF_TEXT };
 }
 
+bool tap_shows_details(const struct tap *tap)
+{
+    return tap->style != TAP_BRIEF_TEXT;
+}
+
 struct tap *tap_detail(struct tap *tap)
 {
     static struct tap silent;
-    return tap->style == TAP_BRIEF_TEXT ? &silent : tap;
+    return tap_shows_details(tap) ? tap : &silent;
 }
 
 static struct tap indented(const struct tap *tap, int spaces)
 {
     struct tap inner = *tap;
     inner.indent += spaces;
-    inner.points = inner.failed = 0;
+    inner.points = 0;
     return inner;
 }
 
@@ -109,11 +114,28 @@ void tap_point(struct tap *tap, bool ok, const char *format, ...)
 
     text_replace_controls(text);
     tap->points++;
-    tap->failed += !ok;
     notation(tap)->point(tap, ok, text);
+}
+
+void tap_test(struct tap *tap, bool ok, const char *name)
+{
+    char line[TAP_TEXT_SIZE];
+    snprintf(line, sizeof(line), "%s", name);
+    text_replace_controls(line);
+
+    tap->points++;
+    notation(tap)->test(tap, ok, line);
+}
+
+void tap_verdict(struct tap *tap, bool ok, const char *text)
+{
+    char line[TAP_TEXT_SIZE];
+    snprintf(line, sizeof(line), "%s", text);
+    text_replace_controls(line);
 
     struct tap copy = tap_plain_text(tap->copy);
-    notation(&copy)->point(&copy, ok, text);
+    notation(tap)->verdict(tap, ok, line);
+    notation(&copy)->verdict(&copy, ok, line);
 }
 
 void tap_skip(struct tap *tap, const char *name, const char *reason)
@@ -129,9 +151,13 @@ void tap_skip(struct tap *tap, const char *name, const char *reason)
 void tap_cause(struct tap *tap, const char *label, const char *cause)
 {
     int length = (int)strcspn(cause, "\n");
-    if (tap->unexplained[0] != '\0')
-        tap_point(tap, false, "%s: %.*s", tap->unexplained, length, cause);
-    else tap_labeled(tap, TAP_RED, label, "%.*s", length, cause);
+    if (tap->unexplained[0] != '\0') {
+        char verdict[TAP_TEXT_SIZE];
+        snprintf(verdict, sizeof(verdict), "%s: %.*s", tap->unexplained, length, cause);
+        tap_verdict(tap, false, verdict);
+    } else {
+        tap_labeled(tap, TAP_RED, label, "%.*s", length, cause);
+    }
 
     tap->unexplained[0] = '\0';
     tap_comment(tap, "%s", cause + length);

@@ -16,11 +16,12 @@ struct tap {
     int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
     enum tap_style style;
     bool is_verbose, has_color;
-    int columns;           /* of the terminal, or 0 if lines are not wrapped */
-    char unexplained[512]; /* the name of a failed test whose point waits for tap_cause(), or "" */
+    int columns; /* of the terminal, or 0 if lines are not wrapped */
+    char
+        unexplained[512]; /* the name of a failed test whose verdict waits for tap_cause(), or "" */
     uint64_t began_ns;
-    uint32_t points, failed;
-    FILE *copy; /* also gets the test points and comments, as plain text; or NULL */
+    uint32_t points;
+    FILE *copy; /* also gets the verdicts and comments, as plain text; or NULL */
 };
 enum tap_color { TAP_BOLD, TAP_GREEN, TAP_YELLOW, TAP_RED };
 
@@ -32,6 +33,7 @@ struct tap tap_open(FILE *file, bool is_verbose, bool wants_tap);
 struct tap tap_plain_text(FILE *file);
 /* Return the writer for comments that few readers need. In brief text, it is silent. */
 struct tap *tap_detail(struct tap *tap);
+bool tap_shows_details(const struct tap *tap);
 /* Write the version, and the number of test points to come. */
 void tap_begin(struct tap *tap, size_t points);
 /* Introduce a subtest, and return its writer. End it with tap_plan(). */
@@ -46,7 +48,12 @@ void tap_tally(struct tap *tap, enum tap_color color, const char *text);
 /* Write "ok 3 - NAME" or "not ok 3 - NAME". */
 void tap_point(struct tap *tap, bool ok, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Write "FAIL NAME: CAUSE" for an unexplained test, and otherwise the comment "LABEL: CAUSE". */
+/* Introduce the fields of a test. In TAP, this is its test point, and in text a heading. */
+void tap_test(struct tap *tap, bool ok, const char *name);
+/* Write "ok   TEXT" or "FAIL TEXT" for such a test. In TAP, this is a comment. */
+void tap_verdict(struct tap *tap, bool ok, const char *text);
+/* Write the verdict "FAIL NAME: CAUSE" for an unexplained test, and otherwise the comment "LABEL:
+ * CAUSE". */
 void tap_cause(struct tap *tap, const char *label, const char *cause);
 /* Write the comment "LABEL: COMMAND". A command that does not fit gets a line of its own. */
 void tap_command(struct tap *tap, const char *label, const char *format, ...)

@@ -20,6 +20,8 @@ struct tap_notation {
     /* Write a line that only a parser needs, such as "1..3". */
     void (*marker)(const struct tap *tap, const char *line);
     void (*point)(const struct tap *tap, bool is_ok, const char *name);
+    void (*test)(const struct tap *tap, bool is_ok, const char *name);
+    void (*verdict)(const struct tap *tap, bool is_ok, const char *text);
     void (*skip)(const struct tap *tap, const char *name, const char *reason);
     void (*comment)(const struct tap *tap, struct comment comment, const char *line);
     void (*progress)(struct tap *tap, const char *text);

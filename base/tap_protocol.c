@@ -22,6 +22,12 @@ static void put_point(const struct tap *tap, bool is_ok, const char *name)
     tap_end_line(tap);
 }
 
+static void put_verdict(const struct tap *tap, bool is_ok, const char *text)
+{
+    tap_put(tap, "%*s# %-4s %s", tap->indent, "", is_ok ? "ok" : "FAIL", text);
+    tap_end_line(tap);
+}
+
 static void put_skip(const struct tap *tap, const char *name, const char *reason)
 {
     begin_point(tap, true, name);
@@ -55,6 +61,8 @@ const struct tap_notation tap_protocol_notation = {
     .field_margin = "  ",
     .marker = put_marker,
     .point = put_point,
+    .test = put_point,
+    .verdict = put_verdict,
     .skip = put_skip,
     .comment = put_comment,
     .progress = put_progress,

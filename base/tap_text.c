@@ -96,6 +96,12 @@ static void put_comment(const struct tap *tap, struct comment comment, const cha
     tap_end_line(tap);
 }
 
+static void put_test(const struct tap *tap, bool is_ok, const char *name)
+{
+    UNUSED(is_ok);
+    put_comment(tap, (struct comment){ .kind = COMMENT_HEADING }, name);
+}
+
 static void put_progress(struct tap *tap, const char *text)
 {
     UNUSED(tap);
@@ -114,6 +120,8 @@ const struct tap_notation tap_text_notation = {
     .field_margin = MARGIN,
     .marker = omit_marker,
     .point = put_point,
+    .test = put_test,
+    .verdict = put_point,
     .skip = put_skip,
     .comment = put_comment,
     .progress = put_progress,

@@ -125,7 +125,7 @@ static void print_row(struct grade_report *report, const struct grade_test *test
         if (test->first_seed != 0)
             out_add(&out, ", seed %llu", U(result->totals->failures.seeds->seed));
         out_add(&out, ": ");
-        result_add_cause(&out, result->failed, false);
+        result_add_cause(&out, result->failed);
     } else if (result->verdict == GRADE_PASSED) {
         report_add_work(&out, result->totals);
     } else {

@@ -402,7 +402,7 @@ static void print_cause(struct failed_seed failed, const struct test_run *run, s
         run->violation.peer != PEER_NONE && failure_id_equals(result.id, failed.id.text);
     if (is_stuck) snprintf(failed.failure, sizeof(failed.failure), "%s", result.failure);
 
-    printer_of(tap)->failed_seed(&failed, tap);
+    result_print_failed_seed(&failed, tap);
     if (is_stuck) result_print_evidence(&result, tap);
     for (size_t i = 0; i < WAITS_MAX && run->waits[i][0] != '\0'; i++)
         tap_comment(tap, "%s", run->waits[i]);
@@ -511,7 +511,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     err_t err = ERR_OK;
     bool is_repeated = failed->kind != FAILURE_SIMULATOR_HUNG && failed->kind != FAILURE_DATA_RACE;
     if (is_repeated && !interrupt_has_arrived()) err = repeat(suite, failure, &run, &files, tap);
-    else printer_of(tap)->failed_seed(failed, tap);
+    else result_print_failed_seed(failed, tap);
     if (err != ERR_OK) return err;
 
     if (has_broken_rule(&run)) {
@@ -523,7 +523,7 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     if (run.violation.reason != VIOLATION_NONE && !suite->options->skips_blame)
         print_blame(suite, &run, tap);
 
-    report_failure_remarks(failure->point, tap);
+    printer_remarks(failure->point, tap);
     if (files.logs[0] != '\0') tap_comment(tap, "output: %s", files.logs);
     tap_command(tap, "to run it again", "%s", failure->command);
     print_debug_command(suite, failure, &run, tap);

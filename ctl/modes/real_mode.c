@@ -19,7 +19,7 @@ enum { START_RETRIES = 2 };
 static bool hides_stderr(const struct suite *suite)
 {
     struct tap tap = test_options_tap(suite->options);
-    return !printer_of(&tap)->shows_steps;
+    return !tap_shows_details(&tap);
 }
 
 /* An inconclusive run gets no explanation, so its caveat must name its files. */
@@ -69,7 +69,7 @@ static err_t explain_run(const struct suite *suite, const struct failure_case *f
     UNUSED(suite);
     failure_list_set_steps(failure->distinct, &failure->point->outcome->result.steps);
     result_print_failure("failed", &failure->point->outcome->result, tap);
-    report_failure_remarks(failure->point, tap);
+    printer_remarks(failure->point, tap);
     suite_print_rerun_command(failure, tap);
     result_print_recording(&failure->point->outcome->artifacts, tap);
     return ERR_OK;
@@ -148,7 +148,7 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
 {
     const char *folder = failure->failed->files;
     report_original_failure(failure->point, failure->failed, tap);
-    report_failure_remarks(failure->point, tap);
+    printer_remarks(failure->point, tap);
     if (folder[0] == '\0') return ERR_OK; /* the worker has died */
 
     tap_comment(tap_detail(tap),

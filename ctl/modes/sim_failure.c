@@ -136,8 +136,7 @@ static void print_cause(const struct explanation *explanation, struct tap *tap)
 
     /* a line number is of no use to a reader who has not seen the plan */
     struct run_result result = explanation->recorded;
-    bool hides_plan = is_random(explanation) && !printer_of(tap)->shows_steps;
-    if (hides_plan && result.violation.reason == VIOLATION_STEP_FAILED) {
+    if (is_random(explanation) && result.violation.reason == VIOLATION_STEP_FAILED) {
         result.violation.line = 0;
         snprintf(result.failure, sizeof(result.failure), "%s",
                  violation_describe(&result.violation).text);
@@ -169,11 +168,8 @@ static void print_harm(const struct bug *bug, const struct recorded_harm *harm, 
                         bug->name);
         plan_run_free(&own);
     }
-    if (harm->state != HARM_FOUND) return;
-
-    result_print_failure("harm, if the run continues", &harm->result, tap);
-    tap_command(tap, "recording of the harm", "ringside play %s",
-                shell_path(harm->files.recording).text);
+    if (harm->state == HARM_FOUND)
+        result_print_failure("harm, if the run continues", &harm->result, tap);
 }
 
 /* Offer to stop a peer before its last step, which may also be the turn in which it crashes.
@@ -197,34 +193,29 @@ static void print_debug_command(const struct explanation *explanation, struct ta
 static void print_verdict(const struct explanation *explanation, bool will_shrink, struct tap *tap)
 {
     const struct recorded_harm *harm = &explanation->harm;
-    for (const enum failure_section *section = printer_of(tap)->sections;; section++) {
-        switch (*section) {
-        case SECTION_CAUSE: print_cause(explanation, tap); break;
-        case SECTION_REMARKS: report_failure_remarks(explanation->failure->point, tap); break;
-        case SECTION_PLAN:
-            if (is_random(explanation) && !will_shrink)
-                tap_listing(tap, explanation->original.text);
-            break;
-        case SECTION_FILES: print_files(explanation, tap); break;
-        case SECTION_HARM: print_harm(explanation->options.bug, harm, tap); break;
-        case SECTION_RERUN_COMMAND: suite_print_rerun_command(explanation->failure, tap); break;
-        case SECTION_DEBUG_COMMAND: print_debug_command(explanation, tap); break;
-        case SECTION_HARM_COMMAND:
-            if (harm->state == HARM_FOUND)
-                tap_command(tap, "to see the harm", "ringside play %s",
-                            shell_path(harm->files.recording).text);
-            break;
-        case SECTION_PLAY_COMMAND: result_print_recording(&explanation->files, tap); break;
-        case SECTION_END: return;
-        }
+    print_cause(explanation, tap);
+    printer_remarks(explanation->failure->point, tap);
+
+    print_harm(explanation->options.bug, harm, tap_detail(tap));
+    if (is_random(explanation) && !will_shrink) {
+        tap_comment(tap_detail(tap), "the plan:");
+        tap_listing(tap_detail(tap), explanation->original.text);
     }
+    print_files(explanation, tap);
+
+    suite_print_rerun_command(explanation->failure, tap);
+    print_debug_command(explanation, tap);
+    if (harm->state == HARM_FOUND)
+        tap_command(tap, "to see the harm", "ringside play %s",
+                    shell_path(harm->files.recording).text);
+    result_print_recording(&explanation->files, tap);
 }
 
 /* Print what the first run has shown, if there is no recording. */
 static void print_short_verdict(const struct failure_case *failure, struct tap *tap)
 {
     report_original_failure(failure->point, failure->failed, tap);
-    report_failure_remarks(failure->point, tap);
+    printer_remarks(failure->point, tap);
     suite_print_rerun_command(failure, tap);
 }
 
@@ -277,13 +268,7 @@ static void print_smallest(const struct explanation *explanation, const struct p
     char command[6 * PATH_MAX];
     save_smallest(explanation, smallest, &(struct out){ command, sizeof(command), 0 });
 
-    bool is_other_failure = !repeats_failure(explanation, &smallest->result);
-    bool has_command_first = printer_of(tap)->heads_plan_with_command;
-    if (has_command_first)
-        tap_comment(tap, "the smallest plan that %s, for `%s`:",
-                    is_other_failure ? "breaks a safety rule" : "fails in the same way", command);
-    else tap_comment(tap, "the smallest plan:");
-
+    tap_comment(tap, "the smallest plan:");
     size_t lines = text_count_lines(smallest->text);
     if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
     else tap_listing(tap, smallest->text);
@@ -293,9 +278,9 @@ static void print_smallest(const struct explanation *explanation, const struct p
                     "shrunk from seed %llu; the plan has its own seed, %llu, which repeats the "
                     "failure only with this plan",
                     U(explanation->plan.seed), U(smallest->plan.seed));
-    if (is_other_failure)
+    if (!repeats_failure(explanation, &smallest->result))
         result_print_failure("this plan breaks a safety rule", &smallest->result, tap);
-    if (!has_command_first) tap_command(tap, "to run it", "%s", command);
+    tap_command(tap, "to run it", "%s", command);
 }
 
 /* Search for a smaller plan and print it. The search for a preemption also uses it if there is one,

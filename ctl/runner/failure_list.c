@@ -30,17 +30,6 @@ void failed_seed_describe(struct out *out, const struct failed_seed *failed, boo
     out_add(out, "%s", failed->failure);
 }
 
-struct seed_cause failed_seed_cause(const struct failed_seed *failed, bool has_name)
-{
-    struct seed_cause cause;
-    snprintf(cause.label, sizeof(cause.label), "seed %llu", U(failed->seed));
-
-    struct out out = { cause.text, sizeof(cause.text), 0 };
-    failure_add_label(&out, failed->kind, has_name);
-    out_add(&out, "%s", failed->failure);
-    return cause;
-}
-
 static void replace_text(char **text, const char *value)
 {
     free(*text);

@@ -52,11 +52,6 @@ struct failure_list {
 struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result);
 /* Append "seed 4: commit-quorum: early commit: ...". */
 void failed_seed_describe(struct out *out, const struct failed_seed *failed, bool names_seed);
-/* The arguments of tap_cause(). If `has_name` is true, the text includes the name of the rule. */
-struct seed_cause {
-    char label[32], text[2 * VIOLATION_TEXT];
-};
-struct seed_cause failed_seed_cause(const struct failed_seed *failed, bool has_name);
 
 /* Set the commands, after the last failure_list_add(). `adds_seed` appends --seeds to them. */
 void failure_list_set_command(struct failure_list *list, const char *command, bool adds_seed);

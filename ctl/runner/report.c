@@ -2,7 +2,6 @@
 #include "ctl/runner/report.h"
 
 #include "ctl/options/usage.h"
-#include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
 
 #include <string.h>
@@ -233,6 +232,18 @@ static void print_optional_members(struct coverage coverage, struct tap *tap)
     tap_comment(tap, "for a stronger test, report %s (docs/node-protocol.md)", names);
 }
 
+static void print_disk_gaps(struct coverage coverage, struct tap *tap)
+{
+    for (unsigned gap = 0; gap < GAP_NONE; gap++) {
+        bool is_chance = gap == GAP_NO_SYNC;
+        bool is_note =
+            disk_gap_rows[gap].caveat == CAVEAT_SPARED_DISK; /* others are printed as caveats */
+        if (is_note && (coverage.disk_gaps >> gap & 1))
+            tap_comment(is_chance ? tap_detail(tap) : tap, "not checked: %s",
+                        disk_gap_rows[gap].text);
+    }
+}
+
 void report_unchecked(struct coverage coverage, struct tap *tap)
 {
     state_set missing = coverage_missing_for_all_rules(coverage);
@@ -245,19 +256,7 @@ void report_unchecked(struct coverage coverage, struct tap *tap)
     } else if (can_show_more && program_has(coverage.program, DECLARES_TRAITS)) {
         print_optional_members(coverage, tap);
     }
-    report_disk_gaps(coverage, tap);
-}
-
-void report_disk_gaps(struct coverage coverage, struct tap *tap)
-{
-    for (unsigned gap = 0; gap < GAP_NONE; gap++) {
-        bool is_chance = gap == GAP_NO_SYNC;
-        bool is_note =
-            disk_gap_rows[gap].caveat == CAVEAT_SPARED_DISK; /* others are printed as caveats */
-        if (is_note && (coverage.disk_gaps >> gap & 1))
-            tap_comment(is_chance ? tap_detail(tap) : tap, "not checked: %s",
-                        disk_gap_rows[gap].text);
-    }
+    print_disk_gaps(coverage, tap);
 }
 
 static void add_item(struct out *list, const char *item)
@@ -320,14 +319,8 @@ void report_last_remarks(const struct test_point *point, struct tap *tap)
 void report_original_failure(const struct test_point *point, const struct failed_seed *failed,
                              struct tap *tap)
 {
-    printer_of(tap)->failed_seed(failed, tap);
+    result_print_failed_seed(failed, tap);
     if (point != NULL) result_print_evidence(&point->outcome->result, tap);
-}
-
-void report_failure_remarks(const struct test_point *point, struct tap *tap)
-{
-    const struct printer *printer = printer_of(tap);
-    if (point != NULL && printer->after_cause != NULL) printer->after_cause(point, tap);
 }
 
 /* ---- the end ---- */

@@ -33,8 +33,6 @@ void report_fields(const struct test_point *point, const char *reason, struct ta
 /* Print the cause of a job as the loop has run it. Unless `point` is NULL, add its evidence. */
 void report_original_failure(const struct test_point *point, const struct failed_seed *failed,
                              struct tap *tap);
-/* Print the remarks that the printer has held back, after the evidence. `point` may be NULL. */
-void report_failure_remarks(const struct test_point *point, struct tap *tap);
 /* Append what the runs have done, such as ": 41,200 operations, 612 kills, 890 elections". */
 void report_add_work(struct out *out, const struct totals *totals);
 
@@ -43,9 +41,7 @@ void report_answers(const struct test_point *point, struct tap *tap);
 /* Name the large things that random plans leave out until the program changes. Return the coverage
  * without the gap that this covers. */
 struct coverage report_untested(const struct test_point *point, struct tap *tap);
-/* Print the faults that were not injected. */
-void report_disk_gaps(struct coverage coverage, struct tap *tap);
-/* The same, after the rules that the user can turn on. */
+/* Print the rules that the user can turn on, and the faults that were not injected. */
 void report_unchecked(struct coverage coverage, struct tap *tap);
 void report_warnings(const struct test_point *point, struct tap *tap);
 /* Print the ignored failures, advice about the options, and the names of the logs. */

@@ -1,9 +1,8 @@
-/* ctl/runner/result_print.c - prints the result of one run as TAP. */
+/* ctl/runner/result_print.c - prints the fields, the cause and the files of one run. */
 #include "ctl/runner/result_print.h"
 
 #include "base/words/violation_text.h"
 #include "check/history/verdict.h"
-#include "ctl/runner/printer.h"
 #include "ctl/runner/steps_output.h"
 
 #include <string.h>
@@ -152,15 +151,17 @@ void result_add_failure(struct out *out, const struct run_result *result, bool h
     out_add(out, "%s", result->failure);
 }
 
-void result_add_cause(struct out *out, const struct run_result *result, bool has_name)
+void result_add_cause(struct out *out, const struct run_result *result)
 {
     bool has_details = result->violation.stall_details[0] != '\0';
+
+    /* the step of a wrong answer has only asked for the check */
     bool is_wrong_answer =
         result->end == PLAN_UNSAFE && failure_is_found_by_plan(violation_kind(&result->violation));
-    bool omits_step = is_wrong_answer && !has_name; /* the step has only asked for the check */
 
-    if (has_details || omits_step) out_add(out, "%s", violation_describe(&result->violation).text);
-    else result_add_failure(out, result, has_name);
+    if (has_details || is_wrong_answer)
+        out_add(out, "%s", violation_describe(&result->violation).text);
+    else result_add_failure(out, result, false);
 }
 
 /* The last steps show each crash that matters for them, but a stall has no steps. */
@@ -194,7 +195,7 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
 {
     const char *details = result->violation.stall_details;
     for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
-        tap_comment(tap, "%s%.*s", printer_of(tap)->evidence_indent, (int)(end - details), details);
+        tap_comment(tap, "%.*s", (int)(end - details), details);
     tap_listing(tap, result->violation.drawing);
     result_print_points(result, tap);
 
@@ -214,10 +215,35 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
     tap_listing(tap, result->last_words.lines);
 }
 
+static void print_cause(const char *label, enum failure_kind kind, const char *mistake,
+                        const char *cause, struct tap *tap)
+{
+    if (mistake[0] == '\0') {
+        tap_cause(tap, label, cause);
+    } else {
+        tap_cause(tap, label, mistake);
+        tap_comment(tap, "%s", cause);
+    }
+
+    if (failure_is_rule(kind))
+        tap_comment(tap_detail(tap), "%s requires that %s", failure_name(kind), failure_text(kind));
+}
+
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap)
 {
-    printer_of(tap)->failed_run(label, result, tap);
+    char cause[2 * VIOLATION_TEXT];
+    result_add_cause(&(struct out){ cause, sizeof(cause), 0 }, result);
+    print_cause(label, violation_kind(&result->violation), result->mistake.text, cause, tap);
     result_print_evidence(result, tap);
+}
+
+void result_print_failed_seed(const struct failed_seed *failed, struct tap *tap)
+{
+    char cause[2 * VIOLATION_TEXT];
+    struct out out = { cause, sizeof(cause), 0 };
+    failure_add_label(&out, failed->kind, false);
+    out_add(&out, "%s", failed->failure);
+    print_cause("failed", failed->kind, failed->mistake, cause, tap);
 }
 
 void result_print_size(enum program_kind program, const struct plan *plan, struct tap *tap)
@@ -241,6 +267,6 @@ void result_print_recording(const struct artifacts *artifacts, struct tap *tap)
 {
     const char *path = artifacts->recording;
     if (access(path, R_OK) == 0)
-        tap_command(tap, printer_of(tap)->play_label, "ringside play %s", shell_path(path).text);
+        tap_command(tap, "to see why", "ringside play %s", shell_path(path).text);
     else if (path[0] != '\0') tap_comment(tap, "recording: %s", path);
 }

@@ -6,6 +6,7 @@
 
 #include "base/results/caveat.h"
 #include "cluster/temporary_files.h"
+#include "ctl/runner/failure_list.h"
 #include "fault/result/run_result.h"
 #include "node/bugs/bug.h"
 
@@ -29,13 +30,15 @@ void result_print_caveats(const struct caveat_list *list, const struct caveat *o
                           uint64_t runs, struct tap *tap);
 /* Append the reason why a run has failed, after the name of the rule if `has_name` is true. */
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name);
-/* The same in two parts: one sentence, and comments with the rest. */
-void result_add_cause(struct out *out, const struct run_result *result, bool has_name);
+/* The same without the name, in two parts: one sentence, and comments with the rest. */
+void result_add_cause(struct out *out, const struct run_result *result);
 void result_print_evidence(const struct run_result *result, struct tap *tap);
 /* Print only one part of that: the last crash point, and the buggify points that have fired. */
 void result_print_points(const struct run_result *result, struct tap *tap);
-/* Print both with tap_cause(). In TAP and with -v, also name and state the broken rule. */
+/* Print both with tap_cause(). As a detail, also name and state the broken rule. */
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap);
+/* The same for a run of which only the list of failures knows, and so without evidence. */
+void result_print_failed_seed(const struct failed_seed *failed, struct tap *tap);
 /* Say how often each ignored failure has occurred in so many runs. */
 void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, struct tap *tap);
 /* Print the names of the trace and of the nodes' stderr. */

@@ -153,8 +153,7 @@ void suite_print_rerun_command(const struct failure_case *failure, struct tap *t
 {
     /* the reader of a JUnit report always needs it */
     struct tap only_copy = tap_plain_text(tap->copy);
-    bool is_known = failure->is_only_job || printer_of(tap)->ends_with_commands;
-    tap_command(is_known ? &only_copy : tap, "to run it again", "%s", failure->command);
+    tap_command(failure->is_only_job ? &only_copy : tap, "to run it again", "%s", failure->command);
 }
 
 /* ---- the end of a test ---- */
@@ -198,7 +197,7 @@ static err_t explain_failures(struct suite_run *run, const struct test_point *po
                                         .is_first = !run->has_explained,
                                         .is_only_job = is_only_job,
                                         .distinct = &list->distinct[i] };
-        printer_of(&run->tap)->begin_failure(point, i, &run->tap);
+        printer_begin_failure(point, i, &run->tap);
         err = explain_failure(run, &failure);
         failure_list_set_explained(
             &summary_test(&run->summary, (size_t)(failure.test - run->tests))->failures,
@@ -222,7 +221,7 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
         write_results(options, &run->summary, NULL, false);
 
     progress_line_end();
-    printer_of(&run->tap)->test(&point, &run->tap);
+    printer_test(&point, &run->tap);
     bool has_passed = summary_verdict(&run->summary, totals) == TEST_PASSED;
     if (has_passed && test != NULL && test->plan != NULL)
         plan_files_explain_pass(test->name, test->plan, &options->shared, run->summary.is_real_time,
@@ -291,7 +290,7 @@ static int finish(const char *subcommand, const struct test_options *options,
 
     struct test_point point = { .summary = summary, .totals = total, .options = options };
     races_print(&total->failures.races, tap);
-    printer_of(tap)->end(subcommand, &point, out.length > 0 ? error : NULL, tap);
+    printer_end(subcommand, &point, out.length > 0 ? error : NULL, tap);
     totals_delete(total);
     summary_free(summary);
     return code;
@@ -301,7 +300,7 @@ static int finish(const char *subcommand, const struct test_options *options,
 
 static bool shows_steps(const struct suite_run *run)
 {
-    return !run->suite->options->has_seeds && printer_of(&run->tap)->shows_steps;
+    return !run->suite->options->has_seeds && tap_shows_details(&run->tap);
 }
 
 static err_t skip_job(struct job_outcome *outcome, const char *reason)
@@ -495,8 +494,7 @@ int suite_merge(const struct test_options *options, char *const *paths, size_t c
     merge.sum.is_strict |= options->is_strict;
 
     struct totals *total = summary_total(&merge.sum);
-    printer_of(&tap)->test(&(struct test_point){ title, &merge.sum, total, .options = options },
-                           &tap);
+    printer_test(&(struct test_point){ title, &merge.sum, total, .options = options }, &tap);
     merge_print_remarks(&merge, &tap);
     totals_delete(total);
 

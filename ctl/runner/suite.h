@@ -33,7 +33,7 @@ struct test_mode {
      * silent. Return an error if the job has no result, for example because of a signal. */
     err_t (*run)(const struct suite *suite, const struct job *job, struct tap *steps,
                  struct job_outcome *outcome);
-    /* Print the cause, report_failure_remarks(), the commands to type next, and the smallest plan.
+    /* Print the cause, printer_remarks(), the commands to type next, and the smallest plan.
      * This runs in the main process. Return an error if a file cannot be written. */
     err_t (*explain)(const struct suite *suite, const struct failure_case *failure,
                      struct tap *tap);

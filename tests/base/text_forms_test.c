@@ -82,8 +82,7 @@ static void printed_command_can_be_pasted(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3\nput x 1\nexpect value x 2\n");
     const char *path = sandbox_path("My 'лаба' $x\t\n\xff.rec");
     const char *label = "to see why: ringside ";
-    char *arguments =
-        strstr(RUN_FOR_PEOPLE("sim", "--no-shrink", plan, "--record", path).out, label);
+    char *arguments = strstr(RUN("sim", "--no-shrink", plan, "--record", path).out, label);
     assert_non_null(arguments);
     arguments += strlen(label);
 

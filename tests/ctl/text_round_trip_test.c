@@ -24,7 +24,7 @@ static void traceback_keeps_its_letters(void **state)
     snprintf(node, sizeof(node), "python3 '%s'",
              sandbox_file("узел.py", "assert False, 'два лидера'\n"));
 
-    struct output output = RUN_FOR_PEOPLE("sim", "--node", node, "--seeds", "1");
+    struct output output = RUN("sim", "--node", node, "--seeds", "1");
     char *both;
     assert_true(asprintf(&both, "%s%s", output.out, output.err) > 0);
     assert_contains(both, "два лидера");

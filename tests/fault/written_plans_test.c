@@ -232,7 +232,7 @@ static void every_seed_installs_the_snapshot(void **state)
 
 static struct output run_folder(const char *subcommand)
 {
-    return RUN_FOR_PEOPLE(subcommand, "--node=" FLAWED "voted_for", sandbox_path("plans"));
+    return RUN(subcommand, "--node=" FLAWED "voted_for", sandbox_path("plans"));
 }
 
 static void folder_skips_what_a_node_lacks(void **state)

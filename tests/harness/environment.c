@@ -31,8 +31,6 @@ static const struct variable {
     /* the terminal defaults to 80x24, because LINES and COLUMNS are unset */
     { "TERM", "xterm-256color" },
     { "TZ", "UTC0" },
-    /* most tests read the fields of TAP; see RUN_FOR_PEOPLE in tests/harness/sandbox.h */
-    { "HARNESS_ACTIVE", "1" },
 };
 
 static bool is_kept(const char *variable)

@@ -2,7 +2,6 @@
 #include "tests/harness/sandbox.h"
 #include "base/process/process_stat.h"
 #include "base/process/spawn.h"
-#include "cluster/sim/runner.h"
 #include "host/shared/node_files.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
@@ -43,13 +42,18 @@ static void sleep_ns(uint64_t ns)
 
 /* ---- folders ---- */
 
+const char *sandbox_root(void)
+{
+    CHECK(root[0] != '\0'); /* without sandbox_setup, paths would be in the root directory */
+    return root;
+}
+
 const char *sandbox_path(const char *name)
 {
     static char paths[PATHS][PATH_MAX];
     static unsigned next;
     char *path = paths[next++ % PATHS];
-    CHECK(root[0] != '\0'); /* without sandbox_setup, the path would be in the root directory */
-    snprintf(path, PATH_MAX, "%s/%s", root, name);
+    snprintf(path, PATH_MAX, "%s/%s", sandbox_root(), name);
     return path;
 }
 
@@ -411,15 +415,6 @@ struct output program_run(const char *const *words)
     return program_finish(&program);
 }
 
-struct output program_run_for_people(const char *const *words)
-{
-    struct program program;
-    unsetenv("HARNESS_ACTIVE");
-    program_start(&program, words);
-    setenv("HARNESS_ACTIVE", "1", 1);
-    return program_finish(&program);
-}
-
 const char *unshrunk(const char *subcommand)
 {
     return strcmp(subcommand, "sim") == 0 ? "--no-shrink" : NULL;
@@ -433,11 +428,13 @@ size_t count_matches(const char *text, const char *part)
     return count;
 }
 
-void assert_contains(const char *text, const char *part)
+void assert_contains_at(const char *text, const char *part, const char *file, int line)
 {
     if (find_worded(text, part) != NULL) return;
+
     fputs(text, stderr); /* the output may be too long for a cmocka message */
-    fail_msg("the output above does not contain '%s'", part);
+    print_error("the output above does not contain '%s'\n", part);
+    _fail(file, line);
 }
 
 const char *value_after(const char *text, const char *label)
@@ -463,12 +460,10 @@ char *unwrapped(char *text)
     return text;
 }
 
-long long summary_number(const char *out, const char *key)
+long long field_number(const char *out, const char *key)
 {
     char label[64];
-    snprintf(label, sizeof(label), "\n  %s: ", key);
-    for (uint32_t i = 0; i < COUNT_PRINTED; i++) /* counters that are 0 are not printed */
-        if (strcmp(key, count_label(i)) == 0 && strstr(out, label) == NULL) return 0;
+    snprintf(label, sizeof(label), "\n     %s: ", key);
     return atoll(value_after(out, label));
 }
 

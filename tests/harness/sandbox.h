@@ -37,6 +37,8 @@ bool sandbox_delete_warning_logs(const char *out);
 /* Like sandbox_close, but wait at most `timeout_ns` for processes to exit. Does nothing if no
  * sandbox is open. */
 int sandbox_close_within(uint64_t timeout_ns);
+/* Return ROOT, the folder of the sandbox. */
+const char *sandbox_root(void);
 /* Return ROOT/NAME, a path for a test's own files. The string stays valid for the next three
  * calls. */
 const char *sandbox_path(const char *name);
@@ -84,27 +86,25 @@ struct output {
 };
 /* Call program_wait and program_close, and return the program's output. */
 struct output program_finish(struct program *program);
-/* Run `ringside WORDS...`, wait until it exits, and return its output. */
+/* Run `ringside WORDS...`, wait until it exits, and return what a user gets in a pipe. */
 struct output program_run(const char *const *words);
 #define RUN(...) program_run((const char *const[]){ __VA_ARGS__, NULL })
-/* The same without HARNESS_ACTIVE, so that the output is what a user gets in a pipe. */
-struct output program_run_for_people(const char *const *words);
-#define RUN_FOR_PEOPLE(...) program_run_for_people((const char *const[]){ __VA_ARGS__, NULL })
 /* Return the last argument of RUN for a plan that fails: --no-shrink for `sim`, or else NULL. */
 const char *unshrunk(const char *subcommand);
 /* Count the non-overlapping occurrences of `part` in `text`. */
 size_t count_matches(const char *text, const char *part);
 /* Fail the test if `text` does not contain `part`. */
-void assert_contains(const char *text, const char *part);
+#define assert_contains(text, part) assert_contains_at(text, part, __FILE__, __LINE__)
+void assert_contains_at(const char *text, const char *part, const char *file, int line);
 /* Find `label` in `text`, and return the rest of its line. Fail the test if `label` is missing. The
  * returned string stays valid for the next three calls. */
 const char *value_after(const char *text, const char *label);
 /* Replace each line break in `text`, and the indent or "#" that follows it, with one space. Return
  * `text`. */
 char *unwrapped(char *text);
-/* Return a number from the summary of `run` or `sim`. Fail the test if the summary does not contain
- * it. */
-long long summary_number(const char *out, const char *key);
+/* Return the number in a field that -v prints for a test, or fail the test. This is for what
+ * the JSON result lacks, such as latencies; see tests/harness/result.h for the rest. */
+long long field_number(const char *out, const char *key);
 
 /* The time limit for each wait. It is generous enough that only a hung program exceeds it, even on
  * a busy machine. The environment variable PATIENCE sets another limit, in seconds. */

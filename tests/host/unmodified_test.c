@@ -96,31 +96,29 @@ static void node_gets_no_verdict(void **state)
 {
     const struct small_node *node = *state;
     if (strstr(node->name, "raw") != NULL) skip_without_seccomp();
-    assert_no_verdict(RUN_FOR_PEOPLE("sim", "--node", command_of(node), PLAN), node->expected);
+    assert_no_verdict(RUN("sim", "--node", command_of(node), PLAN), node->expected);
 }
 
 static void first_seed_runs_twice(void **state)
 {
     UNUSED(state);
-    assert_no_verdict(RUN_FOR_PEOPLE("sim", "--node", PYTHON("differs"), PLAN, "--seeds", "4..6"),
-                      "seed 4");
+    assert_no_verdict(RUN("sim", "--node", PYTHON("differs"), PLAN, "--seeds", "4..6"), "seed 4");
 }
 
 /* The second shard does not have the first seed. */
 static void each_failure_runs_twice(void **state)
 {
     UNUSED(state);
-    assert_no_verdict(RUN_FOR_PEOPLE("sim", "--node", PYTHON("differs_in_failure"), PLAN, "--seeds",
-                                     "1..2", "--shard", "2/2"),
+    assert_no_verdict(RUN("sim", "--node", PYTHON("differs_in_failure"), PLAN, "--seeds", "1..2",
+                          "--shard", "2/2"),
                       "seed 2");
 }
 
 static void ignore_cannot_hide_lost_control(void **state)
 {
     UNUSED(state);
-    assert_no_verdict(
-        RUN_FOR_PEOPLE("sim", "--node", PYTHON("forks"), PLAN, "--ignore", "protocol-error"),
-        "starts another process");
+    assert_no_verdict(RUN("sim", "--node", PYTHON("forks"), PLAN, "--ignore", "protocol-error"),
+                      "starts another process");
 }
 
 static void wrong_answer_is_a_verdict(void **state)

@@ -195,8 +195,7 @@ static void run_without_a_terminal_fills_one_screen(void **state)
     UNUSED(state);
     setenv("R", program_path(), 1);
     setenv("D", sandbox_path(""), 1);
-    assert_int_equal(system("env -u HARNESS_ACTIVE scripts/run.sh \"$R\" </dev/null >$D/output"),
-                     0);
+    assert_int_equal(system("scripts/run.sh \"$R\" </dev/null >$D/output"), 0);
     assert_int_not_equal(system("grep -E '.{81}|[^ -~]' $D/output"), 0);
 
     char *output = file_read_text(sandbox_path("output"));
@@ -215,8 +214,7 @@ static void run_without_a_terminal_exits_with_the_verdict(void **state)
     setenv("R", program_path(), 1);
     setenv("D", sandbox_path(""), 1);
     sandbox_file("a.plan", "cluster 5\nexpect dead 1\n");
-    int status =
-        system("env -u HARNESS_ACTIVE scripts/run.sh \"$R\" $D/a.plan </dev/null >$D/output");
+    int status = system("scripts/run.sh \"$R\" $D/a.plan </dev/null >$D/output");
     assert_int_equal(WEXITSTATUS(status), 2);
     assert_int_equal(system("grep -q '^FAIL .*line 2: expect dead 1' $D/output"), 0);
 }

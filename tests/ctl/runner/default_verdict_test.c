@@ -160,7 +160,7 @@ static void plan_gets_its_verdict(void **state)
     if (row->plan != NULL) words[count++] = sandbox_file("a.plan", row->plan);
     memcpy(words + count, row->options, sizeof(row->options));
 
-    struct output output = program_run_for_people(words);
+    struct output output = program_run(words);
     if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
     if (row->text != NULL) assert_contains(output.out, row->text);
     assert_string_equal(output.err, "");
@@ -170,8 +170,8 @@ static void unknown_roles_blame_no_line(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", WORKS "kill candidate\n");
-    struct output output = program_run_for_people(
-        (const char *[]){ "sim", "--node=tests/host/programs/primary.py", plan, NULL });
+    struct output output =
+        program_run((const char *[]){ "sim", "--node=tests/host/programs/primary.py", plan, NULL });
 
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.out, "line 3 needs the peers' roles");
@@ -245,7 +245,7 @@ static void only_strict_fails_a_skipped_plan(void **state)
     const char *folder = make_folder(WORKS "snapshot all\n", WORKS);
     assert_int_equal(RUN("sim", NODE, folder).code, EXIT_OK);
 
-    struct output strict = RUN_FOR_PEOPLE("sim", NODE, "--strict", folder);
+    struct output strict = RUN("sim", NODE, "--strict", folder);
     assert_int_equal(strict.code, EXIT_UNMET);
     assert_contains(strict.out, "a.plan: --strict allows no skip");
 }
@@ -262,7 +262,7 @@ static void shard_may_skip_all_its_plans(void **state)
 static void total_names_the_failed_plans(void **state)
 {
     UNUSED(state);
-    struct output output = RUN_FOR_PEOPLE("sim", make_folder(WORKS "kill candidate\n", WORKS));
+    struct output output = RUN("sim", make_folder(WORKS "kill candidate\n", WORKS));
     assert_string_equal(value_after(output.out, "not passed: "), sandbox_path("suite/a.plan"));
 }
 
@@ -288,7 +288,7 @@ static void time_limit_must_let_each_plan_run(void **state)
 {
     UNUSED(state);
     const char *folder = make_folder("cluster 5\nload 2000/s\nwait 3s\n", WORKS);
-    struct output output = RUN_FOR_PEOPLE("sim", "--jobs=1", "--for=1ms", folder);
+    struct output output = RUN("sim", "--jobs=1", "--for=1ms", folder);
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.out, "b.plan: no verdict: the --for limit was reached before its turn");
 

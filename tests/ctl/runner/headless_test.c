@@ -46,14 +46,14 @@ static void pipe_gets_a_line_for_each_plan_and_a_total(void **state)
 {
     UNUSED(state);
     const char *folder = folder_of(PASSES, PASSES, PASSES);
-    struct output output = RUN_FOR_PEOPLE("sim", folder);
+    struct output output = RUN("sim", folder);
 
     assert_int_equal(output.code, EXIT_OK);
     assert_int_equal(count_matches(output.out, "\n"), 4);
     assert_int_equal(count_matches(output.out, ".plan: 1 operation, 1 election\n"), 3);
     assert_contains(output.out, "\n3 passed in ");
     assert_string_equal(output.err, "");
-    assert_contains(RUN_FOR_PEOPLE("sim", "-v", folder).out, "\n     commits: ");
+    assert_contains(RUN("sim", "-v", folder).out, "\n     commits: ");
 }
 
 static void pipe_gets_the_verdict_of_a_terminal(void **state)
@@ -68,7 +68,7 @@ static void pipe_gets_the_verdict_of_a_terminal(void **state)
     unsetenv("NO_COLOR");
     assert_int_equal(terminal_close(&terminal), EXIT_UNMET);
 
-    char *piped = program_run_for_people(words).out, *save = NULL;
+    char *piped = program_run(words).out, *save = NULL;
     assert_ptr_equal(strstr(piped, "FAIL "), piped);
     assert_null(strpbrk(piped, "\r\033"));
     assert_int_equal(count_matches(piped, "\n"), count_matches(terminal.output, "\n"));
@@ -81,15 +81,15 @@ static void tap_needs_its_option_or_a_harness(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", PASSES);
-    assert_contains(RUN_FOR_PEOPLE("sim", "--tap", plan).out, "TAP version 13\n1..1\n");
+    assert_contains(RUN("sim", "--tap", plan).out, "TAP version 13\n1..1\n");
     assert_contains(RUN("sim", plan).out, "TAP version 13\n1..1\n");
-    assert_null(strstr(RUN_FOR_PEOPLE("sim", plan).out, "TAP"));
+    assert_null(strstr(RUN("sim", plan).out, "TAP"));
 }
 
 static void long_run_shows_that_it_is_alive(void **state)
 {
     UNUSED(state);
-    struct output output = RUN_FOR_PEOPLE("run", sandbox_file("a.plan", PASSES "wait 12s\n"));
+    struct output output = RUN("run", sandbox_file("a.plan", PASSES "wait 12s\n"));
 
     assert_int_equal(count_matches(output.out, "\n"), 1);
     assert_contains(output.err, " s in line 3: wait 12s\n");
@@ -99,8 +99,7 @@ static void long_run_shows_that_it_is_alive(void **state)
 static void verdict_precedes_the_smallest_plan(void **state)
 {
     UNUSED(state);
-    const char *out =
-        RUN_FOR_PEOPLE("sim", FORGETFUL, "--seeds=1", sandbox_file("a.plan", FORGETS)).out;
+    const char *out = RUN("sim", FORGETFUL, "--seeds=1", sandbox_file("a.plan", FORGETS)).out;
 
     ASSERT_IN_ORDER(out, "FAIL ", "the last steps",
                     "to run it again: ", "to see why: ", "the smallest plan:\n",
@@ -144,7 +143,7 @@ static void time_limit_leaves_the_remaining_plans_without_a_verdict(void **state
     UNUSED(state);
     const char *folder = folder_of(PASSES, FAILS, FAILS);
     for (int is_real = 0; is_real < 2; is_real++) {
-        struct output output = RUN_FOR_PEOPLE(is_real ? "run" : "sim", "--for=1ns", folder);
+        struct output output = RUN(is_real ? "run" : "sim", "--for=1ns", folder);
         assert_int_equal(output.code, EXIT_INPUT);
         ASSERT_IN_ORDER(output.out, "ok ", "\nFAIL ",
                         "b.plan: no verdict: the --for limit was reached",
@@ -186,7 +185,7 @@ static void junit_has_the_whole_verdict(void **state)
 {
     UNUSED(state);
     const char *folder = folder_of(PASSES, FORGETS, PASSES);
-    const char *xml = RUN_FOR_PEOPLE("sim", FORGETFUL, "--junit=-", folder).out;
+    const char *xml = RUN("sim", FORGETFUL, "--junit=-", folder).out;
 
     assert_contains(xml, " tests=\"3\" failures=\"1\" ");
     ASSERT_IN_ORDER(xml, "b.plan\" ", "<failure ", ">FAIL ", "the last steps",

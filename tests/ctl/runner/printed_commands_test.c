@@ -44,8 +44,8 @@ static const struct row {
 static int run_line(const char *arguments, const char *more)
 {
     char *command;
-    assert_true(asprintf(&command, "env -u HARNESS_ACTIVE TMPDIR=\"$D\" %s %s %s >\"$D/out\" 2>&1",
-                         program_word(), arguments, more) > 0);
+    assert_true(asprintf(&command, "TMPDIR=\"$D\" %s %s %s >\"$D/out\" 2>&1", program_word(),
+                         arguments, more) > 0);
     int status = system(command);
     free(command);
     return WEXITSTATUS(status);

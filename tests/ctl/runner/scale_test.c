@@ -17,8 +17,7 @@
 static int run_script(const char *script, char *text, size_t size)
 {
     char line[2048];
-    snprintf(line, sizeof(line), "unset HARNESS_ACTIVE; cd %s && { %s ; } 2>&1", sandbox_path(""),
-             script);
+    snprintf(line, sizeof(line), "cd %s && { %s ; } 2>&1", sandbox_path(""), script);
     setenv("R", program_word(), 1);
 
     FILE *pipe = popen(line, "re");

@@ -22,7 +22,6 @@ void terminal_open(struct terminal *terminal, int columns, int rows, const char 
     if (terminal->pid > 0) return;
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     setenv("TERM", "xterm-256color", 1);
-    unsetenv("HARNESS_ACTIVE");
     execv(program_path(), (char *const *)(uintptr_t)all);
     _exit(127);
 }

@@ -1,8 +1,6 @@
-/* ctl/runner/printer_brief.c - the results for a person: the verdict and what to do next. */
+/* ctl/runner/printer.c - prints each test's verdict, and what to do next. */
 #include "ctl/runner/printer.h"
 
-#include "base/words/violation_text.h"
-#include "ctl/runner/report.h"
 #include "ctl/runner/result_print.h"
 
 /* The seeds are enough to name random plans. */
@@ -20,8 +18,10 @@ static void add_foreign_work(struct out *out, const struct totals *totals)
     out_add(out, "%.1f s of virtual time", (double)totals->counts[COUNT_VIRTUAL_MS] / 1000);
 }
 
-static void print_remarks(const struct test_point *point, struct tap *tap)
+void printer_remarks(const struct test_point *point, struct tap *tap)
 {
+    if (point == NULL) return;
+
     enum test_verdict verdict = summary_verdict(point->summary, point->totals);
     report_answers(point, tap);
     if (report_is_single_run(point))
@@ -36,13 +36,27 @@ static void print_remarks(const struct test_point *point, struct tap *tap)
     report_last_remarks(point, tap);
 }
 
-static void print_test(const struct test_point *point, struct tap *tap)
+/* The name is the same whatever the verdict, so that a harness can compare its runs. */
+static void print_fields(const struct test_point *point, const char *reason, struct tap *tap)
+{
+    enum test_verdict verdict = summary_verdict(point->summary, point->totals);
+    char name[REPORT_LINE_SIZE];
+    struct out out = { name, sizeof(name), 0 };
+    report_add_title(&out, point);
+    report_add_seeds(&out, point);
+
+    tap_test(tap, verdict == TEST_PASSED, name);
+    report_fields(point, verdict == TEST_FAILED ? "" : reason, tap);
+}
+
+void printer_test(const struct test_point *point, struct tap *tap)
 {
     enum test_verdict verdict = summary_verdict(point->summary, point->totals);
     char reason[REPORT_LINE_SIZE] = "";
     summary_add_reason(&(struct out){ reason, sizeof(reason), 0 }, point->summary, point->totals);
     if (report_skip(point, reason, tap)) return;
 
+    print_fields(point, reason, tap_detail(tap));
     bool is_explained_soon = verdict == TEST_FAILED && !point->summary->is_merged;
     if (is_explained_soon) return;
 
@@ -54,12 +68,12 @@ static void print_test(const struct test_point *point, struct tap *tap)
     else if (point->summary->is_foreign) add_foreign_work(&out, point->totals);
     else report_add_work(&out, point->totals);
 
-    tap_point(tap, verdict == TEST_PASSED, "%s", line);
-    print_remarks(point, tap);
+    tap_verdict(tap, verdict == TEST_PASSED, line);
+    printer_remarks(point, tap);
 }
 
 /* The name waits for the cause, so that they share a line. */
-static void begin_failure(const struct test_point *point, size_t index, struct tap *tap)
+void printer_begin_failure(const struct test_point *point, size_t index, struct tap *tap)
 {
     const struct distinct_failure *failure = &point->totals->failures.distinct[index];
     struct out name = { tap->unexplained, sizeof(tap->unexplained), 0 };
@@ -67,31 +81,8 @@ static void begin_failure(const struct test_point *point, size_t index, struct t
     if (point->summary->has_seeds) out_add(&name, "seed %llu", U(failure->first.seed));
 }
 
-static void print_cause(const char *label, const char *mistake, const char *cause, struct tap *tap)
-{
-    if (mistake[0] == '\0') {
-        tap_cause(tap, label, cause);
-    } else {
-        tap_cause(tap, "mistake", mistake);
-        tap_comment(tap, "%s", cause);
-    }
-}
-
-static void print_failed_seed(const struct failed_seed *failed, struct tap *tap)
-{
-    struct seed_cause cause = failed_seed_cause(failed, false);
-    print_cause(cause.label, failed->mistake, cause.text, tap);
-}
-
-static void print_failed_run(const char *label, const struct run_result *result, struct tap *tap)
-{
-    char cause[2 * VIOLATION_TEXT];
-    result_add_cause(&(struct out){ cause, sizeof(cause), 0 }, result, false);
-    print_cause(label, result->mistake.text, cause, tap);
-}
-
-static void print_end(const char *subcommand, const struct test_point *total, const char *error,
-                      struct tap *tap)
+void printer_end(const char *subcommand, const struct test_point *total, const char *error,
+                 struct tap *tap)
 {
     const struct summary *summary = total->summary;
     if (summary->is_merged || test_options_explain_all(total->options))
@@ -99,23 +90,6 @@ static void print_end(const char *subcommand, const struct test_point *total, co
     if (error != NULL) report_error(subcommand, error, tap);
 
     bool needs_total = summary->test_count > 1 || total->totals->skipped > 0;
-    if (needs_total && !summary->is_foreign)
-        report_tally(summary, total->totals, error != NULL, tap);
+    bool is_shown = needs_total && !summary->is_foreign;
+    report_tally(summary, total->totals, error != NULL, is_shown ? tap : tap_detail(tap));
 }
-
-static const enum failure_section sections[] = {
-    SECTION_CAUSE,         SECTION_REMARKS,      SECTION_FILES,        SECTION_RERUN_COMMAND,
-    SECTION_DEBUG_COMMAND, SECTION_HARM_COMMAND, SECTION_PLAY_COMMAND, SECTION_END,
-};
-
-const struct printer brief_printer = {
-    .play_label = "to see why",
-    .evidence_indent = "",
-    .sections = sections,
-    .test = print_test,
-    .begin_failure = begin_failure,
-    .failed_seed = print_failed_seed,
-    .failed_run = print_failed_run,
-    .after_cause = print_remarks,
-    .end = print_end,
-};
