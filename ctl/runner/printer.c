@@ -23,7 +23,8 @@ void printer_remarks(const struct test_point *point, struct tap *tap)
     if (point == NULL) return;
 
     enum test_verdict verdict = summary_verdict(point->summary, point->totals);
-    report_answers(point, tap);
+    bool steps_have_answers = report_is_single_run(point) && tap_shows_details(tap);
+    if (!steps_have_answers) report_answers(point, tap);
     if (report_is_single_run(point))
         result_print_limits(&point->outcome->result, point->test->plan, tap);
 

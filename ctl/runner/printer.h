@@ -3,7 +3,8 @@
  * Leaves the sentences to ctl/runner/report.h, and margins, colors and escaping to
  *        base/tap_output.h.
  * Always TAP and -v have every line of the default text, in the same order. They only add steps,
- *        fields and notes, through tap_detail(). */
+ *        fields and notes, through tap_detail(). An answer that stands among the steps is not
+ *        repeated. */
 #ifndef CTL_RUNNER_PRINTER_H
 #define CTL_RUNNER_PRINTER_H
 

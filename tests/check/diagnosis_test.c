@@ -383,7 +383,7 @@ static const struct node_row {
     { "the refusal that matters is quoted", "sim", PUPPET " busy",
       "cluster 3 voters 2\nwait leader\nevery 420ms add 1\nevery 440ms add 2\nevery 460ms add "
       "3\nexpect voters 1 2 3 within 3s\n",
-      "3s: peer 1 refused `add 3` with `busy`" },
+      "a.plan: peer 1 refused `add 3` with `busy`" },
     { "pre-votes are ignored", "sim", PUPPET " ignores",
       "cluster 3\nisolate 1\nexpect leader within 9s\n",
       "peer 3 does not answer peer 2 (pre_vote" },
@@ -401,7 +401,7 @@ static const struct node_row {
     { "a skipped peer is not waited for", "sim",
       CHANGED("old = Raft.send_batch; Raft.send_batch = lambda s, n: n == \"n3\" or old(s, n)"),
       "cluster 3\nisolate 3\nput x 1\nkill 2\nheal\nexpect value x 1 within 10s\n",
-      "10s: peer 1 led, but sent no heartbeat to peer 3" },
+      "a.plan: peer 1 led, but sent no heartbeat to peer 3" },
     { "short timeouts do not hide missing heartbeats", "sim",
       CHANGED("raft.HEARTBEAT_MS = 50000; raft.ELECTION_MS = 100, 140"),
       "cluster 3\nwait leader\nexpect elections < 2 for 5s\n", "led, but sent no heartbeat" },
@@ -489,11 +489,12 @@ static const struct node_row {
       "requests in a row from peer 1 (the latest request: install" },
     { "refused writes explain a missing value", "sim", PUPPET " full",
       "cluster 1\nwait leader\nevery 700ms put a 1\nexpect value a 1 within 2s\n",
-      "2s: peer 1 answered error 14: no space" },
+      "a.plan: peer 1 answered error 14: no space" },
     { "uncommitted writes explain a missing value", "sim", PUPPET " stuck",
-      "cluster 1\nwait leader\nevery 700ms put a 1\nexpect value a 1 within 9s\n", "9s: peer 1 " },
+      "cluster 1\nwait leader\nevery 700ms put a 1\nexpect value a 1 within 9s\n",
+      "a.plan: peer 1 " },
     { "a value that was never written is no stall", "sim", CHANGED("pass"),
-      "cluster 3\nevery 700ms put b 1\nexpect value a 1 within 5s\n", "5s: a is absent\"" },
+      "cluster 3\nevery 700ms put b 1\nexpect value a 1 within 5s\n", "5s: a is absent\n" },
     { "an untouched disk is no cause", "sim", PUPPET " full",
       "cluster 1\nwait leader\nfail-disk eio\nput a 1\n", "put a 1: fail: the node refused" },
     { "a failed write is a cause", "sim", PUPPET " full writes",
@@ -531,7 +532,7 @@ static void isolated_candidate_deposes_no_leader(void **state)
         const char *out =
             RUN("sim", "--no-shrink", "--node", node, sandbox_file("a.plan", plan)).out;
         assert_contains(out, delay_ms == 0 ? "led, but sent no heartbeat" : "running leaders");
-        assert_null(strstr(out, "9s: peer 2 "));
+        assert_null(strstr(out, "a.plan: peer 2 "));
     }
 }
 
@@ -605,7 +606,7 @@ static void broken_lease_names_the_clock_or_the_transfer(void **state)
     char recording[256];
     snprintf(recording, sizeof(recording), "%s.rec", plan);
 
-    assert_contains(RUN("sim", "--no-shrink", "--record", recording, plan).out,
+    assert_contains(RUN("sim", "-v", "--no-shrink", "--record", recording, plan).out,
                     "harm, if the run continues: ");
     assert_contains(RUN("play", recording, "--dump", "--size", "200x30", "--keys", "v").out,
                     "clock is too slow");

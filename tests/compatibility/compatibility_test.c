@@ -3,6 +3,7 @@
 #include "ctl/client/control_client.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 
@@ -19,66 +20,79 @@ static const struct row {
     const char *name, *words[8];
     int code;
     const char *output;
+    struct fact fact;
 } rows[] = {
     /* its line 13 cuts a link that only some seeds have not cut before */
-    { "a plan passes", { "sim", "--seeds=1..10", SAMPLES "faults.plan" }, 0, "  failed: 0\n" },
-    { "bad input gives 1", { "sim", SAMPLES "status.json" }, 1, "" },
-    { "an unmet expectation gives 2", { "sim", SAMPLES "unmet.plan" }, 2, "\nnot ok 1" },
-    { "a stale read gives 3", { "check", SAMPLES "stale-read.jsonl" }, 3, "" },
+    { "a plan passes",
+      { "sim", "--seeds=1..10", SAMPLES "faults.plan" },
+      .code = 0,
+      "",
+      { "runs", .number = 10 } },
+    { "bad input gives 1", { "sim", SAMPLES "status.json" }, .code = 1, "" },
+    { "an unmet expectation gives 2", { "sim", SAMPLES "unmet.plan" }, .code = 2, "FAIL " },
+    { "a stale read gives 3", { "check", SAMPLES "stale-read.jsonl" }, .code = 3, "" },
     { "a node runs in virtual time",
       { "sim", "--node", SAMPLES "node.py", SAMPLES "node.plan" },
-      0,
-      "\nok 1" },
+      .code = 0,
+      "ok   " },
     { "a node runs in real time",
       { "run", "--node", SAMPLES "node.py", SAMPLES "node.plan" },
-      0,
-      "\nok 1" },
+      .code = 0,
+      "ok   " },
     { "a node reports its followers' indexes",
       { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "probe.plan" },
-      0,
-      "\nok 1" },
+      .code = 0,
+      "ok   " },
     { "a match index that decreases gives 3",
       { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "decrease.plan", "--no-shrink" },
-      3,
-      "match-index" },
-    { "a plan has given logs", { "sim", SAMPLES_1_1 "logs.plan" }, 0, "\nok 1" },
+      .code = 3,
+      "",
+      { "failures.0.invariant", .text = "match-index" } },
+    { "a plan has given logs", { "sim", SAMPLES_1_1 "logs.plan" }, .code = 0, "ok   " },
     { "merged results keep their situations",
       { "sim", "--merge", SAMPLES_1_1 "result.json" },
-      0,
-      "    truncation: 2\n" },
+      .code = 0,
+      "",
+      { "reached.truncation", .number = 2 } },
     { "a warning is counted",
       { "run", "--node", SAMPLES_1_1 "counted.py", SAMPLES_1_1 "counted.plan" },
-      0,
+      .code = 0,
       "warning: lost: a (1 time)" },
     { "a note is counted up to its colon",
-      { "run", "--node", SAMPLES_1_1 "counted.py", SAMPLES_1_1 "counted.plan" },
-      0,
+      { "run", "--node", SAMPLES_1_1 "counted.py", SAMPLES_1_1 "counted.plan", "-v" },
+      .code = 0,
       "note: slow: a (2 times)" },
     { "a race in idle gives 3",
       { "sim", "--node", SAMPLES_1_4 "race.py", SAMPLES_1_4 "race.plan" },
-      3,
-      "data-race/" },
+      .code = 3,
+      "",
+      { "failures.0.invariant", .text = "data-race" } },
     { "a kill does not excuse it",
       { "sim", "--node", SAMPLES_1_4 "race.py", SAMPLES_1_4 "race-after-kill.plan" },
-      3,
-      "data-race/" },
+      .code = 3,
+      "",
+      { "failures.0.invariant", .text = "data-race" } },
     { "a disk error does not excuse it",
       { "sim", "--node", SAMPLES_1_4 "race.py", SAMPLES_1_4 "race-after-disk-error.plan" },
-      3,
-      "data-race/" },
+      .code = 3,
+      "",
+      { "failures.0.invariant", .text = "data-race" } },
     { "shards can be merged",
       { "sim", "--merge", SAMPLES "shard-1.json", SAMPLES "shard-2.json" },
-      2,
-      "  failed: 2\n" },
+      .code = 2,
+      "",
+      { "distinct_failures.0.count", .number = 2 } },
 };
 
 static void command_has_the_same_result(void **state)
 {
     const struct row *row = *state;
-    struct output output = program_run(row->words);
+    struct output output =
+        row->fact.path != NULL ? result_run(row->words) : program_run(row->words);
     if (output.code != row->code)
         fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
     assert_contains(output.out, row->output);
+    assert_fact(row->fact);
 }
 
 /* Each member of `old` must exist in `now`, with the same type or null. */

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -81,15 +82,16 @@ static void plan_ends_as_documented(void **state)
 {
     const struct example *example = *state;
     const char *plan = sandbox_file("example.plan", example->text);
-    struct output output = RUN("sim", plan, "--seeds", "1..10", "--all", "--no-shrink", "--jobs=1",
-                               SHORT_OR_LONG(NULL, "--node=examples/raft.py"));
+    struct output output =
+        RUN_WITH_RESULT("sim", plan, "--seeds", "1..10", "--all", "--no-shrink", "--jobs=1",
+                        SHORT_OR_LONG(NULL, "--node=examples/raft.py"));
 
     if (is_long_run() && is_refused_for_template(output)) {
         print_message("# not for the template: %s", output.err);
     } else if (example->failure_id[0] != '\0') {
         assert_int_not_equal(output.code, EXIT_OK);
-        assert_contains(output.out, example->failure_id);
-        assert_contains(output.out, "count: 10\n");
+        assert_contains(result_text("distinct_failures.0.id"), example->failure_id);
+        assert_int_equal(result_number("distinct_failures.0.count"), 10);
     } else if (output.code != EXIT_OK) {
         fail_msg("%s%s%s", example->text, output.out, output.err);
     }

@@ -108,10 +108,10 @@ static const struct use {
     int code;
     const char *says;
 } uses[] = {
-    { "--seed repeats a random plan", "$R sim --seed 3", EXIT_OK,
-      "ok 1 - random plans, seeds 3..3" },
+    { "--seed repeats a random plan", "$R sim --seed 3", EXIT_OK, "ok   seeds 3..3" },
     { "plan may look like a script",
-      "(echo '#!/bin/false'; cat good.plan) >p.py; chmod +x p.py; $R sim p.py", EXIT_OK, "ok 1" },
+      "(echo '#!/bin/false'; cat good.plan) >p.py; chmod +x p.py; $R sim p.py", EXIT_OK,
+      "ok   p.py" },
     { "--seed with a range", "$R sim --seed 1..100", EXIT_INPUT, "--seeds 1..100" },
     { "-n sets the size of each random plan",
       "$R sim -n 4 --seeds 1..30 --show | grep -c '^cluster 4 '", EXIT_OK, "30\n" },
@@ -131,7 +131,8 @@ static const struct use {
       "printf '#!/bin/sh\\nhead -n 1 | \"%s\" 2>/dev/null\\necho \"$0: broken\" >&2\\n' ./raft.py "
       ">one\n"
       "chmod +x one; cp one two\n"
-      "id() { $R sim --node $1 --no-shrink good.plan | grep -o 'crash/[0-9a-f]*' | head -n 1; }\n"
+      "id() { $R sim --node $1 --no-shrink good.plan --json - | grep -o 'crash/[0-9a-f]*' | head "
+      "-n 1; }\n"
       "test \"$(id ./one)\" = \"$(id ./two)\" && id ./one",
       EXIT_OK, "crash/" },
     { "check passes a read of a write", CHECK_LINES(PUT "\n" GET("1")), EXIT_OK,

@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "base/histogram.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 
 #include <jansson.h>
@@ -18,24 +19,28 @@ static const struct row {
     const char *name, *plan;
     int code;
     const char *output;
+    struct fact fact;
 } rows[] = {
     { "an open operation is unknown",
-      "cluster 3\nput a 1\nkill followers\nput a 2 expect no answer for 50ms\n", EXIT_OK,
-      "put_unknown: 1\n" },
+      "cluster 3\nput a 1\nkill followers\nput a 2 expect no answer for 50ms\n",
+      .code = EXIT_OK,
+      "",
+      { "counts.put_unknown", .number = 1 } },
     { "skew applies to a paused peer",
       "cluster 3 election 1s..1.1s\ntimeout 1\nwait leader 1 on 2\nisolate 2\npause 2\nskew -99% "
       "on 2\nwait 1.2s\nskew -98% on 2\nresume 2\nexpect term = 1 on 2 for 100ms\n",
-      EXIT_OK, "" },
-    { "within sees a brief leader", BRIEF_LEADER "expect leader 1 within 10s\n", EXIT_OK, "" },
+      .code = EXIT_OK, "" },
+    { "within sees a brief leader", BRIEF_LEADER "expect leader 1 within 10s\n", .code = EXIT_OK,
+      "" },
     { "within rejects another leader",
-      "cluster 3" LED_BY_1 "transfer 3 nowait\nexpect leader 2 within 100ms\n", EXIT_UNMET,
+      "cluster 3" LED_BY_1 "transfer 3 nowait\nexpect leader 2 within 100ms\n", .code = EXIT_UNMET,
       "expect leader 2" },
-    { "for sees a brief leader", BRIEF_LEADER "expect no leader on 1 for 10s\n", EXIT_UNMET,
+    { "for sees a brief leader", BRIEF_LEADER "expect no leader on 1 for 10s\n", .code = EXIT_UNMET,
       "expect no leader" },
     { "bandwidth delays a write",
       "cluster 2" LED_BY_1 "bandwidth 1MB/s\nput a 1\nbandwidth 10B/s\nput a 2 expect no answer "
       "for 200ms\nbandwidth off\nexpect value a 2 within 20s\n",
-      EXIT_OK, "" },
+      .code = EXIT_OK, "" },
 };
 
 static void run_and_sim_agree(void **state)
@@ -45,9 +50,10 @@ static void run_and_sim_agree(void **state)
     const char *plan = sandbox_file("plan", row->plan);
 
     for (size_t i = 0; i < COUNT(modes); i++) {
-        struct output output = RUN(modes[i], plan, unshrunk(modes[i]));
+        struct output output = RUN_WITH_RESULT(modes[i], plan, unshrunk(modes[i]));
         if (output.code != row->code) fail_msg("%s%s", output.out, output.err);
         assert_contains(output.out, row->output);
+        assert_fact(row->fact);
     }
 }
 
@@ -85,14 +91,14 @@ static void range_measures_like_a_single_run(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", FAILOVER);
-    const char *single = RUN("sim", plan).out;
-    long long leaderless_ms = summary_number(single, "longest_leaderless_ms");
-    long long latency_us = summary_number(single, "latency_max_us");
+    const char *single = RUN("sim", "-v", plan).out;
+    long long leaderless_ms = field_number(single, "longest_leaderless_ms");
+    long long latency_us = field_number(single, "latency_max_us");
 
-    const char *range = RUN("sim", plan, "--seeds", "1..1", "--twice").out;
-    assert_int_equal(summary_number(range, "  median"), leaderless_ms);
-    assert_int_equal(summary_number(range, "  samples"), 1);
-    assert_int_equal(summary_number(strstr(range, "latency_us"), "  max"), latency_us);
+    RUN_WITH_RESULT("sim", plan, "--seeds", "1..1", "--twice");
+    assert_int_equal(result_number("longest_leaderless_ms.median"), leaderless_ms);
+    assert_int_equal(result_number("longest_leaderless_ms.samples"), 1);
+    assert_int_equal(result_number("latency_us.max"), latency_us);
 }
 
 static void shards_merge_exactly(void **state)

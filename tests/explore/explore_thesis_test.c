@@ -81,14 +81,13 @@ static void assert_plan_reproduces(const struct explore_options *options, const 
     int fd = memfd_create("plan", 0);
     assert_int_equal(write(fd, plan, strlen(plan)), strlen(plan));
 
-    char name[] = "sim", path[32], option[64], verdict[64];
+    char name[] = "sim", steps[] = "-v", path[32], option[64], verdict[64];
     snprintf(path, sizeof(path), "/dev/fd/%d", fd);
     snprintf(option, sizeof(option), "--bug=%s", bug);
-    snprintf(verdict, sizeof(verdict),
-             "not ok 1 - %s:", failure_name(violation_kind(&result.finding)));
+    snprintf(verdict, sizeof(verdict), "FAIL %s:", failure_name(violation_kind(&result.finding)));
 
-    char *argv[] = { name, option, path, NULL };
-    assert_int_equal(run_captured(sim_main, 3, argv, output, sizeof(output)), EXIT_UNSAFE);
+    char *argv[] = { name, steps, option, path, NULL };
+    assert_int_equal(run_captured(sim_main, 4, argv, output, sizeof(output)), EXIT_UNSAFE);
     if (strstr(output, verdict) == NULL) fail_msg("%s", output);
     close(fd);
     free(plan);

@@ -3,6 +3,7 @@
 
 #include "tests/harness/cmocka.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -98,4 +99,12 @@ json_t *result_caveat(const char *id)
         }
     }
     return NULL;
+}
+
+void assert_fact(struct fact fact)
+{
+    if (fact.path == NULL) return;
+
+    if (fact.text != NULL) assert_string_equal(result_text(fact.path), fact.text);
+    else assert_int_equal(result_number(fact.path), fact.number);
 }

@@ -24,4 +24,13 @@ size_t result_length(const char *path);
 /* Return the note or the warning with this ID, or NULL. */
 json_t *result_caveat(const char *id);
 
+/* For tables: the value at `path` is `text`, or without a text, `number`. */
+struct fact {
+    const char *path;
+    long long number;
+    const char *text;
+};
+/* Fail the test if the fact does not hold. One without a path always holds. */
+void assert_fact(struct fact fact);
+
 #endif

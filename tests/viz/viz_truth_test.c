@@ -86,8 +86,8 @@ static void failed_plan_is_recorded_as_written(void **state)
     struct output output =
         RUN("sim", plan, "--phases", sandbox_path("table"), "--record", sandbox_path("a.rec"));
     assert_int_equal(output.code, 2);
-    assert_contains(output.out, "the smallest plan that fails");
-    assert_contains(output.out, "\n# failed: peers 1 2 3 are dead");
+    assert_contains(output.out, "the smallest plan:\n");
+    assert_contains(output.out, ": peers 1 2 3 are dead");
 
     char *table = file_read_text(sandbox_path("table"));
     char *smallest = file_read_text(sandbox_path("a-smallest.plan"));

@@ -4,7 +4,6 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
-#include "tests/harness/tap.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -66,7 +65,7 @@ static void start_next_runs(void)
     for (size_t i = 0; i < run_count; i++) {
         if (runs[i].started && !program_ended(&runs[i].program)) running++;
         if (runs[i].started || running >= AT_ONCE || !is_in_this_run(runs[i].path)) continue;
-        const char *words[] = { "run", runs[i].path, NULL };
+        const char *words[] = { "run", "-v", runs[i].path, NULL };
         program_start(&runs[i].program, words);
         runs[i].started = true;
         running++;
@@ -94,13 +93,12 @@ static void plan_passes(void **state)
     if (output.code != 0) /* print the output here, because it is too long for a cmocka message */
         fprintf(stderr, "%s%s", out, output.err);
     assert_int_equal(output.code, 0);
-    assert_tap(out);
-    assert_true(summary_number(out, "elections") > 0);
-    assert_true(summary_number(out, "commits") > 0);
-    assert_int_equal(summary_number(out, "events_missed"), 0);
+    assert_true(field_number(out, "elections") > 0);
+    assert_true(field_number(out, "commits") > 0);
+    assert_int_equal(field_number(out, "events_missed"), 0);
     for (size_t i = 0; i < COUNT(minimums); i++) {
         if (!is_minimum_of(&minimums[i], run->path)) continue;
-        long long reached = summary_number(out, minimums[i].counter);
+        long long reached = field_number(out, minimums[i].counter);
         if (reached < minimums[i].value)
             fail_msg("%s is %lld (expected at least %lld)\n%s", minimums[i].counter, reached,
                      minimums[i].value, out);

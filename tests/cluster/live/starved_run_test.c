@@ -26,7 +26,7 @@ static void start_run(struct program *program, struct control *control)
 {
     const char *plan =
         sandbox_file("starvation.plan", "cluster 3 preset fast\nwait commit 2 within 60s\n");
-    program_start(program, (const char *const[]){ "run", "--name", "starved", plan, NULL });
+    program_start(program, (const char *const[]){ "run", "-v", "--name", "starved", plan, NULL });
     WAIT_UNTIL(control_open(control, "starved"));
     control_do(control, "status");
 }
@@ -50,8 +50,8 @@ static void starvation_is_reported(void **state)
     start_run(&program, &control);
     starve(program.pid);
     struct output output = end_run(&program, &control);
-    assert_true(summary_number(output.out, "longest_starvation_ms") >= ELECTION_MS);
-    assert_contains(output.out, "# the machine was busy: ");
+    assert_true(field_number(output.out, "longest_starvation_ms") >= ELECTION_MS);
+    assert_contains(output.out, " the machine was busy: ");
 }
 
 /* After SIGKILL, a process that is being traced by a debugger remains until the debugger calls
@@ -73,7 +73,7 @@ static void waiting_for_a_peer_is_not_starvation(void **state)
     json_decref(answer);
     assert_int_equal(waitpid(pid, NULL, 0), pid);
     struct output output = end_run(&program, &control);
-    assert_in_range(summary_number(output.out, "longest_starvation_ms"), 0, SIGNAL_MS / 2);
+    assert_in_range(field_number(output.out, "longest_starvation_ms"), 0, SIGNAL_MS / 2);
 }
 
 int main(void)

@@ -1,6 +1,7 @@
 /* tests/cluster/sim/change_verbs_test.c - settings, changes and their expectations in plans. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 
 #include <string.h>
@@ -28,7 +29,7 @@ static const struct plan_row {
     { "a refusal is expected",
       LED_BY_1
       "remove 1 2 3 expect refusal last-voter\nadd 4 on 2 expect refusal\nexpect voters 1 2 3\n",
-      EXIT_OK, "ok 3" },
+      EXIT_OK, "ok   line 7: expect voters 1 2 3" },
     { "another refusal is not accepted", LED_BY_1 "add 2 expect refusal busy\n", EXIT_UNMET,
       "only peers outside" },
     { "success is not a refusal", LED_BY_1 "add 4 expect refusal\n", EXIT_UNMET,
@@ -38,7 +39,7 @@ static const struct plan_row {
     { "a wiped peer does not return",
       LED_BY_1
       "wipe-disk 2\nremove 2\nrestart 2\nadd 2 expect failure learner-silent\nexpect voters 1 3\n",
-      EXIT_OK, "ok 3" },
+      EXIT_OK, "ok   line 9: expect voters 1 3" },
     { "a change needs a leader", "cluster 3\nkill 1 2\nremove 1\n", EXIT_UNMET,
       "no leader was found in time" },
     { "a stranded leader is not asked", LED_BY_1 "isolate 1\nremove 1\nexpect voters 2 3\n",
@@ -70,7 +71,8 @@ static const struct plan_row {
     { "other voters are not accepted", LED_BY_1 "add 4 as learner\nexpect voters 1 2 3 4\n",
       EXIT_UNMET, "voters 1 2 3, learners 4" },
     { "logs of outsiders are ignored",
-      LED_BY_1 "remove 3\nput a 2\nwait logs equal\nwait caught up\n", EXIT_OK, "ok 3" },
+      LED_BY_1 "remove 3\nput a 2\nwait logs equal\nwait caught up\n", EXIT_OK,
+      "ok   line 8: wait caught up" },
     { "logs of learners are compared",
       LED_BY_1 "add 4 as learner\nisolate 4\nput a 2\nwait logs equal within 1s\n", EXIT_UNMET,
       "log of peer 4" },
@@ -89,7 +91,7 @@ static const struct plan_row {
       EXIT_OK, ": heartbeat 1\n" },
     { "settings override a later preset",
       "cluster 3 election 5s..6s preset production\nexpect no leader for 4s\nwait leader\n",
-      EXIT_OK, "ok 2" },
+      EXIT_OK, "ok   line 3: wait leader" },
     { "a lease needs check-quorum", "cluster 3 reads lease\n", EXIT_INPUT,
       "lease reads need check-quorum on" },
     { "a heartbeat is too slow", "cluster 3 heartbeat 150ms\n", EXIT_INPUT,
@@ -104,7 +106,7 @@ static const struct plan_row {
 static void plan_ends_as_expected(void **state)
 {
     const struct plan_row *row = *state;
-    struct output output = RUN("sim", "--no-shrink", sandbox_file("a.plan", row->plan));
+    struct output output = RUN("sim", "-v", "--no-shrink", sandbox_file("a.plan", row->plan));
     if (output.code != row->code) fail_msg("%s%s", output.out, output.err);
     assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->output);
 }
@@ -113,12 +115,12 @@ static void plan_ends_as_expected(void **state)
 static void clients_skip_removed_peers_that_are_dead(void **state)
 {
     UNUSED(state);
-    struct output output = RUN(
+    struct output output = RUN_WITH_RESULT(
         "sim",
         sandbox_file("a.plan",
                      "cluster 5\nvoters 6\nkill 1 2 3 4 5\nwait leader 6\nload 100/s\nwait 1s\n"));
     assert_int_equal(output.code, EXIT_OK);
-    assert_in_range(summary_number(output.out, "latency_max_us"), 1, 5000); /* virtual time */
+    assert_in_range(result_number("latency_us.max"), 1, 5000); /* virtual time */
 }
 
 static void added_peer_appears_in_a_recording(void **state)

@@ -402,13 +402,13 @@ static const char *long_search(void)
 }
 
 /* Check that `program` exits, and that it has recorded the original failure. */
-static void check_end(struct program *program, const char *reason)
+static struct output check_end(struct program *program)
 {
     struct output output = program_finish(program);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, reason);
-    assert_contains(value_after(output.out, "\n# failed: line "), ": expect no leader: ");
-    assert_int_equal(access(value_after(output.out, "# recording: ringside play "), R_OK), 0);
+    assert_contains(value_after(output.out, "long.plan: line "), ": expect no leader: ");
+    assert_int_equal(access(value_after(output.out, "to see why: ringside play "), R_OK), 0);
+    return output;
 }
 
 static void shrinking_stops_at_the_time_limit(void **state)
@@ -417,7 +417,7 @@ static void shrinking_stops_at_the_time_limit(void **state)
     const char *const words[] = { "sim", "--for", "1us", long_search(), NULL };
     UNUSED(state);
     program_start(&program, words);
-    check_end(&program, "stopped at its time limit");
+    assert_contains(check_end(&program).out, "stopped at its time limit");
 }
 
 static void interrupted_search_prints_the_best_plan(void **state)
@@ -426,10 +426,12 @@ static void interrupted_search_prints_the_best_plan(void **state)
     const char *path = long_search(), *const words[] = { "sim", path, path, NULL };
     UNUSED(state);
     program_start(&program, words);
-    WAIT_UNTIL(program_has_printed(program.out, "# shrinking the plan"));
+    WAIT_UNTIL(program_has_printed(program.out, "to see why: "));
     assert_int_equal(kill(program.pid, SIGINT), 0);
     /* after the interrupt, the second plan is not started */
-    check_end(&program, "Bail out! interrupted");
+    struct output output = check_end(&program);
+    assert_contains(output.err, "interrupted by SIGINT");
+    assert_int_equal(count_matches(output.out, "FAIL "), 1);
 }
 
 static void only_needless_settings_are_removed(void **state)

@@ -4,6 +4,7 @@
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
@@ -54,12 +55,12 @@ static void lines_without_effect_are_listed(void **state)
         "fail-disk off\nskew 0%\nrate 1\nload off\nkill all off\ndrop 1%\nslow-disk 1ms\n"
         "skew 1%\nload put 10/s\nwait 200ms\nload off\nkill 1\nrestart all\nat 1s heal\n";
     UNUSED(state);
-    struct output output = RUN("sim", sandbox_file("a.plan", text));
+    struct output output = RUN_WITH_RESULT("sim", "-v", sandbox_file("a.plan", text));
     /* `drop` and both `heal` commands count as link changes */
-    assert_int_equal(summary_number(output.out, "link_changes"), 3);
+    assert_int_equal(result_number("counts.link_changes"), 3);
     for (int line = 2; line <= 21; line++) {
         char item[32];
-        snprintf(item, sizeof(item), "\n    - \"line %d: ", line);
+        snprintf(item, sizeof(item), "\n       - \"line %d: ", line);
         bool idle = line <= 12 && line != 4;
         if ((strstr(output.out, item) != NULL) != idle) fail_msg("line %d:\n%s", line, output.out);
     }
@@ -231,25 +232,29 @@ static void plan_gets_the_expected_verdict(void **state)
 
 /* ---- seeds ---- */
 
+/* Run `ringside sim WORDS...`, which must pass, and return the hash of its runs. */
+static unsigned long long hash_of(const char *const *words)
+{
+    struct output output = result_run(words);
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+    return strtoull(result_text("hash"), NULL, 16);
+}
+#define HASH_OF(...) hash_of((const char *const[]){ "sim", __VA_ARGS__, NULL })
+
 static void same_seed_gives_the_same_run(void **state)
 {
     UNUSED(state);
-    struct output one =
-        RUN("sim", "--seeds", SHORT_OR_LONG("1..12", "1..150"), "--twice", "--jobs", "1");
-    struct output two = RUN("sim", "--seeds", SHORT_OR_LONG("1..12", "1..150"), "--jobs", "2");
-    struct output other = RUN("sim", "--seeds", SHORT_OR_LONG("2..13", "2..151"));
-    const char *hash = value_after(one.out, "  hash: ");
-    if (one.code != EXIT_OK) fail_msg("%s", one.out);
-    assert_int_equal(two.code, EXIT_OK);
-    assert_string_equal(value_after(two.out, "  hash: "), hash);
-    assert_string_not_equal(value_after(other.out, "  hash: "), hash);
+    const char *seeds = SHORT_OR_LONG("1..12", "1..150");
+    unsigned long long hash = HASH_OF("--seeds", seeds, "--twice", "--jobs", "1");
+    assert_int_equal(HASH_OF("--seeds", seeds, "--jobs", "2"), hash);
+    assert_int_not_equal(HASH_OF("--seeds", SHORT_OR_LONG("2..13", "2..151")), hash);
 }
 
 /* Random plans contain every kind of fault. Otherwise, a run with many seeds would prove little. */
 static void random_plans_use_every_verb(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--seeds", SHORT_OR_LONG("1..80", "1..400"));
+    struct output output = RUN_WITH_RESULT("sim", "--seeds", SHORT_OR_LONG("1..80", "1..400"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) {
         const char *key = count_label(i);
@@ -257,7 +262,8 @@ static void random_plans_use_every_verb(void **state)
          * changes of the clock's rate */
         if (i == COUNT_FULL || strstr(key, "_fail") != NULL || i == COUNT_RATE_CHANGES) continue;
         if (!is_long_run() && strstr(key, "_unknown") != NULL) continue;
-        if (summary_number(output.out, key) == 0) fail_msg("the counter %s is 0", key);
+        if (json_integer_value(json_object_get(result_find("counts"), key)) == 0)
+            fail_msg("the counter %s is 0", key);
     }
 }
 
@@ -350,7 +356,7 @@ static char *smallest_plan_path(const char *out)
     const char *at = strstr(out, "/ringside-smallest-"), *end;
     assert_non_null(at);
     while (at[-1] != ' ') at--;
-    end = strchr(at, '`');
+    end = strchr(at, '\n');
     assert_non_null(end);
     return strndup(at, (size_t)(end - at));
 }
@@ -358,20 +364,21 @@ static char *smallest_plan_path(const char *out)
 static void failure_is_reported_completely(void **state)
 {
     UNUSED(state);
-    struct output output =
-        RUN("sim", "--seeds", "5..2000", "--jobs", "1", "--bug", "vote-forgotten");
+    struct output output = RUN_WITH_RESULT("sim", "-v", "--seeds", "5..2000", "--jobs", "1",
+                                           "--bug", "vote-forgotten");
     assert_int_equal(output.code, EXIT_UNSAFE);
     /* the output describes the violation */
     assert_contains(output.out, "<<VOTE_NOT_STORED>>");
-    assert_contains(output.out, "# trace: ");
-    assert_contains(output.out, "# cluster ");
+    assert_contains(output.out, " trace: ");
+    assert_contains(output.out, "the smallest plan:\n       cluster ");
     char *path = smallest_plan_path(output.out);
-    struct output again = RUN("sim", "--bug", "vote-forgotten", path);
+    char *rule = strdup(result_text("failures.0.invariant"));
+    struct output again = RUN_WITH_RESULT("sim", "--bug", "vote-forgotten", path);
     struct output right = RUN("sim", path);
     assert_int_equal(again.code, EXIT_UNSAFE);
-    assert_memory_equal(value_after(again.out, "  invariant: \""),
-                        value_after(output.out, "\n# failed: "), 2);
+    assert_string_equal(result_text("failures.0.invariant"), rule);
     if (right.code != EXIT_OK) fail_msg("correct Raft fails: %s", right.out);
+    free(rule);
     free(path);
 }
 
@@ -386,7 +393,7 @@ static void failing_plan_is_shrunk(void **state)
     struct output output = RUN("sim", path);
     assert_int_equal(output.code, EXIT_UNMET);
     char *smallest = smallest_plan_path(output.out);
-    struct output again = RUN("sim", smallest);
+    struct output again = RUN("sim", "-v", smallest);
     assert_int_equal(again.code, EXIT_UNMET);
     assert_null(strstr(again.out, "kill follower"));
     free(smallest);
@@ -397,9 +404,8 @@ static void failing_plan_is_shrunk(void **state)
 static void shards_cover_the_whole_range(void **state)
 {
     UNUSED(state);
-    char whole_hash[64], path[3][256];
-    struct output whole = RUN("sim", "--seeds", "10..19");
-    snprintf(whole_hash, sizeof(whole_hash), "%s", value_after(whole.out, "  hash: "));
+    char path[3][256];
+    unsigned long long whole_hash = HASH_OF("--seeds", "10..19");
     for (int i = 0; i < 3; i++) {
         char shard[16];
         snprintf(path[i], sizeof(path[i]), "%s", sandbox_path("shard"));
@@ -408,10 +414,8 @@ static void shards_cover_the_whole_range(void **state)
         struct output part = RUN("sim", "--seeds", "10..19", "--shard", shard, "--json", path[i]);
         assert_int_equal(part.code, EXIT_OK);
     }
-    struct output sum = RUN("sim", "--merge", path[1], path[2], path[0]);
-    assert_int_equal(sum.code, EXIT_OK);
-    assert_string_equal(value_after(sum.out, "  seeds: "), "10");
-    assert_string_equal(value_after(sum.out, "  hash: "), whole_hash);
+    assert_int_equal(HASH_OF("--merge", path[1], path[2], path[0]), whole_hash);
+    assert_int_equal(result_number("runs"), 10);
     struct output missing = RUN("sim", "--merge", path[0], path[2]);
     assert_int_equal(missing.code, EXIT_INPUT);
     assert_contains(missing.err, "shard 2 of 3 is missing");
@@ -435,22 +439,18 @@ static void shards_cover_the_whole_range(void **state)
 static void array_job_finds_its_shard(void **state)
 {
     UNUSED(state);
-    char one[64];
-    struct output output = RUN("sim", "--seeds", "1..8", "--shard", "2/4");
-    snprintf(one, sizeof(one), "%s", value_after(output.out, "  hash: "));
+    unsigned long long one = HASH_OF("--seeds", "1..8", "--shard", "2/4");
+    unsigned long long all = HASH_OF("--seeds", "1..8");
     setenv("SLURM_ARRAY_TASK_ID", "11", 1);
     setenv("SLURM_ARRAY_TASK_MIN", "10", 1);
     setenv("SLURM_ARRAY_TASK_COUNT", "4", 1);
-    assert_int_equal(summary_number(RUN("sim", "--seeds", "1..8").out, "seeds"), 8);
-    output = RUN("sim", "--seeds", "1..8", "--shard", "/4");
-    assert_string_equal(value_after(output.out, "  hash: "), one);
+    assert_int_equal(HASH_OF("--seeds", "1..8"), all);
+    assert_int_equal(HASH_OF("--seeds", "1..8", "--shard", "/4"), one);
     unsetenv("SLURM_ARRAY_TASK_ID");
     unsetenv("SLURM_ARRAY_TASK_COUNT");
     setenv("JOB_COMPLETION_INDEX", "1", 1);
-    output = RUN("sim", "--seeds", "1..8", "--shard", "/4");
-    assert_string_equal(value_after(output.out, "  hash: "), one);
-    output = RUN("sim", "--seeds", "1..8");
-    assert_int_equal(summary_number(output.out, "seeds"), 8);
+    assert_int_equal(HASH_OF("--seeds", "1..8", "--shard", "/4"), one);
+    assert_int_equal(HASH_OF("--seeds", "1..8"), all);
     unsetenv("JOB_COMPLETION_INDEX");
 }
 
@@ -465,7 +465,8 @@ static void gnu_parallel_runs_shards(void **state)
     snprintf(script, sizeof(script),
              "mkdir -p %s && "
              "parallel -j 2 %s sim --seeds 1..6 --shard {}/3 --jobs 1 --json %s/result-{}.json "
-             "::: 1 2 3 >/dev/null && %s sim --merge %s/result-*.json | grep -q 'seeds: 6'",
+             "::: 1 2 3 >/dev/null && %s sim --merge %s/result-*.json | grep -q '^ok   3 shards, "
+             "seeds 1..6: '",
              folder, program, folder, program, folder);
     assert_int_equal(system(script), 0);
     free(folder);

@@ -2,6 +2,7 @@
  * failed. */
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -13,31 +14,31 @@
 static void failed_seed_reports_its_harm(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
+    struct output output = RUN("sim", "-v", "--seeds", "1..1", "--bug", "commit-by-counting",
                                "plans/bugs/commit-by-counting.plan");
-    assert_contains(output.out, "\n# harm, if the run continues: state-machine-safety: ");
+    assert_contains(output.out, " harm, if the run continues: ");
+    assert_contains(strstr(output.out, " harm, if "), " state-machine-safety requires that ");
 }
 
-static void tap_has_the_verdict_and_then_the_smallest_plan(void **state)
+static void verdict_is_followed_by_the_smallest_plan(void **state)
 {
     UNUSED(state);
     for (int has_seeds = 0; has_seeds < 2; has_seeds++) {
         const char *out =
-            RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
+            RUN("sim", "-v", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
                 has_seeds ? "--seeds" : NULL, "1..1")
                 .out;
+        assert_contains(value_after(out, "\nFAIL "), ": early commit: ");
+        out = strstr(out, "\nFAIL ");
+        assert_contains(out, " commit-quorum requires that a leader directly commits ");
+        assert_contains(out, " state-machine-safety requires that ");
+
         int length = 0;
-        assert_contains(out, "\n# state-machine-safety requires that ");
-        assert_contains(out, "\n# commit-quorum requires that a leader directly commits ");
-        assert_contains(out, "\n# failed: commit-quorum: ");
-        out = strstr(out, "\n# failed: commit-quorum: ");
-        sscanf(out,
-               "\n%*[^\n]\n# recording: ringside play %*s\n# shrinking %*[^\n]\n# the smallest "
-               "plan %n",
-               &length);
+        assert_contains(out, "to see why: ");
+        out = strstr(out, "to see why: ");
+        sscanf(out, "to see why: ringside play %*s the smallest plan:%n", &length);
         assert_int_not_equal(length, 0);
-        assert_null(strstr(out + length, "# failed: "));
-        assert_contains(out + length, "\n# 1 distinct failure:\n");
+        assert_null(strstr(out, "early commit: "));
     }
 }
 
@@ -49,22 +50,22 @@ static void deletion_after_a_commit_is_not_an_early_commit(void **state)
         sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
                                "at 0s reorder 47% on all\nat 228ms\n");
     assert_contains(RUN("sim", "--no-shrink", "--bug", "truncate-on-overlap", plan).out,
-                    "\n# failed: commit-durability: commit undone: <<DELETES_COMMITTED peer=2 "
+                    "commit undone: <<DELETES_COMMITTED peer=2 "
                     "entry='index 3 *'>>");
 }
 
 static void early_stop_is_reported(void **state)
 {
     UNUSED(state);
-    assert_contains(RUN("sim", "--seeds", "1..9999999", "--for", "1s").out,
+    assert_contains(RUN("sim", "-v", "--seeds", "1..9999999", "--for", "1s").out,
                     " of 9999999 seeds: the --for limit was reached\n");
-    assert_null(strstr(RUN("sim", "--seeds", "1..2").out, "stopped early"));
+    assert_null(strstr(RUN("sim", "-v", "--seeds", "1..2").out, "stopped early"));
 }
 
 static void harmless_run_names_one_with_harm(void **state)
 {
     UNUSED(state);
-    assert_contains(RUN("sim", "--seeds", "1..20", "--bug", "commit-by-counting").out,
+    assert_contains(RUN("sim", "-v", "--seeds", "1..20", "--bug", "commit-by-counting").out,
                     "causes harm: ringside bugs commit-by-counting --play\n");
 }
 
@@ -72,11 +73,11 @@ static void harm_gets_a_recording_of_its_own(void **state)
 {
     UNUSED(state);
     const char *harm = sandbox_path("f-harm.rec");
-    const char *out = RUN("sim", "--seeds", "1..1", "--bug", "vote-not-stored", "--record",
+    const char *out = RUN("sim", "-v", "--seeds", "1..1", "--bug", "vote-not-stored", "--record",
                           sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
                           .out;
-    assert_contains(out, "\n# harm, if the run continues: election-safety: ");
-    assert_string_equal(value_after(out, " of the harm: ringside play "), harm);
+    assert_contains(value_after(out, " harm, if the run continues: "), "<<TWO_LEADERS>>");
+    assert_string_equal(value_after(out, "to see the harm: ringside play "), harm);
     assert_contains(RUN("play", harm, "--dump").out, "<<TWO_LEADERS>>");
     assert_contains(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec");
 }
@@ -86,22 +87,22 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
     const char *plan = "tests/seeds/read-without-quorum.plan"; /* its first line has seed 66 */
-    struct output output =
-        RUN("sim", "--seeds", "66..66", "--bug", "read-without-quorum", "--record", path, plan);
-    assert_contains(output.out,
-                    "seed 66: linearizability: <<WRONG_ANSWER detail='get k1 on peer '>>");
-    assert_contains(
-        RUN("sim", "--no-shrink", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan"))
-            .out,
-        "a read sees every write completed before it");
-    assert_contains(output.out, "\n# shrunk from seed 66; the plan has its own seed, ");
+    struct output output = RUN("sim", "-v", "--seeds", "66..66", "--bug", "read-without-quorum",
+                               "--record", path, plan);
+    assert_contains(output.out, "seed 66: <<WRONG_ANSWER detail='get k1 on peer '>>");
+    assert_contains(RUN("sim", "-v", "--no-shrink", "--bug", "read-without-quorum",
+                        sandbox_path("a-smallest.plan"))
+                        .out,
+                    "a read sees every write completed before it");
+    assert_contains(output.out, " shrunk from seed 66; the plan has its own seed, ");
 
     /* The recording shows the run of the verdict, both for a written plan and for a random one. */
     assert_contains(RUN("play", path, "--html", "-").out, "<title>Bug read-without-quorum: not ");
 
-    output = RUN("sim", "--seeds", "1..200", "--bug", "read-without-quorum", "--record", path);
+    RUN_WITH_RESULT("sim", "--seeds", "1..200", "--bug", "read-without-quorum", "--record", path);
     char title[80];
-    snprintf(title, sizeof(title), " peers · seed %s<", value_after(output.out, "first_seed: "));
+    snprintf(title, sizeof(title), " peers · seed %lld<",
+             result_number("distinct_failures.0.first_seed"));
     assert_contains(RUN("play", path, "--html", "-").out, title);
 }
 
@@ -119,11 +120,11 @@ static void range_of_seeds_records_its_first_failure(void **state)
     const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
     const char *plan = sandbox_file("a.plan", "cluster 3\nat 0s skew +1% on 3\nput a b\n");
     char last_line[512];
-    struct output output = RUN("sim", "--seeds", "1..1", "--record", path);
-    assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
+    struct output output = RUN("sim", "-v", "--seeds", "1..1", "--record", path);
+    assert_contains(output.out, " --record: nothing was recorded, because no seed failed\n");
     assert_null(strstr(output.out, "dropped_full: 0"));
     assert_int_not_equal(access(path, F_OK), 0);
-    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
+    snprintf(last_line, sizeof(last_line), "to see why: ringside play %s\n", path);
     output =
         RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
     assert_contains(output.out, last_line);
@@ -143,10 +144,11 @@ static void range_of_seeds_records_its_first_failure(void **state)
 static void commit_that_breaks_a_rule_is_counted(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
-                               "plans/bugs/commit-by-counting.plan");
+    struct output output =
+        RUN_WITH_RESULT("sim", "-v", "--no-shrink", "--bug", "commit-by-counting",
+                        "plans/bugs/commit-by-counting.plan");
     assert_contains(output.out, "<<COMMITS_OLD_TERM index=1>>");
-    assert_contains(output.out, "\n  commits: 1\n");
+    assert_int_equal(result_number("counts.commits"), 1);
     assert_contains(output.out, " line 7: timeout 1\n"); /* the result would repeat the command */
 }
 
@@ -154,7 +156,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
-        IN_SANDBOX_FAILED(tap_has_the_verdict_and_then_the_smallest_plan),
+        IN_SANDBOX_FAILED(verdict_is_followed_by_the_smallest_plan),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
         IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
         IN_SANDBOX_FAILED(deletion_after_a_commit_is_not_an_early_commit),

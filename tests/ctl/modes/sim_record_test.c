@@ -38,7 +38,7 @@ static void files_describe_the_written_plan(void **state)
                                "--history", sandbox_path("a.jsonl"), "--record",
                                sandbox_path("a.rec"), row->options[0], row->options[1]);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "\n# failed: line 6: expect value a 2");
+    assert_contains(value_after(output.out, "FAIL "), ": line 6: expect value a 2");
 
     const char *lanes = RUN("play", sandbox_path("a.rec"), "--lanes", "-").out;
     assert_contains(lanes, "pause");
@@ -92,7 +92,7 @@ static void later_failure_does_not_replace_the_recording(void **state)
     const char *out =
         RUN("sim", plan, "--seeds=1..12", "--all", "--no-shrink", "--record", sandbox_path("all"))
             .out;
-    assert_contains(out, "\n# ---- failure 2 of 2: ");
+    assert_contains(out, "\n2 distinct failures:\n");
 
     RUN("sim", plan, "--seeds=1", "--no-shrink", "--record", sandbox_path("first"));
     assert_string_equal(RUN("play", sandbox_path("all"), "--lanes", "-").out,

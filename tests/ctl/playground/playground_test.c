@@ -156,7 +156,7 @@ static void assert_all_is_visible(void)
 static int assert_same_as_native(const char *plan, const char *bug)
 {
     const char *path = sandbox_file("playground.plan", plan);
-    struct output native = RUN("sim", "--no-shrink", path, bug != NULL ? "--bug" : NULL, bug);
+    struct output native = RUN("sim", "-v", "--no-shrink", path, bug != NULL ? "--bug" : NULL, bug);
     assert_contains(native.out, value_of("`hash: \"${page.run.hash}\"`"));
     assert_contains(
         native.out,

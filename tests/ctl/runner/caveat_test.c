@@ -4,6 +4,7 @@
 #include "base/results/caveat.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
@@ -269,10 +270,10 @@ static void unknown_step_is_skipped_with_its_reason(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", WORKS "expect commit 1000000\n");
-    assert_contains(RUN("sim", "--node=" RAFT "withdraws-log", plan).out,
-                    "expect commit 1000000 # SKIP a withdrawn or ambiguous log hides `commit`");
-    assert_contains(RUN("sim", "--node=" RAFT "commit applied", plan).out,
-                    "expect commit 1000000 # SKIP the nodes have not reported `commit`");
+    assert_contains(RUN("sim", "-v", "--node=" RAFT "withdraws-log", plan).out,
+                    "expect commit 1000000: a withdrawn or ambiguous log hides `commit`");
+    assert_contains(RUN("sim", "-v", "--node=" RAFT "commit applied", plan).out,
+                    "expect commit 1000000: the nodes have not reported `commit`");
 }
 
 static void disk_error_that_meets_a_write_is_no_warning(void **state)
@@ -297,11 +298,10 @@ static void assert_seeds_equal_their_plans(const char *node, int seeds)
         snprintf(option, sizeof(option), "--seeds=%d", seed);
         const char *plan = sandbox_file("plan", RUN("sim", option, "--show", node).out);
 
-        struct output of_seed = RUN("sim", option, "--strict", "--no-shrink", node);
-        struct output of_plan = RUN("sim", plan, "--strict", "--no-shrink", node);
-        assert_int_equal(of_seed.code, of_plan.code);
-        snprintf(hash, sizeof(hash), "%s", value_after(of_seed.out, " hash: "));
-        assert_string_equal(hash, value_after(of_plan.out, " hash: "));
+        int code = RUN_WITH_RESULT("sim", option, "--strict", "--no-shrink", node).code;
+        snprintf(hash, sizeof(hash), "%s", result_text("hash"));
+        assert_int_equal(RUN_WITH_RESULT("sim", plan, "--strict", "--no-shrink", node).code, code);
+        assert_string_equal(result_text("hash"), hash);
     }
 }
 

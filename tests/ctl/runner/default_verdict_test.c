@@ -2,6 +2,7 @@
  * done what it says, Ringside has finished its checks, and it has seen no failure. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -170,12 +171,12 @@ static void unknown_roles_blame_no_line(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", WORKS "kill candidate\n");
-    struct output output =
-        program_run((const char *[]){ "sim", "--node=tests/host/programs/primary.py", plan, NULL });
+    struct output output = RUN_WITH_RESULT("sim", "--node=tests/host/programs/primary.py", plan);
 
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.out, "line 3 needs the peers' roles");
-    assert_null(strstr(output.out, "failure"));
+    assert_int_equal(result_length("failures"), 0);
+    assert_null(result_caveat("no-effect/3"));
 }
 
 /* ---- shards ---- */
@@ -231,11 +232,11 @@ static void plan_that_has_run_is_never_skipped(void **state)
     UNUSED(state);
     const char *folder = make_folder(WORKS "expect vote = 1\n", WORKS);
     const char *node = NODE "voted_for";
-    struct output output = RUN("sim", node, "--no-shrink", folder);
+    struct output output = RUN_WITH_RESULT("sim", node, "--tap", "--no-shrink", folder);
 
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.out, "\nnot ok 1 ");
-    assert_contains(output.out, "\nok 2 ");
+    assert_string_equal(result_text("results.0.verdict"), "inconclusive");
+    assert_string_equal(result_text("results.1.verdict"), "passed");
     assert_null(strstr(output.out, "Bail out!")); /* `prove` would stop there */
 }
 
@@ -300,9 +301,9 @@ static void time_limit_must_let_each_plan_run(void **state)
 static void invalid_line_fails_a_run(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("run", NODE "prints", sandbox_file("a.plan", WORKS));
+    struct output output = RUN_WITH_RESULT("run", NODE "prints", sandbox_file("a.plan", WORKS));
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, "protocol-error");
+    assert_string_equal(result_text("failures.0.invariant"), "protocol-error");
     sandbox_delete_node_logs();
 }
 
@@ -310,18 +311,18 @@ static void run_waits_for_a_recovery(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", WORKS "kill all\nrestart all\nput x 2 nowait\n");
-    struct output output = RUN("run", NODE, plan);
+    struct output output = RUN_WITH_RESULT("run", NODE, plan);
     assert_int_equal(output.code, EXIT_OK);
-    assert_true(summary_number(output.out, "elections") >= 2);
+    assert_true(result_number("counts.elections") >= 2);
 }
 
 static void run_fails_at_an_outage(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", LOADED "kill leader\nwait 1s\n");
-    struct output output = RUN("run", NODE "keeps-first-leader", plan);
+    struct output output = RUN_WITH_RESULT("run", NODE "keeps-first-leader", plan);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "unmet-expectation/outage");
+    assert_string_equal(result_text("failures.0.id"), "unmet-expectation/outage");
     sandbox_delete_node_logs();
 }
 

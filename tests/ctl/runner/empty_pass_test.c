@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -352,11 +353,12 @@ static const struct tolerance_row {
 static void stall_is_tolerated_only_if_explained(void **state)
 {
     const struct tolerance_row *row = *state;
-    struct output output = RUN(row->subcommand, sandbox_file("a.plan", row->plan), row->node);
+    struct output output =
+        RUN_WITH_RESULT(row->subcommand, sandbox_file("a.plan", row->plan), row->node);
 
     int code = row->is_tolerated ? EXIT_OK : EXIT_UNMET;
     if (output.code != code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
-    assert_null(strstr(output.out, "put_ok"));
+    assert_int_equal(result_number("counts.put_ok"), 0);
     if (!row->is_tolerated) assert_contains(output.out, NO_WRITES);
 }
 
@@ -458,7 +460,8 @@ static void time_limit_gives_each_plan_a_run(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", LOAD);
-    assert_contains(RUN("sim", plan, plan, "--for=0").out, "\nnot ok 2 - ");
+    RUN_WITH_RESULT("sim", plan, plan, "--for=0");
+    assert_string_equal(result_text("results.1.verdict"), "incomplete");
 
     const char *out = RUN("sim", plan, plan, plan, "--seeds=1..99", "--jobs=2", "--for=0").out;
     assert_int_equal(count_matches(out, ", 1 of the seeds 1..99"), 3);
@@ -476,10 +479,10 @@ static void folder_stands_for_all_plans_below_it(void **state)
     sandbox_file("p/.git/hidden.plan", "no plan");
     assert_int_equal(symlink("..", sandbox_path("p/deep.plan/loop")), 0);
 
-    struct output output = RUN("sim", sandbox_path("p/"));
+    struct output output = RUN_WITH_RESULT("sim", sandbox_path("p/"));
     assert_int_equal(output.code, EXIT_OK);
-    assert_contains(output.out, "\n1..2\n");
-    assert_contains(output.out, "/p/deep.plan/er/a.plan\n");
+    assert_int_equal(result_length("results"), 2);
+    assert_contains(output.out, "/p/deep.plan/er/a.plan: ");
 }
 
 int main(void)

@@ -10,7 +10,6 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
-#include "tests/harness/tap.h"
 
 #include <jansson.h>
 #include <signal.h>
@@ -36,17 +35,17 @@ static const struct program_case {
       "false" },
 };
 
-enum style { TAP, MERGED, GRADED, COURSE_TESTS };
+enum style { PLAIN, MERGED, GRADED, COURSE_TESTS };
 static const struct mode {
     const char *name;
     enum style style;
     unsigned programs;
     const char *words[4];
 } modes[] = {
-    { "sim", TAP, VIRTUAL, { "sim" } },
-    { "sim-seeds", TAP, VIRTUAL, { "sim", "--seeds", "1..2" } },
-    { "run", TAP, VIRTUAL | SERVER, { "run" } },
-    { "run-seeds", TAP, VIRTUAL | SERVER, { "run", "--seeds", "1..2" } },
+    { "sim", PLAIN, VIRTUAL, { "sim" } },
+    { "sim-seeds", PLAIN, VIRTUAL, { "sim", "--seeds", "1..2" } },
+    { "run", PLAIN, VIRTUAL | SERVER, { "run" } },
+    { "run-seeds", PLAIN, VIRTUAL | SERVER, { "run", "--seeds", "1..2" } },
     { "merged-sim", MERGED, VIRTUAL, { "sim", "--seeds", "1..2" } },
     { "merged-run", MERGED, OWN | SERVER, { "run", "--seeds", "1..2" } },
     { "grade", GRADED, NODE | COURSE, { "grade", "--no-sandbox", "--json=-" } },
@@ -66,7 +65,7 @@ static const struct ending {
 } endings[] = {
     { "pass", WRITE, "EndingPass", { "--strict" }, .verdict = "passed", .text = "" },
     { "failure", WRITE "expect value a 2\n", "EndingFailure", .code = EXIT_UNMET, "failed",
-      "<failure", "failure" },
+      "<failure", "" },
     { "idle", IDLE_FAULT, .code = EXIT_UNMET, "failed", "<failure", "no effect: line 4" },
     { "warning", NULL, "EndingWarning", .verdict = "passed", .text = "warning: " },
     { "strict",
@@ -159,6 +158,7 @@ static void add_plan(struct command_line *line, const struct cell *cell)
     add(line, input_path);
 }
 
+/* A single run has no worker, so only TAP shows that it has begun. */
 static bool has_begun(const struct program *program)
 {
     return program_ended(program) || program_has_printed(program->out, "1..1") ||
@@ -178,6 +178,7 @@ static struct output run_cell(const struct cell *cell)
     if (cell->mode->style == COURSE_TESTS) add_course_tests(&line, cell->ending);
     else add_plan(&line, cell);
     for (size_t i = 0; i < COUNT(cell->ending->options); i++) add(&line, cell->ending->options[i]);
+    if (cell->ending->signal_number != 0 && cell->mode->style != GRADED) add(&line, "--tap");
     add(&line, "--junit");
     add(&line, xml_path);
     if (cell->mode->style != GRADED) {
@@ -210,15 +211,16 @@ static void check_xml(const char *element)
     free(xml);
 }
 
-static void check_tap_and_json(const struct ending *ending, struct output output)
+static void check_text_and_json(const struct ending *ending, struct output output)
 {
     json_t *result = json_load_file(json_path, 0, NULL);
     assert_string_equal(json_string_value(json_object_get(result, "verdict")), ending->verdict);
     json_decref(result);
 
-    assert_int_equal(strstr(output.out, "\nok 1 - ") != NULL, ending->code == EXIT_OK);
-    if (strcmp(ending->verdict, "incomplete") != 0) assert_tap(output.out);
-    else assert_true(output.out[0] == '\0' || strstr(output.out, "\nBail out! ") != NULL);
+    bool says_ok = strncmp(output.out, "ok ", 3) == 0 || strstr(output.out, "\nok ") != NULL;
+    assert_int_equal(says_ok, ending->code == EXIT_OK);
+    if (strcmp(ending->verdict, "incomplete") == 0) assert_contains(output.err, "ringside ");
+    else if (!says_ok) assert_contains(output.out, "FAIL ");
 }
 
 static void all_outputs_agree(void **state)
@@ -238,6 +240,8 @@ static void all_outputs_agree(void **state)
     if (output.code != (ending.signal_number != 0 ? -ending.signal_number : ending.code))
         fail_msg("exit code %d:\n%s%s", output.code, output.out, output.err);
     if (ending.signal_number != 0) assert_contains(output.err, ending.name);
+    if (ending.signal_number != 0 && cell->mode->style != GRADED && output.out[0] != '\0')
+        assert_contains(output.out, "\nBail out! ");
 
     if (cell->mode->style == MERGED) {
         const char *shard = sandbox_path("shard.json");
@@ -248,7 +252,7 @@ static void all_outputs_agree(void **state)
 
     assert_contains(output.out, ending.text);
     check_xml(ending.element);
-    if (cell->mode->style != GRADED) check_tap_and_json(&ending, output);
+    if (cell->mode->style != GRADED) check_text_and_json(&ending, output);
     else
         assert_int_equal(strstr(output.out, "{\"verdict\":\"passed\"") != NULL,
                          ending.code == EXIT_OK);

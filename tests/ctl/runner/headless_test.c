@@ -82,8 +82,12 @@ static void tap_needs_its_option_or_a_harness(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", PASSES);
     assert_contains(RUN("sim", "--tap", plan).out, "TAP version 13\n1..1\n");
-    assert_contains(RUN("sim", plan).out, "TAP version 13\n1..1\n");
     assert_null(strstr(RUN("sim", plan).out, "TAP"));
+
+    setenv("HARNESS_ACTIVE", "1", 1);
+    const char *under_harness = RUN("sim", plan).out;
+    unsetenv("HARNESS_ACTIVE");
+    assert_contains(under_harness, "TAP version 13\n1..1\n");
 }
 
 static void long_run_shows_that_it_is_alive(void **state)
@@ -116,9 +120,9 @@ static void jobs_keep_the_order_of_the_plans(void **state)
     UNUSED(state);
     const char *folder = folder_of(PASSES "wait 300ms\n", FAILS, PASSES);
     for (int is_real = 0; is_real < 2; is_real++) {
-        struct output output = RUN(is_real ? "run" : "sim", "--jobs=3", folder);
-        ASSERT_IN_ORDER(output.out, "a.plan\n", "line 2: put a 1", "\nok 1 - ", "b.plan\n",
-                        "    not ok 1 - line 4", "\nnot ok 2 - ", "c.plan\n", "\nok 3 - ");
+        struct output output = RUN(is_real ? "run" : "sim", "-v", "--jobs=3", folder);
+        ASSERT_IN_ORDER(output.out, "a.plan\n", "line 2: put a 1", "\nok   ", "b.plan\n",
+                        "    FAIL line 4", "\nFAIL ", "c.plan\n", "\nok   ");
     }
 }
 

@@ -2,9 +2,9 @@
  * signals change a report. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
-#include "tests/harness/tap.h"
 #include "tests/harness/viz/terminal.h"
 
 #include <limits.h>
@@ -82,7 +82,7 @@ static void answers_are_shown_once(void **state)
 static void one_number_is_one_seed(void **state)
 {
     UNUSED(state);
-    assert_contains(RUN("sim", "--seeds", "10").out, "# --seeds 10 runs only this one seed");
+    assert_contains(RUN("sim", "--seeds", "10").out, " --seeds 10 runs only this one seed");
     assert_null(strstr(RUN("sim", "--seeds", "10..10").out, "only this one"));
 }
 
@@ -101,18 +101,20 @@ static const char *make_folder(void)
     return strcpy(folder, sandbox_path("plans"));
 }
 
-static void pipe_ends_with_the_distinct_failures(void **state)
+static void pipe_ends_with_the_plans_that_have_failed(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", make_folder());
-    assert_tap(output.out);
-    assert_contains(value_after(output.out, "\nok 2 - "), "/plans/b.plan");
+    struct output output = RUN_WITH_RESULT("sim", make_folder());
+    assert_contains(value_after(output.out, "\nok   "), "/plans/b.plan");
+    assert_int_equal(result_length("distinct_failures"), 1);
+    assert_string_equal(result_text("distinct_failures.0.id"), "unmet-expectation/value");
+    assert_int_equal(result_number("distinct_failures.0.count"), 2);
+    assert_contains(result_text("distinct_failures.0.command"), "/plans/a.plan");
 
-    const char *end =
-        strstr(output.out, "\n# 1 distinct failure:\n# unmet-expectation/value: 2 runs; ");
+    const char *end = strstr(output.out, "\nnot passed: ");
     assert_non_null(end);
-    assert_int_equal(count_matches(end, "\n"), 4);
-    assert_contains(end, "/plans/a.plan\n# not passed: ");
+    assert_int_equal(count_matches(end, "\n"), 3);
+    assert_contains(end, "/plans/c.plan\n1 passed, 2 failed in ");
 }
 
 static void shards_divide_plans_without_seeds(void **state)
@@ -123,7 +125,7 @@ static void shards_divide_plans_without_seeds(void **state)
                      EXIT_UNMET);
     struct output output = RUN("sim", folder, "--shard", "2/2", "--json", sandbox_path("2"));
     assert_int_equal(output.code, EXIT_OK);
-    assert_int_equal(count_matches(output.out, "# SKIP it belongs to another shard"), 2);
+    assert_int_equal(count_matches(output.out, ".plan: it belongs to another shard"), 2);
 
     output = RUN("sim", "--merge", sandbox_path("2"), sandbox_path("1"), "--junit", "-");
     assert_int_equal(output.code, EXIT_UNMET);
@@ -173,9 +175,9 @@ static void real_seeds_have_idle_lines_and_times(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "# a comment\n\n" PASSES "kill candidate\n");
-    const char *out = RUN("run", plan, "--seeds", "1..2").out;
-    assert_contains(out, "# no effect: line 6: kill candidate: no peer matches (in all 2 runs)");
-    assert_contains(out, "  latency_us:\n");
+    const char *out = RUN_WITH_RESULT("run", plan, "--seeds", "1..2").out;
+    assert_contains(out, ": no effect: line 6: kill candidate: no peer matches (in all 2 runs)");
+    assert_int_equal(result_number("latency_us.samples"), 2);
 }
 
 static void strict_fails_only_what_the_author_can_repair(void **state)
@@ -226,7 +228,8 @@ static void shipped_plans_have_no_warning(void **state)
         RUN("sim", "--no-shrink", "--strict", SHORT_OR_LONG("plans/tour.plan", "plans"),
             "examples/1-election.plan", "examples/2-replication.plan", "examples/3-restart.plan",
             "examples/4-load.plan");
-    assert_null(strstr(output.out, "# warning"));
+    assert_null(strstr(output.out, "warning: "));
+    assert_null(strstr(output.out, "allows no warning"));
     assert_null(strstr(output.out, "nothing was tested"));
     assert_int_equal(RUN("sim", "--strict", "--seeds", SHORT_OR_LONG("1..20", "1..300")).code,
                      EXIT_OK);
@@ -246,9 +249,10 @@ static void interrupted_search_keeps_its_failures(void **state)
 
     struct output output = program_finish(&program);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "# failed: line 6: expect value a 2");
-    assert_contains(output.out, "\nBail out! interrupted by SIGINT\n");
-    assert_contains(RUN("sim", "--merge", sandbox_path("a.json")).out, "first_seed: 1\n");
+    assert_contains(output.out, ", seed 1: line 6: expect value a 2");
+    assert_contains(output.err, "interrupted by SIGINT\n");
+    RUN_WITH_RESULT("sim", "--merge", sandbox_path("a.json"));
+    assert_int_equal(result_number("distinct_failures.0.first_seed"), 1);
 }
 
 static void signal_ends_a_probe(void **state)
@@ -279,7 +283,7 @@ int main(void)
         IN_SANDBOX(export_does_not_join_the_progress_line),
         IN_SANDBOX(answers_are_shown_once),
         IN_SANDBOX(one_number_is_one_seed),
-        IN_SANDBOX_FAILED(pipe_ends_with_the_distinct_failures),
+        IN_SANDBOX_FAILED(pipe_ends_with_the_plans_that_have_failed),
         IN_SANDBOX_FAILED(shards_divide_plans_without_seeds),
         IN_SANDBOX(time_limit_is_shared_by_all_plans),
         IN_SANDBOX(refused_command_leaves_no_old_result),

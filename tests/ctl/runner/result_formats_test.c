@@ -29,7 +29,8 @@ static const struct row {
     const char *name, *command;
 } rows[] = {
     { "JSON is alone on standard output", "$R sim bad --log - --json -" IS_JSON },
-    { "the report goes to standard error", "$R run good --json - 2>&1 >/dev/null | grep '^ok 1'" },
+    { "the report goes to standard error",
+      "$R run good --json - 2>&1 >/dev/null | grep '^ok   good: '" },
     { "a merge prints only XML", "$R sim good --json j && $R sim --merge j --junit -" IS_XML },
     { "a grade prints only XML",
       "$R grade --no-sandbox --node \"$S/examples/raft.py\" good --junit -" IS_XML },

@@ -7,10 +7,10 @@
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
-#include "tests/harness/tap.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/viz/terminal.h"
 #include "tests/harness/wording.h"
@@ -43,10 +43,10 @@ static void kills_during_slow_writes_are_safe(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", KILLS_DURING_WRITES "expect leader within 10s\n");
-    int code = run((const char *const[]){ "run", plan, NULL });
-    assert_contains(out, "\n  safe: \"yes\"\n");
-    assert_contains(out, "\n  kills: 12\n");
-    assert_int_equal(code, 0);
+    struct output output = RUN_WITH_RESULT("run", "-v", plan);
+    assert_contains(output.out, " safe: \"yes\"\n");
+    assert_int_equal(result_number("counts.kills"), 12);
+    assert_int_equal(output.code, 0);
 }
 
 /* A kill may undo an unfinished write, but never a vote that the peer has sent. */
@@ -54,9 +54,8 @@ static void a_lost_vote_is_found_after_kills_during_slow_writes(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", KILLS_DURING_WRITES);
-    int code = run((const char *const[]){ "run", "--bug", "vote-not-stored", plan, NULL });
-    assert_contains(out, "\n  safe: \"no\"\n");
-    assert_int_equal(code, 3);
+    assert_int_equal(RUN_WITH_RESULT("run", "--bug", "vote-not-stored", plan).code, 3);
+    assert_true(json_is_true(result_find("failures.0.safety")));
 }
 
 /* ---- the recording of a failure ---- */
@@ -108,18 +107,20 @@ static const struct failure_row {
       { "plan <<PLAN_STEP line=2 command='load put 10/s'>>" } },
 };
 
-/* The TAP output, the recording and the dashboard show the same time for a failure. */
+/* The steps of -v, the recording and the dashboard show the same time for a failure. */
 static void recording_opens_at_the_failure(void **state)
 {
     const struct failure_row *row = *state;
-    const char *words[6] = { row->command, sandbox_file("a.plan", row->plan), "--bug", row->bug };
-    words[row->bug != NULL ? 4 : 2] = unshrunk(row->command);
+    const char *words[7] = { row->command, "-v", sandbox_file("a.plan", row->plan), "--bug",
+                             row->bug };
+    words[row->bug != NULL ? 5 : 3] = unshrunk(row->command);
     char time[32] = "";
     assert_int_equal(run(words), row->bug != NULL ? 3 : 2);
-    const char *at = strstr(out, "\n      at: ");
-    if (at != NULL) snprintf(time, sizeof(time), " 00:%06.3f ─", atof(at + strlen("\n      at: ")));
-    assert_contains(out, "\n# trace: ");
-    const char *recording = value_after(out, "\n# recording: ringside play ");
+    const char *at = strstr(out, "\n         at: ");
+    if (at != NULL)
+        snprintf(time, sizeof(time), " 00:%06.3f ─", atof(at + strlen("\n         at: ")));
+    assert_contains(out, "\n     trace: ");
+    const char *recording = value_after(out, "to see why: ringside play ");
     run((const char *const[]){ "play", recording, "--dump", "events", "--size", "200x40", NULL });
     assert_contains(out, time);
     assert_contains(out, row->event);
@@ -133,7 +134,7 @@ static void chosen_recording_is_not_saved_twice(void **state)
     UNUSED(state);
     char line[512];
     const char *plan = sandbox_file("a.plan", UNMET), *path = sandbox_path("a.rec");
-    snprintf(line, sizeof(line), "\n# recording: ringside play %s\n", path);
+    snprintf(line, sizeof(line), "to see why: ringside play %s\n", path);
     run((const char *const[]){ "run", "--record", path, plan, NULL });
     assert_contains(out, line);
     run((const char *const[]){ "sim", "--no-shrink", "--record", path, plan, NULL });
@@ -196,11 +197,12 @@ static void operations_are_shown_on_the_clusters_clock(void **state)
                                "load append+get 200/s keys 2 clients 8\nrepeat 5\nwait 100ms\n"
                                "kill leader after-write\nwait 1s\nrestart all\nwait leader\nend\n"
                                "load off\nexpect linearizable\n");
-    run((const char *const[]){ "sim", "--no-shrink", "--bug", "retry-executed-twice", plan, NULL });
+    run((const char *const[]){ "sim", "-v", "--no-shrink", "--bug", "retry-executed-twice", plan,
+                               NULL });
     assert_contains(out, load);
     assert_contains(out, client);
     const char *line = strstr(out, load);
-    while (line[-1] != '#') line--;
+    while (line[-1] != '\n') line--;
     assert_true(atof(strstr(out, client) + sizeof(client) + 3) >= atof(line));
 }
 
@@ -210,20 +212,20 @@ static void recording_opens_at_the_wrong_answer(void **state)
     static const char *const commands[] = { "sim", "run" };
     char time[64];
     for (size_t i = 0; i < COUNT(commands); i++) {
-        struct output failed = RUN(commands[i], "--bug", "read-without-quorum",
+        struct output failed = RUN(commands[i], "-v", "--bug", "read-without-quorum",
                                    "plans/bugs/read-without-quorum.plan", unshrunk(commands[i]));
         if (i > 0 && failed.code != 3)
             skip_for_feature("an idle machine"); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
         snprintf(time, sizeof(time), " 00:%06.3f ─", atof(value_after(peer, " at ")));
-        const char *frame = RUN("play", value_after(failed.out, "# recording: ringside play "),
+        const char *frame = RUN("play", value_after(failed.out, "to see why: ringside play "),
                                 "--dump", "--size", "250x40")
                                 .out;
         assert_contains(frame, time);
         assert_contains(strstr(frame, time), " Linearizability is broken. It requires that ");
         assert_contains(frame, "not linearizable: get k");
         /* the summary and the dashboard show the same verdict */
-        assert_contains(failed.out, "\n  safe: \"no\"\n  linearizable: \"no\"\n");
+        assert_contains(failed.out, " safe: \"no\"\n     linearizable: \"no\"\n");
         assert_contains(frame, " UNSAFE: not linearizable ");
     }
 }
@@ -269,12 +271,12 @@ static void recording_shows_the_bug_and_the_entry(void **state)
 {
     UNUSED(state);
     char entry[64];
-    struct output failed =
-        RUN("sim", "--no-shrink", "--bug", "longer-log-wins", "plans/bugs/longer-log-wins.plan");
+    struct output failed = RUN_WITH_RESULT("sim", "--no-shrink", "--bug", "longer-log-wins",
+                                           "plans/bugs/longer-log-wins.plan");
     snprintf(entry, sizeof(entry), "▸%7d ",
-             atoi(value_after(value_after(failed.out, "failure: "), " index ")));
-    const char *frame = RUN("play", value_after(failed.out, "# recording: ringside play "),
-                            "--dump", "log", "--size", "160x40")
+             atoi(value_after(result_text("failures.0.failure"), " index ")));
+    const char *frame = RUN("play", value_after(failed.out, "to see why: ringside play "), "--dump",
+                            "log", "--size", "160x40")
                             .out;
     assert_contains(frame, "bug longer-log-wins");
     assert_contains(frame, entry);
@@ -350,11 +352,10 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_null(strstr(terminal.output, "  commits: "));
     assert_null(strstr(terminal.output, "put_ok"));
     assert_contains(terminal.output, "a.plan:");
-    words[0] = "run";
-    run(words);
-    /* if stdout is not a terminal, counters that are zero are also printed */
-    assert_contains(out, "\n  kills: 0\n");
-    assert_contains(out, "\n# failed: line 5: ");
+    run((const char *const[]){ "run", "-v", words[1], NULL });
+    /* with -v, the counters come first */
+    assert_contains(out, " kills: 0\n");
+    assert_contains(strstr(out, " kills: 0\n"), "a.plan: line 5: ");
 }
 
 /* Run the words in a terminal until `last` appears, and return the output. */
@@ -379,8 +380,8 @@ static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **st
     assert_contains(text, "commit-by-counting.plan: early commit: ");
     assert_null(strstr(text, "commit-quorum"));
     assert_null(strstr(text, "elections: "));
-    run(words);
-    assert_contains(out, "\n  invariant: \"commit-quorum\"\n");
+    result_run(words);
+    assert_string_equal(result_text("failures.0.invariant"), "commit-quorum");
 }
 
 static void passing_run_says_that_its_bug_was_on(void **state)
@@ -388,7 +389,7 @@ static void passing_run_says_that_its_bug_was_on(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\n");
     const char *text = RUN("run", "--bug", "commit-by-counting", plan).out;
-    assert_contains(text, "# the bug commit-by-counting was on, but broke no rule in this run\n");
+    assert_contains(text, " the bug commit-by-counting was on, but broke no rule in this run\n");
     assert_contains(text, "sim is deterministic: ringside sim --bug commit-by-counting ");
     text = RUN("sim", "--bug", "commit-by-counting", plan).out;
     assert_contains(text, "was on, but broke no rule");
@@ -401,7 +402,7 @@ static void link_commands_name_the_chosen_peers(void **state)
     const char *path = sandbox_path("a.rec");
     const char *plan = sandbox_file("a.plan", "cluster 2 seed 1\ntimeout 2\nwait leader\n"
                                               "cut leader > follower\nheal\nisolate leader\n");
-    assert_contains(RUN("sim", "--record", path, plan).out, "follower: 1 link cut (2 > 1)\n");
+    assert_contains(RUN("sim", "-v", "--record", path, plan).out, "follower: 1 link cut (2 > 1)\n");
     const char *frame = RUN("play", path, "--dump", "events", "--size", "80x40").out;
     assert_contains(frame, "plan <<PLAN_STEP line=4 command='cut leader > follower (2 > 1)'>>");
     assert_null(strstr(frame, "action: cut"));
@@ -428,10 +429,10 @@ static void verdict_ends_with_the_recording_of_the_written_plan(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
     const char *rest = RUN("sim", "--bug", "vote-not-stored", plan).out;
-    assert_contains(rest, "the same way");
-    assert_contains(rest, "\n# failed: store-first: sent before stored: ");
-    const char *recording = value_after(rest, "\n# recording: ringside play ");
-    assert_memory_equal(strstr(rest, recording) + strlen(recording), "\n# shrinking", 12);
+    assert_contains(rest, "a.plan: sent before stored: ");
+    const char *recording = value_after(rest, "to see why: ringside play ");
+    assert_ptr_equal(strstr(rest, recording) + strlen(recording),
+                     strstr(rest, "\n     the smallest plan:\n"));
     const char *frame = RUN("play", recording, "--dump").out;
     assert_contains(frame, " The store-first rule is broken.  ");
     assert_contains(frame, "skew"); /* the smallest plan has none */
@@ -445,7 +446,7 @@ static void long_shrunk_plan_is_saved_but_not_printed(void **state)
     for (int i = 0; i < 42; i++) out_add(&plan, "put a %d\n", i);
     out_add(&plan, "expect value a c\n");
     assert_contains(RUN("sim", sandbox_file("a.plan", text)).out,
-                    " lines; see the file)\n# 1 distinct");
+                    " lines; see the file)\n     to run it: ");
 }
 
 /* ---- the text of a violation ---- */
@@ -463,7 +464,7 @@ static const struct message_row {
     { "sim: a forgotten vote is not reported as a vote for 0",
       "sim",
       "vote-forgotten",
-      { "one-vote: vote changed: <<VOTE_ERASED>>" },
+      { "a.plan: vote changed: <<VOTE_ERASED>>" },
       "cluster 3 seed 1 preset lab\nwait leader\ndelay 50ms on 1 > 2\ndelay 50ms on 2 > 1\n"
       "delay 300ms on 2 > 3\ntimeout 1 2\nwait 800ms\n" },
     { "sim: a violation shows the entries of both peers",
@@ -497,7 +498,8 @@ static void a_failed_check_is_explained(void **state)
     UNUSED(state);
     const char *plan =
         sandbox_file("a.plan", "cluster 3 seed 1 preset fast\nload put 100/s\nwait 2s\n");
-    assert_int_equal(run((const char *const[]){ "run", "--bug", "apply-all", plan, NULL }), 2);
+    assert_int_equal(run((const char *const[]){ "run", "-v", "--bug", "apply-all", plan, NULL }),
+                     2);
     assert_contains(out, " died: internal error at node/core/raft.c:");
     assert_contains(out, UNCOMMITTED);
     assert_contains(err, "ringside: peer ");

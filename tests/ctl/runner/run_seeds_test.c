@@ -4,6 +4,7 @@
 #include "tests/harness/busy_machine.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -67,9 +68,9 @@ static const struct row {
 static void wrong_answer_is_named(void **state)
 {
     const struct row *row = *state;
-    struct output output =
-        RUN("sim", "--no-shrink", "--node", NODE, sandbox_file("plan", row->plan));
-    assert_contains(output.out, row->id);
+    struct output output = RUN_WITH_RESULT("sim", "-v", "--no-shrink", "--node", NODE,
+                                           sandbox_file("plan", row->plan));
+    assert_string_equal(result_text("failures.0.id"), row->id);
     assert_contains(output.out, row->text);
     assert_int_equal(output.code, EXIT_UNSAFE);
 }
@@ -78,7 +79,8 @@ static void write_in_a_reported_log_is_not_lost(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", OUTAGE);
-    assert_contains(RUN("sim", "--no-shrink", "--node", NODE " reports", plan).out, WRONG);
+    RUN_WITH_RESULT("sim", "--no-shrink", "--node", NODE " reports", plan);
+    assert_string_equal(result_text("failures.0.id"), WRONG);
 }
 
 static void reads_that_all_fail_prove_nothing(void **state)
@@ -103,15 +105,16 @@ static void crash_does_not_hide_a_wrong_answer(void **state)
 
     for (size_t i = 0; i < COUNT(commands); i++) {
         const char *plan = sandbox_file("plan", "cluster 2\nput a 1 on 1\nget a on 2\nget crash");
-        struct output output = RUN(commands[i], "--node", NODE, plan, unshrunk(commands[i]));
-        assert_contains(value_after(output.out, "failure_id: "), "linearizability/");
+        struct output output =
+            RUN_WITH_RESULT(commands[i], "--node", NODE, plan, unshrunk(commands[i]));
+        assert_string_equal(result_text("failures.0.invariant"), "linearizability");
         assert_contains(value_after(output.out, "afterwards, "), "out of luck");
 
         output = RUN(commands[i], "--ignore=crash", "--node", NODE, plan, unshrunk(commands[i]));
         assert_int_equal(output.code, EXIT_UNSAFE);
 
         plan = sandbox_file("plan", "cluster 2\nput a 1 on 1\nget a on 1\nget crash");
-        output = RUN(commands[i], "--ignore=crash", "--node", NODE, plan);
+        output = RUN(commands[i], "-v", "--ignore=crash", "--node", NODE, plan);
         assert_int_equal(output.code, EXIT_OK);
         assert_contains(output.out, "linearizable: \"yes\"");
     }
@@ -136,10 +139,11 @@ static void assert_file_contains(const char *path, const char *part)
 static void failure_keeps_its_evidence(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("run", "--node", NODE, "--seeds", "7..8", "--all", "--jobs", "2",
-                               sandbox_file("plan", OUTAGE));
+    struct output output = RUN("run", "-v", "--node", NODE, "--seeds", "7..8", "--all", "--jobs",
+                               "2", sandbox_file("plan", OUTAGE));
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, LOST ", in 2 seeds, first in seed 7");
+    assert_contains(output.out, "plan, seed 7: ");
+    assert_contains(output.out, LOST ": 2 runs\n");
     assert_contains(output.out, "faults since the write: power-cut 1 (line 4)\n");
     assert_contains(output.out, "not reproducible");
 
@@ -170,8 +174,9 @@ static void shards_merge_only_with_real_ones(void **state)
     UNUSED(state);
     run_shard("run", "1/2", "a");
     run_shard("run", "2/2", "b");
-    struct output output = RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b"));
-    assert_int_equal(summary_number(output.out, "seeds"), 3);
+    struct output output =
+        RUN_WITH_RESULT("sim", "-v", "--merge", sandbox_path("a"), sandbox_path("b"));
+    assert_int_equal(result_number("runs"), 3);
     assert_contains(output.out, "reproducible: \"no");
     assert_null(strstr(output.out, "shards differ"));
     char *json = file_read_text(sandbox_path("a"));
@@ -293,7 +298,7 @@ static void only_stalled_peers_may_lose_their_leader(void **state)
 static void correct_raft_passes_random_plans(void **state)
 {
     UNUSED(state);
-    assert_contains(RUN("run", "--seeds", "1..4", "--jobs", "4").out, "\nok 1 - random plans");
+    assert_contains(RUN("run", "--seeds", "1..4", "--jobs", "4").out, "ok   seeds 1..4: ");
 }
 
 #define KEEPING_FILES(test) cmocka_unit_test_setup_teardown(test, sandbox_setup, delete_kept_files)

@@ -1,11 +1,11 @@
-/* tests/ctl/runner/run_test.c - `ringside run`: exit codes, TAP output, error positions, and
+/* tests/ctl/runner/run_test.c - `ringside run`: exit codes, steps, error positions, and
  * repeated and interrupted plans. No processes or files are left behind. For violations, which need
  * a broken cluster, see tests/cluster/live/live_backend_test.c. */
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
-#include "tests/harness/tap.h"
 #include "tests/harness/wording.h"
 
 #include <signal.h>
@@ -30,6 +30,12 @@ static int run(const char *const *words)
     return finish();
 }
 
+static int run_with_result(const char *const *words)
+{
+    result_start(&program, words);
+    return finish();
+}
+
 /* ---- values that are too large ---- */
 
 /* An append fails if the value would exceed 1 MiB. */
@@ -42,12 +48,10 @@ static void a_refused_write_fails_the_plan(void **state)
     memset(plan + used, 'x', VALUE);
     snprintf(plan + used + VALUE, sizeof(plan) - VALUE - (size_t)used, "\nend\n");
     const char *words[] = { "run", sandbox_file("a.plan", plan), NULL };
-    assert_int_equal(run(words), 2);
-    assert_tap(out);
-    assert_contains(out, "(round 17)");
-    assert_contains(out, "seen: \"fail: the entry is larger than 1 MiB\"");
-    assert_int_equal(summary_number(out, "operations_ok"), 16);
-    assert_int_equal(summary_number(out, "operations_fail"), 1);
+    assert_int_equal(run_with_result(words), 2);
+    assert_contains(out, "(round 17): fail: the entry is larger than 1 MiB\n");
+    assert_int_equal(result_number("counts.operations_ok"), 16);
+    assert_int_equal(result_number("counts.operations_fail"), 1);
 }
 
 /* ---- invalid input: no plan runs ---- */
@@ -91,13 +95,13 @@ static void invalid_input_is_rejected(void **state)
 
 /* ---- repeat, every, at, rate ---- */
 
+/* These tests read the steps, which -v adds. */
 static void runs_well(const char *plan)
 {
-    const char *words[] = { "run", sandbox_file("a.plan", plan), NULL };
-    int code = run(words);
+    const char *words[] = { "run", "-v", sandbox_file("a.plan", plan), NULL };
+    int code = run_with_result(words);
     if (code != 0) fprintf(stderr, "%s%s", out, err);
     assert_int_equal(code, 0);
-    assert_tap(out);
 }
 
 static void repeat_blocks_can_be_nested(void **state)
@@ -105,11 +109,11 @@ static void repeat_blocks_can_be_nested(void **state)
     UNUSED(state);
     runs_well("cluster 1\nwait leader\n"
               "repeat 3\n say outer\n repeat 2\n  put k v\n end\nend\nsay after\n");
-    assert_int_equal(count_matches(out, "# say: outer\n"), 3);
+    assert_int_equal(count_matches(out, " say: outer\n"), 3);
     assert_int_equal(count_matches(out, "line 6: put k v (round "), 6);
     assert_contains(out, "(round 3.2): ok");
-    assert_int_equal(count_matches(out, "# say: after\n"), 1);
-    assert_int_equal(summary_number(out, "operations_ok"), 6);
+    assert_int_equal(count_matches(out, " say: after\n"), 1);
+    assert_int_equal(result_number("counts.operations_ok"), 6);
 }
 
 static void periodic_command_stops_at_its_end_time(void **state)
@@ -121,10 +125,10 @@ static void periodic_command_stops_at_its_end_time(void **state)
               "at 1s say later\nrestart all\nexpect leader within 10s\n");
     assert_contains(out, "line 4: every 100ms until 900ms delay 1ms on all: ");
     assert_contains(out, "failed (first error: peer 2 is already dead)");
-    assert_true(summary_number(out, "link_changes") >= 2);
-    assert_true(summary_number(out, "delayed") > 0);
+    assert_true(result_number("counts.link_changes") >= 2);
+    assert_true(result_number("counts.delayed") > 0);
     /* the result of the repeated command is printed before the next line is executed */
-    assert_true(strstr(out, "until 900ms delay") < strstr(out, "# say: later"));
+    assert_true(strstr(out, "until 900ms delay") < strstr(out, " say: later"));
 }
 
 static void periodic_command_stops_with_its_round(void **state)
@@ -135,7 +139,7 @@ static void periodic_command_stops_with_its_round(void **state)
     assert_contains(out, "line 4: every 10ms skew +1% on all (round 1): ");
     assert_contains(out, "line 4: every 10ms skew +1% on all (round 2): ");
     assert_contains(out, "line 7: every 10ms skew +2% on all: ");
-    assert_true(summary_number(out, "clocks_skewed") >= 6);
+    assert_true(result_number("counts.clocks_skewed") >= 6);
 }
 
 /* Return the time at which a command was executed, in milliseconds on the plan's clock. */
@@ -143,7 +147,7 @@ static long when(const char *line)
 {
     const char *at = strstr(out, line);
     if (at == NULL) fail_msg("no '%s' in:\n%s", line, out);
-    while (at > out && at[-1] != '#') at--;
+    while (at > out && at[-1] != '\n') at--;
     return (long)(atof(at) * 1000 + 0.5);
 }
 
@@ -167,8 +171,8 @@ static void times_use_the_cluster_clock(void **state)
               "put a b\n");
     assert_true(when("line 5: rate 0") >= 100000);
     assert_true(when("line 9: put a b") >= 110000);
-    assert_true(summary_number(out, "duration_ms") < 90000);
-    assert_int_equal(summary_number(out, "rate_changes"), 3);
+    assert_true(field_number(out, "duration_ms") < 90000);
+    assert_int_equal(result_number("counts.rate_changes"), 3);
 }
 
 /* ---- files ---- */
@@ -194,9 +198,8 @@ static void log_can_go_to_standard_output(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\n");
     const char *words[] = { "run", "--log", "-", plan, NULL };
     assert_int_equal(run(words), 0);
-    assert_contains(out, "TAP version 13\n1..1\n");
     assert_contains(out, "<<BECAME_CANDIDATE>>");
-    assert_contains(out, "\nok 1 - ");
+    assert_contains(value_after(out, "\nok   "), "a.plan: ");
 }
 
 static void trace_and_recording_of_a_failure_are_saved(void **state)
@@ -204,10 +207,10 @@ static void trace_and_recording_of_a_failure_are_saved(void **state)
     UNUSED(state);
     const char *plan =
         sandbox_file("a.plan", "cluster 3\nwait leader\nput a b\nexpect value a c\n");
-    const char *words[] = { "run", plan, NULL };
+    const char *words[] = { "run", "-v", plan, NULL };
     assert_int_equal(run(words), 2);
-    const char *path = value_after(out, "\n# trace: ");
-    const char *recording = value_after(out, "\n# recording: ringside play ");
+    const char *path = value_after(strstr(out, "\nFAIL "), "trace: ");
+    const char *recording = value_after(out, "to see why: ringside play ");
     assert_int_equal(strncmp(path, getenv("TMPDIR"), strlen(getenv("TMPDIR"))), 0);
     char *trace = file_read_text(path);
     assert_contains(trace, "<<BECAME_CANDIDATE>>");
@@ -227,17 +230,15 @@ static void history_can_be_checked(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 2\nwait leader\nput k1 own\n"
                                               "load put+get+cas+del+append 300/s keys 3 clients 3\n"
                                               "wait 500ms\nkill leader\nwait 1s\n");
-    const char *words[] = { "run", "--history", path, plan, NULL };
-    assert_int_equal(run(words), 0);
-    assert_in_range(summary_number(out, "latency_p50_us"), 1,
-                    summary_number(out, "latency_p99_us"));
-    assert_in_range(summary_number(out, "latency_p99_us"), 1,
-                    summary_number(out, "latency_max_us"));
-    assert_in_range(summary_number(out, "longest_leaderless_ms"), 1, 60000);
+    const char *words[] = { "run", "-v", "--history", path, plan, NULL };
+    assert_int_equal(run_with_result(words), 0);
+    assert_in_range(field_number(out, "latency_p50_us"), 1, field_number(out, "latency_p99_us"));
+    assert_in_range(field_number(out, "latency_p99_us"), 1, field_number(out, "latency_max_us"));
+    assert_in_range(field_number(out, "longest_leaderless_ms"), 1, 60000);
     char *history = file_read_text(path);
-    long long operations = summary_number(out, "operations_ok") +
-                           summary_number(out, "operations_fail") +
-                           summary_number(out, "operations_unknown");
+    long long operations = result_number("counts.operations_ok") +
+                           result_number("counts.operations_fail") +
+                           result_number("counts.operations_unknown");
     assert_int_equal(count_matches(history, "\n"), operations);
     assert_contains(history, "\"own\"");
     free(history);
@@ -249,12 +250,10 @@ static void seed_can_be_set_on_the_command_line(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 1 seed 3\nwait leader\n");
-    const char *words[] = { "run", plan, "--seed", "12345678901", plan, NULL };
+    const char *words[] = { "run", "-v", plan, "--seed", "12345678901", plan, NULL };
     assert_int_equal(run(words), 0);
-    assert_tap(out);
-    assert_int_equal(count_matches(out, "\n  seed: 12345678901\n"), 2);
-    assert_contains(out, "\n1..2\n");
-    assert_contains(out, "\nok 2 - ");
+    assert_int_equal(count_matches(out, "\n     seed: 12345678901\n"), 2);
+    assert_contains(out, "\n2 passed in ");
 }
 
 /* A plan's clock starts once all peers have started. Otherwise, on a busy machine, the first peer's
@@ -279,11 +278,10 @@ static void worst_plan_determines_the_exit_code(void **state)
     const char *good = sandbox_file("a.plan", "cluster 1\nwait leader\n");
     const char *bad = sandbox_file("b.plan", "cluster 1\nwait leader\nexpect commit 99\n");
     const char *words[] = { "run", good, bad, good, NULL };
-    assert_int_equal(run(words), 2);
-    assert_tap(out);
-    assert_contains(out, "\nok 1 - ");
-    assert_contains(out, "\nnot ok 2 - ");
-    assert_contains(out, "\nok 3 - ");
+    assert_int_equal(run_with_result(words), 2);
+    assert_string_equal(result_text("results.0.verdict"), "passed");
+    assert_string_equal(result_text("results.1.verdict"), "failed");
+    assert_string_equal(result_text("results.2.verdict"), "passed");
 }
 
 /* A peer with a full disk cannot finish its snapshot. Once the disk recovers, the peer finishes the
@@ -306,9 +304,9 @@ static void start_long(const char *option, const char *value)
     const char *plan = sandbox_file("a.plan", "cluster 5\nwait leader\n"
                                               "load put+get 500/s\npause follower\nkill follower\n"
                                               "say here\nwait 1h\n");
-    const char *words[] = { "run", plan, option, value, NULL };
-    program_start(&program, words);
-    WAIT_UNTIL(program_has_printed(program.out, "# say: here"));
+    const char *words[] = { "run", "-v", plan, option, value, NULL };
+    result_start(&program, words);
+    WAIT_UNTIL(program_has_printed(program.out, " say: here"));
 }
 
 static void killed_run_leaves_nothing_behind(void **state)
@@ -326,7 +324,7 @@ static void interrupted_run_is_reported(void **state)
     start_long(NULL, NULL);
     assert_int_equal(kill(program.pid, SIGINT), 0);
     assert_int_equal(finish(), -SIGINT);
-    assert_contains(out, "\nBail out! interrupted by SIGINT");
+    assert_string_equal(result_text("verdict"), "incomplete");
     assert_contains(err, "ringside run: interrupted by SIGINT");
     assert_int_equal(sandbox_children(), 0);
 }
@@ -351,14 +349,14 @@ static void operations_of_other_clients_are_in_the_history(void **state)
     struct control control;
     const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\nput x 1\nsay here\n"
                                               "expect value x 2 within 60s\nexpect linearizable\n");
-    const char *words[] = { "run", plan, "--name", "run-test", NULL };
-    program_start(&program, words);
-    WAIT_UNTIL(program_has_printed(program.out, "# say: here"));
+    const char *words[] = { "run", "-v", plan, "--name", "run-test", NULL };
+    result_start(&program, words);
+    WAIT_UNTIL(program_has_printed(program.out, " say: here"));
     assert_true(control_open(&control, "run-test"));
     json_decref(control_ask_ok(&control, "put x 2"));
     control_close(&control);
     assert_int_equal(finish(), 0);
-    assert_contains(out, "\n  put_ok: 2\n");
+    assert_int_equal(result_number("counts.put_ok"), 2);
 }
 
 int main(void)

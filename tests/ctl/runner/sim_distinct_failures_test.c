@@ -2,6 +2,7 @@
  * plans, and clusters that stop serving. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -22,44 +23,46 @@ static const struct row {
     int code;
     const char *text;
     const char *only; /* the subcommand, or NULL for both */
+    bool is_verbose;  /* the text is a field */
 } rows[] = {
-    { "ping-pong is a storm", NODE "storm", "one-vote", ONE_PUT "wait 1h", EXIT_UNSAFE,
+    { "ping-pong is a storm", NODE "storm", "one-vote", ONE_PUT "wait 1h", .code = EXIT_UNSAFE,
       "<<BETWEEN_NODES peer=1 other=2>>", "sim" },
     { "exponential growth is a storm", NODE "multiplies", "one-vote", ONE_PUT "wait 1h",
-      EXIT_UNSAFE, "<<BETWEEN_NODES>>", NULL },
+      .code = EXIT_UNSAFE, "<<BETWEEN_NODES>>", NULL },
     { "steady traffic is not a storm", NODE "steady", "one-vote",
-      "cluster 1\nevery 50ms put a 1\nwait 7s", EXIT_OK, "linearizable: \"yes\"", "sim" },
-    { "a node can flood itself", NODE "loop", "one-vote", ONE_PUT "wait 1h", EXIT_UNSAFE,
+      "cluster 1\nevery 50ms put a 1\nwait 7s", .code = EXIT_OK, "linearizable: \"yes\"", "sim",
+      true },
+    { "a node can flood itself", NODE "loop", "one-vote", ONE_PUT "wait 1h", .code = EXIT_UNSAFE,
       "<<WITHIN_NODE peer=1>>", "sim" },
     { "endless appends are a storm", "tests/host/programs/eager.py reply", "one-vote",
-      "cluster 3\nwait 1h", EXIT_UNSAFE, "<<ENDLESS_APPENDS>>", "sim" },
+      "cluster 3\nwait 1h", .code = EXIT_UNSAFE, "<<ENDLESS_APPENDS>>", "sim" },
     { "an entry for each heartbeat is not a storm", "tests/host/programs/eager.py heartbeat",
-      "one-vote", ONE_PUT "wait 5s", EXIT_OK, "safe: \"yes\"", "sim" },
-    { "chunks are not a storm", NODE "chunks", "one-vote", ONE_PUT "wait 5s", EXIT_OK,
+      "one-vote", ONE_PUT "wait 5s", .code = EXIT_OK, "safe: \"yes\"", "sim", true },
+    { "chunks are not a storm", NODE "chunks", "one-vote", ONE_PUT "wait 5s", .code = EXIT_OK,
       "ignored: one-vote, in 0 of 1 run\n", "sim" },
-    { "an ignored crash ends the run", NODE "asserts", "crash", SECOND_PUT "wait 1h", EXIT_OK,
-      "ignored: crash, in 1 of 1 run; 1 ended early", NULL },
+    { "an ignored crash ends the run", NODE "asserts", "crash", SECOND_PUT "wait 1h",
+      .code = EXIT_OK, "ignored: crash, in 1 of 1 run; 1 ended early", NULL },
     { "a run continues past a rule", NODE "forgets-term", "monotonic-term",
-      ONE_PUT "expect dead 1 within 200ms", EXIT_UNMET,
+      ONE_PUT "expect dead 1 within 200ms", .code = EXIT_UNMET,
       "add --ignore monotonic-term/term-decreased\n", NULL },
     { "a run ends at an ID", NODE "forgets-term", "monotonic-term/term-decreased",
-      SECOND_PUT "wait dead 1", EXIT_OK, "safe: \"unknown, because", NULL },
+      SECOND_PUT "wait dead 1", .code = EXIT_OK, "safe: \"unknown, because", NULL, true },
     { "an expectation can be ignored", NODE "fine", "unmet-expectation/dead",
-      ONE_PUT "expect dead 1", EXIT_OK, "unmet-expectation/dead, in 1 of 1 run\n", NULL },
+      ONE_PUT "expect dead 1", .code = EXIT_OK, "unmet-expectation/dead, in 1 of 1 run\n", NULL },
     { "other expectations still count", NODE "fine", "unmet-expectation/leader",
-      ONE_PUT "expect dead 1", EXIT_UNMET, "failure_id: \"unmet-expectation/dead\"", "sim" },
-    { "an unknown ID is refused", NODE "fine", "one-vote/twice", ONE_PUT, EXIT_INPUT,
+      ONE_PUT "expect dead 1", .code = EXIT_UNMET, "line 4: expect dead 1: ", "sim" },
+    { "an unknown ID is refused", NODE "fine", "one-vote/twice", ONE_PUT, .code = EXIT_INPUT,
       "unknown failure 'one-vote/twice'", NULL },
-    { "a dead store is an outage", NODE "broken", "one-vote", RESTART "wait 200ms", EXIT_UNMET,
-      NO_SUCCESS, "sim" },
-    { "a store that recovers is not", NODE "fine", "one-vote", RESTART "put a 3", EXIT_OK,
-      "linearizable: \"yes\"\n  commits", NULL },
-    { "skew needs virtual time", NODE "fine", "one-vote", "wait 1h\nskew +5%", EXIT_INPUT,
+    { "a dead store is an outage", NODE "broken", "one-vote", RESTART "wait 200ms",
+      .code = EXIT_UNMET, NO_SUCCESS, "sim" },
+    { "a store that recovers is not", NODE "fine", "one-vote", RESTART "put a 3", .code = EXIT_OK,
+      "linearizable: \"yes\"\n     commits", NULL, true },
+    { "skew needs virtual time", NODE "fine", "one-vote", "wait 1h\nskew +5%", .code = EXIT_INPUT,
       "plan:2: skew: ", "run" },
-    { "every does not hide a verb", NODE "fine", "one-vote", "wait 1h\nevery 1s del a", EXIT_INPUT,
-      "plan:2: del: ", NULL },
+    { "every does not hide a verb", NODE "fine", "one-vote", "wait 1h\nevery 1s del a",
+      .code = EXIT_INPUT, "plan:2: del: ", NULL },
     { "a verb needs its declaration", NODE "fine", "one-vote", "cluster 2\nwait 1h\ntransfer 2",
-      EXIT_INPUT, "plan:3: transfer: the nodes do not declare", NULL },
+      .code = EXIT_INPUT, "plan:3: transfer: the nodes do not declare", NULL },
 };
 
 static void verdict_is_as_expected(void **state)
@@ -69,8 +72,14 @@ static void verdict_is_as_expected(void **state)
     for (size_t i = 0; i < COUNT(modes); i++) {
         if (row->only != NULL && strcmp(row->only, modes[i]) != 0) continue;
 
-        struct output output = RUN(modes[i], "--node", row->node, "--ignore", row->ignored,
-                                   sandbox_file("plan", row->plan), unshrunk(modes[i]));
+        const char *words[WORDS_MAX] = {
+            modes[i], "--node", row->node, "--ignore", row->ignored, sandbox_file("plan", row->plan)
+        };
+        size_t count = 6;
+        if (row->is_verbose) words[count++] = "-v";
+        words[count] = unshrunk(modes[i]);
+
+        struct output output = program_run(words);
         if (output.code != row->code) fail_msg("%s%s", output.out, output.err);
         assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->text);
         if (strcmp(modes[i], "run") == 0 && row->code >= EXIT_UNMET) sandbox_delete_node_logs();
@@ -81,10 +90,10 @@ static void crashes_differ_by_their_words_only(void **state)
 {
     UNUSED(state);
     const char *node = NODE "asserts";
-    char id[64];
-    struct output common = RUN("sim", "--node", node, "--seeds", "1..3", "--all", "--no-shrink",
-                               sandbox_file("plan", SECOND_PUT));
-    assert_int_equal(sscanf(value_after(common.out, "failure 1 of 1: "), "%63[^,]", id), 1);
+    RUN_WITH_RESULT("sim", "--node", node, "--seeds", "1..3", "--all", "--no-shrink",
+                    sandbox_file("plan", SECOND_PUT));
+    assert_int_equal(result_length("distinct_failures"), 1);
+    const char *id = result_text("distinct_failures.0.id");
 
     assert_int_equal(RUN("sim", "--node", node, "--ignore", id, sandbox_path("plan")).code,
                      EXIT_OK);
@@ -94,11 +103,11 @@ static void crashes_differ_by_their_words_only(void **state)
 
 static void assert_same_failure(const char *node, const char *plan, const char *other_plan)
 {
-    char id[64];
-    struct output output = RUN("sim", "--node", node, sandbox_file("plan", plan));
-    assert_int_equal(sscanf(value_after(output.out, "failure_id: \""), "%63[^\"]", id), 1);
+    RUN_WITH_RESULT("sim", "--node", node, sandbox_file("plan", plan));
+    const char *id = result_text("failures.0.id");
 
-    output = RUN("sim", "--node", node, "--ignore", id, sandbox_file("plan", other_plan));
+    struct output output =
+        RUN("sim", "--node", node, "--ignore", id, sandbox_file("plan", other_plan));
     assert_contains(output.out, "in 1 of 1 run");
 }
 
@@ -128,8 +137,8 @@ static void each_failure_is_listed_and_shrunk_once(void **state)
 {
     UNUSED(state);
     struct output output = RUN(RANGE, "--json", sandbox_path("json"));
-    assert_int_equal(count_matches(output.out, "first_seed: "), 2);
-    assert_int_equal(count_matches(output.out, "# the smallest plan"), 2);
+    assert_int_equal(count_matches(output.out, "FAIL "), 2);
+    assert_int_equal(count_matches(output.out, " the smallest plan"), 2);
 
     size_t i;
     int sum = 0;
@@ -141,7 +150,8 @@ static void each_failure_is_listed_and_shrunk_once(void **state)
         assert_int_equal(
             json_unpack(item, "{ss,si,ss}", "id", &id, "count", &count, "command", &command), 0);
         assert_int_equal(sscanf(command, "ringside sim %511s --seeds %23s", plan, seed), 2);
-        assert_contains(RUN("sim", plan, "--seeds", seed).out, id);
+        RUN_WITH_RESULT("sim", plan, "--seeds", seed);
+        assert_string_equal(result_text("failures.0.id"), id);
         sum += count;
     }
     json_decref(list);
@@ -156,8 +166,8 @@ static void merged_shards_reach_the_same_situations(void **state)
     RUN("sim", "--seeds", "1..4", "--shard", "1/2", "--json", sandbox_path("1"));
     RUN("sim", "--seeds", "1..4", "--shard", "2/2", "--json", sandbox_path("2"));
 
-    struct output merged =
-        RUN("sim", "--merge", sandbox_path("1"), sandbox_path("2"), "--json", sandbox_path("sum"));
+    struct output merged = RUN("sim", "-v", "--merge", sandbox_path("1"), sandbox_path("2"),
+                               "--json", sandbox_path("sum"));
     assert_contains(merged.out, "  reached:\n");
     assert_contains(merged.out,
                     "    - \"joint-election\"\n"); /* these seeds run the paper's Raft */
@@ -180,8 +190,8 @@ static void merged_shards_equal_the_whole_range(void **state)
 
     struct output merged =
         RUN("sim", "--merge", sandbox_path("2"), sandbox_path("1"), "--json", sandbox_path("sum"));
-    assert_contains(merged.out, "command: \"ringside sim --ignore unmet-expectation/commit ");
-    assert_contains(merged.out, "# ignored: unmet-expectation/commit, in ");
+    assert_contains(merged.out, "to repeat one: ringside sim --ignore unmet-expectation/commit ");
+    assert_contains(merged.out, " ignored: unmet-expectation/commit, in ");
     for (size_t i = 0; i < COUNT(keys); i++) {
         json_t *whole = load_member("whole", keys[i]), *sum = load_member("sum", keys[i]);
         assert_int_equal(json_array_size(sum), 1);
@@ -201,7 +211,7 @@ static void ignored_rule_does_not_hide_its_harm(void **state)
     struct output output = RUN("sim", "--bug", "commit-by-counting", "--ignore", "commit-quorum",
                                "plans/bugs/commit-by-counting.plan");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, "# ignored: commit-quorum, in 1 of 1 run\n");
+    assert_contains(output.out, " ignored: commit-quorum, in 1 of 1 run\n");
 }
 
 static void ranges_count_runs_without_success(void **state)

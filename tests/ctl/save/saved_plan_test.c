@@ -152,8 +152,8 @@ static void stale_read_fails_the_plan_only_with_the_bug(void **state)
 
     const char *path = sandbox_file("a.plan", saved.out);
     assert_passes(RUN("sim", path));
-    assert_contains(RUN("sim", "--no-shrink", "--bug", "read-without-quorum", path).out,
-                    "\"linearizability\"");
+    RUN_WITH_RESULT("sim", "--no-shrink", "--bug", "read-without-quorum", path);
+    assert_string_equal(result_text("failures.0.invariant"), "linearizability");
 }
 
 static void crash_fails_the_plan_until_it_is_repaired(void **state)
@@ -175,7 +175,8 @@ static void crash_fails_the_plan_until_it_is_repaired(void **state)
 
     const char *path = sandbox_file("a.plan", saved.out);
     assert_passes(RUN("sim", "--node", "examples/raft.py", path));
-    assert_contains(RUN("sim", "--no-shrink", "--node", buggy, path).out, "\"crash\"");
+    RUN_WITH_RESULT("sim", "--no-shrink", "--node", buggy, path);
+    assert_string_equal(result_text("failures.0.invariant"), "crash");
 }
 
 static void refused_commands_have_no_effect(void **state)

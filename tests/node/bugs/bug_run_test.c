@@ -3,9 +3,9 @@
 #include "ctl/modes/sim_record.h"
 #include "node/bugs/bug_story.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
-#include "tests/harness/tap.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -76,23 +76,24 @@ static void printed_plans_reproduce_their_bugs(void **state)
 static void files_go_next_to_the_recording(void **state)
 {
     UNUSED(state);
-    const char *out = RUN("sim", "--no-shrink", "--bug", "vote-not-stored", "--record",
+    const char *out = RUN("sim", "-v", "--no-shrink", "--bug", "vote-not-stored", "--record",
                           sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
                           .out;
-    assert_string_equal(value_after(out, " of the harm: ringside play "),
+    assert_string_equal(value_after(out, "to see the harm: ringside play "),
                         sandbox_path("f-harm.rec"));
-    assert_string_equal(value_after(out, "\n# trace: "), sandbox_path("f-trace.log"));
+    assert_string_equal(value_after(strstr(out, "\nFAIL "), "trace: "),
+                        sandbox_path("f-trace.log"));
     assert_contains(RUN("play", sandbox_path("f-harm.rec"), "--dump").out, " UNSAFE: ");
 }
 
 static void failed_seed_keeps_its_counters_and_makes_one_recording(void **state)
 {
     UNUSED(state);
-    const char *out = RUN("sim", "--bug", "vote-forgotten", "--seeds", "20..29", "--record",
-                          sandbox_path("f.rec"))
+    const char *out = RUN_WITH_RESULT("sim", "--bug", "vote-forgotten", "--seeds", "20..29",
+                                      "--record", sandbox_path("f.rec"))
                           .out;
     assert_contains(out, sandbox_path("f-smallest.plan"));
-    assert_contains(out, "\n  kills: "); /* programs read these keys */
+    assert_true(result_number("counts.turns") > 0);
     assert_null(strstr(out, "ringside-recording"));
 }
 
@@ -139,25 +140,26 @@ static void plans_show_the_harm_of_their_bugs(void **state)
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         const char *plan = sandbox_file("a.plan", RUN("bugs", rows[i][0], "--plan").out);
-        struct output output = RUN("sim", "--no-shrink", "--bug", rows[i][0], plan);
+        struct output output =
+            RUN_WITH_RESULT("sim", "-v", "--no-shrink", "--bug", rows[i][0], plan);
         assert_int_equal(output.code, 3);
-        assert_memory_equal(value_after(output.out, "\n  invariant: \""), rows[i][1], 2);
-        assert_contains(value_after(output.out, "\n# harm, if the run continues: "), rows[i][2]);
-        const char *recording = value_after(output.out, " of the harm: ringside play ");
+        assert_memory_equal(result_text("failures.0.invariant"), rows[i][1], 2);
+        assert_contains(value_after(output.out, " harm, if the run continues: "), rows[i][2]);
+        const char *recording = value_after(output.out, "to see the harm: ringside play ");
         assert_contains(RUN("play", recording, "--dump", "--size", "250x40").out, rows[i][2]);
     }
     /* the harm is not reported separately if the first violation already demonstrates it */
-    assert_null(strstr(
-        RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan")
-            .out,
-        "# harm"));
+    assert_null(strstr(RUN("sim", "-v", "--no-shrink", "--bug", "stale-vote-reply",
+                           "plans/bugs/stale-vote-reply.plan")
+                           .out,
+                       " harm"));
 }
 
 static void later_line_that_fails_is_a_harm_only_in_the_museum(void **state)
 {
     UNUSED(state);
     const char *out =
-        RUN("sim", "--no-shrink", "--bug", "sync-rpc", "plans/bugs/sync-rpc.plan").out;
+        RUN("sim", "-v", "--no-shrink", "--bug", "sync-rpc", "plans/bugs/sync-rpc.plan").out;
     assert_contains(out, "leader-stability");
     assert_null(strstr(out, "harm"));
 
@@ -257,8 +259,8 @@ static void start_some(void)
         if (run->started || running >= AT_ONCE || !is_in_this_run(run->title)) continue;
         char path[96];
         snprintf(path, sizeof(path), "plans/bugs/%s.plan", run->name);
-        const char *plain[] = { "run", path, NULL };
-        const char *bugged[] = { "run", "--bug", run->name, path, NULL };
+        const char *plain[] = { "run", "-v", path, NULL };
+        const char *bugged[] = { "run", "-v", "--bug", run->name, path, NULL };
         program_start(&run->program, run->with ? bugged : plain);
         run->started = true;
         running++;
@@ -278,12 +280,11 @@ static void run_ends_as_expected(void **state)
     struct output output = program_finish(&run->program);
     if (output.code != run->code) fprintf(stderr, "%s%s", output.out, output.err);
     assert_int_equal(output.code, run->code);
-    assert_tap(output.out);
     assert_contains(output.out, run->says);
-    snprintf(bug, sizeof(bug), "\n  bug: \"%s\"\n", run->name);
+    snprintf(bug, sizeof(bug), "\n     bug: \"%s\"\n", run->name);
     if (run->with) assert_contains(output.out, bug);
-    else assert_null(strstr(output.out, "\n  bug: "));
-    if (output.code != 0) assert_contains(output.out, "\n# recording: ringside play ");
+    else assert_null(strstr(output.out, "\n     bug: "));
+    if (output.code != 0) assert_contains(output.out, "to see why: ringside play ");
 }
 
 static void status_names_the_bug(void **state)

@@ -191,7 +191,7 @@ static void header_is_unsafe_from_the_ignored_rule_on(void **state)
     char at[24];
     struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
                                "plans/bugs/commit-by-counting.plan");
-    const char *harm = value_after(output.out, " of the harm: ringside play ");
+    const char *harm = value_after(output.out, "to see the harm: ringside play ");
     struct recording *recording = load_recording(harm);
     chain_of_recording(recording, &chain);
     recording_free(recording);
@@ -219,7 +219,8 @@ static const struct cause_row {
     { "a failed write says how far its entry got", "drop 100% on followers > leader",
       "entry 3 is on 5 of 5 peers, but leader 5 has not committed it" },
     { "a copy in memory does not count as stored", "fail-disk enospc on 1 2 3",
-      "peers 1 2 3 cannot write to their disks, so peer 5 has no majority; entry 3 is on 2 of 5 "
+      "peers 1 2 3 cannot write to their disks, so peer 5 has no majority; line 5: put x 2\n     "
+      "entry 3 is on 2 of 5 "
       "peers" },
     { "a copy that is being written does not count as stored", "slow-disk 10s on 1 2 3",
       "entry 3 is on 2 of 5 peers" },
@@ -289,8 +290,9 @@ static void unequal_logs_name_the_cut_links(void **state)
     assert_contains(RUN("sim", "--no-shrink", plan).out, " cannot reply to peer ");
     plan = sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 1 > 3\n"
                                   "put x 1\nexpect logs equal within 10ms\n");
-    assert_contains(RUN("sim", "--no-shrink", plan).out,
-                    "peer 3 gets no messages from peer 1; the ");
+    assert_contains(
+        RUN("sim", "--no-shrink", plan).out,
+        "peer 3 gets no messages from peer 1; line 6: expect logs equal within 10ms\n     the ");
 }
 
 static void steps_explain_a_violation_and_its_harm(void **state)
@@ -299,7 +301,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     const char *path = sandbox_path("a.rec");
     struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record",
                                path, "plans/bugs/commit-by-counting.plan");
-    const char *harm = value_after(output.out, " of the harm: ringside play ");
+    const char *harm = value_after(output.out, "to see the harm: ringside play ");
     assert_steps(
         path,
         (const char *[]){
@@ -411,7 +413,7 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
     struct output output =
         RUN("sim", "--no-shrink", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
     assert_steps(
-        value_after(output.out, " of the harm: ringside play "),
+        value_after(output.out, "to see the harm: ringside play "),
         (const char *[]){
             "In short: peer 3 crashes, and then <<STARTED knows_term term=2 why=0>>",
             "<<TWO_LEADERS term=2>>", "peer 3 votes in term 1, but the vote is not on its disk",
@@ -421,7 +423,7 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
     output = RUN("sim", "--no-shrink", "--bug", "failed-write-unsaid",
                  "plans/bugs/failed-write-unsaid.plan");
     assert_steps(
-        value_after(output.out, " of the harm: ringside play "),
+        value_after(output.out, "to see the harm: ringside play "),
         (const char *[]){
             "Cause: peer 2 crashes, and then <<STARTED knows_term term=2 why=0>> without entry 4",
             NULL });
@@ -433,7 +435,7 @@ static const char *harm_of(const char *bug)
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", bug);
     return value_after(RUN("sim", "--no-shrink", "--bug", bug, plan).out,
-                       " of the harm: ringside play ");
+                       "to see the harm: ringside play ");
 }
 
 static void long_story_opens_with_its_summary_and_merges_steps(void **state)

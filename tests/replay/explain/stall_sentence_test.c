@@ -93,8 +93,8 @@ static void recording_quotes_the_verdict(void **state)
     const struct recorded_row *row = *state;
     char path[256], at[32];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
-    struct output run =
-        RUN("sim", "--no-shrink", "--record", path, sandbox_file("a.plan", row->plan), row->option);
+    struct output run = RUN("sim", "-v", "--no-shrink", "--record", path,
+                            sandbox_file("a.plan", row->plan), row->option);
     assert_int_equal(run.code, EXIT_UNMET);
     assert_contains(run.out, "details:\n");
 
@@ -102,7 +102,7 @@ static void recording_quotes_the_verdict(void **state)
     struct sentence sentence = sentence_of(seen, strlen(seen) - 1);
     snprintf(at, sizeof(at), "%.0fms", 1000 * strtod(value_after(run.out, " at: "), NULL) - 1);
 
-    assert_contains(value_after(run.out, "# failed: "), sentence.clause);
+    assert_contains(value_after(run.out, "\nFAIL "), sentence.clause);
 
     /* the verdict takes the view of one peer, but after a split, the headline is about all sides */
     struct sentence headline = sentence;

@@ -5,6 +5,7 @@
 
 #include "replay/model/replay.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/viz/stories.h"
@@ -183,13 +184,13 @@ static void clients_that_give_up_are_counted(void **state)
         "a.plan",
         "cluster 3 seed 1\nat 1s load put 20/s clients 4\nwait 2s\npause all\nwait 12s\n");
 
-    const char *summary = RUN("sim", plan).out;
-    assert_int_equal(summary_number(summary, "gave_up"), 12);
-    assert_int_equal(summary_number(summary, "latency_p99_us"), 5000000);
+    const char *summary = RUN("sim", "-v", plan).out;
+    assert_int_equal(field_number(summary, "gave_up"), 12);
+    assert_int_equal(field_number(summary, "latency_p99_us"), 5000000);
 
-    const char *range = RUN("sim", "--seeds", "1..2", plan).out;
-    assert_int_equal(summary_number(strstr(range, "gave_up_after_ms"), "  samples"), 24);
-    assert_int_equal(summary_number(strstr(range, "latency_us"), "  p99"), 5000000);
+    RUN_WITH_RESULT("sim", "--seeds", "1..2", plan);
+    assert_int_equal(result_number("gave_up_after_ms.samples"), 24);
+    assert_int_equal(result_number("latency_us.p99"), 5000000);
 }
 
 static void phases_count_unanswered_calls(void **state)
