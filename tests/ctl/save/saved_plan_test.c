@@ -3,6 +3,7 @@
 #include "shm/command_log.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/viz/terminal.h"
 
