@@ -3,6 +3,7 @@
 
 #include "base/base.h"
 #include "base/control_character.h"
+#include "base/memory_check.h"
 #include "base/progress_line.h"
 #include "base/tap_output_internal.h"
 
@@ -181,7 +182,7 @@ static void put_lines(const struct tap *tap, struct comment comment, const char 
 {
     struct tap copy = tap_plain_text(tap->copy);
     char *text, *save = NULL;
-    CHECK(asprintf(&text, "%s%s", comment.label != NULL ? " " : "", lines) >= 0);
+    CHECK_ALLOCATING(asprintf(&text, "%s%s", comment.label != NULL ? " " : "", lines) >= 0);
 
     for (char *line = strtok_r(text, "\n", &save); line != NULL;
          line = strtok_r(NULL, "\n", &save)) {
@@ -201,7 +202,7 @@ __attribute__((format(printf, 3, 0))) static void put_formatted(const struct tap
     char *text;
     if (tap->file == NULL) return;
 
-    CHECK(vasprintf(&text, format, arguments) >= 0);
+    CHECK_ALLOCATING(vasprintf(&text, format, arguments) >= 0);
     put_lines(tap, comment, text);
     free(text);
 }

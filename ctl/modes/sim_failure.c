@@ -2,6 +2,7 @@
 #include "ctl/modes/sim_failure.h"
 
 #include "base/exit_code.h"
+#include "base/memory_check.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
 #include "base/words/violation_text.h"
@@ -253,8 +254,8 @@ static void save_smallest(const struct explanation *explanation, const struct pl
     /* put the comment last, so that the lines of the file have the numbers of the printed ones */
     const char *before = explanation->failure->failed->failure;
     char *text, path[ARTIFACT_PATH_MAX];
-    CHECK(asprintf(&text, "%s# before shrinking: %.*s\n", smallest->text,
-                   (int)strcspn(before, "\n"), before) >= 0);
+    CHECK_ALLOCATING(asprintf(&text, "%s# before shrinking: %.*s\n", smallest->text,
+                              (int)strcspn(before, "\n"), before) >= 0);
     artifact_save_beside(explanation->options.record_path, "smallest", ".plan", text, path);
     free(text);
 

@@ -2,6 +2,8 @@
  * runs, and the messages of a user's nodes. */
 #include "ctl/modes/twice.h"
 
+#include "base/memory_check.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,7 +29,7 @@ static char *run_logged(const struct runner_config *config, const struct plan *p
     if (config->nodes != NULL) virtual_nodes_log(config->nodes, log, false);
     runner_run(config, plan, steps, outcome);
     if (config->nodes != NULL) virtual_nodes_log(config->nodes, NULL, false);
-    CHECK(fclose(log) == 0);
+    CHECK_ALLOCATING(fclose(log) == 0);
     return text;
 }
 

@@ -2,6 +2,7 @@
  * in shared memory, and one byte on a socket passes them back and forth. */
 #include "ctl/runner/job_loop.h"
 
+#include "base/memory_check.h"
 #include "base/process/interrupt.h"
 #include "base/process/spawn.h"
 #include "base/progress_line.h"
@@ -237,7 +238,7 @@ static void take_output(struct test_state *test, const struct worker *worker)
     CHECK_ALLOCATED(file);
     if (test->output != NULL) fputs(test->output, file);
     file_copy(fileno(worker->output), 0, file);
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
 
     CHECK(ftruncate(fileno(worker->output), 0) == 0);
     free(test->output);

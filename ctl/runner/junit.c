@@ -1,6 +1,7 @@
 /* ctl/runner/junit.c - writes the elements that GitHub, GitLab and Jenkins have in common. */
 #include "ctl/runner/junit.h"
 
+#include "base/memory_check.h"
 #include "base/xml_text.h"
 #include "ctl/runner/races.h"
 
@@ -161,7 +162,7 @@ static void end_case_without_run(FILE *file, enum junit_status status, const cha
 static void write_incomplete(FILE *file, const char *error)
 {
     char *message;
-    CHECK(asprintf(&message, "incomplete: %s", error) >= 0);
+    CHECK_ALLOCATING(asprintf(&message, "incomplete: %s", error) >= 0);
 
     begin_suite(file, "ringside", (size_t[JUNIT_STATUS_COUNT]){ [JUNIT_ERROR] = 1 }, 0);
     fputs("<testcase classname=\"ringside\" name=\"all tests\"", file);
@@ -211,7 +212,7 @@ char *junit_refusal(const struct plan_files *files, const char *error)
     if (count_bad_plans(files) > 0) write_bad_plans(file, files);
     else write_incomplete(file, error);
     fputs(JUNIT_END, file);
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     return text;
 }
 
@@ -235,7 +236,7 @@ char *junit_document(const char *name, const struct summary *summary, const char
     if (stop_rows[summary->stop].is_abrupt)
         write_incomplete(file, error != NULL ? error : "the command has not finished");
     fputs(JUNIT_END, file);
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
 
     free(cases);
     return text;

@@ -1,6 +1,7 @@
 /* ctl/runner/merge.c - checks each shard against the sum so far, and adds it. */
 #include "ctl/runner/merge.h"
 
+#include "base/memory_check.h"
 #include "ctl/runner/summary_json.h"
 
 #include <stdlib.h>
@@ -124,7 +125,7 @@ static char *list_gaps(const struct merge *merge, const struct list_syntax *synt
         if (first == last) fprintf(file, "%u", first);
         else fprintf(file, "%s%u%s%u%s", syntax->open, first, syntax->through, last, syntax->close);
     }
-    CHECK(fclose(file) == 0);
+    CHECK_ALLOCATING(fclose(file) == 0);
     return text;
 }
 

@@ -1,6 +1,7 @@
 /* ctl/runner/suite.c - connects the options, a mode and the report to the loop. */
 #include "ctl/runner/suite.h"
 
+#include "base/memory_check.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
 #include "ctl/options/usage.h"
@@ -174,7 +175,7 @@ static err_t explain_failure(struct suite_run *run, const struct failure_case *f
 
     err_t err = run->suite->mode->explain(run->suite, failure, &run->tap);
 
-    CHECK(fclose(run->tap.copy) == 0);
+    CHECK_ALLOCATING(fclose(run->tap.copy) == 0);
     run->tap.copy = NULL;
     return err;
 }

@@ -2,6 +2,7 @@
 #include "ctl/runner/summary_json.h"
 
 #include "base/json_text.h"
+#include "base/memory_check.h"
 #include "base/text_file.h"
 
 #include <stdlib.h>
@@ -193,7 +194,7 @@ char *summary_json(const struct summary *summary)
 
     char *text = json_dumps(object, JSON_COMPACT), *line;
     CHECK_ALLOCATED(text);
-    CHECK(asprintf(&line, "%s\n", text) >= 0);
+    CHECK_ALLOCATING(asprintf(&line, "%s\n", text) >= 0);
     free(text);
     json_decref(object);
     return line;
