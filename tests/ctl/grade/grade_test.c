@@ -69,8 +69,7 @@ static void plan_gives_verdict(void **state)
     const struct verdict_row *row = *state;
     char plan[64];
     snprintf(plan, sizeof(plan), "plans/course/%s.plan", row->plan);
-    struct output output =
-        RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node", row->node, plan);
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", row->node, plan);
     json_t *result = json_loads(output.out, JSON_DISABLE_EOF_CHECK, NULL);
     json_t *totals = totals_of(output.out);
 
@@ -94,8 +93,8 @@ static void plan_gives_verdict(void **state)
 static void node_that_does_not_start_fails(void **state)
 {
     UNUSED(state);
-    struct output output = RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node", "false",
-                                          "plans/course/a1-first-election.plan");
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", "false",
+                               "plans/course/a1-first-election.plan");
     json_t *totals = totals_of(output.out);
     assert_string_equal(json_text(json_object_get(totals, "total"), "verdict"), "failed");
     assert_string_equal(json_text(totals, "verdict"), "not started");
@@ -111,8 +110,8 @@ static void json_without_a_test_row_can_be_replaced(void **state)
 {
     UNUSED(state);
     for (int round = 0; round < 2; round++) {
-        struct output output = RUN_FOR_PEOPLE("grade", "--no-sandbox", "--node", "false", "--json",
-                                              sandbox_path("scores.json"));
+        struct output output =
+            RUN("grade", "--no-sandbox", "--node", "false", "--json", sandbox_path("scores.json"));
         assert_contains(output.err, "the node exited with code 1");
     }
 }
@@ -122,8 +121,8 @@ static void node_without_virtual_time_runs_in_real_time(void **state)
     UNUSED(state);
     const char *blind = sandbox_file("blind", "cluster 1\nput 0 1\nexpect leader\n");
     const char *wrong = sandbox_file("wrong", "cluster 1\nput 0 1\nexpect value 0 2\n");
-    struct output output = RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node",
-                                          "tests/host/programs/register.py", blind, wrong);
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node",
+                               "tests/host/programs/register.py", blind, wrong);
 
     json_t *totals = totals_of(output.out);
     assert_string_equal(json_text(totals, "verdict"), "failed");
@@ -138,8 +137,7 @@ static void stalls_in_real_time_are_not_graded(void **state)
     UNUSED(state);
     const char *node = "tests/host/programs/variant.py flawed is-stopped clock";
     const char *plan = sandbox_file("plan", "cluster 3\nwait leader\nexpect elections < 1 for 60s");
-    struct output output =
-        RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--node", node, plan);
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--node", node, plan);
 
     json_t *totals = totals_of(output.out);
     assert_string_equal(json_text(totals, "verdict"), "not checked");
@@ -151,8 +149,7 @@ static void part_a_needs_only_elections(void **state)
 {
     UNUSED(state);
     const char *node = FLAWED "only-elects";
-    struct output output =
-        RUN_FOR_PEOPLE("grade", "--no-sandbox", "--json=-", "--part", "A", "--node", node);
+    struct output output = RUN("grade", "--no-sandbox", "--json=-", "--part", "A", "--node", node);
 
     json_t *totals = totals_of(output.out);
     assert_counts(json_object_get(totals, "total"), 4, 0, 0);
@@ -166,8 +163,7 @@ static void no_option_leaves_out_a_test_or_a_failure(void **state)
     UNUSED(state);
     static const char *const options[] = { "--ignore=crash", "--for=0", "--shard=1/2" };
     for (size_t i = 0; i < COUNT(options); i++) {
-        struct output output =
-            RUN_FOR_PEOPLE("grade", "--no-sandbox", "--node", "false", options[i]);
+        struct output output = RUN("grade", "--no-sandbox", "--node", "false", options[i]);
         assert_int_equal(output.code, EXIT_INPUT);
         assert_contains(output.err, "unknown option");
     }
@@ -194,8 +190,8 @@ static void correct_node_passes_everything(void **state)
 {
     UNUSED(state);
     skip_without_bubblewrap();
-    struct output output = RUN_FOR_PEOPLE("grade", "--json=-", "--allow", "examples", "--node",
-                                          "tests/host/programs/snapshots.py");
+    struct output output = RUN("grade", "--json=-", "--allow", "examples", "--node",
+                               "tests/host/programs/snapshots.py");
 
     json_t *totals = totals_of(output.out);
     assert_string_equal(json_text(totals, "verdict"), "passed");

@@ -46,8 +46,8 @@ static void verbose_only_adds_lines(void **state)
 {
     const struct row *row = *state;
     const char *plan = sandbox_file("a.plan", row->plan);
-    struct output usual = RUN_FOR_PEOPLE("grade", "--no-sandbox", row->node, plan);
-    struct output verbose = RUN_FOR_PEOPLE("grade", "--no-sandbox", row->node, plan, "-v");
+    struct output usual = RUN("grade", "--no-sandbox", row->node, plan);
+    struct output verbose = RUN("grade", "--no-sandbox", row->node, plan, "-v");
     assert_int_equal(system("rm -rf \"$TMPDIR\"/ringside-*"), 0);
 
     assert_int_equal(verbose.code, usual.code);
