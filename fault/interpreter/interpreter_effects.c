@@ -100,6 +100,9 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
     if (effect != NULL && command_kills_later(command)) summary->kill_pending |= effect->peers;
     if (summary->has_effect || summary->no_effect_text != NULL) return;
 
+    bool was_refused = command->verb == VERB_PROPOSE && effect != NULL && effect->peers != 0;
+    if (was_refused) outcome = "none of these peers leads";
+
     summary->left_behind = find_left_behind(run, command);
     summary->no_effect_text = summary->left_behind != 0
                                   ? describe_left_behind(command, summary->left_behind)

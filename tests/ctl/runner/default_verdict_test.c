@@ -30,6 +30,8 @@ static const struct row {
       .code = EXIT_UNMET,
       "line 2: kill leader: no peer matches; write `wait leader` before this line" },
     { "an idle line says how to allow it", WORKS "kill candidate\n", .code = EXIT_UNMET, ALLOW },
+    { "a proposal finds no leader", WORKS "propose x on followers\n", .code = EXIT_UNMET,
+      "line 3: propose x on followers: none of these peers leads" },
     { "an optional fault may miss", OPTIONAL "kill candidate\n", .code = EXIT_OK },
     { "a needless repair is legal", WORKS "heal\nrestart all\nresume all\n", .code = EXIT_OK },
     { "an await runs out", WORKS "await truncation within 1s\n", .code = EXIT_UNMET, "line 3" },
