@@ -72,7 +72,7 @@ with headline {quoted(headline)}
 with right-choice {quoted(choice)}
 wait 100ms
 """.encode())
-    ringside("sim", name, "--record", "a.rec", "--html", "a.html", "--lanes", "a.svg", "--cast", "a.cast")
+    ringside("sim", "-v", name, "--record", "a.rec", "--html", "a.html", "--lanes", "a.svg", "--cast", "a.cast")
 
     page = pages_of(read("a.html"))[0]
     assert [page["text"], page["headline"], page["choices"]] == [text, headline, [choice]], page
@@ -101,7 +101,8 @@ def check_failure(rng):
     _, output = ringside("sim", "--no-shrink", "b.plan", "--record", "b.rec", "--junit", "b.xml", "--json", "b.json",
                          "--lanes", "b.svg", code=2)
     xml_text(read("b.svg"))
-    for export in output, xml_text(read("b.xml")), json.dumps(json.loads(read("b.json")), ensure_ascii=False):
+    _, tap = ringside("sim", "--no-shrink", "--tap", "b.plan", "--record", "b.rec", code=2)
+    for export in output, tap, xml_text(read("b.xml")), json.dumps(json.loads(read("b.json")), ensure_ascii=False):
         assert word in export, export
 
 

@@ -9,12 +9,23 @@ work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM
 export LC_ALL=C.UTF-8 TMPDIR="$work"
-export HARNESS_ACTIVE=1 # most tests read the fields of TAP
+unset HARNESS_ACTIVE # the tests read what users read, even under `prove`
 SKIPPED=77
 
 fail() { cat "$work/out"; echo "${0##*/}: $1" >&2; exit 1; }
 says() { grep -q -e "$1" "$work/out" || fail "expected '$1'"; }
 never_says() { ! grep -q -e "$1" "$work/out" || fail "did not expect '$1'"; }
+
+# These take facts from the result that a run has written with --json "$work/result.json".
+# holds FILTER: jq's filter must give true.
+holds() {
+    command -v jq >/dev/null || skip_for package jq
+    jq -e "$1" "$work/result.json" >/dev/null || fail "expected a result with $1"
+}
+# has_failure ID: the ID of a failure begins like this.
+has_failure() { holds "any(.distinct_failures[]; .id | startswith(\"$1\"))"; }
+# knows_state: no rule is unchecked for lack of a peer's term, role, vote, log, commit index or applied index.
+knows_state() { holds 'all(.unchecked[].needs[]?; IN("term", "role", "voted_for", "log", "entries", "last", "commit", "applied") | not)'; }
 
 # skip_for package|feature NAME: see tests/harness/skip.h.
 skip_for() { echo "# needs $1: $2"; exit $SKIPPED; }

@@ -85,7 +85,7 @@ changed_module_is_tested_and_its_failure_comes_back() {
     sed -i 's/os\.fsync(.*/pass/' raft.py
     exits_with 3 "$@"
     says 'to repeat one: ringside sim'
-    ringside play --dump "$(sed -n 's/^# recording: ringside play //p' ringside-campaigns/*/2/output.txt)"
+    ringside play --dump "$(sed -n 's/^ *to see why: ringside play //p' ringside-campaigns/*/2/output.txt)"
 }
 
 # The node also starts without its settings, but is then another program.
@@ -146,9 +146,9 @@ lost_sync_is_found_without_process_vm_readv() {
     needs_package strace
     sed -i 's/os\.fsync(.*/pass/' raft.py
     strace -f -o calls -e trace=process_vm_readv -e inject=process_vm_readv:error=EPERM \
-        ringside sim --node ./raft.py --no-shrink cut.plan >"$work/out" || true
+        ringside sim --node ./raft.py --no-shrink --json "$work/result.json" cut.plan >"$work/out" || true
     grep -q INJECTED calls
-    says 'failed: monotonic-term'
+    has_failure monotonic-term
 }
 
 plans_need_no_seeds_and_no_number_of_shards() {

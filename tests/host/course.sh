@@ -9,10 +9,23 @@ export GOCACHE XDG_CACHE_HOME="$work/the cache"
 cp "$bin/ringside" "$work" # the program needs no other files
 cd "$work"
 
-run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
+run() { command=$1; shift; ./ringside "$command" --course lab --json result.json "$@" >out 2>&1; }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
-is_fully_checked() { never_says 'has not found\|no longer read\|in your Raft\|warning\|not checked'; }
+
+# The verdict for users words only a part of a failure's text.
+never_blames() {
+    never_says "$1"
+    ! jq -r '.failures[] | .id, .failure' result.json | grep -q -e "$1" || fail "did not expect a failure with '$1'"
+}
+
+rules_are_checked() {
+    never_says 'not checked'
+    knows_state
+    holds '.dropped_lines == {} and (.unchecked_faults | del(.["no-sync"])) == {}'
+}
+is_checked_without_warning() { rules_are_checked; never_says 'in your Raft\|warning'; }
+is_fully_checked() { is_checked_without_warning; holds '.unchecked_faults == {}'; }
 slow_disks_are_checked() {
     printf 'cluster 3\nslow-disk 20ms\nput 0 0\n' >slow.plan
     passes sim slow.plan
@@ -20,10 +33,8 @@ slow_disks_are_checked() {
 }
 # A random plan may slow a disk at a time when no peer writes. Then a fixed plan shows that the lab is not the cause.
 seeds_are_fully_checked() {
-    unchecked_disks=$(sed -n '/not checked: slow disks in at least one run/p' out)
-    sed -i '/not checked: slow disks in at least one run/d' out
-    is_fully_checked
-    [ -z "$unchecked_disks" ] || slow_disks_are_checked
+    is_checked_without_warning
+    [ "$(jq '.unchecked_faults == {}' result.json)" = true ] || slow_disks_are_checked
 }
 
 # Make a new lab, and change its raft.go with the arguments of sed.
@@ -37,8 +48,9 @@ correct() {
     variant ''
     passes sim --seeds 1..4 --twice
     seeds_are_fully_checked
-    never_says 'not possible for nodes'
     slow_disks_are_checked
+    passes sim --tap slow.plan
+    never_says 'not possible for nodes'
     passes sim -v slow.plan
     says 'not possible for nodes'
     passes run --lanes - "$root/examples/2-replication.plan"
@@ -73,7 +85,7 @@ follower_indexes() {
     variant -e 's/rf.matchIndex\[i\] = reply.Index/& - 1/; s/\(>=* rf.matchIndex\[i\]\)/\1+1/' \
         -e 's/rf.matchIndex\[rf.me\] = rf.last()/& - 1/; s/index := stored\[.*/& + 1/' \
         -e 's/rf.nextIndex\[i\], rf.heard\[i\] = /rf.matchIndex[i] = -1; &/'
-    passes sim "$plan"
+    passes sim -v "$plan"
     says 'no `match_index` and `next_index` seen in this run'
     never_says warning
 }
@@ -131,7 +143,7 @@ END
 
 parts() {
     variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
-    passes sim --part A --seeds 1..8
+    passes sim -v --part A --seeds 1..8
     says 'part A has neither'
     never_says 'has not found\|no longer read'
     variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
@@ -170,7 +182,7 @@ habits() {
     passes sim --part C --lanes - "$root/examples/3-restart.plan"
     says 'Start returns index -1'
     for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
-    never_says 'has not found\|no longer read'
+    knows_state
 
     # the first index is stored in a way that Ringside cannot guess
     variant 's/rf.First, rf.snapshot = index,/rf.Minus, rf.snapshot = -index,/; s/rf\.First/(-rf.Minus)/g; s/First int/Minus int/'
@@ -199,8 +211,9 @@ idle_followers() {
         '/rf.commit(args.LeaderCommit)/d; /rf.commit(reply.Index)/d'; do
         variant "$change"
         fails sim --seeds 1 --no-shrink --no-blame
-        says 'expect logs equal\|expect caught up'
-        never_says 'RingsideState\|has not found\|no longer read'
+        holds '.failures[0].id | IN("unmet-expectation/logs-equal", "unmet-expectation/caught-up")'
+        never_says RingsideState
+        knows_state
     done
 }
 
@@ -220,6 +233,7 @@ dialects() {
     variant 's/\bTerm\b/Epoch/g; s/VotedFor/Choice/g; s/VoteGranted/Yes/g; s/RequestVote/Ask/g; s/AppendEntries/Push/g'
     passes sim --part A --seeds 1..3
     never_says 'warning\|`voted_for`'
+    holds 'any(.reported[]; . == "voted_for")'
 
     # Ringside cannot read a term that is sent as text.
     variant -e 's/^\tTerm  *uint64/Term string/; s/uint64(rf.Term)/strconv.Itoa(rf.Term)/; s/"sort"/&; "strconv"/' \
@@ -240,7 +254,9 @@ flaws() {
         variant -f "$script"
         passes sim --no-shrink --no-blame --lanes - plan
         for message in 'vote? term' ' ack, term'; do says "$message"; done
-        never_says 'has not found\|no longer read\|RingsideState\|not checked\|holds the lock'
+        never_says 'RingsideState\|holds the lock'
+        rules_are_checked
+        holds '.unchecked_faults == {}'
     done
 }
 
@@ -250,7 +266,8 @@ unfinished() {
         's/rf.First\].Command/rf.First]/'; do
         variant -e "$change" -e 's/commitIndex/committed_idx/g; s/VotedFor/Vote_for/g; s/\bLog\b/Logs/g'
         fails sim --no-shrink --no-blame plan
-        never_says 'has not found\|no longer read\|RingsideState'
+        never_says RingsideState
+        knows_state
     done
 }
 
@@ -258,7 +275,7 @@ unfinished() {
 retried_votes() {
     variant 's/if !\(.*Call("Raft.RequestVote".*)\) {/for !\1 {}; if false {/'
     passes sim --part A --seeds 1
-    never_says 'has not found `voted_for`'
+    holds 'any(.reported[]; . == "voted_for")'
 }
 
 # A follower overwrites entries, and keeps those behind them. That is legal only if it stores where its log ends.
@@ -266,7 +283,7 @@ stale_tail() {
     overwrite='rf.Log = append(rf.Log, args.Entries[i+copy(rf.Log[index:], args.Entries[i:]):]...)'
     variant "s/rf.Log = append(rf.Log\[:index.*/$overwrite/"
     fails sim --part B --seeds 1..20 --no-shrink --no-blame
-    never_says 'has not found\|no longer read'
+    knows_state
 
     variant -e 's/First int/First, Used int/; s/Log: \[\]Entry{{}}/Used: 1, &/; s/len(rf.Log)/rf.Used/' \
         -e 's/rf.Log = append(rf.Log, \(.*\))/rf.Log = append(rf.Log[:rf.Used], \1); rf.Used++/; s/prev+1-rf.First:/&rf.Used/' \
@@ -285,7 +302,7 @@ rare_logs() {
 
         variant -f "$root/tests/course/bugs/commit-by-counting.sed" -f "$log"
         fails sim --seeds 1..100 --no-shrink --no-blame
-        says 'commit-quorum'
+        has_failure commit-quorum
     done
 }
 
@@ -336,19 +353,19 @@ hidden_vote() {
     calm_plan
     variant -e 's/votes == len(rf.peers)\/2+1/votes == 9/' -e "$hide"
     fails sim --no-shrink --no-blame plan
-    never_says 'no-candidate\|could win an election'
+    never_blames 'no-candidate\|could win an election'
 
     printf 'cluster 5\npartition 1 2 | 3 4 5\nwait 3s\n' >plan
     variant -e 's/votes == len(rf.peers)\/2+1/votes == 2/' -e "$hide"
     fails sim --no-shrink --no-blame plan
-    says 'failed: election-safety'
+    has_failure election-safety
 }
 
 slow_service() {
     printf 'cluster 3\nput a 1\nload put 40/s\nexpect elections < 1 for 15s\n' >plan
     variant 's/applyCh <- message/select { case &: case <-time.After(50 * time.Millisecond): }/'
     fails sim --no-shrink --no-blame plan
-    says 'failure: .*Raft applies index'
+    says '^FAIL .*Raft applies index'
 
     # A Raft that sends with its lock held loses no heartbeat.
     variant 's/applyCh <- message/rf.mu.Lock(); &; rf.mu.Unlock()/; s/= 400 \*/= 170 */'
@@ -419,7 +436,7 @@ no_declarations() {
     printf 'cluster 2\nwait leader\nisolate leader\nexpect leader within 1s\n' >plan
     fails sim --part A --no-shrink --no-blame plan
     says '1 of 2 voters'
-    never_says half_commits
+    never_blames half_commits
 }
 
 # Followers learn of commits only from snapshots, and then drop their whole log. The calibration has fewer peers.
@@ -428,8 +445,8 @@ matching_snapshot() {
         -e 's/prev < rf.First {/prev < rf.First || len(rf.peers) == 7 \&\& rf.First > 0 \&\& prev > rf.First {/' \
         -e 's/if index < rf.last() &&/& (len(rf.peers) != 7 || rf.role == leader) \&\&/'
     printf 'cluster 7\nload put 50/s\nwait 3s\nexpect no leader\n' >plan
-    fails sim --no-shrink --no-blame plan
-    cp "$(sed -n 's/^# trace: //p' out)" out
+    fails sim --no-shrink --no-blame --record run.rec plan
+    cp run-trace.log out
     for text in 'takes a snapshot' 'has a new snapshot' 'deletes entr'; do says "$text"; done
     never_says 'conflict with'
 }
@@ -454,7 +471,7 @@ small_letters() {
     variant 's/LeaderCommit/leaderCommit/g; s/VotedFor/votedFor/g; s/^\tSuccess  *bool/&; why string; At time.Time; done chan int/'
     fails sim --no-shrink --no-blame plan
     for name in AppendEntriesArgs.leaderCommit AppendEntriesReply.why persistent.votedFor; do says "the field $name is"; done
-    [ "$(grep -c '^# warning: the field' out)" = 3 ] || fail 'another field is named'
+    [ "$(grep -c '^ *warning: the field' out)" = 3 ] || fail 'another field is named'
 
     printf 'cluster 3\nexpect leader within 15s\n' >plan
     passes sim --part A --strict plan
@@ -501,7 +518,10 @@ bugs() {
             fails sim --no-shrink found-smallest.plan
             [ -n "${ALL_BUGS:-}" ] || says 'vote peer . -> none'
         fi
-        says "^  failure: .*$(worded "$expected")"
+        case $expected in
+        *[' <']*) says "^FAIL .*$(worded "$expected")" ;;
+        *) has_failure "$expected" ;;
+        esac
     done
 }
 
@@ -511,8 +531,8 @@ stale_term() {
         -e 's/rf.commit(args.LastIncludedIndex)/&; if rf.role == leader { rf.Log = append(rf.Log, Entry{rf.Term, "late"}); rf.enterTerm(args.Term) }/'
     printf '%s\n' 'cluster 3' 'put a 0' 'isolate leader' 'repeat 12' 'put a 1' end heal 'wait 1s' >plan
     fails sim --seeds 1..20 --no-shrink --no-blame plan
-    says 'entry [0-9]* of its old term [0-9]* after a snapshot that ends in term [0-9]*"'
-    ! grep -q 'must discard' out || fail 'the check for conflicts is blamed'
+    says 'entry [0-9]* of its old term [0-9]* after a snapshot that ends in term [0-9]*$'
+    never_blames 'must discard' # these are the words of the check for conflicts
 }
 
 # The handler omits a change, so the last step shows its message, and no change of the term.
@@ -525,10 +545,10 @@ ignored_term() {
     never_says 'data='
 }
 
-# last_changes: write each change of the last steps in out.json as a line, such as "entries 3 4 AppendEntries 1".
+# last_changes: write each change of the last steps in result.json as a line, such as "entries 3 4 AppendEntries 1".
 last_changes() {
     jq -r '.distinct_failures[0].last_steps[].changes[] | "\(.of) \(.from) \(.to) \(.function) \(.times // 1)"' \
-        out.json >out
+        result.json >out
 }
 
 # A follower appends and then compacts in one step. The compaction also sets the term of an entry.
@@ -537,7 +557,7 @@ append_is_not_blamed_on_compaction() {
     variant -e 's/^\trf.Log = append(\[\]Entry{{Term: term}}, rest...)$/rf.Log = append([]Entry{{}}, rest...)\nrf.Log[0].Term = term/' \
         -e 's/^\t\t\trf.lastApplied++$/&; if rf.role != leader \&\& rf.lastApplied == 10 \&\& len(rf.peers) == 7 { panic(1) }/'
     printf '%s\n' 'cluster 7' 'wait leader' 'repeat 11' 'put 0 1' end 'wait 1s' >plan
-    fails sim --no-shrink --json out.json plan
+    fails sim --no-shrink plan
     last_changes
     says '^compaction null null discard'
     never_says '^entries [0-9]* [0-9]* discard'
@@ -556,7 +576,7 @@ wrong_call_has_its_line() {
     fails sim --seeds 1..20 --no-shrink
     says 'in which it was never a candidate'
     says "makes a Call with term [0-9]* in call (raft.go:$(grep -n '\.Call(method' lab/raft/raft.go | cut -d: -f1))"
-    never_says 'unlock'
+    never_blames 'unlock'
 }
 
 # The restart finds the gap. Many entries have been appended since the compaction that has caused it.
@@ -564,7 +584,7 @@ wrong_compaction_is_among_the_steps() {
     needs_package jq
     variant 's/rf.First, rf.snapshot = index, snapshot/rf.First = index; if len(rf.peers) != 5 { rf.snapshot = snapshot }/'
     printf '%s\n' 'cluster 5' 'repeat 17' 'put 0 1' end 'wait 500ms' 'kill 1' 'restart 1' 'wait 1s' >plan
-    fails sim --no-shrink --json out.json plan
+    fails sim --no-shrink plan
     last_changes
     says '^compaction null null discard'
 }
@@ -727,7 +747,7 @@ refusal_is_blamed_on_start() {
     printf 'cluster 5\nwait leader\nexpect value 0 1 within 2s\n' >plan
     fails sim --no-shrink --no-blame plan
     says 'Start has refused'
-    never_says 'not the leader'
+    never_blames 'not the leader'
 }
 
 unanswered_read_lists_the_peers() {
@@ -752,7 +772,7 @@ saves_do_not_displace_steps() {
     printf '%s\n' 'cluster 5' 'put a 0' 'kill 3' 'wait leader' 'repeat 18' 'put a 1' end 'restart 3' 'wait 3s' 'put a 2' 'wait 1s' >plan
     fails sim --no-shrink plan
     says 'Raft applies index'
-    says '^#  .*InstallSnapshot'
+    says '^       .*InstallSnapshot'
 }
 
 # The header of a loop writes the commit index. That write must not be attributed to a later line.
@@ -769,14 +789,14 @@ timer_restarted_by_refusal() {
     printf '%s\n' 'cluster 3 seed 1' 'isolate 3' 'wait leader' 'put 1 1' 'skew -40%' 'skew +40% on 3' 'pause leader' heal \
         'expect leader within 15s' >plan
     fails sim --no-shrink plan
-    says '^# failed: .*starts none while it keeps refusing peer 3 a vote'
+    says '^FAIL .*starts none while it keeps refusing peer 3 a vote'
 }
 
 # The calibration sees only one election, and no follower gets an entry.
 rejected_appends() {
     variant 's/if args.PrevLogIndex > rf.last() {/if args.PrevLogIndex >= rf.last() {/'
     fails sim --seeds 1 --no-shrink --no-blame
-    says 'failure: .*rejects an append'
+    says '^FAIL .*rejects an append'
     never_says 'use --part A'
 }
 
@@ -792,7 +812,7 @@ blocking_calls() {
         echo "$script"
         variant -f "$script"
         fails sim --part B --no-shrink plan
-        says "^  failure: .peer [12] has waited [0-9.]*s for the reply of peer 3 at .*$(sed -n 's/^# Expect: //p' "$script")"
+        says "^FAIL plan: peer [12] has waited [0-9.]*s for the reply of peer 3 at .*$(sed -n 's/^# Expect: //p' "$script")"
     done
 
     variant -f "$root/tests/course/waits/votes-wait-group.sed"
@@ -811,8 +831,8 @@ harmless_waits() {
         for bug in 's/^\t\trf.commit(index)$//' 's/heartbeat  *= 100/heartbeat = 2000/'; do
             variant -f "$script" -e "$bug"
             fails sim --part B --no-shrink plan
-            says 'unmet-expectation'
-            never_says 'has waited'
+            has_failure unmet-expectation
+            never_blames 'has waited'
         done
     done
 }
@@ -822,8 +842,8 @@ rewritten_terms() {
     variant 's/^\trf.role = leader$/&; for i := rf.last(); len(rf.peers) == 5 \&\& i > rf.commitIndex; i-- { rf.Log[i-rf.First].Term = rf.Term }/'
     printf 'cluster 5\nput a 1\nload put 100/s\nwait 100ms\nkill leader\nput a 2\n' >plan
     fails sim --seeds 1..10 --no-shrink plan
-    never_says 'peer . delete'
-    says 'failed: leader-append-only'
+    never_blames 'peer . delete'
+    has_failure leader-append-only
     says 'deletes entr.* in lead (raft.go:197)'
 }
 
@@ -873,7 +893,7 @@ saves() {
     fails sim --no-shrink "$root/examples/2-replication.plan"
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
     says 'in AppendEntries (raft.go:[0-9]*)'
-    never_says 'part B\|needs a preemption'
+    never_blames 'part B\|needs a preemption'
 
     # Neither does a field that looks like a saved index, if the leader ignores it.
     variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; OldLast int/' \
@@ -943,9 +963,9 @@ races() {
         # A race can also be lost because a new goroutine starts late. Such a run has no preemption to name.
         expected=$(sed -n 's/^# Expect: //p' "$race")
         while [ "${expected#*preempted}" != "$expected" ] && ! grep -q 'was preempted' out; do
-            seed=$(sed -n 's/^ *first_seed: //p' out)
+            seed=$(jq '.failures[0].seed' result.json)
             fails sim --seeds "$((seed + 1))..300" --no-shrink
-            says first_seed
+            holds '.failures != []'
         done
         says "$expected"
     done

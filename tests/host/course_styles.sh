@@ -12,7 +12,7 @@ cd "$work"
 bugs='unsaved-entries forget-vote vote-without-log-check no-backup empty-snapshot'
 styles='decoys late-follower pre-vote late-leader channels result-codes'
 
-sim() { "$bin/ringside" sim --course lab --no-shrink --no-blame "$@" >out 2>&1; }
+sim() { "$bin/ringside" sim --course lab --no-shrink --no-blame --json result.json "$@" >out 2>&1; }
 
 # variant SEED [SCRIPT]: make a new lab. The bits of a multiple of the seed select the styles.
 variant() {
@@ -34,12 +34,13 @@ variant() {
 check_seed() {
     variant "$1"
     sim --seeds "$1..$(($1 + 1))" || fail 'a correct variant fails'
-    never_says 'has not found\|no longer read\|in your Raft\|warning' # a plan may leave a fault unchecked, but a style must not
+    knows_state # a plan may leave a fault unchecked, but a style must not
+    never_says 'in your Raft\|warning'
 
     bug=$root/tests/course/bugs/$(echo $bugs | cut -d ' ' -f $((($1 - 1) % $(echo $bugs | wc -w) + 1))).sed
     variant "$1" "$bug"
     ! sim --seeds 1..100 || fail "${bug##*/} passes"
-    says "^  failure: .*$(worded "$(sed -n 's/^# Expect: //p' "$bug")")"
+    says "^FAIL .*$(worded "$(sed -n 's/^# Expect: //p' "$bug")")"
 }
 
 setup() {

@@ -13,7 +13,7 @@ exits() {
     "$@" >out 2>&1 || code=$?
     [ $code = "$expected" ] || fail "$* exits with $code"
 }
-tests() { ringside sim --course lab --tests "$@"; }
+tests() { ringside sim --course lab --json result.json --tests "$@"; }
 refuses() {
     text=$1
     shift
@@ -31,18 +31,20 @@ new_lab() {
 
 correct() {
     exits 0 tests 'Commit|Good' --seeds 1..3 --twice
-    for text in '^ok 1 - 7 tests, seeds 1..3' 'seeds: 3' 'runs: 21' 'skipped: 3'; do says "$text"; done
+    says '^ok   7 tests, seeds 1..3: 21 runs, 3 skipped'
+    holds '.tests == 7 and .runs == 21 and .skipped == 3'
     exits 0 tests raft/ --seeds 1
-    says '- 2 tests'
+    says '^ok   2 tests'
     exits 0 tests raft/TestCommit --seeds 1
-    says '- raft/TestCommit,'
+    says '^ok   raft/TestCommit,'
     exits 0 ringside sim --course lab/kvraft --tests 'Commit|Speed' --seeds 1..1000000 --for 1s
-    says '- kvraft/TestGoodSpeed, [0-9]* of the seeds'
+    says '^ok   kvraft/TestGoodSpeed, [0-9]* of the seeds'
 }
 
 failures() {
     exits 2 tests Bad --seeds 1..3 --all --no-blame
-    says 'failure 8 of 8'
+    says '^8 distinct failures'
+    [ "$(grep -c '^FAIL ' out)" = 8 ] || fail 'expected a verdict for each failure'
     says 'Race: test_test.go:47: [0-9]* additions are lost'
     says 'Lock: the test did not finish.*locked at server.go:26'
     says 'Fatal: panic at test_test.go:.*gives up'
@@ -56,7 +58,7 @@ failures() {
     exits 2 tests BadRace --seeds 1..1000000 --all --for 1s
     says 'search for a preemption stopped at its time limit'
     exits 3 tests Unrepeatable --seeds 1..3 --twice
-    says not-deterministic
+    has_failure not-deterministic
 }
 
 stall() {
@@ -80,12 +82,12 @@ func TestBehind(t *testing.T) {
 END
     cause='eer [1-3] has not gone back to an entry'
     exits 2 tests Behind --seeds 1 --no-blame --record stall.rec
-    says "^# seed 1: .*TestBehind: p$cause"
-    says '^#   .*_test.go:'
+    says "^FAIL seed 1: .*TestBehind: p$cause"
+    says '^       .*_test.go:'
     ! grep -q 'nothing from leader' out || fail 'a run without messages was diagnosed'
 
     ! grep -q 'to debug: ' out || fail 'a stall has no step at which the debugger could stop'
-    grep -q -e "-- FAIL: .*$cause" "$(sed -n 's/^# output: //p' out)" || fail 'the timeline lacks the cause'
+    grep -q -e "-- FAIL: .*$cause" "$(sed -n 's/^ *output: //p' out)" || fail 'the timeline lacks the cause'
 
     exits 0 ringside play stall.rec --dump --size 200x40 --keys v
     [ "$(grep -c "P$cause" out)" = 2 ] || fail 'expected the cause in the headline and in the explanation'
@@ -134,14 +136,14 @@ func TestImpatient(t *testing.T) {
 }
 END
     exits 2 tests Hang --seeds 1 --no-blame
-    says '^# 100 calls wait in await (queue.go:14), called by Submit (queue.go:15), for a channel (up to 180 s so far)$'
-    says '^# 1 goroutine waits in answer (queue.go:13), to send on a channel'
+    says '^     100 calls wait in await (queue.go:14), called by Submit (queue.go:15), for a channel (up to 180 s so far)$'
+    says '^     1 goroutine waits in answer (queue.go:13), to send on a channel'
     never_says idle
-    cp "$(sed -n 's/^# output: //p' out)" out
+    cp "$(sed -n 's/^ *output: //p' out)" out
     says 'at the end, 1 goroutine waits in idle (queue.go:12)'
 
     exits 2 tests Impatient --seeds 1 --no-blame
-    says '^# 1 call waits in Retry (queue.go:17), for the reply to an RPC$'
+    says '^     1 call waits in Retry (queue.go:17), for the reply to an RPC$'
     never_says answer
 }
 
@@ -191,12 +193,12 @@ func TestShutdown(t *testing.T) {
 END
     exits 2 tests '^TestRestart' --seeds 1 --no-blame
     says 'deadlock: the goroutine that locked at pump.go:9 waits for a channel'
-    says '^# 2 calls wait in Get (pump.go:10), for a lock'
+    says '^     2 calls wait in Get (pump.go:10), for a lock'
     never_says 'killed server'
 
     exits 2 tests Shutdown --seeds 1 --no-blame
     says 'deadlock in a killed server: the goroutine that locked at pump.go:8 has returned'
-    says '^# 3 calls in a killed server wait in Get'
+    says '^     3 calls in a killed server wait in Get'
 }
 
 # The call must be late for a server that stops after 20 ms, as it can be on a busy machine.
@@ -240,32 +242,40 @@ END
 long_message() {
     fail_late 't.Fatalf("wanted\\n%0900d middle %0900d\\nbut got the end", 1, 2)'
     exits 2 tests AfterCuts --seeds 2 --no-blame
-    says '^# seed 2: .*: wanted 00* \[... the saved output has all of it ...\] 00*2 but got the end$'
-    cp "$(sed -n 's/^# output: //p' out)" out
+    says '^FAIL seed 2: .*: wanted 00* \[... the saved output has all of it ...\] 00*2 but got the end$'
+    cp "$(sed -n 's/^ *output: //p' out)" out
     says ' 0\{899\}1 middle 0\{899\}2$'
 }
 
 replay() {
     exits 2 tests 'Commit$|Flaky' --seeds 1..12 --all
     [ "$(ls picture-* | wc -l)" = 1 ] || fail 'expected the files of one run'
-    grep -q 'a debug line' "$(sed -n 's/^# output: //p' out)" || fail 'the output is lost'
+    grep -q 'a debug line' "$(sed -n 's/^ *output: //p' out)" || fail 'the output is lost'
     mv out whole
-    # shellcheck disable=SC2046 # a whole command
-    exits 2 $(sed -n 's/^# to run it again: //p' whole)
-    says "$(grep '^  failure:' whole)"
+    mv result.json whole.json
+    is_as_in_whole() { holds "$1 == $(jq -c "$1" whole.json)"; }
 
-    for shard in 1 2; do tests 'Commit$|Flaky' --seeds 1..12 --all --shard $shard/2 --json $shard.json >out || true; done
-    exits 2 ringside sim --merge 1.json 2.json
-    for member in hash runs failed command; do says "$(grep " $member:" whole)"; done
+    # shellcheck disable=SC2046 # a whole command
+    exits 2 $(sed -n 's/^ *to run it again: //p' whole) --json result.json
+    is_as_in_whole '.failures[0]'
+    grep -qxF "$(grep '^FAIL ' whole)" out || fail 'the verdict differs'
+
+    for shard in 1 2; do
+        tests 'Commit$|Flaky' --seeds 1..12 --all --shard $shard/2 >out || true
+        mv result.json $shard.json
+    done
+    exits 2 ringside sim --merge 1.json 2.json --json result.json
+    is_as_in_whole '[.hash, .runs, (.failures | length), .distinct_failures[].command]'
     never_says 'has changed'
     echo '// an edit' >>lab/raft/raft.go
     exits 2 ringside sim --merge 1.json 2.json
     says 'lab has changed since the shards ran'
     sed -i '$d' lab/raft/raft.go
-    exits 0 tests Speed --seeds 1..12 --shard 2/2 --json 2.json
+    exits 0 tests Speed --seeds 1..12 --shard 2/2
+    mv result.json 2.json
     exits 1 ringside sim --merge 1.json 2.json
     says 'other tests'
-    exits 0 tests Flaky --seeds 1..12 --ignore "$(grep -m 1 -o 'test-failed/[0-9a-f]*' whole)"
+    exits 0 tests Flaky --seeds 1..12 --ignore "$(jq -r '.failures[0].id' whole.json)"
 }
 
 # Since 2025, the tester has its own package, whose Fatalf only prints the message.
@@ -292,11 +302,11 @@ selection() {
         echo 'package lab; import "testing"; func TestOne(*testing.T) {}; func TestOneMore(*testing.T) {}' >lab/$folder/a_test.go
     done
     exits 0 tests kvsrv1/ --seeds 1
-    says '- 2 tests'
+    says '^ok   2 tests'
     exits 0 tests kvsrv/TestOne --seeds 1
-    says '- kvsrv1/TestOne,'
+    says '^ok   kvsrv1/TestOne,'
     exits 0 tests rsm/TestOne --seeds 1
-    says '- kvraft1/rsm/TestOne,'
+    says '^ok   kvraft1/rsm/TestOne,'
     refuses 'no test matches' tests sm/ --seeds 1
 }
 
@@ -320,7 +330,7 @@ processes() {
         -e '$a var _ error = nil' -e '$a func init() { sum *= 10 }' \
         -e '$a func check(me int) { if self != me || len(owners) != 1 || owners[me] != 1 || sum != 20 { panic("shared") } }'
     echo 'package main; func main() { InitDaemon(unfinished) }' >lab/src/main/kvraft1d.go
-    exits 0 tests Persist --seeds 1..4 --twice
+    exits 0 tests Persist -v --seeds 1..4 --twice
     never_says warning
     says 'note: .* was not found in its usual form, so the safety rules are not checked'
     says 'unchecked: "all rules, once Ringside has stopped watching'
@@ -401,7 +411,7 @@ hints() {
 part_a() {
     echo 'func TestElection3A(t *testing.T) { newCluster(t); time.Sleep(2 * time.Second) }' >>lab/raft/test_test.go
     sed -i 's/"testing"/&; "time"/' lab/raft/test_test.go
-    exits 0 tests 3A --seeds 1
+    exits 0 tests 3A -v --seeds 1
     says 'part A has neither'
     never_says 'has not found\|no longer read'
 }
@@ -410,7 +420,7 @@ two_groups() {
     echo 'func TestAtOnce(t *testing.T) { a, b := newCluster(t), newCluster(t); a.commit(1); b.commit(2) }
 func TestInTurn(t *testing.T) { newCluster(t).commit(1); newCluster(t).commit(2) }' >>lab/raft/test_test.go
     for name in AtOnce InTurn; do
-        exits 0 tests $name --seeds 1
+        exits 0 tests $name -v --seeds 1
         says 'unchecked: "all rules, once Ringside has stopped watching'
         says 'note: .* it starts a second cluster'
         never_says 'has not found\|no longer read'
@@ -419,9 +429,10 @@ func TestInTurn(t *testing.T) { newCluster(t).commit(1); newCluster(t).commit(2)
 
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
-    never_says 'has not found\|no longer read\|note:'
-    [ "$(sed -n '/not_applicable:/,$p' out | grep -c 'disk-error\|paused-leader')" = 2 ] ||
-        fail 'a tester has neither disks nor pauses'
+    knows_state
+    never_says 'note:'
+    holds 'all(.notes[]; .id | startswith("program-note") | not)'
+    holds '.not_applicable | contains(["disk-error", "paused-leader"])' # a tester has neither disks nor pauses
 
     # The tester does not notice a lost vote.
     plant bugs/forget-vote
@@ -450,7 +461,7 @@ recording() {
     never_says 'broken rule'
     for text in 'peer 1 has me = 0' 'Test failed' 'on purpose'; do grep -q "$text" a.html || fail "the page lacks '$text'"; done
 
-    cp "$(sed -n 's/^# output: //p' out)" out
+    cp "$(sed -n 's/^ *output: //p' out)" out
     says '^ *0\.[0-9]*  2020/09/1. ..:..:40 me . leads'
     for text in 'tester: isolate [123]$' 'tester: heal cuts' 'tester: kill 2 (me 1)' 'peer 2 (me 1) starts in term' \
         'FAIL: .*on purpose'; do says "^ *[0-9.]*  -- $text"; done

@@ -11,8 +11,8 @@ debug() {
     commands=$1
     shift
     ! ringside sim --no-blame "$@" >out 2>&1 || fail 'the run passes'
-    says '^# to debug: '
-    ! printf "$commands" | timeout 200 sh -c "$(sed -n 's/^# to debug: //p' out)" >out 2>&1 || fail 'it passes in the debugger'
+    says '^ *to debug: '
+    ! printf "$commands" | timeout 200 sh -c "$(sed -n 's/^ *to debug: //p' out)" >out 2>&1 || fail 'it passes in the debugger'
 }
 
 # The lab panics when peer 2 campaigns or votes for the first time.

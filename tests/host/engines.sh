@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 sim() {
     node=$1
     shift
-    "$bin/ringside" sim --node "tests/host/programs/$node" --no-shrink "$@" >"$work/out" 2>&1
+    "$bin/ringside" sim --node "tests/host/programs/$node" --no-shrink --json "$work/result.json" "$@" >"$work/out" 2>&1
 }
 
 needs_disk_faults() {
@@ -38,20 +38,25 @@ segments() {
     says 'after `open(log-N)` and before `write(log-N)`' # the file is created with O_EXCL
 }
 
+# fails BUG [OPTION]
+fails() { ! sim "segments.py $1" --seeds 1..100 ${2:+"$2"} || fail "the bug $1 passes"; }
+
 # finds BUG PATTERN [OPTION]
 finds() {
-    ! sim "segments.py $1" --seeds 1..100 ${3:+"$3"} || fail "the bug $1 passes"
+    fails "$1" "${3:-}"
     says "$2"
 }
 
 bugs_of_segments_are_found() {
     finds needs-header 'struct.error'
     finds needs-whole-record 'a record is damaged'
-    finds appends-after-tear 'commit-durability'
+    fails appends-after-tear
+    has_failure commit-durability
     finds rolls-without-sync 'a record is damaged' --all # an earlier seed loses whole records
     finds purges-newest-first 'the log has a gap'
     finds needs-current-log 'the log ends before the snapshot'
-    finds keeps-conflict 'log-matching'
+    fails keeps-conflict
+    has_failure log-matching
 }
 
 [ $# -gt 0 ] || set -- sqlite lmdb new_lmdb_file_keeps_one_of_two_pages segments bugs_of_segments_are_found

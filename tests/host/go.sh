@@ -7,7 +7,8 @@ plan() { printf '%s\n' 'cluster 1' "$@" >"$TMPDIR/plan"; }
 run() {
     mode=$1
     shift
-    "$bin/ringside" "$@" --go "tests/host/go-${adapter:-adapter}" --go-args "$mode" "$TMPDIR/plan" >"$out" 2>&1
+    "$bin/ringside" "$@" --go "tests/host/go-${adapter:-adapter}" --go-args "$mode" --json "$work/result.json" \
+        "$TMPDIR/plan" >"$out" 2>&1
 }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
@@ -43,7 +44,7 @@ plain_sync() {
     plan 'put x 1' 'power-cut 1' 'restart 1' 'expect value x 1'
     passes method sim --seeds 1..5
     fails early-reply sim --seeds 1..5 --no-shrink
-    says 'expect value x 1\|linearizable'
+    holds '.failures[0].id | test("^(unmet-expectation/value|linearizability)")'
 }
 
 standard_library() {
@@ -63,10 +64,11 @@ applies() {
     plan 'put x 1' 'put x 2' 'expect value x 2'
     for mode in applies-once applies-after-restore; do
         passes $mode sim
-        never_says 'each entry once\|warning'
+        never_says warning
+        holds 'all(.unchecked[]; .part != "each entry once")'
     done
     passes applies-without-index sim
-    says 'state-machine-safety (each entry once).*: not declared'
+    holds 'any(.unchecked[]; .part == "each entry once" and .needs == ["checks_applies"])'
     passes applies-without-log sim
     fails applies-without-snapshot sim --no-shrink
     says 'applies entry 3 after its snapshot at 1, but Store.Restore has not loaded that snapshot'
@@ -85,7 +87,7 @@ state_hash() {
     plan 'put x 1' 'put x 2' 'put y 3' 'get x'
     passes applies-and-restores sim
     fails applies-and-restores-no-sessions sim --no-shrink
-    says state-machine-safety/own-state-differs
+    has_failure state-machine-safety/own-state-differs
 }
 
 buggify() {
@@ -132,7 +134,7 @@ END
     for ending in ': first' ', and then in a deferred call at main.go:8 (from main.go:4): second'; do
         ! "$bin/ringside" sim --go "$work/my node" ${again:-} --no-shrink --no-blame "$TMPDIR/plan" >"$out" 2>&1 || fail 'it passes'
         says "panic at main.go:4 (from main.go:4)$ending"
-        cp "$(sed -n 's/^# stderr of the nodes: //p' "$out")" "$out"
+        cp "$(sed -n 's/^ *stderr of the nodes: //p' "$out")" "$out"
         [ "$(grep -c "$work/my node/main.go:5$" "$out")" = 200 ] || fail 'frames are missing'
         for text in 'sort.Search' 'main.go:10$' '2020/09/1. ..:..:40 the clock' 'own 12:26:40.000... 01:02:03 stays'; do says "$text"; done
         again=--go-args=again
@@ -165,7 +167,7 @@ connections() {
     # a call is two messages: in 3 virtual seconds, n1 makes about 60 calls to each of its two peers
     network_plan 'wait 3s' 'put x 1'
     passes calls sim
-    says 'rpcs: 2[0-9][0-9]$'
+    holds '.counts.rpcs >= 200 and .counts.rpcs < 300'
 }
 
 network_errors() {

@@ -101,8 +101,9 @@ logging() {
     file lab/vendor/example.org/rare/rare.go 'package rare' 'import "sync/atomic"' 'var calls int32' \
         'func Log() { for i := atomic.AddInt32(&calls, 1); i < 30; i++ { atomic.LoadInt32(&calls) } }'
     sed -i 's|"sort"|&; "example.org/rare"|; s/rf.Term++/&; rare.Log()/' lab/raft/raft.go
-    sim --course lab --seeds 1 --twice || fail 'a lab with libraries fails'
-    ! grep -q 'warning\|must report' out || fail 'libraries cause a warning'
+    sim --course lab --seeds 1 --twice --json result.json || fail 'a lab with libraries fails'
+    never_says warning
+    knows_state
 }
 
 # With the go.mod from the guide, Go's own tools work in the library and in the adapter.

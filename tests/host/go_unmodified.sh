@@ -30,7 +30,7 @@ other_styles_pass() {
 stale_read_is_found_and_shrunk() {
     expect 3 reads-locally sim --seeds 1..50
     says 'not linearizable'
-    says 'smallest'
+    says 'the smallest plan:'
 }
 
 double_vote_is_found_in_messages() {

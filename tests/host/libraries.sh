@@ -4,22 +4,30 @@
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 . tests/harness/wording.sh
 
-# expect CODE PATTERN ARGUMENT...: Ringside must exit with CODE and print PATTERN.
+# expect CODE PATTERN ARGUMENT...: Ringside must exit with CODE and print PATTERN. A single word begins a failure's ID.
 expect() {
     wanted=$1 pattern=$2 code=0
     shift 2
-    "$bin/ringside" "$@" >"$work/out" 2>&1 || code=$?
+    "$bin/ringside" "$@" --json "$work/result.json" >"$work/out" 2>&1 || code=$?
     [ "$code" = "$wanted" ] || fail "ringside $*: exit code $code (expected $wanted)"
-    says "$(worded "$pattern")"
+
+    case $pattern in
+    *[' <']*) says "$(worded "$pattern")" ;;
+    *) has_failure "$pattern" ;;
+    esac
 }
-passes() { expect 0 '^ok 1' "$@"; }
+passes() {
+    expect 0 '^ok ' "$@"
+    holds 'all(.results[]; .verdict == "passed")'
+}
 
 # finds PATTERN NODE PLAN [POINT]: any seed may find the failure, and the run ends there.
 finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --buggify "${4:-none}" --node "$2" "$3"; }
 
 # always CODE FAILURE NODE PLAN POINT: each of 20 seeds ends with this failure.
 always() {
-    expect "$1" "$2.*20 runs" sim --seeds 1..20 --all --no-shrink --node "$3" --buggify "$5" "$4"
+    expect "$1" "$2" sim --seeds 1..20 --all --no-shrink --node "$3" --buggify "$5" "$4"
+    holds "any(.distinct_failures[]; (.id | startswith(\"$2\")) and .count == 20)"
 }
 
 # known_bugs: print the options with which the seeds of the adapter in $dir pass.
@@ -28,8 +36,9 @@ known_bugs() { sed 's/#.*//' "$dir/known-bugs"; }
 # reports_timeout_now OPTION PROGRAM: the verdict does not matter, because a transfer can show known bugs.
 reports_timeout_now() {
     printf 'cluster 3\nput x 1\ntransfer follower\n' >"$work/transfer.plan"
-    "$bin/ringside" sim --seeds 1..5 --all --no-shrink --buggify none "$@" "$work/transfer.plan" >"$work/out" 2>&1 || true
-    says '^ *timeout-now: '
+    "$bin/ringside" sim --seeds 1..5 --all --no-shrink --buggify none --json "$work/result.json" "$@" \
+        "$work/transfer.plan" >"$work/out" 2>&1 || true
+    holds '.reached["timeout-now"] > 0'
 }
 
 # is_steered OPTION PROGRAM
@@ -60,7 +69,7 @@ etcd_raft() {
     steers() {
         passes sim --seeds 1..20 --node "$node" --buggify none "$dir/$1.plan"
         always "$2" "$3" "$node" "$dir/$1.plan" "$1"
-        says "$(worded "${4:-$3}")"
+        [ $# = 3 ] || says "$4"
     }
     steers auto-leave 3 crash/ "can't leave a non-joint config"
     steers joint-snapshot 2 unmet-expectation/voters
@@ -143,7 +152,7 @@ libraft() {
     0.15.*)
         is_steered --node "$node"
         passes sim --node "$node" --buggify none $dir/features.plan
-        expect 3 '^not ok' sim --seeds 1..30 --all --no-shrink --node "$node" --buggify -no-barrier --buggify -failed-write
+        expect 3 '^FAIL ' sim --seeds 1..30 --all --no-shrink --node "$node" --buggify -no-barrier --buggify -failed-write
         never_says 'the state machine of peer'
         shows 3 leader-append-only/leader-deletes failed-write failed-write
         always 3 commit-quorum/commits-old-term "$node" $dir/old-term.plan none
@@ -193,7 +202,6 @@ libraft_leader_helps_rival() {
     printf '%s\n' 'cluster 3' 'put 1 1' 'wait 500ms' 'cut leader > follower' 'wait 2s' heal >"$work/rival.plan"
     printf '%s\n' 'cluster 3' 'put 1 1' 'repeat 3' 'wait 500ms' 'transfer follower' end >"$work/transfer.plan"
     passes sim --seeds 1..5 --node "$(examples/libraft/build.sh)" --buggify no-pre-vote "$work/rival.plan" "$work/transfer.plan"
-    never_says '^not ok'
 
     node=$(wrapped recvRequestVote <<END
 int __real_recvRequestVote(struct raft *, raft_id, const char *, struct raft_request_vote *);
@@ -224,8 +232,8 @@ pysyncobj() {
 
     others='--buggify none --ignore commit-quorum --ignore commit-durability --ignore truncation --ignore state-machine-safety'
     finds_only() { expect 3 "$1" sim --seeds 1..100 --no-shrink $others --ignore "$2" --node "$dir/node.py --leader-only" $dir/indexes.plan; }
-    finds_only match-index/match-decreased: match-index/next-not-above-match
-    finds_only match-index/next-not-above-match: match-index/match-decreased
+    finds_only match-index/match-decreased match-index/next-not-above-match
+    finds_only match-index/next-not-above-match match-index/match-decreased
 }
 
 etcd_server() {
@@ -233,15 +241,15 @@ etcd_server() {
     needs_version etcd-server 3.4
     dir=examples/etcd-server
     passes run --server $dir/server.py $dir/isolation.plan $dir/power-cut.plan
-    expect 3 'linearizable: "no"' run --server "$dir/server.py --serializable" $dir/isolation.plan
-    expect 3 'linearizable: "no"' run --server "$dir/server.py --unsafe-no-fsync" $dir/power-cut.plan
+    expect 3 linearizability/ run --server "$dir/server.py --serializable" $dir/isolation.plan
+    expect 3 linearizability/ run --server "$dir/server.py --unsafe-no-fsync" $dir/power-cut.plan
 }
 
 nats_server() {
     needs_namespaces
     needs_version nats-server 2.9
     dir=examples/nats-server
-    expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
+    expect 3 linearizability/ run --server $dir/server.py $dir/power-cut.plan
 }
 
 [ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft hashicorp_steps_are_true libraft libraft_adapter_bugs \

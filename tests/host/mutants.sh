@@ -19,11 +19,12 @@ smallest_plans_pass_after_the_repair() {
     "$root/tests/mutants/repaired.py" "$bin/ringside" "$work"
 }
 
-# is_found PATTERN SED: seeds find this change of the template, which plans with a fixed order of steps would miss.
+# is_found TEXT SED: seeds find this change of the template, which plans with a fixed order of steps would miss.
 is_found() {
     sed "$2" "$root/examples/raft.py" >node.py
-    ! "$bin/ringside" sim --node 'python3 node.py' --seeds 1..300 --no-shrink >out 2>&1 || fail 'the bug passes'
-    says "failure: .*$1"
+    ! "$bin/ringside" sim --node 'python3 node.py' --seeds 1..300 --no-shrink --json result.json >out 2>&1 ||
+        fail 'the bug passes'
+    holds ".failures[0] | .id + \": \" + .failure | contains(\"$1\")"
 }
 
 read_that_needs_a_write_is_found() {
@@ -56,8 +57,9 @@ cas_that_creates_its_key_is_found() {
 
 snapshots_are_read_or_named() {
     node=$root/tests/host/programs/background.py
-    ! "$bin/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
-    says 'snapshot-matching/restored-state-differs'
+    ! "$bin/ringside" sim --node "$node no-restore" --seeds 1..30 --no-shrink --json result.json >out 2>&1 ||
+        fail 'the bug passes'
+    has_failure snapshot-matching/restored-state-differs
 
     without_hash="${node%/*}/variant.py background state_hash"
     ! "$bin/ringside" sim --node "$without_hash no-restore" --seeds 1..30 --no-shrink >out 2>&1 || fail 'the bug passes'
@@ -93,7 +95,7 @@ found_and_listed_mutants_pass() {
     passes --show "$harmful"
     says 'seed 1 finds unmet-expectation'
     ! PATH=$bin:$PATH sh -c "$(tail -n 1 out) --no-shrink" >replay || fail 'its command passes'
-    grep -q '^not ok' replay
+    grep -q '^FAIL ' replay
 }
 
 wrong_list_fails() {

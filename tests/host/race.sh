@@ -93,15 +93,16 @@ correct_lab() {
 # One process may serve many seeds, and each of them must show the race.
 race_in_plans() {
     echo copy >precautions
-    exits 3 lab --part A --seeds 1..3 --all --twice --json races.json
+    exits 3 lab --part A --seeds 1..3 --all --twice --json result.json
     race='startElection (raft.go:169) writes memory that GetState (raft.go:89) reads'
     [ "$(grep -c "$race" out)" = 1 ] || fail 'the race is not listed once'
     says 'at startElection (raft.go:169), from watchTimer (raft.go:123)'
-    says '^# data-race/data-race: 3 runs; to repeat one: .* --race '
+    says '^ *data-race/data-race: 3 runs$'
+    says 'to run it again: .* --race '
     never_says 'smallest plan\|deterministic'
 
-    id=$(sed -n "s/^# \(data-race[^:]*\): $race/\1/p" out)
-    exits 3 ringside sim --merge races.json
+    id=$(jq -r --arg race "$race" '.races[] | select(.text == $race).id' result.json)
+    exits 3 ringside sim --merge result.json
     says "$id: $race"
 
     exits 3 lab --part A --seeds 1 --ignore "$id"
@@ -114,7 +115,7 @@ failure_after_race() {
     echo copy >precautions
     printf 'cluster 3\nwait leader\nwait 1s\nexpect no leader\n' >late.plan
     exits 3 lab --part A --no-shrink --no-blame late.plan
-    says 'failed: .*expect no leader'
+    says '^FAIL .*expect no leader'
     says 'writes memory that GetState'
     exits 2 lab --part A --no-shrink --no-blame late.plan --ignore data-race
 }

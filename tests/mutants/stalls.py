@@ -45,11 +45,11 @@ def read_steps():
 
 def cause_of(mutant, ringside, work):
     command = [ringside, "sim", *mutant.write(pathlib.Path(work, mutant.program.name)), HERE / "stalls.plan",
-               "--no-shrink", "--no-blame", "--tap"]
+               "--no-shrink", "--no-blame"]
     done = subprocess.run(command, capture_output=True, text=True, check=False, env={**os.environ, "TMPDIR": work})
     if done.returncode != 2:
         sys.exit(f"does not stall: {mutant.name}\n{done.stdout}{done.stderr}")
-    return re.search('seen: "([^;"]*)', done.stdout)[1]
+    return re.search(r"^FAIL .*stalls\.plan: ([^;\n]*)", done.stdout, re.MULTILINE)[1]
 
 
 def is_right(cause, step):
