@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sizes.h"
 
 #include <stdio.h>
@@ -32,12 +33,12 @@ static const struct row {
     const char *text;
 } rows[] = {
     { "full reports leave only undeclared and impossible rules", "", "leader", EXIT_OK,
-      "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
-      "nodes; store-first (messages), leader-stability: not possible" },
+      "safe: \"yes\"\n     unchecked: \"state-machine-safety (each entry once): not declared by "
+      "the nodes; store-first (messages), leader-stability: not possible" },
     { "match-index needs the indexes, but the verdict does not", "match_index next_index", "leader",
       EXIT_OK,
-      "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
-      "nodes; match-index, match-index (next index): no `match_index` and `next_index` in" },
+      "safe: \"yes\"\n     unchecked: \"state-machine-safety (each entry once): not declared by "
+      "the nodes; match-index, match-index (next index): no `match_index` and `next_index` in" },
     { "a match index is checked without a next index", "next_index", "leader", EXIT_OK,
       "nodes; match-index (next index): no `next_index` in" },
     { "followers need not name the leader", "leader", "leader", EXIT_OK, "safe: \"yes\"" },
@@ -49,20 +50,36 @@ static const struct row {
     { "no leader needs roles", "role leader", "no leader", EXIT_INPUT, "not reported `role` (" },
     { "unknown logs are not equal", "entries last", "logs equal", EXIT_INPUT,
       "not reported `last` and `log` (" },
-    { "unknown commits are not 0", "commit applied", "leader", EXIT_OK, "commits: null" },
 };
 
-static void verdict_matches_the_reports(void **state)
+static struct output run_row(const struct row *row, const char *option)
 {
-    const struct row *row = *state;
     char node[128], plan[128];
     snprintf(node, sizeof(node), "tests/host/programs/omits.py %s", row->omitted);
     snprintf(plan, sizeof(plan), "cluster 3\nwait 3s\nput a 1\nget a\nwait 1s\nexpect %s\n",
              row->expectation);
 
-    struct output output = RUN("sim", "--strict", "--node", node, sandbox_file("plan", plan));
+    return RUN_WITH_RESULT("sim", "--strict", "--node", node, sandbox_file("plan", plan), option);
+}
+
+/* For a pass, only -v names each rule that was not checked. */
+static void verdict_matches_the_reports(void **state)
+{
+    const struct row *row = *state;
+    struct output output = run_row(row, row->code == EXIT_OK ? "-v" : NULL);
     assert_contains(output.out, row->text);
     assert_int_equal(output.code, row->code);
+}
+
+static void unknown_commits_are_not_0(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        run_row(&(struct row){ .omitted = "commit applied", .expectation = "leader" }, NULL);
+
+    assert_int_equal(output.code, EXIT_OK);
+    assert_true(json_is_null(result_find("counts.commits")));
+    assert_contains(output.out, "the nodes have not reported `commit` and `applied`");
 }
 
 static void merged_seeds_keep_what_is_unknown(void **state)
@@ -74,10 +91,10 @@ static void merged_seeds_keep_what_is_unknown(void **state)
     assert_int_equal(RUN("sim", "--node", node, "--seeds", "1..2", "--json", json, plan).code,
                      EXIT_OK);
 
-    struct output merged = RUN("sim", "--merge", json);
+    struct output merged = RUN_WITH_RESULT("sim", "-v", "--merge", json);
     assert_contains(merged.out, "\"leader-completeness, state-machine-safety, commit-durability, "
                                 "commit-quorum: the nodes must report `commit` and `applied`;");
-    assert_contains(merged.out, "commits: null");
+    assert_true(json_is_null(result_find("counts.commits")));
 }
 
 static void run_without_reports_has_unknown_numbers(void **state)
@@ -85,8 +102,10 @@ static void run_without_reports_has_unknown_numbers(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 1\nput a 1\nwait 10ms\n");
     const char *recording = sandbox_path("recording");
-    struct output run = RUN("run", "--node", SILENT_NODE, "--record", recording, plan);
-    assert_contains(run.out, "commits: null\n  elections: null\n");
+    struct output run =
+        RUN_WITH_RESULT("run", "-v", "--node", SILENT_NODE, "--record", recording, plan);
+    assert_true(json_is_null(result_find("counts.commits")));
+    assert_true(json_is_null(result_find("counts.elections")));
     assert_contains(run.out, "longest_leaderless_ms: null\n");
 
     struct output frame = RUN("play", "--dump", "--at", "end", "--size", "120x40", recording);
@@ -142,13 +161,12 @@ static void reported_snapshot_is_taken_or_installed(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
-    struct output own = RUN("sim", "--node", "tests/host/programs/scripted.py empty-log", plan);
-    assert_contains(own.out, "snapshots_taken: 1\n");
+    RUN_WITH_RESULT("sim", "--node", "tests/host/programs/scripted.py empty-log", plan);
+    assert_int_equal(result_number("counts.snapshots_taken"), 1);
 
-    struct output sent =
-        RUN("sim", "--node", "tests/host/programs/scripted.py equal-after-snapshot", plan);
-    assert_contains(sent.out, "snapshots_installed: 1\n");
-    assert_null(strstr(sent.out, "snapshots_taken"));
+    RUN_WITH_RESULT("sim", "--node", "tests/host/programs/scripted.py equal-after-snapshot", plan);
+    assert_int_equal(result_number("counts.snapshots_installed"), 1);
+    assert_int_equal(result_number("counts.snapshots_taken"), 0);
 }
 
 static void status_without_reports_has_unknown_numbers(void **state)
@@ -166,6 +184,7 @@ static void status_without_reports_has_unknown_numbers(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        NODE_TEST(unknown_commits_are_not_0),
         NODE_TEST(merged_seeds_keep_what_is_unknown),
         NODE_TEST(run_without_reports_has_unknown_numbers),
         NODE_TEST(recording_knows_which_members_were_reported),

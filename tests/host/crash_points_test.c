@@ -2,6 +2,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
@@ -60,7 +61,7 @@ static void smallest_plan_has_one_crash(void **state)
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out,
                     "crash-points after \"rename(vote.new, vote)\" before open(term.new)");
-    assert_null(strstr(output.out, "# crash-points on"));
+    assert_null(strstr(output.out, "crash-points on"));
 }
 
 static void correct_node_passes_and_its_points_are_counted(void **state)
@@ -72,9 +73,10 @@ static void correct_node_passes_and_its_points_are_counted(void **state)
                                "--json", sandbox_path("json"));
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
     assert_contains(output.out, "after `write(journal)` and before `fsync(journal)`");
-    assert_int_equal(summary_number(output.out, "crash_points"), 1);
-    assert_int_equal(
-        summary_number(RUN("sim", "--merge", sandbox_path("json")).out, "crash_points"), 1);
+    assert_contains(output.out, ", 1 crash point\n");
+
+    RUN_WITH_RESULT("sim", "--merge", sandbox_path("json"));
+    assert_int_equal(result_length("crash_points"), 1);
 }
 
 /* Otherwise, each attempt would be a new point, and the node would never get past the first. */
@@ -83,11 +85,11 @@ static void random_names_share_their_points(void **state)
     UNUSED(state);
     skip_without_seccomp();
 
-    struct output output =
-        RUN("sim", "--node", FILES "random-names", sandbox_file("plan", ELECTIONS), "-v");
+    struct output output = RUN_WITH_RESULT("sim", "--node", FILES "random-names",
+                                           sandbox_file("plan", ELECTIONS), "-v");
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
     assert_contains(output.out, "after `rename(*, term)` and before `open(*)`");
-    assert_in_range(summary_number(output.out, "restarts"), 5, 30);
+    assert_in_range(result_number("counts.restarts"), 5, 30);
 }
 
 static void earlier_power_cut_is_not_blamed(void **state)

@@ -23,7 +23,7 @@ static void course_solution_passes(void **state)
     UNUSED(state);
     require_go_with_shared_cache();
 
-    struct output output = RUN("sim", "--course", "tests/course", "examples/3-restart.plan");
+    struct output output = RUN("sim", "-v", "--course", "tests/course", "examples/3-restart.plan");
     assert_contains(output.out, "safe: \"yes");
     assert_null(strstr(output.out, "warning"));
     assert_int_equal(output.code, EXIT_OK);

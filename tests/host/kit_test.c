@@ -5,6 +5,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
+#include "tests/host/expected_output.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -57,16 +58,17 @@ static struct output run_node(const char *subcommand, const char *mode, const ch
     snprintf(node, sizeof(node), "%s %s", sandbox_path("node"), mode);
     const char *path = sandbox_file("test.plan", text);
 
-    if (strcmp(subcommand, "run") == 0) return RUN("run", "--node", node, path);
-    return RUN("sim", "--node", node, "--seeds", "1..2", "--twice", "--no-shrink", path);
+    if (strcmp(subcommand, "run") == 0) return RUN_WITH_RESULT("run", "--node", node, path);
+    return RUN_WITH_RESULT("sim", "--node", node, "--seeds", "1..2", "--twice", "--no-shrink",
+                           path);
 }
 
 static void assert_passes(struct output output)
 {
-    assert_contains(output.out, "\nok 1");
-    assert_int_equal(output.code, EXIT_OK);
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+    assert_string_equal(result_text("verdict"), "passed");
     assert_null(strstr(output.out, "warning"));
-    assert_null(strstr(output.out, "state-machine-safety")); /* among the unchecked rules */
+    assert_false(result_mentions("unchecked", "state-machine-safety"));
 }
 
 static void c_node_passes_in_virtual_and_real_time(void **state)
@@ -114,9 +116,9 @@ static void mistakes_are_named(void **state)
         { "applies-twice", "applies entry 2, but the store has already applied entry 2" },
         { "skips", "the library has skipped entry 2" },
         { "no-restore", "but rs_restore has not loaded that snapshot" },
-        { "loses-sessions", "snapshot-matching/restored-state-differs" },
-        { "changes-value", "snapshot-matching/restored-state-differs" },
-        { "no-sync", "store-first" },
+        { "loses-sessions", FAILURE_ID("snapshot-matching/restored-state-differs") },
+        { "changes-value", FAILURE_ID("snapshot-matching/restored-state-differs") },
+        { "no-sync", FAILURE_ID("store-first") },
         { "no-change", "the features declare changes, but `change` is NULL" },
         { "no-cancel", "the timer has fired" },
         { "exits", "exited with code 7" },
@@ -132,7 +134,7 @@ static void mistakes_are_named(void **state)
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct output output = run_node("sim", rows[i].mode, plan);
         assert_int_not_equal(output.code, EXIT_OK);
-        assert_contains(output.code == 1 ? output.err : output.out, rows[i].text);
+        assert_expected(output.code == 1 ? output.err : output.out, rows[i].text);
     }
     shell("rm -f $TMPDIR/ringside-*");
 }
@@ -156,7 +158,7 @@ static void unknown_members_never_fail_a_correct_library(void **state)
             if (output.code != EXIT_OK) fail_msg("%s\n%s%s", mode, output.out, output.err);
         }
 
-    assert_contains(run_node("sim", "hides:entry:", calm_plan).out, "must report `entries`");
+    assert_contains(run_node("sim", "hides:entry:", calm_plan).out, "not reported `entries`");
     assert_contains(run_node("sim", "hides:last:", calm_plan).out, "the state needs `last`");
 }
 
@@ -242,7 +244,8 @@ static void store_may_trail_the_library_but_not_its_snapshot(void **state)
     assert_passes(run_node("sim", "applies-later", plan));
 
     /* No command follows the restart, so rs_apply never sees the gap. */
-    assert_contains(run_node("sim", "stale-snapshot", text).out, "restored-state-differs");
+    run_node("sim", "stale-snapshot", text);
+    assert_contains(result_text("failures.0.id"), "restored-state-differs");
 
     /* Until another command follows, a skipped one looks like a late one. */
 #define RESTART "cluster 1\nput a 1\nput a 2\nkill 1\nrestart 1\nwait 1s\n"
@@ -262,7 +265,7 @@ static void each_place_of_a_crash_has_its_own_id(void **state)
     for (size_t i = 0; i < COUNT(modes); i++) {
         const char *out = run_node("sim", modes[i], plan).out;
         assert_contains(out, "request at single.c:");
-        ids[i] = strtoul(value_after(out, "# crash/"), NULL, 16);
+        ids[i] = strtoul(value_after(result_text("failures.0.id"), "crash/"), NULL, 16);
         for (size_t earlier = 0; earlier < i; earlier++) assert_int_not_equal(ids[earlier], ids[i]);
     }
 }
@@ -284,8 +287,8 @@ static struct output run_points(const char *option)
         "cluster 1\nwait 10ms\nput x 1 expect any result\nkill 1\nrestart 1\nget x\n";
     char node[PATH_MAX];
     snprintf(node, sizeof(node), "%s buggify", sandbox_path("node"));
-    return RUN("sim", "--node", node, "--seeds=1..40", "--all", option,
-               sandbox_file("points.plan", text));
+    return RUN_WITH_RESULT("sim", "--node", node, "--seeds=1..40", "--all", option,
+                           sandbox_file("points.plan", text));
 }
 
 static void seed_or_user_enables_points(void **state)
@@ -294,7 +297,7 @@ static void seed_or_user_enables_points(void **state)
     build_as_c();
 
     const char *out = run_points("--twice").out;
-    assert_in_range(atoi(value_after(out, "  failed: ")), 2, 20);
+    assert_in_range(result_length("failures"), 2, 20);
     assert_contains(out, "1 distinct failure");
 
     assert_passes(run_points("--buggify=none"));
@@ -306,9 +309,9 @@ static void seed_or_user_enables_points(void **state)
     assert_contains(RUN("sim", "--buggify=a", "--seeds=1").err, "requires --node or --go");
 
     out = run_points("--buggify=crash").out;
-    assert_contains(out, "  failed: 40\n");
+    assert_int_equal(result_length("failures"), 40);
     assert_contains(out, "points that fired: crash\n");
-    assert_contains(value_after(out, "in the same way, for "), " --buggify crash ");
+    assert_contains(value_after(out, "to run it: "), " --buggify crash ");
 }
 
 static void points_are_silent_while_progress_is_required(void **state)

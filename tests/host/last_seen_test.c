@@ -6,6 +6,7 @@
 #include "host/node/rpc_fields.h"
 #include "host/node/rpc_witness.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -144,24 +145,28 @@ static const struct run_row {
     const char *name, *subcommand, *plan;
     int code;
     const char *text;
+    int kills; /* are counted if there is no text */
 } runs[] = {
     { "the last seen leader is selected", "sim",
-      "cluster 3\nput x 1\nkill leader\nput x 2\nkill leader\nwait 1s\n", EXIT_OK, "kills: 2\n" },
+      "cluster 3\nput x 1\nkill leader\nput x 2\nkill leader\nwait 1s\n", EXIT_OK, .kills = 2 },
     { "it is also selected in real time", "run", "cluster 3\nput x 1\nkill leader\nput x 2\n",
-      EXIT_OK, "kills: 1\n" },
+      EXIT_OK, .kills = 1 },
     { "it must have been seen", "sim", "cluster 3\nkill leader\nput x 1\n", EXIT_UNMET,
-      "write a `put` before this line" },
-    { "it is no report", "sim", "cluster 3\nput x 1\nexpect leader\n", EXIT_INPUT, "`role`" },
+      .text = "write a `put` before this line" },
+    { "it is no report", "sim", "cluster 3\nput x 1\nexpect leader\n", EXIT_INPUT,
+      .text = "`role`" },
     { "a stall names it", "sim", "cluster 3\nput x 1\nkill followers\nput x 2\n", EXIT_UNMET,
-      "last seen as leader of term " },
+      .text = "last seen as leader of term " },
 };
 
 static void plan_has_result(void **state)
 {
     const struct run_row *row = *state;
-    struct output output = RUN(row->subcommand, "--node", SILENT, sandbox_file("plan", row->plan),
-                               unshrunk(row->subcommand));
-    assert_contains(output.out, row->text);
+    struct output output =
+        RUN_WITH_RESULT(row->subcommand, "--node", SILENT, sandbox_file("plan", row->plan),
+                        unshrunk(row->subcommand));
+    if (row->text != NULL) assert_contains(output.out, row->text);
+    else assert_int_equal(result_number("counts.kills"), row->kills);
     assert_int_equal(output.code, row->code);
 }
 

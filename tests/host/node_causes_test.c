@@ -4,6 +4,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
+#include "tests/host/expected_output.h"
 
 #include <string.h>
 
@@ -59,7 +60,7 @@ static const struct row {
       VARIANT "flawed claims-transfers to-another-peer transfers=true", TRANSFER, EXIT_UNMET,
       "the target has not taken over", NULL },
     { "whole logs show that there was no snapshot", VARIANT "flawed reports-first",
-      "cluster 3\nput x 1\nexpect snapshots > 0\n", EXIT_UNMET, "0 snapshots so far", "SKIP" },
+      "cluster 3\nput x 1\nexpect snapshots > 0\n", EXIT_UNMET, "0 snapshots so far", "unknown-" },
     { "another peer's snapshot does not count", COMPACTS("200ms"),
       "cluster 3\nwait 100ms\nsnapshot 2\nwait 3s\n", EXIT_UNMET,
       "snapshot 2: no peer has reported a new snapshot", NULL },
@@ -136,10 +137,10 @@ static const struct row {
     { "late reports break no rule", OBSCURE "reports-later", "cluster 3\nput x 1\n", EXIT_UNSAFE,
       "<<REPORTS_LATE term=1>>", "election-safety" },
     { "prompt reports prove an early commit", VARIANT "flawed commits-alone",
-      "cluster 3\nput x 1\n", EXIT_UNSAFE, "commit-quorum", "reports-late" },
+      "cluster 3\nput x 1\n", EXIT_UNSAFE, FAILURE_ID("commit-quorum"), "reports-late" },
     { "a fault that Raft survives is no cause", VARIANT "flawed never-commits",
       "cluster 3\nwait leader\ndrop 40%\nput x 1\n", EXIT_UNMET,
-      "failure: \"the cause is unknown; Ringside's own Raft gets past", NULL },
+      "/plan: the cause is unknown; Ringside's own Raft gets past", NULL },
     { "an isolated leader is no cause", VARIANT "flawed keeps-first-leader",
       "cluster 3\nput x 1\nisolate leader\nput x 2\n", EXIT_UNMET,
       "put x 2: peers 1 2 could win an election", NULL },
@@ -155,13 +156,22 @@ static const struct row {
 static void verdict_says_what_is_known(void **state)
 {
     const struct row *row = *state;
-    struct output output =
-        RUN("sim", "--strict", "--no-shrink", sandbox_file("plan", row->plan), row->node);
+
+    /* only -v shows some lines without effect */
+    const char *expected = row->said != NULL ? row->said : VERBOSE("");
+    struct output output = RUN_EXPECTING(expected, "sim", "--strict", "--no-shrink",
+                                         sandbox_file("plan", row->plan), row->node);
     if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
 
     const char *text = row->code == EXIT_INPUT ? output.err : output.out;
-    if (row->said != NULL) assert_contains(text, row->said);
-    if (row->unsaid != NULL) assert_null(strstr(text, row->unsaid));
+    assert_expected(text, expected);
+    if (row->unsaid == NULL) return;
+
+    assert_null(strstr(text, row->unsaid));
+    if (row->said == NULL) return;
+
+    static const char *const lists[] = { "failures", "warnings", "notes" };
+    for (size_t i = 0; i < COUNT(lists); i++) assert_false(result_mentions(lists[i], row->unsaid));
 }
 
 static void range_fails_at_ignored_snapshots(void **state)

@@ -6,6 +6,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
+#include "tests/host/expected_output.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -46,11 +47,15 @@ static void assert_verdicts(const char *prefix, const struct row *row)
         prefix);
 
     for (size_t i = 0; i < COUNT(subcommands); i++) {
-        struct output output = RUN(subcommands[i], "--node", node, sandbox_file("plan", plan),
-                                   unshrunk(subcommands[i]));
+        struct output output = RUN_WITH_RESULT(
+            subcommands[i], "--node", node, sandbox_file("plan", plan), unshrunk(subcommands[i]));
         if (output.code != row->code) fail_msg("%s: %s%s", subcommands[i], output.out, output.err);
-        if (row->gap != NULL) assert_contains(output.out, row->gap);
-        else assert_null(strstr(output.out, "unsynced data"));
+        if (row->gap != NULL) {
+            assert_contains(output.out, row->gap);
+        } else {
+            assert_null(strstr(output.out, "unsynced data"));
+            assert_false(result_mentions("unchecked_faults", "unsynced data"));
+        }
     }
     if (row->code == EXIT_UNSAFE) sandbox_delete_node_logs();
 }
@@ -93,10 +98,10 @@ static void template_recovers_from_disk_faults(void **state)
                        "power-cut 1\nrestart 1\nexpect leader within 60s\nexpect linearizable\n";
 
     for (size_t i = 0; i < COUNT(subcommands); i++) {
-        struct output output =
-            RUN(subcommands[i], "--node", "examples/raft.py", sandbox_file("plan", plan));
+        struct output output = RUN_WITH_RESULT(subcommands[i], "--node", "examples/raft.py",
+                                               sandbox_file("plan", plan));
         if (output.code != EXIT_OK) fail_msg("%s: %s%s", subcommands[i], output.out, output.err);
-        assert_int_equal(summary_number(output.out, "disk_failures"), 1);
+        assert_int_equal(result_number("counts.disk_failures"), 1);
     }
 }
 
@@ -107,9 +112,10 @@ static void slow_sync_fails_after_its_write_has_worked(void **state)
     const char *plan = "cluster 1\nput x 1\nslow-disk 20ms\npropose 2\nwait 10ms\n"
                        "fail-disk eio\nexpect dead 1 within 20ms\n";
 
-    struct output output = RUN("sim", "--node", "examples/raft.py", sandbox_file("plan", plan));
+    struct output output =
+        RUN_WITH_RESULT("sim", "--node", "examples/raft.py", sandbox_file("plan", plan));
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
-    assert_int_equal(summary_number(output.out, "disk_failures"), 1);
+    assert_int_equal(result_number("counts.disk_failures"), 1);
 }
 
 /* Each put writes a file and syncs it. The node exits after an error. */

@@ -5,6 +5,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
+#include "tests/host/expected_output.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -12,7 +13,6 @@
 #define SCRIPTED "tests/host/programs/scripted.py "
 #define RESTYLED "tests/host/programs/restyled.py "
 #define ASKS_FOR_LAST "note: report `last`"
-#define RULE(name) "invariant: \"" name
 #define VARIANT "tests/host/programs/variant.py "
 
 /* Most scripts end before the restart of peer 1, so that their runs get no verdict. */
@@ -26,7 +26,7 @@ static bool has_no_failure(struct output output)
 static void assert_verdict(struct output output, const char *failure)
 {
     if (has_no_failure(output) != (failure == NULL)) fail_msg("%s%s", output.out, output.err);
-    if (failure != NULL) assert_contains(output.out, failure);
+    if (failure != NULL) assert_expected(output.out, failure);
 }
 
 /* ---- unusual reports ---- */
@@ -48,23 +48,23 @@ static const struct script {
     { SCRIPTED "text-comes-later", NULL },
     { SCRIPTED "text-is-left-out", NULL },
     { SCRIPTED "later-texts-differ", "<<LOG_HASHES_DIFFER>>" },
-    { SCRIPTED "early-snapshot", "commit-quorum" },
-    { SCRIPTED "wrong-snapshot", "snapshot-matching" },
-    { SCRIPTED "differs-after-snapshot", "log-matching" },
-    { SCRIPTED "uncommitted-snapshot", "commit-quorum" },
-    { SCRIPTED "counts-unsynced", "commit-quorum" },
-    { SCRIPTED "loses-synced", "store-first" },
+    { SCRIPTED "early-snapshot", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "wrong-snapshot", FAILURE_ID("snapshot-matching") },
+    { SCRIPTED "differs-after-snapshot", FAILURE_ID("log-matching") },
+    { SCRIPTED "uncommitted-snapshot", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "counts-unsynced", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "loses-synced", FAILURE_ID("store-first") },
     { SCRIPTED "reuses-lost-index", NULL },
-    { SCRIPTED "reuses-copied-index", "log-matching" },
-    { SCRIPTED "reuses-sent-index", "log-matching" },
+    { SCRIPTED "reuses-copied-index", FAILURE_ID("log-matching") },
+    { SCRIPTED "reuses-sent-index", FAILURE_ID("log-matching") },
     { SCRIPTED "loses-unstored-snapshot", NULL },
     { SCRIPTED "keeps-unreported-snapshot", NULL },
     { SCRIPTED "loses-own-snapshot", NULL },
     { SCRIPTED "loses-unwritten-repair", NULL },
     { SCRIPTED "counts-stored-snapshot", NULL },
-    { SCRIPTED "counts-unstored-snapshot", RULE("commit-quorum") },
-    { SCRIPTED "loses-stored-snapshot", RULE("store-first") },
-    { SCRIPTED "loses-log-with-snapshot", RULE("commit-durability") },
+    { SCRIPTED "counts-unstored-snapshot", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "loses-stored-snapshot", FAILURE_ID("store-first") },
+    { SCRIPTED "loses-log-with-snapshot", FAILURE_ID("commit-durability") },
     { SCRIPTED "lucky-commit", "<<TOO_FEW_HEARD index=1 count=1>>" },
     { SCRIPTED "relays-too-early", "<<TOO_FEW_HEARD>>" },
     { SCRIPTED "commits-beyond-reply", "<<TOO_FEW_HEARD index=2>>" },
@@ -83,24 +83,24 @@ static const struct script {
     { SCRIPTED "commits-and-leaves", NULL },
     { SCRIPTED "restarts-with-older", NULL },
     { SCRIPTED "joins-without-voters", NULL },
-    { SCRIPTED "counts-learner-vote", RULE("election-safety") },
-    { SCRIPTED "counts-learner-copy", RULE("commit-quorum") },
-    { SCRIPTED "one-tally-of-votes", RULE("election-safety") },
-    { SCRIPTED "one-tally-of-copies", RULE("commit-quorum") },
-    { SCRIPTED "commits-with-neither", RULE("commit-quorum") },
-    { SCRIPTED "commits-with-previous", RULE("commit-quorum") },
+    { SCRIPTED "counts-learner-vote", FAILURE_ID("election-safety") },
+    { SCRIPTED "counts-learner-copy", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "one-tally-of-votes", FAILURE_ID("election-safety") },
+    { SCRIPTED "one-tally-of-copies", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "commits-with-neither", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "commits-with-previous", FAILURE_ID("commit-quorum") },
     { SCRIPTED "voting-learner", "<<VOTER_IS_LEARNER other=3>>" },
     { SCRIPTED "changes-overlap", NULL },
-    { SCRIPTED "changes-overlap thesis_membership", RULE("configuration") },
+    { SCRIPTED "changes-overlap thesis_membership", FAILURE_ID("configuration") },
     { SCRIPTED "two-learners thesis_membership", NULL },
     { SCRIPTED "changes-in-turn thesis_membership", NULL },
     { SCRIPTED "change-undone thesis_membership", NULL },
     { SCRIPTED "change-replaced thesis_membership", NULL },
-    { SCRIPTED "change-survives thesis_membership", RULE("configuration") },
+    { SCRIPTED "change-survives thesis_membership", FAILURE_ID("configuration") },
     { SCRIPTED "has-pre-votes pre_vote", NULL },
     { SCRIPTED "takes-over pre_vote", NULL },
     { SCRIPTED "counts-learner-pre-vote", NULL },
-    { SCRIPTED "counts-learner-pre-vote pre_vote", RULE("pre-vote") },
+    { SCRIPTED "counts-learner-pre-vote pre_vote", FAILURE_ID("pre-vote") },
     { SCRIPTED "keeps-tail",
       "<<KEEPS_CONFLICTING_TAIL peer=1 index=1 term=2 other_index=2 other_term=1>>" },
     { SCRIPTED "repeats-tail", "<<KEEPS_CONFLICTING_TAIL>>" },
@@ -120,7 +120,7 @@ static const struct script {
     { SCRIPTED "drops-without-durable", "report `durable`" },
     { SCRIPTED "drops-while-leading", "<<LEADER_DELETES>>" },
     { SCRIPTED "reuses-dropped-index", NULL },
-    { SCRIPTED "reuses-dropped-copy", RULE("log-matching") },
+    { SCRIPTED "reuses-dropped-copy", FAILURE_ID("log-matching") },
     { SCRIPTED "restarts-with-tail", "<<ENTRY_TERMS_DECREASE index=2>>" },
     { SCRIPTED "overwrites-one-entry", "<<ENTRY_TERMS_DECREASE index=2>>" },
     { SCRIPTED "restarts-with-gap", "<<GAP_AFTER_SNAPSHOT index=1 other_index=3>>" },
@@ -147,7 +147,7 @@ static const struct script {
     { SCRIPTED "half-during-change half_commits", "<<QUORUMS_DISJOINT index=2>>" },
     { SCRIPTED "half-after-change half_commits", NULL },
     { SCRIPTED "match-goes-back", "<<MATCH_DECREASED peer=1 other=2 index=2 other_index=1>>" },
-    { SCRIPTED "next-goes-too-far-back", "match-index/next-not-above-match" },
+    { SCRIPTED "next-goes-too-far-back", FAILURE_ID("match-index/next-not-above-match") },
     { SCRIPTED "match-overtakes-next", "<<NEXT_NOT_ABOVE_MATCH other=2 index=2 other_index=1>>" },
     { SCRIPTED "probes", NULL },
     { SCRIPTED "reports-each-assignment", NULL },
@@ -167,13 +167,13 @@ static const struct script {
     { SCRIPTED "all-have-old-entry", NULL },
     { SCRIPTED "ignores-match-of-old-entry", "<<COMMITS_OLD_TERM peer=2>>" },
     { SCRIPTED "all-have-old-index", "<<COMMITS_OLD_TERM peer=1 term=3>>" },
-    { SCRIPTED "stale-leader-commits", RULE("") },
+    { SCRIPTED "stale-leader-commits", FAILURE_ID("") },
 };
 
-static struct output run_script(const char *node)
+static struct output run_script(const char *node, const char *option)
 {
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
-    return RUN("sim", "--no-shrink", "--node", node, plan);
+    return RUN_WITH_RESULT("sim", "--no-shrink", "--node", node, plan, option);
 }
 
 /* Members depend on each other mostly in these scripts. Restyling all would take minutes. */
@@ -190,13 +190,13 @@ static void script_gets_its_verdict(void **state)
 {
     static const char *const styles[] = { "full", "short" };
     const struct script *script = *state;
-    assert_verdict(run_script(script->node), script->failure);
+    assert_verdict(run_script(script->node, NULL), script->failure);
     if (!is_restyled(script)) return;
 
     for (size_t i = 0; i < COUNT(styles); i++) {
         char node[200];
         snprintf(node, sizeof(node), RESTYLED "%s %s", styles[i], script->node);
-        struct output output = run_script(node);
+        struct output output = run_script(node, NULL);
 
         bool is_undecided = has_no_failure(output) && strstr(output.out, ASKS_FOR_LAST) != NULL;
         if (is_undecided) assert_contains(script->node, "-tail");
@@ -269,8 +269,8 @@ static void step_gets_its_verdict(void **state)
     bool restarts = strstr(script->node, "restores") != NULL;
     const char *plan =
         sandbox_file("plan", "cluster 3 faults optional\ndelay 35ms on 2 > 1\nwait 150ms\n");
-    assert_verdict(restarts ? run_script(script->node)
-                            : RUN("sim", "--no-shrink", "--node", script->node, plan),
+    assert_verdict(restarts ? run_script(script->node, NULL)
+                            : RUN_WITH_RESULT("sim", "--no-shrink", "--node", script->node, plan),
                    script->failure);
 }
 
@@ -288,10 +288,12 @@ static const struct tail {
 static void only_an_undecided_tail_warns(void **state)
 {
     const struct tail *tail = *state;
-    struct output output = run_script(tail->node);
+    struct output output = run_script(tail->node, NULL);
     assert_verdict(output, NULL);
     assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, tail->warns);
-    if (tail->warns) assert_contains(output.out, "no violation found, but see the caveats");
+    if (tail->warns)
+        assert_contains(run_script(tail->node, "-v").out,
+                        "no violation found, but see the caveats");
 }
 
 static void removed_leader_must_step_down(void **state)
@@ -342,24 +344,23 @@ static void situations_need_their_reports(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill all\nrestart all\n");
-    struct output output = RUN("sim", "--node", SCRIPTED "hides-roles", "--seeds", "1..2", plan);
+    struct output output =
+        RUN_WITH_RESULT("sim", "--node", SCRIPTED "hides-roles", "--seeds", "1..2", plan);
     assert_verdict(output, "nothing was tested: no operation succeeded");
 
-    const char *rest = strstr(output.out, "not_applicable:");
-    assert_non_null(rest);
-    assert_contains(rest, "restart-after-vote");
-    assert_contains(rest, "total-outage");
+    assert_true(result_mentions("not_applicable", "restart-after-vote"));
+    assert_true(result_mentions("not_applicable", "total-outage"));
 }
 
 static const struct script real_scripts[] = {
     { SCRIPTED "equal-after-snapshot", NULL },
-    { SCRIPTED "differs-after-snapshot", "log-matching" },
-    { SCRIPTED "deletes-committed", "commit-durability" },
-    { SCRIPTED "follower-commits", "commit-quorum" },
+    { SCRIPTED "differs-after-snapshot", FAILURE_ID("log-matching") },
+    { SCRIPTED "deletes-committed", FAILURE_ID("commit-durability") },
+    { SCRIPTED "follower-commits", FAILURE_ID("commit-quorum") },
     { SCRIPTED "states-differ", "<<STATES_DIFFER index=1>>" },
     { SCRIPTED "commits-then-switches", NULL },
-    { SCRIPTED "counts-learner-copy", "commit-quorum" },
-    { SCRIPTED "one-tally-of-copies", "commit-quorum" },
+    { SCRIPTED "counts-learner-copy", FAILURE_ID("commit-quorum") },
+    { SCRIPTED "one-tally-of-copies", FAILURE_ID("commit-quorum") },
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG>>" },
     { SCRIPTED "wins-without-own-vote", "<<WINS_WITHOUT_OWN_VOTE>>" },
@@ -374,7 +375,7 @@ static void script_gets_its_verdict_in_real_time(void **state)
         sandbox_file("plan", "cluster 3\nget 1 on 2\nget 1 on 3\nget 2 on 1\nget 3 on 1\n"
                              "get 3 on 2\nget 4 on 1\nwait 100ms\nget 5 on 2\nget 5 on 3\n"
                              "get 6 on 1\nget 7 on 3\nwait 200ms\n");
-    assert_verdict(RUN("run", "--node", script->node, plan), script->failure);
+    assert_verdict(RUN_WITH_RESULT("run", "--node", script->node, plan), script->failure);
     if (script->failure != NULL) sandbox_delete_node_logs();
 }
 
@@ -388,14 +389,15 @@ static void leader_of_half_meets_expectations_if_declared(void **state)
                    "1 of 2 voters follow and reach it (enough only with `half_commits`)");
 }
 
+/* -v shows the two events that contradict each other. */
 static void evidence_has_no_invented_numbers(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
     const char *leaders = SCRIPTED "claims-to-lead", *forgetful = SCRIPTED "loses-synced";
-    assert_verdict(RUN("sim", "--no-shrink", "--node", leaders, plan),
+    assert_verdict(RUN("sim", "-v", "--no-shrink", "--node", leaders, plan),
                    "peer 2 becomes leader of term 1\n");
-    assert_verdict(RUN("sim", "--no-shrink", "--node", forgetful, plan),
+    assert_verdict(RUN("sim", "-v", "--no-shrink", "--node", forgetful, plan),
                    "at 0.090000 peer 1 starts: incarnation 2");
 }
 
@@ -404,10 +406,11 @@ static void kept_vote_is_no_candidacy(void **state)
     UNUSED(state);
     const char *plan = sandbox_file(
         "plan", "cluster 3 preset hand\ntimeout 1\nwait leader\ntimeout 2\nwait leader 2\n");
-    struct output output = RUN("sim", "--node=tests/host/programs/flawed.py keeps-own-vote", plan);
+    struct output output =
+        RUN_WITH_RESULT("sim", "--node=tests/host/programs/flawed.py keeps-own-vote", plan);
 
     assert_int_equal(output.code, EXIT_OK);
-    assert_int_equal(summary_number(output.out, "candidacies"), 2);
+    assert_int_equal(result_number("counts.candidacies"), 2);
 }
 
 static void election_in_term_0_is_an_election(void **state)
@@ -521,7 +524,7 @@ static void shrunk_plan_keeps_its_last_write(void **state)
     struct output found = RUN("sim", "--node", node, plan);
 
     assert_int_equal(found.code, EXIT_UNMET);
-    assert_contains(found.out, "\n# put 0 1\n# put 0 2\n# expect logs equal");
+    assert_contains(found.out, "\n       put 0 1\n       put 0 2\n       expect logs equal");
 }
 
 /* ---- changes ---- */
@@ -540,7 +543,7 @@ static void changes_reach_only_nodes_that_declare_them(void **state)
                *fixed = SCRIPTED "starts-as-leader";
 
     for (size_t i = 0; i < COUNT(modes); i++) {
-        struct output passed = RUN(modes[i], "--node", able, plan);
+        struct output passed = RUN(modes[i], "-v", "--node", able, plan);
         assert_verdict(passed, NULL);
         assert_contains(passed.out, "configuration, pre-vote: not declared by the nodes");
         assert_contains(RUN(modes[i], "--node", limited, plan).err, "do not declare `transfers`");

@@ -8,6 +8,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
+#include "tests/host/expected_output.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -41,7 +42,7 @@ static const struct row {
     { "an unknown declaration is named", BOTH, "defer_writes", "put k 2222\n", EXIT_OK,
       "'defer_writes' of `init_ok` is ignored" },
     { "a failed assertion is a crash", BOTH, "asserts", UNTIL_FAILURE, EXIT_UNSAFE,
-      "not ok 1 - crash" },
+      FAILURE_ID("crash/") },
     { "a slow exit keeps its reason", SIM, "exits-slowly", UNTIL_FAILURE, EXIT_UNSAFE,
       "ValueError: the bug" },
     { "a kill does not hide a failed start", SIM, "cannot-restart",
@@ -53,7 +54,7 @@ static const struct row {
     { "a reply to the wrong client is named, even after many warnings", REAL, "warns wrong-client",
       "put k 2222\n", EXIT_UNSAFE, "fits no request: c0 has not sent this msg_id" },
     { "a second rejection does not refuse the next attempt", SIM, "rejects-twice", "put k 2222\n",
-      EXIT_UNMET, "unmet-expectation/put" },
+      EXIT_UNMET, FAILURE_ID("unmet-expectation/put") },
     { "an invalid line fails in both worlds", BOTH, "debug-line",
       "put k 2222\n" RESTART "expect value k 2222 within 60s\n", EXIT_UNSAFE,
       "writes a line that is not JSON" },
@@ -68,7 +69,7 @@ static const struct row {
     { "a slow sync ends", BOTH, "", "slow-disk 50ms\nput k 2222\n", EXIT_OK, "" },
     { "a slow sync has saved nothing yet", BOTH, "replies-early",
       SLOW_WRITE "wait 200ms\npower-cut 1\nrestart 1\nexpect value k 1000 within 60s\n",
-      EXIT_UNSAFE, "linearizab" },
+      EXIT_UNSAFE, FAILURE_ID("linearizability") },
     { "slow-disk 0 ends a slow sync", BOTH, "replies-early",
       SLOW_WRITE
       "wait 200ms\nslow-disk 0\nget k\npower-cut 1\nrestart 1\nexpect value k 2222 within 60s\n",
@@ -76,7 +77,7 @@ static const struct row {
     { "a report stands in for a sync", SIM, "never-syncs reports-writes", SLOW_WRITE, EXIT_UNMET,
       "no answer in time" },
     { "a slow disk without effect is named", BOTH, "never-syncs", SLOW_WRITE, EXIT_UNMET,
-      "not checked: slow disks" },
+      VERBOSE("not checked: slow disks") },
 
     { "a node answers while its write is deferred", SIM, "defers_writes",
       "put proposed 1111\nslow-disk 1s\npropose 2222\nwait 900ms\nexpect value proposed 1111\nwait "
@@ -91,24 +92,24 @@ static const struct row {
     { "work finishes at once on a normal disk", BOTH, "defers_writes always-begins", "put k 2222\n",
       EXIT_OK, "" },
     { "endless work is a storm", SIM, "defers_writes always-begins never-done", UNTIL_FAILURE,
-      EXIT_UNSAFE, "message-storm" },
+      EXIT_UNSAFE, FAILURE_ID("message-storm") },
     { "deferred work must be declared", SIM, "always-begins", "put k 2222\n", EXIT_UNSAFE,
       "init_ok lacks 'defers_writes'" },
 
     { "a node may refuse a damaged log", BOTH, "",
       "put k 2222\ncorrupt-disk 1\npower-cut 1\nrestart 1\n" STAYS_DEAD, EXIT_OK,
-      "log is damaged" },
+      VERBOSE("log is damaged") },
     { "a node may refuse a damaged snapshot", BOTH, "",
       "snapshot 1\nput k 2222\ncorrupt-disk 1 snapshot\n" RESTART STAYS_DEAD, EXIT_OK,
-      "snapshot is damaged" },
+      VERBOSE("snapshot is damaged") },
     { "a node may refuse a wiped disk", BOTH, "",
       "put k 2222\nwipe-disk 1\npower-cut 1\nrestart 1\n" STAYS_DEAD, EXIT_OK,
-      "my files are gone" },
+      VERBOSE("my files are gone") },
     { "a node must not serve damaged data", BOTH, "trusts-files",
       "put k 2222\ncorrupt-disk 1\n" RESTART "expect value k 2223 within 60s\n", EXIT_UNSAFE,
       "has started although its files were damaged" },
     { "a huge sparse file can be damaged", SIM, "sparse", "put k 2222\ncorrupt-disk 1\n", EXIT_OK,
-      "in the middle of DIR/log" },
+      VERBOSE("in the middle of DIR/log") },
     { "a missing snapshot cannot be damaged", BOTH, "", "corrupt-disk 1 snapshot\n", EXIT_UNMET,
       "has no file that looks like a snapshot" },
 };
@@ -125,12 +126,11 @@ static void plan_gives_its_result(void **state)
         if (!(row->worlds & world)) continue;
 
         const char *subcommand = world == SIM ? "sim" : "run";
-        struct output output =
-            RUN(subcommand, "--node", node, sandbox_file("plan", plan), unshrunk(subcommand));
+        struct output output = RUN_EXPECTING(row->output, subcommand, "--node", node,
+                                             sandbox_file("plan", plan), unshrunk(subcommand));
         if (output.code != row->code) fail_msg("%s: %s%s", subcommand, output.out, output.err);
-        assert_contains(output.out, row->output);
-        bool is_only_idle = strstr(output.out, "had no effect") != NULL;
-        if (world == REAL && row->code != EXIT_OK && !is_only_idle) sandbox_delete_node_logs();
+        assert_expected(output.out, row->output);
+        if (world == REAL && result_length("failures") > 0) sandbox_delete_node_logs();
     }
 }
 

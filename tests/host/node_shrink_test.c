@@ -2,6 +2,7 @@
  * without waiting for every deadline. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/viz/terminal.h"
@@ -20,24 +21,18 @@
 /* Shrink a plan that stalls, and return the member `smallest_plan` of the results. */
 static json_t *shrink(const char *node, const char *plan, struct output *output)
 {
-    const char *path = sandbox_path("results.json");
-    *output = RUN("sim", node, "--json", path, sandbox_file("a.plan", plan));
+    *output = RUN_WITH_RESULT("sim", node, sandbox_file("a.plan", plan));
     assert_int_equal(output->code, EXIT_UNMET);
 
-    json_t *results = json_load_file(path, 0, NULL), *smallest;
-    assert_int_equal(
-        json_unpack(results, "{s[{sO}]}", "distinct_failures", "smallest_plan", &smallest), 0);
-    json_decref(results);
-    return smallest;
+    json_t *smallest = result_find("distinct_failures.0.smallest_plan");
+    assert_non_null(smallest);
+    return json_incref(smallest);
 }
 
 /* Return the command that runs the smallest plan. */
 static const char *command_of_plan(const struct output *output)
 {
-    static char command[1024];
-    const char *rest = value_after(output->out, ", for `");
-    snprintf(command, sizeof(command), "%.*s", (int)strcspn(rest, "`"), rest);
-    return command;
+    return value_after(output->out, "to run it: ");
 }
 
 static const char *id_of(const json_t *smallest)
@@ -64,7 +59,7 @@ static void longer_deadline_costs_no_more_turns(void **state)
         shrink(NODE "deaf", LAGS_AND_RESTARTS "expect logs equal within 30s\n", &output);
 
     assert_true(json_equal(json_object_get(usual, "turns"), json_object_get(patient, "turns")));
-    assert_contains(output.out, "\n# heal\n# expect logs equal within 30s\n");
+    assert_contains(output.out, "\n       heal\n       expect logs equal within 30s\n");
     json_decref(usual);
     json_decref(patient);
 }
@@ -73,17 +68,9 @@ static json_int_t turns_to_shrink_crash(const char *last_line)
 {
     char plan[128];
     snprintf(plan, sizeof(plan), "cluster 3\nput x 1\nkill 3\nrestart 3\n%s\n", last_line);
-    const char *path = sandbox_path("results.json");
-    struct output output = RUN("sim", NODE "fragile", "--json", path, sandbox_file("a.plan", plan));
+    struct output output = RUN_WITH_RESULT("sim", NODE "fragile", sandbox_file("a.plan", plan));
     assert_int_equal(output.code, EXIT_UNSAFE);
-
-    json_int_t turns;
-    json_t *results = json_load_file(path, 0, NULL);
-    assert_int_equal(
-        json_unpack(results, "{s[{s{sI}}]}", "distinct_failures", "smallest_plan", "turns", &turns),
-        0);
-    json_decref(results);
-    return turns;
+    return result_number("distinct_failures.0.smallest_plan.turns");
 }
 
 /* A candidate without the restart passes, and would run through its whole wait. */
@@ -101,7 +88,7 @@ static void slow_step_is_not_taken_for_the_stall(void **state)
     json_t *smallest =
         shrink(NODE "slow", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
 
-    assert_contains(output.out, "\n# restart 3\n");
+    assert_contains(output.out, "\n       restart 3\n");
     assert_string_equal(id_of(smallest), "unmet-expectation/logs-equal");
     assert_int_equal(exit_code_of(command_of_plan(&output)), EXIT_UNMET);
     json_decref(smallest);
@@ -115,15 +102,15 @@ static void broken_rule_replaces_the_stall(void **state)
     json_t *smallest =
         shrink(NODE "forgetful", LAGS_AND_RESTARTS "expect logs equal within 10s\n", &output);
 
-    const char *stall = strstr(output.out, "\n# failed: peer 3 does not follow leader");
-    const char *unsafe = strstr(output.out, "\n# the smallest plan that breaks a safety rule");
+    const char *stall = strstr(output.out, "a.plan: peer 3 does not follow leader");
+    const char *unsafe = strstr(output.out, "the smallest plan:");
     assert_non_null(stall);
     assert_true(unsafe > stall);
-    assert_contains(unsafe, "\n# this plan breaks a safety rule: commit-durability: ");
+    assert_contains(unsafe, "this plan breaks a safety rule: ");
     assert_null(strstr(output.out, "new processes"));
     assert_null(strstr(unsafe, "ringside play")); /* the recording shows the stall */
 
-    assert_int_equal(exit_code_of(value_after(stall, "; to repeat one: ")), EXIT_UNMET);
+    assert_int_equal(exit_code_of(result_text("distinct_failures.0.command")), EXIT_UNMET);
     assert_contains(id_of(smallest), "commit-durability/");
     assert_int_equal(exit_code_of(command_of_plan(&output)), EXIT_UNSAFE);
     json_decref(smallest);
@@ -152,15 +139,16 @@ static void interrupt_prints_no_unconfirmed_plan(void **state)
         sandbox_file("a.plan", LAGS_AND_RESTARTS "expect logs equal within 40s\nget x\n");
     program_start(&program, (const char *const[]){ "sim", node, plan, NULL });
 
-    WAIT_UNTIL(program_has_printed(program.out, "# shrinking the plan"));
+    /* shrinking follows the last line of the verdict */
+    WAIT_UNTIL(program_has_printed(program.out, "to see why: "));
     sandbox_file("is-slow", "");
     assert_int_equal(kill(program.pid, SIGINT), 0);
 
     struct output output = program_finish(&program);
     assert_int_equal(output.code, EXIT_UNMET);
     assert_contains(output.out, "shrinking stopped by a signal");
-    assert_contains(output.out, "\n# failed: peer 3 does not follow leader");
-    assert_null(strstr(output.out, "the smallest plan that"));
+    assert_contains(output.out, "a.plan: peer 3 does not follow leader");
+    assert_null(strstr(output.out, "the smallest plan"));
     assert_null(strstr(output.out, "deterministic"));
 }
 
@@ -168,11 +156,11 @@ static void livelock_ends_the_wait(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 5\ndelay 1ms\nexpect leader within 10m\n");
-    struct output output = RUN("sim", NODE "insistent", "--no-shrink", plan);
+    struct output output = RUN_WITH_RESULT("sim", NODE "insistent", "--no-shrink", plan);
 
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_true(summary_number(output.out, "virtual_ms") < 10000);
-    const char *livelock = value_after(output.out, "#   livelock: ");
+    assert_true(result_number("counts.virtual_ms") < 10000);
+    const char *livelock = value_after(output.out, "  livelock: ");
     assert_contains(livelock, "last sent `vote? term ");
     assert_contains(livelock, "last sent `no vote, term ");
 }
@@ -183,10 +171,10 @@ static void busy_cluster_gets_its_whole_deadline(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3\nisolate 3\nput x 1\nheal\n"
                                               "expect logs equal within 10s\n");
-    struct output output = RUN("sim", NODE "slow chatty", "--no-shrink", plan);
+    struct output output = RUN_WITH_RESULT("sim", NODE "slow chatty", "--no-shrink", plan);
 
     assert_int_equal(output.code, EXIT_OK);
-    assert_true(summary_number(output.out, "turns") > 20000);
+    assert_true(result_number("counts.turns") > 20000);
 }
 
 int main(void)

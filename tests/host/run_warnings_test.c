@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
 
@@ -47,31 +48,31 @@ static const struct spread_row {
 static void later_plan_passes(void **state)
 {
     const struct spread_row *row = *state;
-    struct output output = RUN(row->subcommand, "--node", WARNS_AFTER_RESTART, "--strict",
-                               row->workers, folder_of(RESTARTS, WORKS));
+    struct output output = RUN_WITH_RESULT(row->subcommand, "--node", WARNS_AFTER_RESTART,
+                                           "--strict", row->workers, folder_of(RESTARTS, WORKS));
     assert_int_equal(output.code, EXIT_UNMET);
     assert_contains(output.out, "slow recovery");
-    assert_contains(output.out, "\nnot ok 1 ");
-    assert_contains(output.out, "\nok 2 ");
+    assert_string_equal(result_text("results.0.verdict"), "warning");
+    assert_string_equal(result_text("results.1.verdict"), "passed");
     sandbox_delete_warning_logs(output.out);
 }
 
 static void each_plan_gets_a_warning_that_a_process_sends_once(void **state)
 {
     UNUSED(state);
-    struct output output =
-        RUN("sim", "--node", WARNS_ONCE, "--strict", "-j1", folder_of(POWER_CUT, WORKS));
-    assert_contains(output.out, "\nnot ok 1 ");
-    assert_contains(output.out, "\nnot ok 2 ");
+    RUN_WITH_RESULT("sim", "--node", WARNS_ONCE, "--strict", "-j1", folder_of(POWER_CUT, WORKS));
+    assert_string_equal(result_text("results.0.verdict"), "warning");
+    assert_string_equal(result_text("results.1.verdict"), "warning");
 }
 
 static void missed_disk_fault_stays_with_its_plan(void **state)
 {
     UNUSED(state);
     setenv("RINGSIDE_DISK_FAULTS", "off", 1);
-    struct output output = RUN("sim", "--node", TEMPLATE, "-j1", folder_of(POWER_CUT, WORKS));
+    struct output output =
+        RUN_WITH_RESULT("sim", "--node", TEMPLATE, "-j1", folder_of(POWER_CUT, WORKS));
     assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.out, "\nok 2 ");
+    assert_string_equal(result_text("results.1.verdict"), "passed");
 }
 
 /* ---- power cuts without `syncs` ---- */
@@ -96,9 +97,11 @@ static void written_power_cut_is_refused(void **state)
 static void folder_skips_a_power_cut_without_syncs(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--node", UNDECLARED, folder_of(POWER_CUT, WORKS));
+    struct output output =
+        RUN_WITH_RESULT("sim", "--node", UNDECLARED, folder_of(POWER_CUT, WORKS));
     assert_int_equal(output.code, EXIT_OK);
-    assert_contains(output.out, "# SKIP");
+    assert_string_equal(result_text("results.0.verdict"), "not run");
+    assert_contains(value_after(output.out, "skip "), "a.plan");
 }
 
 static void random_plans_have_power_cuts_only_with_syncs(void **state)

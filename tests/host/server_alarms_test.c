@@ -32,6 +32,7 @@ static bool has_status(size_t variant)
     return strcmp(statuses[variant % COUNT(statuses)], "no-status") != 0;
 }
 
+/* These tests follow the steps, which only -v shows. */
 static void start_variant(struct program *program, size_t variant, const char *flaw,
                           const char *plan)
 {
@@ -47,7 +48,7 @@ static void start_variant(struct program *program, size_t variant, const char *f
              outages[variant / BATCH % COUNT(outages)], boots[variant / BATCH / COUNT(outages)]);
 
     snprintf(name, sizeof(name), "%zu%s.plan", variant, flaw);
-    program_start(program, (const char *const[]){ "run", "--server", server,
+    program_start(program, (const char *const[]){ "run", "-v", "--server", server,
                                                   sandbox_file(name, plan), NULL });
 }
 
@@ -58,6 +59,14 @@ static struct output finish(struct program *program, size_t variant, int code)
         fail_msg("variant %zu: exit code %d: %s%s", variant, output.code, output.out, output.err);
     sandbox_delete_warning_logs(output.out);
     return output;
+}
+
+/* Return the text from the verdict on, without the steps and fields that -v puts before it. */
+static const char *verdict_in(const char *out)
+{
+    const char *verdict = strstr(out, "\nFAIL ");
+    assert_non_null(verdict);
+    return verdict;
 }
 
 static void add_fault(struct out *plan, size_t variant, size_t fault)
@@ -116,10 +125,10 @@ static void correct_server_passes_and_broken_one_fails(void **state)
         assert_null(strstr(finish(&correct[i], first + i, EXIT_OK).out, "term 0"));
 
         /* a server's threads run concurrently, so its last input need not be what it answers */
-        const char *verdict = finish(&broken[i], first + i, EXIT_UNSAFE).out;
-        assert_contains(verdict, "answers read key=\"k\"");
-        assert_null(strstr(verdict, "from a client"));
-        assert_null(strstr(verdict, "last report"));
+        const char *out = finish(&broken[i], first + i, EXIT_UNSAFE).out;
+        assert_contains(verdict_in(out), "answers read key=\"k\"");
+        assert_null(strstr(out, "from a client"));
+        assert_null(strstr(out, "last report"));
     }
     sandbox_delete_node_logs();
 }
@@ -168,7 +177,8 @@ static void needless_elections_are_counted(void **state)
                   "cluster 1\nwait leader\nexpect elections < 2 for 60s\n");
 
     finish(&correct, WITH_TERMS, EXIT_OK);
-    assert_contains(finish(&resigning, WITH_TERMS, EXIT_UNMET).out, "leaders were elected");
+    assert_contains(verdict_in(finish(&resigning, WITH_TERMS, EXIT_UNMET).out),
+                    "leaders were elected");
     sandbox_delete_node_logs();
 }
 

@@ -7,6 +7,7 @@
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
+#include "tests/host/expected_output.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,13 +36,13 @@ static const struct row {
     int code;
     const char *output;
 } rows[] = {
-    { "a burst writes and reads each key once", "", BURST, EXIT_OK, "600 operations on 300 keys" },
-    { "a burst repeats a failed write", "fails-once", BURST, EXIT_OK, "601 operations" },
+    { "a burst writes and reads each key once", "", BURST, EXIT_OK, VERBOSE("600 operations on 300 keys") },
+    { "a burst repeats a failed write", "fails-once", BURST, EXIT_OK, VERBOSE("601 operations") },
     { "a lost write in a burst is found", "loses", BURST, EXIT_UNSAFE, "get 1000150 " },
-    { "large values pass", "", LARGE, EXIT_OK, "10 operations on 5 keys" },
+    { "large values pass", "", LARGE, EXIT_OK, VERBOSE("10 operations on 5 keys") },
     { "a truncated value is found", "truncates", LARGE, EXIT_UNSAFE, "(+4995)" },
     { "any result accepts a failure", "stalls",
-      "cluster 1\nput 1000150 1 expect any result\nput k 1\nget k\n", EXIT_OK, "result: unknown" },
+      "cluster 1\nput 1000150 1 expect any result\nput k 1\nget k\n", EXIT_OK, VERBOSE("result: unknown") },
     { "a declined removal changes nothing", "declines",
       LED("2") "remove 2 on 1 expect refusal declined\nwait voters 1 2\nget k on 2\n"
                "add 2 expect refusal is-member\ntransfer 1 expect refusal bad-target\n",
@@ -52,7 +53,7 @@ static const struct row {
     { "an unconfirmed removal is not believed", "never-confirms",
       LED("3") "remove 3 expect no answer\nadd 3 expect refusal busy\n"
                "remove 2 expect refusal busy\nwait voters 1 2 within 1s\n",
-      EXIT_UNMET, "not ok 5 - line 7" },
+      EXIT_UNMET, VERBOSE("    FAIL line 7") },
     { "an addition needs a server that answers", "never-joins", LED("2 voters 1") "add 2\n",
       EXIT_UNMET, "the server has not confirmed it" },
     { "a new member may lead before it is confirmed", "newcomer-leads",
@@ -79,7 +80,7 @@ static const struct row {
 }, long_rows[] = {
     { "a burst that makes no progress fails", "stalls", BURST, EXIT_UNMET, "1 of 300 operations" },
     { "a burst does not overload a slow server", "queues", "cluster 1\nload put burst 40\n",
-      EXIT_OK, "40 operations on 40 keys" },
+      EXIT_OK, VERBOSE("40 operations on 40 keys") },
     { "a load can be stopped right after its start", "queues",
       "cluster 1\nput k 1\nrepeat 5\nload put clients 1\nexpect linearizable\nend\n", EXIT_OK, "" },
     { "a repeated load lets the check begin", "queues",
@@ -97,7 +98,7 @@ static const struct row {
     { "a hanging call is named", "hangs", LED("3") "remove 3 nowait\nwait voters 1 2 within 9s\n",
       EXIT_UNMET, "remove_member has not returned" },
     { "a refusal is the cause", "declines", LED("3") "remove 3\n", EXIT_UNMET,
-      "seen: \"peer 1 refused `remove 3`" },
+      VERBOSE("seen: \"peer 1 refused `remove 3`") },
     { "sys.exit in a change is quoted", "never-returns", LED("2") "remove 2\n",
       EXIT_UNMET, "remove_member raises SystemExit: no" },
 };
@@ -106,11 +107,18 @@ static void plan_has_result(void **state)
 {
     const struct row *row = *state;
     const char *command = server(row->flaw);
-    struct output output = RUN("run", "--server", command, sandbox_file("plan", row->plan));
+
+    /* on a busy machine, a failed step gets no verdict, and only -v names its cause */
+    bool is_verbose = begins_with(row->output, VERBOSE(""));
+    const char *option = is_verbose || row->code == EXIT_UNMET ? "-v" : NULL;
+    struct output output = RUN("run", "--server", command, sandbox_file("plan", row->plan), option);
     if (idle_exit_code(output) != row->code)
         fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
 
-    assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->output);
+    const char *text = row->code == EXIT_INPUT ? output.err : output.out;
+    if (output.code == EXIT_UNMET && !is_verbose) text = strstr(text, "\nFAIL ");
+    assert_non_null(text);
+    assert_expected(text, row->output);
     if (row->code > EXIT_INPUT) sandbox_delete_node_logs();
 
     bool has_logs = sandbox_delete_warning_logs(output.out);
@@ -193,7 +201,8 @@ static void dense_plan_requires_progress_only_at_its_end(void **state)
     }
 }
 
-/* Run the end of a dense plan, after these steps. */
+/* Run the end of a dense plan, after these steps. With -v, even a busy machine names the step
+ * that has failed. */
 static struct output recover(const char *flaw, const char *steps)
 {
     const char *command = server(flaw);
@@ -203,7 +212,7 @@ static struct output recover(const char *flaw, const char *steps)
     char plan[4096];
     snprintf(plan, sizeof(plan), LED("5 faults optional") "put 0 0\n%s%s", steps,
              strstr(dense, "load off"));
-    return RUN("run", "--server", command, sandbox_file("plan", plan));
+    return RUN("run", "-v", "--server", command, sandbox_file("plan", plan));
 }
 
 static void dense_plan_accepts_a_voter_that_redirects(void **state)
@@ -219,7 +228,7 @@ static void dense_plan_fails_a_voter_that_stays_down(void **state)
     UNUSED(state);
     struct output output = recover("stays-down", "put ready 1\nkill 5\nrestart 5\n");
     assert_int_equal(idle_exit_code(output), EXIT_UNMET);
-    assert_contains(value_after(output.out, "    not ok "), "get ringside-absent on 5");
+    assert_contains(value_after(output.out, "    FAIL "), "get ringside-absent on 5");
     sandbox_delete_node_logs();
 }
 

@@ -4,6 +4,7 @@
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
 
@@ -26,14 +27,20 @@ static void skip_without_network(void)
     if (access("/etc/hosts", F_OK) != 0) skip_for_feature("/etc/hosts");
 }
 
-static struct output run(const char *server, const char *plan, int code)
+static struct output run_with(const char *option, const char *server, const char *plan, int code)
 {
     skip_without_network();
-    struct output output = RUN("run", "--server", server, sandbox_file("plan", plan));
+    struct output output =
+        RUN_WITH_RESULT("run", "--server", server, sandbox_file("plan", plan), option);
     if (idle_exit_code(output) != code)
         fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
     sandbox_delete_warning_logs(output.out);
     return output;
+}
+
+static struct output run(const char *server, const char *plan, int code)
+{
+    return run_with(NULL, server, plan, code);
 }
 
 static void up(const char *server)
@@ -124,14 +131,14 @@ static void heal_does_not_wait_for_a_retransmission(void **state)
 static void status_selects_a_leader_but_is_not_judged(void **state)
 {
     UNUSED(state);
-    struct output output = run(SERVER,
-                               "cluster 2\nwait leader within 60s\ndup 100%\ndelay 1ms\n"
-                               "put k 1 on 2\nwait 500ms\nkill leader\nexpect linearizable\n",
-                               EXIT_OK);
-    assert_int_equal(summary_number(output.out, "kills"), 1);
-    assert_true(summary_number(output.out, "duplicated") > 0);
+    struct output output = run_with("-v", SERVER,
+                                    "cluster 2\nwait leader within 60s\ndup 100%\ndelay 1ms\n"
+                                    "put k 1 on 2\nwait 500ms\nkill leader\nexpect linearizable\n",
+                                    EXIT_OK);
+    assert_int_equal(result_number("counts.kills"), 1);
+    assert_true(result_number("counts.duplicated") > 0);
     assert_contains(output.out, "servers are judged only by");
-    assert_contains(output.out, "rpcs: null");
+    assert_true(json_is_null(result_find("counts.rpcs")));
 }
 
 static void unknown_voters_give_no_majority(void **state)
@@ -175,10 +182,13 @@ static void server_that_exits_after_a_disk_error_is_quoted(void **state)
     skip_without_seccomp();
     const char *server = "python3 -S tests/host/programs/exits_after_error.py";
     const char *plan = "cluster 1\nput x 1\nfail-disk eio on 1\nwait 2s\nwait value x within 1s\n";
-    const char *verdict = run(server, plan, EXIT_UNMET).out;
+    struct output output = run_with("-v", server, plan, EXIT_UNMET);
 
+    /* on a busy machine, there is no verdict, and only the step names the cause */
+    const char *verdict = output.code == EXIT_UNMET ? strstr(output.out, "\nFAIL ") : output.out;
+    assert_non_null(verdict);
     assert_contains(verdict, "cannot write the log");
-    assert_null(strstr(verdict, "signal 9"));
+    assert_null(strstr(output.out, "signal 9"));
     sandbox_delete_node_logs();
 }
 
@@ -222,7 +232,7 @@ static void exceptions_are_counted_and_quoted(void **state)
     UNUSED(state);
     const char *plan = "cluster 1\nrepeat 3\nput bad 1 on 1 expect no answer\nend\nkill 1\n"
                        "restart 1\nput bad 2 on 1 expect no answer\nput k 1\nget k\n";
-    struct output output = run(SLOPPY " raises", plan, EXIT_OK);
+    struct output output = run_with("-v", SLOPPY " raises", plan, EXIT_OK);
     assert_contains(output.out, "note: write raises KeyError: 'no room for 1' (4 times)");
     assert_contains(output.out, "warning: status raises SystemExit");
 }
@@ -256,15 +266,15 @@ static const struct crash {
     bool is_silent;
     const char *text;
 } crashes[] = {
-    { "a crash names its signal", SLOPPY " segfaults", false, "signal 11 (Segmentation fault)\"" },
+    { "a crash names its signal", SLOPPY " segfaults", false, "signal 11 (Segmentation fault)\n" },
     { "a long report does not hide the cause", SLOPPY " reports", false,
-      "(Segmentation fault): fatal: no entry\"" },
+      "(Segmentation fault): fatal: no entry\n" },
     { "a shell hides neither signal nor last words", "true; " SLOPPY " aborts-in-shell; exit $?",
-      false, "signal 6 (Aborted): last words\"" },
+      false, "signal 6 (Aborted): last words\n" },
     { "a daemon's crash counts beside a live process", SLOPPY " daemon-segfaults", true,
-      "signal 11 (Segmentation fault)\"" },
-    { "a helper may fail", SLOPPY " helper-fails", true, "exited with code 3\"" },
-    { "a silent crash quotes nothing", SLOPPY " exits-silently", true, "exited with code 3\"" },
+      "signal 11 (Segmentation fault)\n" },
+    { "a helper may fail", SLOPPY " helper-fails", true, "exited with code 3\n" },
+    { "a silent crash quotes nothing", SLOPPY " exits-silently", true, "exited with code 3\n" },
 };
 
 static void crash_quotes_only_the_server(void **state)
@@ -273,7 +283,7 @@ static void crash_quotes_only_the_server(void **state)
     const char *plan = "cluster 1\nput a 1\nevery 100ms put crash 1\nwait 100s\n";
     const char *out = run(row->script, plan, EXIT_UNSAFE).out;
     assert_contains(out, row->text);
-    assert_int_equal(strstr(out, "# last words\n") == NULL, row->is_silent);
+    assert_int_equal(strstr(out, "\n       last words\n") == NULL, row->is_silent);
     assert_null(strstr(out, "a line of"));
     sandbox_delete_node_logs();
 }
@@ -313,8 +323,8 @@ static void start_waits_for_the_status_of_a_peer_that_refuses(void **state)
     skip_without_seccomp();
     const char *plan =
         "cluster 2\nwait 100ms\npower-cut 2\nrestart 2\nwait 500ms\nput a 1\nget a\n";
-    assert_null(strstr(run(SLOPPY " boots-slowly", plan, EXIT_OK).out, "status raises"));
-    assert_contains(run(SLOPPY " only-refuses", "cluster 2\nput a 1\n", EXIT_OK).out,
+    assert_null(strstr(run_with("-v", SLOPPY " boots-slowly", plan, EXIT_OK).out, "status raises"));
+    assert_contains(run_with("-v", SLOPPY " only-refuses", "cluster 2\nput a 1\n", EXIT_OK).out,
                     "is assumed to have booted");
 }
 
@@ -361,13 +371,13 @@ static void numbers_come_from_the_clients(void **state)
                                             "restart 1\nput k 3\nget k\n");
     const char *const scripts[] = { SLOPPY " none", SLOPPY " role-only" };
     for (size_t i = 0; i < COUNT(scripts); i++) {
-        const char *out = RUN("run", "--server", scripts[i], "--phases", "-", plan).out;
+        const char *out = RUN_WITH_RESULT("run", "--server", scripts[i], "--phases", "-", plan).out;
         assert_contains(out, "answers/s");
         assert_int_not_equal(atoi(value_after(strstr(out, "answers/s"), "load 50/s")), 0);
-        assert_true(summary_number(out, "longest_leaderless_ms") >= 1000);
+        assert_true(result_number("longest_leaderless_ms.max") >= 1000);
         sandbox_delete_warning_logs(out);
     }
-    assert_contains(run(SLOPPY " none", "cluster 1\nget k\n", EXIT_OK).out,
+    assert_contains(run_with("-v", SLOPPY " none", "cluster 1\nget k\n", EXIT_OK).out,
                     "longest_leaderless_ms: null");
 }
 
@@ -467,10 +477,11 @@ static const struct refusal {
     { "election_timeout_ms of 10..30000", SLOPPY " long-timeout", "cluster 1\nget k\n" },
 };
 
+/* Even -v, which copies what the peers write to stderr, must not repeat the error. */
 static void error_has_one_line(void **state)
 {
     const struct refusal *row = *state;
-    struct output output = run(row->server, row->plan, EXIT_INPUT);
+    struct output output = run_with("-v", row->server, row->plan, EXIT_INPUT);
     assert_contains(output.err, row->message);
     assert_int_equal(count_matches(output.err, "\n"), 1);
     if (strstr(output.err, "stderr of the nodes") != NULL) sandbox_delete_node_logs();
@@ -514,7 +525,7 @@ static void sigkill_leaves_nothing_behind(void **state)
     struct program program;
     const char *server = SERVER " daemon";
     const char *plan = sandbox_file("plan", "cluster 2\npause 1\nwait 100s\n");
-    program_start(&program, (const char *const[]){ "run", "--server", server, plan, NULL });
+    program_start(&program, (const char *const[]){ "run", "-v", "--server", server, plan, NULL });
     WAIT_UNTIL(program_has_printed(program.out, "pause 1"));
 
     kill(program.pid, SIGKILL);

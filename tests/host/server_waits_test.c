@@ -6,6 +6,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
+#include "tests/host/expected_output.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -53,31 +54,32 @@ static const struct row {
     int code;
     const char *text;
 } rows[] = {
-    { "a server need not answer to end its boot", "silent", RESTART, EXIT_OK, "\nok 1 - " },
+    { "a server need not answer to end its boot", "silent", RESTART, EXIT_OK, "ok   " },
     { "a server may listen only with a quorum", "quorum",
       "cluster 2\nput k 1\nkill all\nrestart 1\nrestart 2\nexpect value k 1 within 60s\n", EXIT_OK,
-      "accepts no connection within 1 s" },
+      VERBOSE("accepts no connection within 1 s") },
     { "a server that never listens again fails", "dead", RESTART "expect value k 1 within 2s\n",
-      EXIT_UNMET, "accepts no connection within 1 s" },
+      EXIT_UNMET, VERBOSE("accepts no connection within 1 s") },
     { "a server that never listens again prevents a verdict", "dead",
       "cluster 2\nput k 1\nkill 2\nrestart 2\nget k on 1\n", EXIT_INPUT,
       "no verdict: peer 2 has accepted no connection since its restart" },
     { "the whole wait is not repeated for a server that does not listen", "dead",
       RESTART "kill 1\nrestart 1\nexpect value k 1 within 1s\n", EXIT_UNMET,
-      "(start_timeout_s) (1 time)" },
+      VERBOSE("(start_timeout_s) (1 time)") },
     { "a server that has listened again gets the whole wait", "late",
       RESTART "put go 1 expect any result\nexpect value k 1 within 60s\nkill 1\nrestart 1\nexpect "
               "value k 1 within 1s\n",
-      EXIT_UNMET, "(start_timeout_s) (2 times)" },
+      EXIT_UNMET, VERBOSE("(start_timeout_s) (2 times)") },
     { "corrupt-disk skips only the files that the server has not written", "",
-      "cluster 1\nput k 1\nkill 1\nrestart 1\nkill 1\ncorrupt-disk 1\n", EXIT_OK, "DIR/index" },
+      "cluster 1\nput k 1\nkill 1\nrestart 1\nkill 1\ncorrupt-disk 1\n", EXIT_OK,
+      VERBOSE("DIR/index") },
 };
 
 static void plan_has_its_result(void **state)
 {
     const struct row *row = *state;
-    start(row->behavior, row->plan, NULL);
-    assert_contains(finish(row->code).out, row->text);
+    start(row->behavior, row->plan, begins_with(row->text, VERBOSE("")) ? "-v" : NULL);
+    assert_expected(finish(row->code).out, row->text);
 }
 
 /* A read that arrives during the boot would leave a note about its exception. */
@@ -86,7 +88,7 @@ static void restart_waits_for_the_boot(void **state)
     UNUSED(state);
     static const char *const behaviors[] = { "slow", "slow wrapped", "slow hidden" };
     for (size_t i = 0; i < COUNT(behaviors); i++) {
-        start(behaviors[i], RESTART "get k\n", NULL);
+        start(behaviors[i], RESTART "get k\n", "-v");
         assert_null(strstr(finish(EXIT_OK).out, "read raises"));
     }
 }
@@ -100,7 +102,7 @@ static void late_or_killed_server_is_not_silent(void **state)
     };
     for (size_t i = 0; i < COUNT(plans); i++) {
         unlink(sandbox_path("store/k"));
-        start("late", plans[i], NULL);
+        start("late", plans[i], "-v");
         struct output output = finish(EXIT_OK);
         assert_contains(output.out, "accepts no connection within 1 s");
         assert_null(strstr(output.out, "since its restart"));
@@ -111,7 +113,7 @@ static void late_or_killed_server_is_not_silent(void **state)
 static void starved_boot_is_inconclusive(void **state)
 {
     UNUSED(state);
-    start("hungry", RESTART "every 100ms get k\nexpect value k 1 within 3s\n", NULL);
+    start("hungry", RESTART "every 100ms get k\nexpect value k 1 within 3s\n", "--tap");
     await_key("store/k");
 
     struct busy_loops loops = busy_loops_start();
@@ -120,7 +122,7 @@ static void starved_boot_is_inconclusive(void **state)
 
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.out, "no verdict: unmet-expectation/value in line 6");
-    assert_null(strstr(strstr(output.out, "\n  failure: ") + 1, "\n  failure: "));
+    assert_int_equal(count_matches(output.out, "\n  failure: "), 1); /* YAML allows a key once */
 }
 
 /* ---- time limits ---- */
@@ -153,7 +155,7 @@ static void signal_does_not_hide_a_lost_write(void **state)
 static void signal_keeps_nothing_of_a_correct_run(void **state)
 {
     UNUSED(state);
-    start("", "cluster 1\nput k 1\nput k lost\nget k\nsay here\nwait 1h\n", NULL);
+    start("", "cluster 1\nput k 1\nput k lost\nget k\nsay here\nwait 1h\n", "-v");
     WAIT_UNTIL(program_has_printed(program.out, "say: here"));
 
     kill(program.pid, SIGTERM);

@@ -2,6 +2,7 @@
 #include "base/exit_code.h"
 #include "fault/plan/plan.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -110,9 +111,10 @@ static void folder_skips_a_plan_with_an_unmet_setting(void **state)
     sandbox_file("plans/a.plan", "cluster 3 check-quorum on\nput x 1\n");
     sandbox_file("plans/b.plan", LED);
 
-    struct output output = RUN("sim", "--node", TEMPLATE, sandbox_path("plans"));
+    struct output output = RUN_WITH_RESULT("sim", "--node", TEMPLATE, sandbox_path("plans"));
     assert_int_equal(output.code, EXIT_OK);
-    assert_int_equal(count_matches(output.out, "# SKIP"), 1);
+    assert_string_equal(result_text("results.0.verdict"), "not run");
+    assert_string_equal(result_text("results.1.verdict"), "passed");
     assert_contains(output.out, "`check-quorum on` is required");
 }
 

@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "base/text.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
@@ -55,17 +56,19 @@ static void printed_plan_repeats_the_failure(void **state)
     if (row->counts_crashes) add_crash_count(&out, plan);
 
     for (size_t i = 0; i < COUNT(limits); i++) {
-        struct output output = RUN("sim", node, limits[i], "--record", sandbox_path("f.rec"), plan);
-        snprintf(id, sizeof(id), "%s", value_after(output.out, "  failure_id: "));
+        struct output output =
+            RUN_WITH_RESULT("sim", node, limits[i], "--record", sandbox_path("f.rec"), plan);
+        snprintf(id, sizeof(id), "%s", result_text("failures.0.id"));
         assert_null(strstr(output.out, "deterministic"));
 
-        bool has_plan = strstr(output.out, "# the smallest plan that fails in the same") != NULL;
+        bool has_plan = strstr(output.out, "the smallest plan:") != NULL;
+        assert_null(strstr(output.out, "this plan breaks a safety rule"));
         assert_true(has_plan || row->counts_crashes);
         assert_int_equal(access(sandbox_path("f-smallest.plan"), F_OK) == 0, has_plan);
         if (!has_plan) continue;
 
-        output = RUN("sim", node, "--no-shrink", sandbox_path("f-smallest.plan"));
-        assert_string_equal(value_after(output.out, "  failure_id: "), id);
+        RUN_WITH_RESULT("sim", node, "--no-shrink", sandbox_path("f-smallest.plan"));
+        assert_string_equal(result_text("failures.0.id"), id);
         assert_int_equal(unlink(sandbox_path("f-smallest.plan")), 0);
     }
 }

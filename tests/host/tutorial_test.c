@@ -1,6 +1,7 @@
 /* tests/host/tutorial_test.c - each plan of docs/your-own-raft.md fails a node that lacks its step,
  * whatever the timing is. */
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 
@@ -20,9 +21,9 @@ static const struct row {
 static void missing_step_is_found(void **state)
 {
     const struct row *row = *state;
-    struct output output = RUN("sim", "--no-shrink", "--all", "--jobs=1", "--seeds=1..3", "--node",
-                               row->node, row->plan);
-    assert_int_equal(summary_number(output.out, "failed"), 3);
+    RUN_WITH_RESULT("sim", "--no-shrink", "--all", "--jobs=1", "--seeds=1..3", "--node", row->node,
+                    row->plan);
+    assert_int_equal(result_length("failures"), 3);
 }
 
 int main(void)

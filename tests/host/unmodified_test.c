@@ -3,6 +3,7 @@
 #include "ctl/subcommands.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
@@ -62,13 +63,14 @@ static const struct small_node correct_nodes[] = {
     { "C with a timerfd", .command = "timerfd", .c_flags = "" },
 };
 
-/* A single plan always runs twice, so this also compares the node's random numbers. */
+/* A single plan always runs twice, so this also compares the node's random numbers. -v must show
+ * the steps of only one run. */
 static void node_passes(void **state)
 {
-    struct output output = RUN("sim", "--node", command_of(*state), PLAN);
+    struct output output = RUN("sim", "-v", "--node", command_of(*state), PLAN);
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
     assert_int_equal(count_matches(output.out, "expect value 1 6"), 1);
-    assert_null(strstr(output.out, "not ok"));
+    assert_null(strstr(output.out, "FAIL"));
 }
 
 static const struct small_node uncontrolled_nodes[] = {
@@ -178,10 +180,10 @@ static void raft_passes_with_restarts_and_disk_faults(void **state)
 {
     UNUSED(state);
     skip_without_seccomp();
-    struct output output = RUN("sim", "--node", plain_raft(NULL), "--seeds",
-                               SHORT_OR_LONG("1..3", "1..12"), "--twice");
+    struct output output = RUN_WITH_RESULT("sim", "--node", plain_raft(NULL), "--seeds",
+                                           SHORT_OR_LONG("1..3", "1..12"), "--twice");
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
-    assert_true(summary_number(output.out, "restarts") > 0);
+    assert_true(result_number("counts.restarts") > 0);
 }
 
 static void lost_write_is_found_and_shrunk(void **state)

@@ -5,6 +5,7 @@
 #include "replay/explain/last_steps/failure_story.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
@@ -80,27 +81,26 @@ static void assert_explained(const char *sed_path, const char *recording_path)
 static void seeds_find_the_bug(void **state)
 {
     if (has_remark(*state, "# Needs seccomp")) skip_without_seccomp();
-    char sed[256], invariant[32], smallest[512], again[64];
+    char sed[256], invariant[32], smallest[512];
     snprintf(sed, sizeof(sed), "-f %s", (const char *)*state);
     const char *node = changed_template(sed);
-    struct output found = RUN("sim", "--node", node, "--seeds", "1..500");
-    assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %31[a-z-]", invariant), 1);
+    struct output found = RUN_WITH_RESULT("sim", "--node", node, "--seeds", "1..500");
+    snprintf(invariant, sizeof(invariant), "%s", result_text("failures.0.invariant"));
     if (strcmp(invariant, "protocol-error") == 0 || strcmp(invariant, "crash") == 0 ||
         found.code < EXIT_UNMET)
         fail_msg("%s", found.out);
-    const char *recording = value_after(found.out, "# recording: ringside play ");
+    const char *recording = value_after(found.out, "to see why: ringside play ");
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
     /* look for the event, which says more than the verdict in the header */
     if (strcmp(invariant, "unmet-expectation") == 0) assert_contains(frame.out, "PLAN FAILED");
     else assert_shows_violation(frame.out, recording);
 
     assert_explained(*state, recording);
-    const char *shrunk = strstr(found.out, "# the smallest plan");
+    const char *shrunk = strstr(found.out, "to run it: ");
     assert_non_null(shrunk);
-    assert_int_equal(sscanf(value_after(shrunk, "raft.py "), "%511[^`]", smallest), 1);
-    struct output repeated = RUN("sim", "--no-shrink", "--node", node, smallest);
-    snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
-    assert_contains(repeated.out, again);
+    assert_int_equal(sscanf(value_after(shrunk, "raft.py "), "%511s", smallest), 1);
+    RUN_WITH_RESULT("sim", "--no-shrink", "--node", node, smallest);
+    assert_string_equal(result_text("failures.0.invariant"), invariant);
     if (strcmp(invariant, "unmet-expectation") == 0)
         assert_int_equal(RUN("sim", "--node", TEMPLATE, "--seeds", "1..5", smallest).code, EXIT_OK);
 
@@ -121,11 +121,12 @@ static void known_plan_finds_the_bug(void **state)
     snprintf(sed, sizeof(sed), "-f %s", path);
     snprintf(plan, sizeof(plan), "%.*s.plan", (int)(strlen(path) - strlen(".sed")), path);
 
-    struct output found = RUN("sim", "--no-shrink", "--node", changed_template(sed), plan);
+    struct output found =
+        RUN_WITH_RESULT("sim", "--no-shrink", "--node", changed_template(sed), plan);
     assert_in_range(found.code, EXIT_UNMET, EXIT_UNSAFE);
-    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"protocol-error\"");
-    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"crash\"");
-    assert_explained(path, value_after(found.out, "# recording: ringside play "));
+    assert_string_not_equal(result_text("failures.0.invariant"), "protocol-error");
+    assert_string_not_equal(result_text("failures.0.invariant"), "crash");
+    assert_explained(path, value_after(found.out, "to see why: ringside play "));
 }
 
 static void stale_vote_explains_two_winners(void **state)
@@ -135,10 +136,11 @@ static void stale_vote_explains_two_winners(void **state)
     const char *plan = "cluster 3 seed 10\nawait vote within 1s\npause candidate\nput a 1\n"
                        "resume all\nput b 1\n";
 
-    struct output found = RUN("sim", "--no-shrink", "--node", node, sandbox_file("plan", plan));
-    assert_contains(found.out, "election-safety/two-winners");
+    struct output found =
+        RUN_WITH_RESULT("sim", "--no-shrink", "--node", node, sandbox_file("plan", plan));
+    assert_string_equal(result_text("failures.0.id"), "election-safety/two-winners");
     assert_explained("tests/host/bugs/stale-vote.sed",
-                     value_after(found.out, "# recording: ringside play "));
+                     value_after(found.out, "to see why: ringside play "));
 }
 
 static void reply_from_an_earlier_term_must_not_count(void **state)
@@ -227,9 +229,9 @@ static void example_node_passes(void **state)
 {
     const struct seed_range *range = *state;
     struct output output =
-        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..2", range->seeds));
+        RUN_WITH_RESULT("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..2", range->seeds));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 2\n", "\n  seeds: 50\n"));
+    assert_int_equal(result_number("runs"), SHORT_OR_LONG(2, 50));
 }
 
 /* The plans from docs/your-own-raft.md pass with the examples. */
@@ -283,10 +285,10 @@ static void example_node_is_deterministic(void **state)
 static void nodes_can_use_snapshots(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--node", "tests/host/programs/snapshots.py", "--seeds",
-                               SHORT_OR_LONG("1..4", "1..20"));
+    struct output output = RUN_WITH_RESULT("sim", "--node", "tests/host/programs/snapshots.py",
+                                           "--seeds", SHORT_OR_LONG("1..4", "1..20"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    assert_true(summary_number(output.out, "snapshots_installed") > 0);
+    assert_true(result_number("counts.snapshots_installed") > 0);
 }
 
 /* Each node is killed during a turn. Its log must keep everything the node had stored. */
@@ -301,9 +303,9 @@ static void nodes_die_at_crash_points(void **state)
                                             "kill leader after-send\nput k 5\nrestart all\n"
                                             "expect logs equal within 10s\n"
                                             "expect linearizable\n");
-    struct output output = RUN("sim", "--node", TEMPLATE, plan);
+    struct output output = RUN_WITH_RESULT("sim", "--node", TEMPLATE, plan);
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    assert_contains(output.out, "\n  kills_in_turn: 4\n");
+    assert_int_equal(result_number("counts.kills_in_turn"), 4);
 }
 
 /* `propose` writes a value to the `proposed` key. */
@@ -324,9 +326,10 @@ static void first_difference_is_named(void **state)
     UNUSED(state);
     const char *node =
         changed_template("'s/\"type\": \"init_ok\",/& \"noise\": random.random(),/'");
-    struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
+    struct output output = RUN_WITH_RESULT("sim", "--node", node, "--seeds", "1..1", "--twice");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, "not-deterministic: <<RUNS_DIFFER detail='at 0 ms, n1 writes '>>");
+    assert_string_equal(result_text("failures.0.invariant"), "not-deterministic");
+    assert_contains(output.out, "<<RUNS_DIFFER detail='at 0 ms, n1 writes '>>");
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 
@@ -387,10 +390,10 @@ static void exception_is_reported(void **state)
     struct output output = RUN("sim", "--no-shrink", "--node", node, plan);
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out,
-                    " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0)\"\n");
-    assert_contains(value_after(output.out, "# the node had read: "), "\"type\": \"vote\"");
+                    " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0)\n");
+    assert_contains(value_after(output.out, "the node had read: "), "\"type\": \"vote\"");
     snprintf(command, sizeof(command), "grep -q 'writes to stderr: ZeroDivisionError' %s",
-             value_after(output.out, "# stderr of the nodes: "));
+             value_after(output.out, "stderr of the nodes: "));
     assert_int_equal(system(command), 0);
 }
 
@@ -442,7 +445,8 @@ static void missing_program_is_reported(void **state)
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.err, "peer 1: the node exited with code 127: env: ");
     assert_null(strstr(output.err, "?missing"));
-    assert_null(strstr(output.out, "shrinking"));
+    assert_null(strstr(output.out, "smallest plan"));
+    assert_null(strstr(output.out, "to see why"));
 }
 
 static void flood_on_stderr_is_truncated(void **state)
@@ -452,7 +456,7 @@ static void flood_on_stderr_is_truncated(void **state)
     const char *node = "yes | head -c 3000000 >&2; exec " TEMPLATE;
     const char *plan = sandbox_file("plan", "cluster 1\nexpect commit 9\n");
     struct output output = RUN("sim", "--node", node, "--no-shrink", plan);
-    assert_int_equal(stat(value_after(output.out, "# stderr of the nodes: "), &status), 0);
+    assert_int_equal(stat(value_after(output.out, "stderr of the nodes: "), &status), 0);
     assert_in_range(status.st_size, 1, 8 << 20);
 }
 
