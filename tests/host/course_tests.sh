@@ -83,7 +83,7 @@ END
     cause='eer [1-3] has not gone back to an entry'
     exits 2 tests Behind --seeds 1 --no-blame --record stall.rec
     says "^FAIL seed 1: .*TestBehind: p$cause"
-    says '^       .*_test.go:'
+    says '^     [^ ].*_test.go:'
     ! grep -q 'nothing from leader' out || fail 'a run without messages was diagnosed'
 
     ! grep -q 'to debug: ' out || fail 'a stall has no step at which the debugger could stop'
@@ -292,7 +292,8 @@ END
     sed -i '/go rf.apply(/d' lab/raft1/raft.go
     echo 'an unfinished lab' >>lab/kvraft/server.go
     exits 2 tests Commit --seeds 1
-    says 'raft1/TestCommit: config.go:91 (from test_test.go:10): command 1 is not applied'
+    says '^FAIL .*raft1/TestCommit: '
+    says 'config.go:91 (from test_test.go:10): command 1 is not applied'
     refuses 'compiler error: kvraft/server.go' tests Good --seeds 1
 }
 

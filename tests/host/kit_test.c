@@ -118,7 +118,7 @@ static void mistakes_are_named(void **state)
         { "no-restore", "but rs_restore has not loaded that snapshot" },
         { "loses-sessions", FAILURE_ID("snapshot-matching/restored-state-differs") },
         { "changes-value", FAILURE_ID("snapshot-matching/restored-state-differs") },
-        { "no-sync", FAILURE_ID("store-first") },
+        { "no-sync", FAILURE_ID("commit-durability/commit-not-on-disk") },
         { "no-change", "the features declare changes, but `change` is NULL" },
         { "no-cancel", "the timer has fired" },
         { "exits", "exited with code 7" },

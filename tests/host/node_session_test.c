@@ -67,9 +67,13 @@ static const struct row {
     { "an exit long after a disk error fails", SIM, "outlives-errors",
       RECOVERY "wait 11s\nput k 9999 expect any result\n", EXIT_UNSAFE, "the bug" },
     { "a slow sync ends", BOTH, "", "slow-disk 50ms\nput k 2222\n", EXIT_OK, "" },
-    { "a slow sync has saved nothing yet", BOTH, "replies-early",
+    { "a slow sync has saved nothing yet", SIM, "replies-early",
       SLOW_WRITE "wait 200ms\npower-cut 1\nrestart 1\nexpect value k 1000 within 60s\n",
       EXIT_UNSAFE, FAILURE_ID("linearizability") },
+    /* the cut may also tear the file, and the node then cannot start */
+    { "nor has it in real time", REAL, "replies-early",
+      SLOW_WRITE "wait 200ms\npower-cut 1\nrestart 1\nexpect value k 1000 within 60s\n",
+      EXIT_UNSAFE, "the power cut " },
     { "slow-disk 0 ends a slow sync", BOTH, "replies-early",
       SLOW_WRITE
       "wait 200ms\nslow-disk 0\nget k\npower-cut 1\nrestart 1\nexpect value k 2222 within 60s\n",
@@ -77,7 +81,7 @@ static const struct row {
     { "a report stands in for a sync", SIM, "never-syncs reports-writes", SLOW_WRITE, EXIT_UNMET,
       "no answer in time" },
     { "a slow disk without effect is named", BOTH, "never-syncs", SLOW_WRITE, EXIT_UNMET,
-      VERBOSE("not checked: slow disks") },
+      "slow-disk had no effect: no node synced a file" },
 
     { "a node answers while its write is deferred", SIM, "defers_writes",
       "put proposed 1111\nslow-disk 1s\npropose 2222\nwait 900ms\nexpect value proposed 1111\nwait "
