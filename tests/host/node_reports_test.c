@@ -26,7 +26,9 @@ static bool has_no_failure(struct output output)
 static void assert_verdict(struct output output, const char *failure)
 {
     if (has_no_failure(output) != (failure == NULL)) fail_msg("%s%s", output.out, output.err);
-    if (failure != NULL) assert_expected(output.out, failure);
+
+    bool is_refusal = output.code == EXIT_INPUT && output.out[0] == '\0';
+    if (failure != NULL) assert_expected(is_refusal ? output.err : output.out, failure);
 }
 
 /* ---- unusual reports ---- */
