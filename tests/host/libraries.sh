@@ -185,7 +185,7 @@ libraft_adapter_bugs() {
         node=$(XDG_CACHE_HOME=$work CFLAGS=-O0 "$work/libraft/build.sh")
         finds "$2" "$node" examples/libraft/features.plan
     }
-    planted 's/rs_sync();/if (disk.last < 3) &/' store-first
+    planted 's/rs_sync();/if (disk.last < 3) &/' commit-durability/commit-not-on-disk
     planted '/rs_restore(/d' 'rs_restore has not loaded'
     planted 's/struct raft_apply \*apply =/if (is_read) { rs_reply(command, rs_read(command)); return; } &/' '<<WRONG_ANSWER>>'
 }

@@ -36,13 +36,15 @@ static const struct row {
     int code;
     const char *output;
 } rows[] = {
-    { "a burst writes and reads each key once", "", BURST, EXIT_OK, VERBOSE("600 operations on 300 keys") },
+    { "a burst writes and reads each key once", "", BURST, EXIT_OK,
+      VERBOSE("600 operations on 300 keys") },
     { "a burst repeats a failed write", "fails-once", BURST, EXIT_OK, VERBOSE("601 operations") },
     { "a lost write in a burst is found", "loses", BURST, EXIT_UNSAFE, "get 1000150 " },
     { "large values pass", "", LARGE, EXIT_OK, VERBOSE("10 operations on 5 keys") },
     { "a truncated value is found", "truncates", LARGE, EXIT_UNSAFE, "(+4995)" },
     { "any result accepts a failure", "stalls",
-      "cluster 1\nput 1000150 1 expect any result\nput k 1\nget k\n", EXIT_OK, VERBOSE("result: unknown") },
+      "cluster 1\nput 1000150 1 expect any result\nput k 1\nget k\n", EXIT_OK,
+      VERBOSE("result: unknown") },
     { "a declined removal changes nothing", "declines",
       LED("2") "remove 2 on 1 expect refusal declined\nwait voters 1 2\nget k on 2\n"
                "add 2 expect refusal is-member\ntransfer 1 expect refusal bad-target\n",
