@@ -16,8 +16,8 @@ struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result
                                   .end = result->end,
                                   .kind = violation_kind(&result->violation),
                                   .id = result->id };
-    snprintf(failed.failure, sizeof(failed.failure), "%s",
-             violation_describe(&result->violation).text);
+    out_add(&(struct out){ failed.failure, sizeof(failed.failure), 0 }, "%s%s",
+            violation_describe(&result->violation).text, result->node_problems);
     memcpy(failed.mistake, result->mistake.text, sizeof(failed.mistake));
     return failed;
 }

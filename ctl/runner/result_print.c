@@ -160,7 +160,7 @@ void result_add_cause(struct out *out, const struct run_result *result)
         result->end == PLAN_UNSAFE && failure_is_found_by_plan(violation_kind(&result->violation));
 
     if (has_details || is_wrong_answer)
-        out_add(out, "%s", violation_describe(&result->violation).text);
+        out_add(out, "%s%s", violation_describe(&result->violation).text, result->node_problems);
     else result_add_failure(out, result, false);
 }
 

@@ -29,13 +29,14 @@ static void report_failure(struct interpreter *run, const char *name, const char
                            const struct diagnosis_text *stall, const struct violation *violation,
                            struct failure_id id)
 {
-    char reason[sizeof(run->result.failure)];
-    struct out out = { reason, sizeof(reason), 0 };
-    out_add(&out, "%s", cause);
-
+    char problems[sizeof(run->result.node_problems)] = "";
     struct last_words words = { 0 };
     if (run->backend->add_node_problems != NULL)
-        run->backend->add_node_problems(run->backend->state, &out, &words);
+        run->backend->add_node_problems(run->backend->state,
+                                        &(struct out){ problems, sizeof(problems), 0 }, &words);
+
+    char reason[sizeof(run->result.failure)];
+    out_add(&(struct out){ reason, sizeof(reason), 0 }, "%s%s", cause, problems);
 
     enum failure_kind kind = violation_kind(violation);
     bool halts_peers = !failure_is_found_by_plan(kind);
@@ -59,8 +60,9 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->id = id;
         result->violation = *violation;
         result->last_words = words;
-        if (is_unmet && stall == NULL && !violation_is_crash(violation))
-            violation_set_detail(&result->violation, reason);
+        bool has_only_reason = is_unmet && stall == NULL && !violation_is_crash(violation);
+        if (has_only_reason) violation_set_detail(&result->violation, reason);
+        strcpy(result->node_problems, has_only_reason ? "" : problems);
         if (step != NULL) set_failed_step(result, step);
     } else if (!failure_is_found_by_plan(kind) && !failure_is_rule(kind)) {
         out_add(&(struct out){ result->sequel, sizeof(result->sequel), 0 }, "%s", cause);

@@ -75,6 +75,9 @@ struct run_result {
     struct failure_id id;
     char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */
     char sequel[320];             /* a crash that has followed a wrong answer, or "" */
+    /* the end of `failure` that the violation's text lacks, such as "; peer 1 wrote to stderr:
+     * ..." */
+    char node_problems[VIOLATION_TEXT];
     /* For PLAN_UNMET, the step that was running, if any. */
     uint32_t line;
     enum step_kind step_kind;

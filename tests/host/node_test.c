@@ -8,6 +8,7 @@
 #include "host/shared/node_text.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/result.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/wording.h"
 
@@ -179,11 +180,14 @@ static void failure_quotes_the_panic_of_a_thread(void **state)
     static const char *const subcommands[] = { "sim", "run" };
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 1\nput 0 1\n");
-    for (size_t i = 0; i < COUNT(subcommands); i++)
-        assert_contains(RUN(subcommands[i], "--node", "tests/host/programs/flawed.py thread-panics",
-                            plan, unshrunk(subcommands[i]))
-                            .out,
-                        "; peer 1 wrote to stderr: ZeroDivisionError");
+    const char *panic = "; peer 1 wrote to stderr: ZeroDivisionError";
+    for (size_t i = 0; i < COUNT(subcommands); i++) {
+        struct output output =
+            RUN_WITH_RESULT(subcommands[i], "--node", "tests/host/programs/flawed.py thread-panics",
+                            plan, unshrunk(subcommands[i]));
+        assert_int_equal(count_matches(output.out, panic), 1);
+        assert_int_equal(count_matches(result_text("failures.0.failure"), panic), 1);
+    }
     assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);
 }
 
