@@ -10,6 +10,7 @@
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/recorder.h"
+#include "ctl/runner/result_print.h"
 #include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
@@ -383,6 +384,7 @@ static void print_verdict(const struct up *up, const struct run_result *result)
     if (result->end == PLAN_UNSAFE) failure_add_label(&out, kind, false);
     if (result->end == PLAN_UNSAFE || violation_is_crash(violation))
         fprintf(stderr, "ringside up: %s%s\n", text, violation_describe(violation).text);
+    if (result_advice(result)[0] != '\0') fprintf(stderr, "%s\n", result_advice(result));
     steps_print_plain(&result->steps, stderr);
 
     for (size_t i = 0; i < result->caveats.count; i++) {

@@ -1,6 +1,7 @@
 /* ctl/runner/result_print.c - prints the fields, the cause and the files of one run. */
 #include "ctl/runner/result_print.h"
 
+#include "base/events/node_problem.h"
 #include "base/words/violation_text.h"
 #include "check/history/verdict.h"
 #include "ctl/runner/steps_output.h"
@@ -191,8 +192,18 @@ void result_print_points(const struct run_result *result, struct tap *tap)
     tap_comment(tap, "buggify points that fired: %s", names);
 }
 
+const char *result_advice(const struct run_result *result)
+{
+    const struct violation *violation = &result->violation;
+    bool is_stray_text =
+        violation->reason == VIOLATION_NODE_PROBLEM && violation->signature == PROBLEM_NOT_JSON;
+    return is_stray_text ? "stdout is only for messages; print debug output to stderr" : "";
+}
+
 void result_print_evidence(const struct run_result *result, struct tap *tap)
 {
+    tap_comment(tap, "%s", result_advice(result));
+
     const char *details = result->violation.stall_details;
     for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
         tap_comment(tap, "%.*s", (int)(end - details), details);

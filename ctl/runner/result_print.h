@@ -33,7 +33,10 @@ void result_add_failure(struct out *out, const struct run_result *result, bool h
 /* The same without the name, in two parts: one sentence, and comments with the rest. */
 void result_add_cause(struct out *out, const struct run_result *result);
 void result_print_evidence(const struct run_result *result, struct tap *tap);
-/* Print only one part of that: the last crash point, and the buggify points that have fired. */
+/* Return what to change in the program if the kind of failure alone says it, or else "". */
+const char *result_advice(const struct run_result *result);
+/* Print only one part of the evidence: the last crash point, and the buggify points that have
+ * fired. */
 void result_print_points(const struct run_result *result, struct tap *tap);
 /* Print both with tap_cause(). As a detail, also name and state the broken rule. */
 void result_print_failure(const char *label, const struct run_result *result, struct tap *tap);

@@ -17,6 +17,8 @@ static const struct row {
     const char *text; /* on stderr */
 } rows[] = {
     { "an invalid line fails", WORKS, PRINTS, EXIT_UNSAFE, "a line that is not JSON: I lead" },
+    { "a debug line belongs on stderr", WORKS, PRINTS, EXIT_UNSAFE,
+      "print debug output to stderr" },
     { "a kill that hits no peer fails", "cluster 3\nkill leader\nput x 1\n", .code = EXIT_UNMET,
       "line 2: kill leader: no peer matches" },
     { "a cut that is healed at once fails", WORKS "isolate 1\nheal\n", .code = EXIT_UNMET,

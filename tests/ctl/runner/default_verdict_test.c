@@ -116,6 +116,12 @@ static const struct row {
       EXIT_INPUT,
       "no verdict: not checked: line 3" },
 
+    { "a debug line belongs on stderr",
+      WORKS,
+      { NODE "prints" },
+      EXIT_UNSAFE,
+      "print debug output to stderr" },
+
     /* outages */
     { "no peer takes over",
       LOADED "kill leader\nwait 40s\nrestart all\nwait 5s\n",
