@@ -89,7 +89,8 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     const char *plan = "tests/seeds/read-without-quorum.plan"; /* its first line has seed 66 */
     struct output output = RUN("sim", "-v", "--seeds", "66..66", "--bug", "read-without-quorum",
                                "--record", path, plan);
-    assert_contains(output.out, "seed 66: <<WRONG_ANSWER detail='get k1 on peer '>>");
+    assert_contains(output.out, "seed 66: stale leader ");
+    assert_contains(output.out, "<<WRONG_ANSWER detail='get k1 on peer '>>");
     assert_contains(RUN("sim", "-v", "--no-shrink", "--bug", "read-without-quorum",
                         sandbox_path("a-smallest.plan"))
                         .out,

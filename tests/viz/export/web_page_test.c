@@ -361,7 +361,7 @@ static void unmet_expectation_can_be_repeated_from_the_page(void **state)
         browser_evaluate(browser, "decodeURIComponent(byId('download').href.split(',')[1])");
     struct output again =
         RUN("sim", "--no-shrink", "--seed", "1", sandbox_file("again.plan", text));
-    assert_contains(again.out, "failed: line 6: expect value a c: a is <b>&amp;");
+    assert_contains(again.out, "again.plan: line 6: expect value a c: a is <b>&amp;");
     free(text);
 }
 
