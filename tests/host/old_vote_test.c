@@ -14,7 +14,7 @@ static void leftover_vote_is_no_second_vote(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3 preset hand\ntimeout 1\nput x 1\n"
                                               "wait 1s\nisolate 1\ntimeout 2\nwait 1s\n");
     struct output output =
-        RUN_FOR_PEOPLE("sim", "--no-shrink", "--node=tests/host/programs/old_vote.py", plan);
+        RUN("sim", "--no-shrink", "--node=tests/host/programs/old_vote.py", plan);
     assert_int_equal(system("rm -rf \"$TMPDIR\"/ringside-*"), 0);
 
     assert_contains(output.out, "<<VOTE_REPLACED peer=3 vote=1 other_vote=2 term=2>>");
