@@ -179,7 +179,7 @@ static const struct {
       "cas never worked" },
     { CAVEAT_UNDECIDED_HISTORY, "tests/fault/interpreter_test.c", "LINEARIZABLE_UNDECIDED",
       "LINEARIZABLE_NO" },
-    { CAVEAT_SKIPPED, "tests/host/course_tests.sh", "skipped: 3", "Skip: .*wrong value" },
+    { CAVEAT_SKIPPED, "tests/host/course_tests.sh", "21 runs, 3 skipped", "Skip: .*wrong value" },
 };
 
 static struct output run_row(const struct row *row, const char *bug, const char *option)
