@@ -62,7 +62,8 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->last_words = words;
         bool has_only_reason = is_unmet && stall == NULL && !violation_is_crash(violation);
         if (has_only_reason) violation_set_detail(&result->violation, reason);
-        strcpy(result->node_problems, has_only_reason ? "" : problems);
+        snprintf(result->node_problems, sizeof(result->node_problems), "%s",
+                 has_only_reason ? "" : problems);
         if (step != NULL) set_failed_step(result, step);
     } else if (!failure_is_found_by_plan(kind) && !failure_is_rule(kind)) {
         out_add(&(struct out){ result->sequel, sizeof(result->sequel), 0 }, "%s", cause);
