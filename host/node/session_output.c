@@ -29,7 +29,7 @@ static void witness_message(struct session *session, const struct protocol_messa
         return;
 
     struct trace_event event;
-    frame->node.origin = rpc_fields_origin(message->line, frame->from, &frame->node);
+    frame->node.origin = (uint8_t)rpc_fields_origin(message->line, frame->from, &frame->node);
     session->witness.may_get_pre_votes |= session_declares(session, STATE_BIT(PRE_VOTE));
     if (rpc_witness_send(&session->witness, frame, &event)) reporter_trace_seen(reporter, &event);
 }
