@@ -35,7 +35,7 @@ static bool read_page(const struct cluster *cluster, uint32_t to, uint32_t slot,
                       struct held_message *page)
 {
     const struct latch *latch = region_held_message(cluster->region, to, slot);
-    if (!cluster_peer_has_started(cluster, to) || latch_version(latch) == 0) return false;
+    if (latch_version(latch) == 0 || !cluster_peer_has_started(cluster, to)) return false;
 
     return latch_read(latch, page, HELD_MESSAGE_WORDS, NULL) && page->deliver_at_ns != 0 &&
            page->from >= 1 && page->from <= cluster->peers;
