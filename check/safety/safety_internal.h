@@ -89,6 +89,8 @@ struct observed_quorum {
     uint64_t start_commit_index; /* the end of the snapshot with which the peer started */
     uint64_t resumed_term;       /* a term in which it had campaigned before its restart, or 0 */
     peer_set votes, pre_votes;
+    uint32_t old_voter; /* a peer whose vote for `old_vote_term` it has counted too, or 0 */
+    uint64_t old_vote_term;
     bool is_taking_over; /* true between TimeoutNow and the election */
 };
 

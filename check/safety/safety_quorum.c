@@ -21,6 +21,14 @@ bool is_configuration_outdated(const struct safety *safety, uint32_t id)
     return safety->quorums[id].latest.self != PEER_NONE && !safety->quorums[id].is_known;
 }
 
+static void name_old_vote(const struct observed_quorum *quorum, struct violation *violation)
+{
+    if (quorum->old_voter == PEER_NONE) return;
+
+    out_add(&(struct out){ violation->detail, sizeof(violation->detail), 0 },
+            "peer %u's vote is from term %llu", quorum->old_voter, U(quorum->old_vote_term));
+}
+
 bool check_is_quorum(struct safety *safety, const struct trace_event *first,
                      enum violation_reason reason, peer_set set, uint64_t voters)
 {
@@ -49,6 +57,8 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
     else if (is_inferred && reason == VIOLATION_TOO_FEW_VOTES)
         violation_set_detail(&violation, "a vote counts only if the voter's state has it");
     else if (is_inferred) violation_set_detail(&violation, "an upper bound from the peers' states");
+    else if (reason == VIOLATION_TOO_FEW_VOTES)
+        name_old_vote(&safety->quorums[event->self], &violation);
     return report_violation(safety, first,
                             quorum_explain_commit(&violation, &configuration, set, half_suffices));
 }
@@ -258,6 +268,18 @@ static void remember_configuration(struct safety *safety, const struct trace_eve
     quorum->deletion.self = PEER_NONE;
 }
 
+/* [R §5.2] Only votes for the same term make a majority. */
+static void remember_vote(struct observed_quorum *quorum, const struct trace_event *event)
+{
+    if (event->vote_term >= event->term) {
+        quorum->votes |= trace_others(event);
+        return;
+    }
+
+    quorum->old_voter = event->other;
+    quorum->old_vote_term = event->vote_term;
+}
+
 void remember_quorum(struct safety *safety, const struct trace_event *event)
 {
     struct observed_quorum *quorum = &safety->quorums[event->self];
@@ -276,9 +298,10 @@ void remember_quorum(struct safety *safety, const struct trace_event *event)
     case TRACE_BECAME_PRE_CANDIDATE:
     case TRACE_BECAME_CANDIDATE:
         quorum->votes = quorum->pre_votes = 0;
+        quorum->old_voter = PEER_NONE;
         quorum->is_taking_over = false;
         break;
-    case TRACE_VOTE_COUNTED: quorum->votes |= trace_others(event); break;
+    case TRACE_VOTE_COUNTED: remember_vote(quorum, event); break;
     case TRACE_PRE_VOTE_COUNTED: quorum->pre_votes |= trace_others(event); break;
     case TRACE_TIMEOUT_NOW_OBEYED: quorum->is_taking_over = true; break;
     default: break;

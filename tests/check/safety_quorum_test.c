@@ -18,7 +18,8 @@
 #define COMMITS(index_, on)                                                                        \
     EVENT(COMMITTED, .index = index_, .holders = SET(on), .index_term = 2, .peers = 3)
 #define LEARNS(index_) EVENT(COMMIT_LEARNED, .index = index_)
-#define VOTE(id) EVENT(VOTE_COUNTED, .other = id)
+#define VOTE(id) EVENT(VOTE_COUNTED, .other = id, .vote_term = 2)
+#define OLD_VOTE(id) EVENT(VOTE_COUNTED, .other = id, .vote_term = 1)
 #define PRE_VOTE(id) EVENT(PRE_VOTE_COUNTED, .other = id)
 #define TAKES_OVER EVENT(TIMEOUT_NOW_OBEYED), EVENT(BECAME_CANDIDATE)
 #define WINS EVENT(BECAME_LEADER, .votes = 2, .voters = 3)
@@ -33,6 +34,12 @@ static const struct row {
     { "a learner's vote does not count",
       VIOLATION_TOO_FEW_VOTES,
       { TAKES_OVER, VOTE(1), VOTE(4), WINS } },
+    { "a vote of an earlier term does not count",
+      VIOLATION_TOO_FEW_VOTES,
+      { TAKES_OVER, VOTE(1), OLD_VOTE(2), WINS } },
+    { "an old vote does not spoil a majority",
+      VIOLATION_NONE,
+      { TAKES_OVER, VOTE(1), OLD_VOTE(2), VOTE(3), WINS } },
     { "pre-votes are not votes",
       VIOLATION_TOO_FEW_VOTES,
       { PRE_VOTE(1), PRE_VOTE(2), EVENT(BECAME_CANDIDATE), VOTE(1), WINS } },

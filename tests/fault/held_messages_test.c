@@ -68,8 +68,8 @@ static const struct row {
 };
 
 static const struct row sim_rows[] = {
-    { "a stale vote is counted with its bug", STALE_VOTE, "--bug=stale-vote-reply", 2,
-      "peer 1 has role leader in term 2" },
+    { "a stale vote is counted with its bug", STALE_VOTE, "--bug=stale-vote-reply", 3,
+      "<<TOO_FEW_VOTES peer=1 term=2>> (peer 2's vote is from term 1)" },
     { "deliver fails without its messages", HAND "hold on\ntimeout 1\ndeliver 3 of RequestVote\n",
       NULL, 2, "needs 3 such messages held, but finds 2" },
     { "an optional deliver may miss",

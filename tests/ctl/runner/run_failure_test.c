@@ -331,8 +331,8 @@ static void failure_is_described_once(void **state)
     static const char *const panes[] = { "events", "cluster" }, *const sizes[] = { "80x24",
                                                                                    "200x50" };
     static const char details[] = "<<TWO_LEADERS peer=1 other=2 term=4>>";
-    const char *path = sandbox_path("a.rec");
-    RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", path,
+    const char *path = sandbox_path("a-harm.rec");
+    RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", sandbox_path("a.rec"),
         "plans/bugs/stale-vote-reply.plan");
     for (size_t i = 0; i < 4; i++) {
         const char *frame = RUN("play", path, "--dump", panes[i % 2], "--size", sizes[i / 2]).out;

@@ -136,6 +136,7 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         { "vote-not-stored", "store-first", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
         { "term-not-stored", "store-first", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
         { "vote-forgotten", "one-vote", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
+        { "stale-vote-reply", "election-safety", "<<TWO_LEADERS peer=1 other=2 term=4>>" },
         { "commit-by-counting", "commit-quorum", "<<COMMITS_SECOND_ENTRY term=3 index=1>>" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
@@ -149,8 +150,8 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         assert_contains(RUN("play", recording, "--dump", "--size", "250x40").out, rows[i][2]);
     }
     /* the harm is not reported separately if the first violation already demonstrates it */
-    assert_null(strstr(RUN("sim", "-v", "--no-shrink", "--bug", "stale-vote-reply",
-                           "plans/bugs/stale-vote-reply.plan")
+    assert_null(strstr(RUN("sim", "-v", "--no-shrink", "--bug", "votes-for-a-follower",
+                           "plans/bugs/votes-for-a-follower.plan")
                            .out,
                        " harm"));
 }

@@ -16,11 +16,18 @@
 /* The lanes mark the rows that explain a violation, and keep them on a small screen. */
 static const struct chain_row {
     const char *name, *bug, *rows[4];
-} chain_rows[] = {
+} harm_rows[] = {
     { "the causal chain of two leaders includes a stale vote",
       "stale-vote-reply",
       { "2 <<VOTE_GRANTED other=1 term=3>>", "1 <<VOTE_COUNTED other=2 vote_term=3>>",
         "1 <<BECAME_LEADER term=4>>", "2 <<BECAME_LEADER term=4>>" } },
+};
+
+static const struct chain_row chain_rows[] = {
+    { "the causal chain of a false majority includes a stale vote",
+      "stale-vote-reply",
+      { "2 <<VOTE_GRANTED other=1 term=3>>", "1 <<VOTE_COUNTED other=2 vote_term=3>>",
+        "1 <<BECAME_LEADER term=4>>" } },
     { "the causal chain of a changed vote shows both votes",
       "vote-forgotten",
       { "3 <<VOTE_GRANTED other=1 term=2>>", "3 <<VOTE_GRANTED other=2 term=2>>" } },
@@ -51,20 +58,29 @@ static const struct chain_row {
         "<<CALLED operation='get k2'>>", "3 <<ANSWERED operation='get k2 '>>" } },
 };
 
-static void lanes_keep_the_chain(void **state)
+static void assert_chain(const struct chain_row *row, const char *recording)
 {
-    const struct chain_row *row = *state;
-    const char *path = sandbox_path("a.rec");
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-    RUN("sim", "--no-shrink", "--bug", row->bug, "--record", path, plan);
-    const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
+    RUN("sim", "--no-shrink", "--bug", row->bug, "--record", sandbox_path("a.rec"), plan);
+    const char *frame =
+        RUN("play", sandbox_path(recording), "--dump", "lanes", "--size", "80x24").out;
     for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
         const char *line = find_worded(frame, row->rows[i]);
         assert_contains(frame, row->rows[i]);
         while (line[-1] != '\n') line--;
         assert_memory_equal(line, "▌", strlen("▌"));
     }
+}
+
+static void lanes_keep_the_chain(void **state)
+{
+    assert_chain(*state, "a.rec");
+}
+
+static void lanes_keep_the_chain_of_the_harm(void **state)
+{
+    assert_chain(*state, "a-harm.rec");
 }
 
 /* Return the lanes of a plan that fails with `bug`. */
@@ -651,6 +667,8 @@ int main(void)
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(chain_rows, name, lanes_keep_the_chain, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(harm_rows, name, lanes_keep_the_chain_of_the_harm, sandbox_setup,
+                    sandbox_teardown_failed);
     GROUP_ROWS_WITH(seed_rows, name, chain_of_a_seed_is_marked, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(mistake_rows, name, seed_has_a_cause, sandbox_setup, sandbox_teardown_failed);
