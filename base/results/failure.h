@@ -124,7 +124,7 @@ enum failure_subject {
     X(JOURNAL_DIFFERS, 34, "journal-differs", NULL, "journal differs",                             \
       "the real journal does not contain what was written", MAY_DIFFER, NONE)                      \
     X(CRASH, 35, "crash", NULL, "node crashed",                                                    \
-      "your own node panicked, failed an assertion or exited", MAY_DIFFER, PEER)                   \
+      "your own node panicked, failed an assertion, exited, or lost a thread", MAY_DIFFER, PEER)   \
     X(NODE_FAILED, 36, "node-failed", NULL, "node failed", "your own node reported a fatal error", \
       MAY_DIFFER, PEER)                                                                            \
     X(PROTOCOL_ERROR, 37, "protocol-error", NULL, "protocol error",                                \

@@ -69,6 +69,18 @@ static bool is_panic(const char *line)
     return is_go_panic(line) || is_python_heading(line) || starts_with(line, CPP_MARK);
 }
 
+/* Return true if a language's runtime says that nothing has caught an error. A program can also log
+ * an error that it has handled. If the main thread dies, the program's exit tells more. */
+static bool announces_dead_thread(const char *line)
+{
+    if (starts_with(line, "Exception in thread \"main\"") || starts_with(line, "thread 'main'"))
+        return false;
+
+    bool is_rust = starts_with(line, "thread '") && strstr(line, RUST_MARK) != NULL;
+    bool is_asyncio = strstr(line, "Task exception was never retrieved") != NULL;
+    return is_rust || is_asyncio || starts_with(line, "Exception in thread ");
+}
+
 /* Return true for a line such as "Aborted (core dumped)". */
 static bool is_shells_remark(const char *line)
 {
@@ -126,6 +138,8 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
 {
     bool is_announced = is_python_heading(scanner->reason) || is_rust_heading(scanner->reason);
     bool is_fatal = is_announced || is_panic(line);
+    scanner->has_dying_thread |= announces_dead_thread(line);
+
     const char *words = line + strspn(line, "=>*#- ");
     bool is_help = starts_with(words, "Usage") || starts_with(words, "USAGE");
     bool is_help_after_error = is_help && scanner->reason[0] != '\0';
@@ -145,7 +159,10 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
         const char *place = strstr(line, RUST_MARK) + strlen(RUST_MARK);
         set_origin(scanner, place, strlen(place) - 1);
     }
-    if (!ends_with(line, ':') && scanner->panic[0] == '\0') {
+    if (ends_with(line, ':')) return;
+
+    if (scanner->has_dying_thread) memcpy(scanner->thread_error, line, strlen(line) + 1);
+    if (scanner->panic[0] == '\0') {
         memcpy(scanner->panic, line, strlen(line) + 1);
         node_text_clean(scanner->panic);
     }

@@ -15,6 +15,8 @@ struct panic_scanner {
     char origin[PANIC_ORIGIN_SIZE];
     /* the first panic, as printable text. A program can outlive the thread that wrote it */
     char panic[PANIC_LINE_SIZE];
+    /* the error that has ended a thread or a task other than the main one */
+    char thread_error[PANIC_LINE_SIZE];
     bool has_server; /* a script has started a server, and only the server's lines count */
     struct server_output server;
     /* how a server has panicked although its script goes on; kept when the server starts again */
@@ -24,6 +26,7 @@ struct panic_scanner {
     /* private */
     char line[PANIC_LINE_SIZE];
     size_t length;
+    bool has_dying_thread;
     uint64_t origin_line;        /* in a server's source, or 0 */
     unsigned trailer_lines_left; /* number of ordinary lines that cannot replace `reason` */
 };

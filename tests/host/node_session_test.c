@@ -222,6 +222,34 @@ static void crashes_are_told_apart(void **state)
     assert_int_equal(signature_of(row->first) == signature_of(row->second), row->is_same);
 }
 
+static const struct thread_row {
+    const char *name, *text, *error;
+} thread_rows[] = {
+    { "a Python thread dies", "Exception in thread Thread-1 (apply):\n" PYTHON("7", "assert a"),
+      "AssertionError" },
+    { "a task of asyncio dies",
+      "ERROR:asyncio:Task exception was never retrieved\nfuture: <Task>\n" PYTHON("7", "assert a"),
+      "AssertionError" },
+    { "a Java thread dies", "Exception in thread \"timer\" java.lang.Error\n\tat A.f(A.java:7)\n",
+      "Exception in thread \"timer\" java.lang.Error" },
+    { "a Rust thread dies", "thread '<unnamed>' panicked at a.rs:1:2:\nno such key\nnote: run\n",
+      "no such key" },
+    { "a thread's death waits for its message", "Exception in thread Thread-1 (apply):\n", "" },
+    { "a logged exception is no death", PYTHON("7", "assert a"), "" },
+    { "a logged sentence is no death", "INFO Exception in thread 3 was handled\n", "" },
+    { "the exit explains the death of Java's main", "Exception in thread \"main\" Error\n", "" },
+    { "the exit explains the death of Rust's main", "thread 'main' panicked at a.rs:1:2:\nNone\n",
+      "" },
+};
+
+static void dead_threads_are_recognized(void **state)
+{
+    const struct thread_row *row = *state;
+    struct panic_scanner scanner = { 0 };
+    panic_scanner_add(&scanner, row->text, strlen(row->text));
+    assert_string_equal(scanner.thread_error, row->error);
+}
+
 /* ---- the log ---- */
 
 static void assert_bounded(const char *input, const char *expected)
@@ -249,6 +277,7 @@ int main(void)
     GROUP_ROWS_WITH(rows, name, plan_gives_its_result, sandbox_setup, sandbox_teardown_failed);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(pause_stops_a_daemon));
     GROUP_ROWS(crash_rows, name, crashes_are_told_apart);
+    GROUP_ROWS(thread_rows, name, dead_threads_are_recognized);
     GROUP_TEST(long_log_keeps_whole_lines_at_both_ends);
 
     TESTS_IN(LONG_RUN, "a slow exit keeps its reason", "endless work is a storm");

@@ -175,18 +175,39 @@ static void course_plan_survives_a_lost_first_request(void **state)
 }
 
 /* The process survives, so there is no exit status that could explain the failure. */
-static void failure_quotes_the_panic_of_a_thread(void **state)
+static void failure_quotes_a_logged_exception(void **state)
 {
     static const char *const subcommands[] = { "sim", "run" };
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 1\nput 0 1\n");
     const char *panic = "; peer 1 wrote to stderr: ZeroDivisionError";
     for (size_t i = 0; i < COUNT(subcommands); i++) {
-        struct output output =
-            RUN_WITH_RESULT(subcommands[i], "--node", "tests/host/programs/flawed.py thread-panics",
-                            plan, unshrunk(subcommands[i]));
+        struct output output = RUN_WITH_RESULT(
+            subcommands[i], "--node", "tests/host/programs/flawed.py logs-exception only-elects",
+            plan, unshrunk(subcommands[i]));
         assert_int_equal(count_matches(output.out, panic), 1);
         assert_int_equal(count_matches(result_text("failures.0.failure"), panic), 1);
+    }
+    assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);
+}
+
+/* Both nodes go on serving, so only their stderr tells them apart. */
+static void uncaught_exception_of_a_thread_is_a_crash(void **state)
+{
+    static const char *const subcommands[] = { "sim", "run" };
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nput 0 1\nget 0\nwait 100ms\n");
+    for (size_t i = 0; i < COUNT(subcommands); i++) {
+        const char *command = subcommands[i];
+        struct output output =
+            RUN(command, "--node", "tests/host/programs/flawed.py logs-exception", plan);
+        assert_int_equal(output.code, EXIT_OK);
+
+        output = RUN_WITH_RESULT(command, "--node", "tests/host/programs/flawed.py thread-dies",
+                                 plan, unshrunk(command));
+        assert_int_equal(output.code, EXIT_UNSAFE);
+        assert_contains(output.out, "has lost a thread to an uncaught error: ZeroDivisionError");
+        assert_contains(result_text("failures.0.id"), "crash/");
     }
     assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);
 }
@@ -472,7 +493,8 @@ int main(void)
         NODE_TEST(history_contains_writes_of_other_clients),
         NODE_TEST(incomplete_utf8_character_is_removed),
         NODE_TEST(failure_quotes_errors_without_control_characters),
-        NODE_TEST(failure_quotes_the_panic_of_a_thread),
+        NODE_TEST(failure_quotes_a_logged_exception),
+        NODE_TEST(uncaught_exception_of_a_thread_is_a_crash),
         NODE_TEST(missing_program_is_reported_once),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
         NODE_TEST(command_may_begin_with_a_builtin),
@@ -490,7 +512,7 @@ int main(void)
                     close_sandbox);
     GROUP_ROWS_WITH(dying_nodes, mode, death_of_a_node_is_explained, open_sandbox, close_sandbox);
 
-    TESTS_IN(LONG_RUN, "missing_init_ok_is_explained", "failure_quotes_the_panic_of_a_thread",
+    TESTS_IN(LONG_RUN, "missing_init_ok_is_explained", "failure_quotes_a_logged_exception",
              "course_plan_*", "silence_is_not_*", "half_line", "deaf*", "flood", "crashes_in_*",
              "crashes_with_*");
     TESTS_IN(MEDIUM_RUN | LONG_RUN, "missing_program_is_reported_once");

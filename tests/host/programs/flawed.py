@@ -97,12 +97,19 @@ class Raft(raft.Raft):
         return "resigns-once" in sys.argv and self.current_term == 1
 
     def on_request(self, client, operation, msg_id, **arguments):
-        if "thread-panics" in sys.argv:
+        if "thread-dies" in sys.argv:
             import threading  # at the top, this would slow down every start
             thread = threading.Thread(target=lambda: 1 / 0)
             thread.start()
             thread.join()
-        elif "reads-memory" in sys.argv and operation == "read" and self.role == raft.LEADER:
+        if "logs-exception" in sys.argv:
+            import traceback
+            try:
+                1 / 0
+            except ZeroDivisionError:
+                traceback.print_exc()
+
+        if "reads-memory" in sys.argv and operation == "read" and self.role == raft.LEADER:
             self.send(client, in_reply_to=msg_id, **self.execute(operation, **arguments))
         elif "answers-alone" in sys.argv and self.role == raft.LEADER:
             self.send(client, in_reply_to=msg_id, **self.execute(operation, **arguments))
