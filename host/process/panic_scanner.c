@@ -77,8 +77,17 @@ static bool announces_dead_thread(const char *line)
         return false;
 
     bool is_rust = starts_with(line, "thread '") && strstr(line, RUST_MARK) != NULL;
-    bool is_asyncio = strstr(line, "Task exception was never retrieved") != NULL;
-    return is_rust || is_asyncio || starts_with(line, "Exception in thread ");
+    bool is_java = strstr(line, "Exception in thread \"") != NULL;
+    bool is_python = strstr(line, "Exception in thread ") != NULL && ends_with(line, ':');
+    if (is_rust || is_java || is_python) return true;
+
+    /* Python's event loops and futures write these through the program's logger */
+    static const char *const marks[] = { "Task exception was never retrieved",
+                                         "Exception in callback ",
+                                         "exception calling callback for <" };
+    for (size_t i = 0; i < COUNT(marks); i++)
+        if (strstr(line, marks[i]) != NULL) return true;
+    return false;
 }
 
 /* Return true for a line such as "Aborted (core dumped)". */
@@ -211,6 +220,10 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
     if (starts_with(line, EXIT_MARK))
         scan_tolerated_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
     if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;
+
+    /* Python draws a box around a group of exceptions */
+    const char *box = line + strspn(line, " ");
+    if (scanner->has_dying_thread && starts_with(box, "| ")) line = box + strlen("| ");
 
     const char *text = line + strspn(line, " \t");
     if (is_go_panic(scanner->reason)) scan_go_frame(scanner, line);

@@ -230,6 +230,18 @@ static const struct thread_row {
     { "a task of asyncio dies",
       "ERROR:asyncio:Task exception was never retrieved\nfuture: <Task>\n" PYTHON("7", "assert a"),
       "AssertionError" },
+    { "a callback of asyncio dies", "Exception in callback f()\n" PYTHON("7", "assert a"),
+      "AssertionError" },
+    { "a callback of a future dies", "exception calling callback for <Future>\n" PYTHON("7", "a"),
+      "AssertionError" },
+    { "a thread dies after an unfinished line",
+      "working...Exception in thread Thread-1:\n" PYTHON("7", "assert a"), "AssertionError" },
+    { "a thread dies of a group of exceptions",
+      "Exception in thread Thread-1:\n  + Exception Group Traceback (most recent call last):\n"
+      "  | ExceptionGroup: errors\n  +-+--- 1 ---\n    | Traceback (most recent call last):\n"
+      "    |   File \"a.py\", line 7\n    | KeyError: 7\n    +------\n",
+      "KeyError: 7" },
+    { "a node's own sentence is no death", "Exception in thread worker: late, retrying\n", "" },
     { "a Java thread dies", "Exception in thread \"timer\" java.lang.Error\n\tat A.f(A.java:7)\n",
       "Exception in thread \"timer\" java.lang.Error" },
     { "a Rust thread dies", "thread '<unnamed>' panicked at a.rs:1:2:\nno such key\nnote: run\n",

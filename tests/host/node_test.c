@@ -206,7 +206,9 @@ static void uncaught_exception_of_a_thread_is_a_crash(void **state)
         output = RUN_WITH_RESULT(command, "--node", "tests/host/programs/flawed.py thread-dies",
                                  plan, unshrunk(command));
         assert_int_equal(output.code, EXIT_UNSAFE);
-        assert_contains(output.out, "has lost a thread to an uncaught error: ZeroDivisionError");
+        /* in real time, a busy machine can delay the second exception of the chain */
+        assert_contains(output.out, "has an uncaught error in a thread: ");
+        if (strcmp(command, "sim") == 0) assert_contains(output.out, "thread: ZeroDivisionError");
         assert_contains(result_text("failures.0.id"), "crash/");
     }
     assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);

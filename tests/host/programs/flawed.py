@@ -12,6 +12,13 @@ NO_OP = '["read", {"key": "none"}]'
 REIGN_MS = 4000 if "rarely" in sys.argv else 1000
 
 
+def fail_twice():
+    try:
+        {}["caught"]
+    except KeyError:
+        1 / 0
+
+
 class Raft(raft.Raft):
     requests = 0  # for transfers
 
@@ -99,7 +106,7 @@ class Raft(raft.Raft):
     def on_request(self, client, operation, msg_id, **arguments):
         if "thread-dies" in sys.argv:
             import threading  # at the top, this would slow down every start
-            thread = threading.Thread(target=lambda: 1 / 0)
+            thread = threading.Thread(target=fail_twice)
             thread.start()
             thread.join()
         if "logs-exception" in sys.argv:
