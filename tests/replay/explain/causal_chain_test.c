@@ -361,7 +361,8 @@ static void steps_say_why_each_event_matters(void **state)
         { "stale-vote-reply",
           { "\nFault: delay 500ms on 2 > 1. In term 3, peer 2 will send a reply to RequestVote",
             "already in term 4, so it must ignore this reply",
-            "Cause: peer 1 is in term 4, but counts peer 2's", "But peer 1 has already won" } },
+            "Cause: peer 1 is in term 4, but counts peer 2's",
+            "<<TOO_FEW_VOTES peer=1 term=4>>" } },
         { "half-is-enough",
           { "Cause: peer 2 <<BECAME_LEADER story term=1>> with only 2 of 4 votes" } },
         { "longer-log-wins",
@@ -405,6 +406,12 @@ static void steps_say_why_each_event_matters(void **state)
         RUN("sim", "--no-shrink", "--bug", rows[i].bug, "--record", path, plan);
         assert_steps(path, rows[i].phrases);
     }
+
+    RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", path,
+        "plans/bugs/stale-vote-reply.plan");
+    assert_steps(sandbox_path("a-harm.rec"),
+                 (const char *const[]){ "Cause: peer 1 is in term 4, but counts peer 2's",
+                                        "But peer 1 has already won", NULL });
 }
 
 /* Events and entries shorten a long value differently, so texts cannot connect the two. */
