@@ -339,7 +339,7 @@ SCRIPTS = $(wildcard viz/export/web/*.js ctl/playground/*.js tests/ctl/playgroun
 lint: tidy $(OBJECTS) $(OUT)/ctl/main.o
 	@scripts/circles.sh $(filter %.o,$^)
 	@clang-tidy --version >/dev/null
-	@clang-format --dry-run -Werror $(CODE) $(SCRIPTS)
+	@clang-format-22 --dry-run -Werror $(CODE) $(SCRIPTS)
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
 	@scripts/lint_scripts.sh
 	@printf '%s\n' $(SOURCES) $(PRELOAD_SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
@@ -348,7 +348,7 @@ lint: tidy $(OBJECTS) $(OUT)/ctl/main.o
 	@scripts/lint_new.sh $(LINT_FLAGS)
 
 format:
-	@clang-format -i $(CODE) $(SCRIPTS)
+	@clang-format-22 -i $(CODE) $(SCRIPTS)
 	@gofmt -w host examples tests
 
 install: all

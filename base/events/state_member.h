@@ -71,7 +71,7 @@ _Static_assert(STATE_MEMBER_COUNT <= 64, "each member has a bit");
     (STATE_BIT(VOTERS) | STATE_ANY_CHANGES | STATE_BIT(TRANSFERS) | STATE_BIT(THESIS_MEMBERSHIP) | \
      STATE_BIT(PRE_VOTE))
 /* The declaration that a node defers this enum disk_work, which is not WORK_ANY. */
-#define STATE_DEFERS(work) (STATE_BIT(DEFERS_WRITES) << ((work)-WORK_WRITE))
+#define STATE_DEFERS(work) (STATE_BIT(DEFERS_WRITES) << ((work) - WORK_WRITE))
 
 /* `extra` of a user's node's COMMITTED and COMMIT_LEARNED events */
 enum commit_flag {

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #define TIMERS_MS(election_min, election_max, heartbeat, notify)                                   \
-    .election_min_ns = (election_min)*NS_PER_MS, .election_max_ns = (election_max)*NS_PER_MS,      \
-    .heartbeat_ns = (heartbeat)*NS_PER_MS, .notify_ns = (notify)*NS_PER_MS
+    .election_min_ns = (election_min) * NS_PER_MS, .election_max_ns = (election_max) * NS_PER_MS,  \
+    .heartbeat_ns = (heartbeat) * NS_PER_MS, .notify_ns = (notify) * NS_PER_MS
 /* Messages take long enough to be visible in slow motion. */
 #define VISIBLE_LATENCY .latency_min_ns = 5 * NS_PER_MS, .latency_max_ns = 15 * NS_PER_MS
 #define PAPER_TIMERS TIMERS_MS(150, 300, 50, 5) /* [R §9.3] */

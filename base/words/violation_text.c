@@ -54,7 +54,7 @@ static uint64_t find_number(const void *context, struct template_name name)
     const struct violation *violation = ((const struct filling *)context)->violation;
 #define MEMBER(member)                                                                             \
     {                                                                                              \
-#member, violation->member                                                                 \
+        #member, violation->member                                                                 \
     }
     const struct {
         const char *name;

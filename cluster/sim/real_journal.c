@@ -61,7 +61,7 @@ static int write_or_tear(void *state, int fd, const struct file_write *write)
     if (!journal->is_tearing) return layer.write(layer.state, fd, write);
 
     size_t length = rng_range(&journal->rng, 0, write->length - PADDING_MAX);
-    uint8_t wrong = (uint8_t) ~((const uint8_t *)write->bytes)[length];
+    uint8_t wrong = (uint8_t)~((const uint8_t *)write->bytes)[length];
     layer.write(layer.state, fd,
                 &(struct file_write){ write->bytes, length, write->position, journal->was_torn });
     layer.write(layer.state, fd, &(struct file_write){ &wrong, 1, write->position + length, true });

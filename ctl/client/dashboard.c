@@ -349,10 +349,9 @@ int dashboard_run(const struct dashboard_options *options)
 
 static err_t parse_scheme(const char *text, void *scheme)
 {
-    static const char *const names[] = {
-        [VIZ_AUTO] = "auto", [VIZ_256] = "256",   [VIZ_8] = "8",
-        [VIZ_MONO] = "mono", [VIZ_DARK] = "dark", [VIZ_LIGHT] = "light"
-    };
+    static const char *const names[] = { [VIZ_AUTO] = "auto", [VIZ_256] = "256",
+                                         [VIZ_8] = "8",       [VIZ_MONO] = "mono",
+                                         [VIZ_DARK] = "dark", [VIZ_LIGHT] = "light" };
     struct suggestion suggestion = suggestion_for(text);
     for (size_t i = 0; i < COUNT(names); i++) {
         suggestion_consider(&suggestion, names[i]);

@@ -20,9 +20,9 @@ enum { REMARKS_SIZE = CAVEATS_MAX * (CAVEAT_TEXT_SIZE + 16) };
 static const char PROVISIONAL[] = "the score is provisional, because Ringside could not read "
                                   "Raft's log or its commit index";
 
-static const char *const verdict_names[] = {
-    [GRADE_PASSED] = "passed", [GRADE_NOT_CHECKED] = "not checked", [GRADE_FAILED] = "failed"
-};
+static const char *const verdict_names[] = { [GRADE_PASSED] = "passed",
+                                             [GRADE_NOT_CHECKED] = "not checked",
+                                             [GRADE_FAILED] = "failed" };
 
 /* Print and free the object. */
 static void print_json(const struct grade_report *report, json_t *object)

@@ -78,7 +78,7 @@ struct option_row {
 /* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define OPTION_MEMBER(owner, member) (((struct owner *)0)->member)
 #define OPTION_OFFSET(owner, member, type)                                                         \
-    _Generic(OPTION_MEMBER(owner, member), type : offsetof(struct owner, member))
+    _Generic(OPTION_MEMBER(owner, member), type: offsetof(struct owner, member))
 
 /* Set a bool if the option is given. One of the other macros may follow. */
 #define SETS_FLAG(owner, member) .has_flag = true, .flag_offset = OPTION_OFFSET(owner, member, bool)
@@ -96,9 +96,8 @@ struct option_row {
 #define SETS_BYTES(owner, member)                                                                  \
     .type = OPTION_BYTES, .offset = OPTION_OFFSET(owner, member, uint64_t)
 #define SETS_NUMBER(owner, member, lowest, highest)                                                \
-    .type = _Generic(OPTION_MEMBER(owner, member), uint32_t                                        \
-                     : OPTION_UINT32, uint64_t                                                     \
-                     : OPTION_UINT64),                                                             \
+    .type =                                                                                        \
+        _Generic(OPTION_MEMBER(owner, member), uint32_t: OPTION_UINT32, uint64_t: OPTION_UINT64),  \
     .offset = offsetof(struct owner, member), .low = (lowest), .high = (highest)
 #define PARSES(owner, member, parser) .parse = (parser), .offset = offsetof(struct owner, member)
 /* Insert `rows`, which fill a `struct inner`. A table for the same struct needs only `.table`. */

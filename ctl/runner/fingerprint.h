@@ -21,7 +21,7 @@ struct fingerprint {
     struct hashed_file {
         char *path; /* a file, or a folder of Go code */
         uint64_t hash;
-    } * files;
+    } *files;
     size_t count;
 };
 

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const elements[] = {
-    [JUNIT_FAILED] = "failure", [JUNIT_ERROR] = "error", [JUNIT_SKIPPED] = "skipped"
-};
+static const char *const elements[] = { [JUNIT_FAILED] = "failure",
+                                        [JUNIT_ERROR] = "error",
+                                        [JUNIT_SKIPPED] = "skipped" };
 
 static void write_attribute(FILE *file, const char *name, const char *value)
 {

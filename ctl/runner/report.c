@@ -112,7 +112,7 @@ static void print_speed(const struct test_point *point, struct tap *tap)
     double virtual_s = (double)totals->counts[COUNT_VIRTUAL_MS] / 1000;
     double per_s = (double)totals->runs / totals->seconds;
     snprintf(text, sizeof(text), "%.1f s, %.*f %s/s, %.0f times real time", totals->seconds,
-             per_s<10, per_s, runs_per_seed(point)> 1 ? "runs" : "seeds",
+             per_s < 10, per_s, runs_per_seed(point) > 1 ? "runs" : "seeds",
              virtual_s / totals->seconds);
     tap_yaml_text(tap, "speed", text);
 }
@@ -280,7 +280,7 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
         coverage.disk_gaps = 0; /* so no disk fault applies */
     }
     if (coverage.disk_gaps >> GAP_UNDECLARED & 1) add_item(&list, "power cuts (declare `syncs`)");
-    coverage.disk_gaps &= (uint8_t) ~(1u << GAP_UNDECLARED);
+    coverage.disk_gaps &= (uint8_t)~(1u << GAP_UNDECLARED);
 
     uint64_t snapshots =
         totals->counts[COUNT_SNAPSHOTS_TAKEN] + totals->counts[COUNT_SNAPSHOTS_INSTALLED];

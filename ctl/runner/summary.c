@@ -194,7 +194,7 @@ static void add_attempts(struct totals *totals, const struct attempt_list *list)
  * have no power cuts for nodes that do not declare `syncs`. */
 static void correct_generated_gaps(struct coverage *sum, const struct run_result *result)
 {
-    sum->disk_gaps &= (uint8_t) ~(1u << GAP_NO_SYNC);
+    sum->disk_gaps &= (uint8_t)~(1u << GAP_NO_SYNC);
 
     bool has_declared = coverage_has(result->coverage, STATE_BIT(SYNCS));
     if (result->end == PLAN_DONE && !has_declared) sum->disk_gaps |= 1u << GAP_UNDECLARED;

@@ -27,7 +27,7 @@ extern "C" {
 
 /* Nodes have the IDs 1, 2, ..., and 0 means none. A set of nodes is a sum of RS_NODE(id). */
 #define RS_NODES_MAX 63
-#define RS_NODE(id) (INT64_C(1) << ((id)-1))
+#define RS_NODE(id) (INT64_C(1) << ((id) - 1))
 
 /* ---- The adapter ---- */
 

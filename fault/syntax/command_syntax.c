@@ -18,7 +18,7 @@ static const char *const verb_words[VERB_COUNT] = { VERB_LIST(VERB_WORD) };
 
 /* the names of the crash points from CRASH_NOWHERE + 1 on */
 static const char *const crash_point_names[] = {
-#define CRASH_POINT_WORD(name, number, word) [(number)-1] = (word),
+#define CRASH_POINT_WORD(name, number, word) [(number) - 1] = (word),
     CRASH_POINT_LIST(CRASH_POINT_WORD) CRASH_POINT_WORD(OFF, CRASH_OFF, "off")
 #undef CRASH_POINT_WORD
 };

@@ -172,9 +172,9 @@ static json_t *value_json(const uint8_t *text, uint32_t bytes)
 char *protocol_request(uint32_t self, uint32_t client, uint64_t request,
                        const struct kv_command *command, uint64_t now_ms)
 {
-    static const enum node_op ops[OPERATION_COUNT] = {
-        [OPERATION_GET] = OP_READ, [OPERATION_PUT] = OP_WRITE, [OPERATION_CAS] = OP_CAS
-    };
+    static const enum node_op ops[OPERATION_COUNT] = { [OPERATION_GET] = OP_READ,
+                                                       [OPERATION_PUT] = OP_WRITE,
+                                                       [OPERATION_CAS] = OP_CAS };
     char name[NAME_SIZE];
     enum node_op op = ops[command->op];
     if (op < OP_READ) return NULL;

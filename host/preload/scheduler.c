@@ -267,7 +267,7 @@ static struct thread *oldest_waiter(const void *address)
 int scheduler_wake(const void *address, int limit)
 {
     int count = 0;
-    for (; count<limit && * waiters_for(address)> 0; count++) {
+    for (; count < limit && *waiters_for(address) > 0; count++) {
         struct thread *thread = oldest_waiter(address);
         if (thread == NULL) break;
         end_wait(thread, WAIT_WOKEN);

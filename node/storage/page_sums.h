@@ -15,7 +15,7 @@ struct page_sums {
     uint64_t whole; /* XXH3 of that part */
     struct page_sum {
         uint64_t page, head;
-    } * pages;
+    } *pages;
 };
 
 /* Read a file, and replace `sums`, which can be zeroed. `bytes` is a multiple of SUM_PAGE_BYTES.

@@ -106,9 +106,8 @@ static struct figures median(const struct figures *runs, size_t count)
 
 static void print_json(const struct bench *bench, const struct figures *figures, size_t runs)
 {
-    static const char *const durabilities[] = {
-        [SURVIVES_CRASH] = "process", [SURVIVES_POWER_CUT] = "disk"
-    };
+    static const char *const durabilities[] = { [SURVIVES_CRASH] = "process",
+                                                [SURVIVES_POWER_CUT] = "disk" };
     json_t *object =
         json_pack("{s:s, s:s, s:i, s:i, s:i, s:i, s:i, s:s?, s:s?, s:i}", "bench", bench->name,
                   "help", bench->help, "peers", (int)bench->peers, "bytes", (int)bench->bytes,

@@ -8,10 +8,7 @@
 #define DIGIT(digits, place) (1u << (digits) / (place) % 10)
 #define SET(d) ((DIGIT(d, 1) | DIGIT(d, 10) | DIGIT(d, 100) | DIGIT(d, 1000)) & ~1u)
 /* The arguments are the kind of event, and then its other fields, if it has any. */
-#define EVENT(...)                                                                                 \
-    {                                                                                              \
-        .self = 1, .term = 2, .kind = TRACE_##__VA_ARGS__                                          \
-    }
+#define EVENT(...) { .self = 1, .term = 2, .kind = TRACE_##__VA_ARGS__ }
 #define USES(source, index_, voters_, old)                                                         \
     EVENT(CONFIGURED, .extra = CONFIGURATION_##source, .new_voters = SET(voters_),                 \
           .old_voters = SET(old), .configuration_index = index_)

@@ -11,10 +11,7 @@
 #include <string.h>
 
 /* The n-th event of a row occurs at time n. */
-#define EVENT(self_, kind_, ...)                                                                   \
-    {                                                                                              \
-        .self = self_, .kind = TRACE_##kind_, .term = __VA_ARGS__                                  \
-    }
+#define EVENT(self_, kind_, ...) { .self = self_, .kind = TRACE_##kind_, .term = __VA_ARGS__ }
 #define EVENTS_MAX 12
 #define PEER(id) (1u << (id))
 /* Events in a cluster of five peers. LEADS: a peer becomes leader with three votes, and its log

@@ -25,10 +25,7 @@ enum step {
 enum sight { SEES_ALL, SEES_REPORTS, SEES_ROLES_AND_RPCS, SEES_RPCS, SEES_NOTHING, SIGHT_COUNT };
 enum { ROUNDS = 20, ROUND_MS = 500 };
 
-#define SAYS(a, b, c, d)                                                                           \
-    {                                                                                              \
-        FINDING_##a, FINDING_##b, FINDING_##c, FINDING_##d, FINDING_NONE                           \
-    }
+#define SAYS(a, b, c, d) { FINDING_##a, FINDING_##b, FINDING_##c, FINDING_##d, FINDING_NONE }
 static const struct row {
     const char *name;
     enum step broken;

@@ -12,22 +12,10 @@
 #include "tests/harness/group.h"
 
 #define PEERS 5
-#define ALL                                                                                        \
-    {                                                                                              \
-        .words = SELECT_BIT(ALL)                                                                   \
-    }
-#define LEADER                                                                                     \
-    {                                                                                              \
-        .words = SELECT_BIT(LEADER)                                                                \
-    }
-#define REST                                                                                       \
-    {                                                                                              \
-        .words = SELECT_BIT(REST)                                                                  \
-    }
-#define IDS(set)                                                                                   \
-    {                                                                                              \
-        .peers = (set)                                                                             \
-    }
+#define ALL { .words = SELECT_BIT(ALL) }
+#define LEADER { .words = SELECT_BIT(LEADER) }
+#define REST { .words = SELECT_BIT(REST) }
+#define IDS(set) { .peers = (set) }
 #define MS NS_PER_MS
 
 static const struct good_row {

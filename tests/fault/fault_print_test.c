@@ -344,7 +344,7 @@ static struct plan random_plan(struct rng *rng)
     while (plan.count + depth < wanted) {
         uint32_t i = (uint32_t)plan.count;
         struct step *step = &plan.steps[i];
-        char(*space)[TEXT] = (char(*)[TEXT])(plan.text + (size_t)i * 3 * TEXT);
+        char (*space)[TEXT] = (char (*)[TEXT])(plan.text + (size_t)i * 3 * TEXT);
         step->kind = (enum step_kind)(STEP_AT + below(rng, STEP_COMMAND + 1 - STEP_AT));
         step->line = i + 1;
         if (step->kind == STEP_NAME || (step->kind == STEP_END && depth == 0)) continue;

@@ -15,14 +15,8 @@ struct line {
     bool is_decisive; /* without this event, the story must not reach its situation */
 };
 /* The arguments after the peer are the kind of event, and then its other fields, if it has any. */
-#define DO(peer, ...)                                                                              \
-    {                                                                                              \
-        { .self = peer, .kind = TRACE_##__VA_ARGS__ }, false                                       \
-    }
-#define ONLY_IF(peer, ...)                                                                         \
-    {                                                                                              \
-        { .self = peer, .kind = TRACE_##__VA_ARGS__ }, true                                        \
-    }
+#define DO(peer, ...) { { .self = peer, .kind = TRACE_##__VA_ARGS__ }, false }
+#define ONLY_IF(peer, ...) { { .self = peer, .kind = TRACE_##__VA_ARGS__ }, true }
 #define ENTRIES(first, last, of_term)                                                              \
     .first_index = first, .last_index = last, .entry_term = of_term
 #define SNAPSHOT(index, of_term) .snapshot_index = index, .snapshot_term = of_term

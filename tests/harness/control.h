@@ -68,9 +68,7 @@ uint32_t ringside_leader(struct ringside *ringside, uint32_t excluded);
 
 /* Define a test that runs with its own cluster of three peers, which is stored in `ringside`. */
 #define CLUSTER_TEST(function, ringside)                                                           \
-    {                                                                                              \
-#function, function, ringside_setup, ringside_teardown, &(ringside)                        \
-    }
+    { #function, function, ringside_setup, ringside_teardown, &(ringside) }
 int ringside_setup(void **state);
 int ringside_teardown(void **state);
 /* Check that the cluster still accepts connections and requests. */

@@ -12,7 +12,7 @@ void group_add_test(const struct CMUnitTest *test);
 #define GROUP_ROWS_WITH(rows, name, test, setup, teardown)                                         \
     for (size_t row = 0; row < COUNT(rows); row++)                                                 \
     group_add_test(&(struct CMUnitTest){ (rows)[row].name, test, setup, teardown,                  \
-                                         (void *)(uintptr_t) & (rows)[row] })
+                                         (void *)(uintptr_t)&(rows)[row] })
 /* Add a single test, or an array of tests. */
 #define GROUP_TEST(test) group_add_test(&(struct CMUnitTest)cmocka_unit_test(test))
 #define GROUP_TESTS(tests)                                                                         \

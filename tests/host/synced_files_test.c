@@ -52,14 +52,14 @@ struct model_file {
 static struct contents {
     char bytes[FILE_BYTES_MAX];
     uint64_t tears[INCARNATIONS * STEPS * (FILE_BYTES_MAX / SECTOR_BYTES)];
-} * contents;
+} *contents;
 /* All processes share this. File 0 stands for a missing file. */
 static struct model {
     struct model_file files[FILES_MAX];
     unsigned file_count, named[COUNT(names)], synced_named[COUNT(names)];
     atomic_bool is_splicing;
     atomic_uint acknowledged[WRITERS], acknowledgments;
-} * model;
+} *model;
 
 static struct rng rng;
 static char root[PATH_MAX], directory[PATH_MAX + 8];

@@ -483,10 +483,8 @@ static struct false_report {
     const char *name, *node, *failure;
 } false_reports[] = {
 #define FALSE(member, value, failure)                                                              \
-    {                                                                                              \
-        "false " member " " value, "tests/host/programs/false_report.py " member " '" value "'",   \
-            failure                                                                                \
-    }
+    { "false " member " " value, "tests/host/programs/false_report.py " member " '" value "'",     \
+      failure }
     FALSE("term", "0", "<<TERM_DECREASED term=1 other_term=0>>"),
     FALSE("role", "\"leader\"", "<<TWO_WINNERS term=1>>"),
     FALSE("role", "\"candidate\"", "<<CAMPAIGNS_AFTER_VOTE peer=2>>"),

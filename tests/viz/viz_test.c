@@ -59,9 +59,9 @@ static const struct screen panes[] = {
 
 static void colors_match_the_saved_screens(void **state)
 {
-    static const char *const names[] = {
-        [VIZ_256] = "colors-256-80x24", [VIZ_8] = "colors-8-80x24", [VIZ_MONO] = "colors-mono-80x24"
-    };
+    static const char *const names[] = { [VIZ_256] = "colors-256-80x24",
+                                         [VIZ_8] = "colors-8-80x24",
+                                         [VIZ_MONO] = "colors-mono-80x24" };
     UNUSED(state);
     struct model *model = scene_timeline();
     state_derive(&model->cluster);

@@ -31,9 +31,9 @@ static void put_name(struct chart *chart, const char *metadata_name, uint32_t pe
 
 static void begin(struct chart *chart)
 {
-    static const char *const tracks[] = {
-        [TRACK_ROLE] = "role", [TRACK_MESSAGES] = "messages", [TRACK_EVENTS] = "events"
-    };
+    static const char *const tracks[] = { [TRACK_ROLE] = "role",
+                                          [TRACK_MESSAGES] = "messages",
+                                          [TRACK_EVENTS] = "events" };
     char name[32];
     fputs("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[", chart->file);
     for (uint32_t id = 0; id <= chart->state.slots; id++) {

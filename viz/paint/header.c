@@ -46,8 +46,8 @@ static struct out *begin(struct header *header, enum rank rank, enum rank other,
 }
 
 /* Add a field on the right, and the dot after it. The last dot is beyond the edge of the screen. */
-static void __attribute__((format(printf, 4, 5)))
-add(struct header *header, enum rank rank, enum ink ink, const char *format, ...)
+static void __attribute__((format(printf, 4, 5))) add(struct header *header, enum rank rank,
+                                                      enum ink ink, const char *format, ...)
 {
     char text[SUMMARY_BYTES];
     va_list arguments;

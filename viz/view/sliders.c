@@ -13,14 +13,8 @@ struct slider_step {
     /* the value in ppm or ns; for clock skew, the difference from the true rate in ppm */
     int64_t value;
 };
-#define PERCENT(word, percent)                                                                     \
-    {                                                                                              \
-        word, (percent) * (int64_t)(PPM / 100)                                                     \
-    }
-#define TIME(word, us)                                                                             \
-    {                                                                                              \
-        word, (us) * (int64_t)NS_PER_US                                                            \
-    }
+#define PERCENT(word, percent) { word, (percent) * (int64_t)(PPM / 100) }
+#define TIME(word, us) { word, (us) * (int64_t)NS_PER_US }
 static const struct slider_step PERCENTS[] = { PERCENT("0%", 0),   PERCENT("1%", 1),
                                                PERCENT("2%", 2),   PERCENT("5%", 5),
                                                PERCENT("10%", 10), PERCENT("20%", 20),

@@ -114,7 +114,7 @@ static bool reserve(struct depth_first *search, uint64_t memory_bytes)
     if (2 * search->seen_count < search->seen_capacity) return true;
     size_t capacity = MAX_OF(2 * search->seen_capacity, 256u), bytes = sizeof(*search->seen);
     if ((capacity + search->seen_capacity) * bytes > memory_bytes) return false;
-    uint64_t(*seen)[2] = calloc(capacity, bytes);
+    uint64_t (*seen)[2] = calloc(capacity, bytes);
     if (seen == NULL) return false;
     for (size_t i = 0; i < search->seen_capacity; i++)
         memcpy(find_entry(seen, capacity, search->seen[i]), search->seen[i], bytes);

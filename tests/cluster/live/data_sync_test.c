@@ -18,7 +18,7 @@ static struct watched_file {
     const char *name;
     _Atomic uint32_t writes;
     _Atomic bool is_synced; /* true if the last write is durable */
-} * watched;
+} *watched;
 
 static bool is_watched(int fd)
 {

@@ -100,7 +100,7 @@ static void add_trace_event(struct model *model, const struct trace_event *event
 
 /* Add an event of peer `id` at the time `ms`. The other arguments initialize its members. */
 #define ADD_EVENT(model, ms, id, name, ...)                                                        \
-    add_trace_event(model, &(struct trace_event){ .time_ns = (ms)*NS_PER_MS,                       \
+    add_trace_event(model, &(struct trace_event){ .time_ns = (ms) * NS_PER_MS,                     \
                                                   .kind = TRACE_##name,                            \
                                                   .self = (uint8_t)(id),                           \
                                                   __VA_ARGS__ })

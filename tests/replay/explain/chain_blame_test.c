@@ -61,13 +61,8 @@ static const struct turn_row {
     bool is_mistake;
 } turn_rows[] = {
 #define APPEND                                                                                     \
-    {                                                                                              \
-        .kind = TRACE_APPENDED, .other = 2, .first_index = 3, .last_index = 3, .entry_term = 3     \
-    }
-#define COMMIT                                                                                     \
-    {                                                                                              \
-        .kind = TRACE_COMMIT_LEARNED, .index = 2                                                   \
-    }
+    { .kind = TRACE_APPENDED, .other = 2, .first_index = 3, .last_index = 3, .entry_term = 3 }
+#define COMMIT { .kind = TRACE_COMMIT_LEARNED, .index = 2 }
     { "a stale request after the accepted one is no mistake",
       { { 3, 2, 1, 1 }, { 1, 2, 1, 1 } },
       APPEND,

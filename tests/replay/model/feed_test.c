@@ -14,10 +14,7 @@
 /* A trace event. For example, EVENT(2, VOTE_GRANTED, 1, 3, 4) means that after 2 ns, peer 1 votes
  * for peer 3 in term 4. Further arguments set other members. */
 #define EVENT(time_, kind_, self_, other_, ...)                                                    \
-    {                                                                                              \
-        .time_ns = time_, .kind = TRACE_##kind_, .self = self_, .other = other_,                   \
-        .term = __VA_ARGS__                                                                        \
-    }
+    { .time_ns = time_, .kind = TRACE_##kind_, .self = self_, .other = other_, .term = __VA_ARGS__ }
 
 /* Trace events, and the expected lines with peers, kind, count and range of indexes. */
 static const struct line_row {

@@ -17,18 +17,9 @@
 struct step {
     uint32_t event, to, sent_ms, ms;
 };
-#define SENT(to, ms)                                                                               \
-    {                                                                                              \
-        TRACE_SENT, to, ms, ms                                                                     \
-    }
-#define CUT(to, ms)                                                                                \
-    {                                                                                              \
-        TRACE_LOST_CUT, to, ms, ms                                                                 \
-    }
-#define ARRIVED(to, sent_ms, ms)                                                                   \
-    {                                                                                              \
-        TRACE_RECEIVED, to, sent_ms, ms                                                            \
-    }
+#define SENT(to, ms) { TRACE_SENT, to, ms, ms }
+#define CUT(to, ms) { TRACE_LOST_CUT, to, ms, ms }
+#define ARRIVED(to, sent_ms, ms) { TRACE_RECEIVED, to, sent_ms, ms }
 
 static const struct message_row {
     const char *name;

@@ -45,11 +45,10 @@ enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000, SECOND_HALF = FIRST_STYLE + STYLE
 enum { PAUSE_MS = 1000 }; /* between two recordings */
 
 /* These are also classes in web_page.css. */
-static const char *const mark_names[] = {
-    [FRAME_MARK_NONE] = "",       [FRAME_MARK_ELECTION] = "e", [FRAME_MARK_FAULT] = "f",
-    [FRAME_MARK_FAILURE] = "x",   [FRAME_MARK_PAGE] = "p",     [FRAME_MARK_WRITE] = "w",
-    [FRAME_MARK_LOST_WRITE] = "l"
-};
+static const char *const mark_names[] = { [FRAME_MARK_NONE] = "",       [FRAME_MARK_ELECTION] = "e",
+                                          [FRAME_MARK_FAULT] = "f",     [FRAME_MARK_FAILURE] = "x",
+                                          [FRAME_MARK_PAGE] = "p",      [FRAME_MARK_WRITE] = "w",
+                                          [FRAME_MARK_LOST_WRITE] = "l" };
 
 struct page {
     const struct recording *first; /* the first recording, which the header describes */

@@ -483,7 +483,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
       x, 0, style, shape, make("text", {y: top, "font-size": font}, text),
       command ? label(
                     0,
-                    was           ? 4
+                    was ? 4
                         : isSmall ? 0.2 * size.row
                                   : 13,
                     isSmall       ? "command small"
@@ -616,7 +616,7 @@ function drawLogs(state, minimum, isNarrow, asTarget = asItIs) {
                      ? label(
                            size.name + 10, 0, "note start",
                            peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty")
-                                       : "")),
+                     : "")),
       ...walls.map(
           id => at(
               0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", {d: `M0 0H${right}`}),
