@@ -46,7 +46,8 @@ MEDIUM_TEST_PACKAGES := bubblewrap g++
 
 # Only recipes expand these variables, so pkg-config runs after the packages are installed. Fused floating-point
 # operations would give a seed different results on different CPUs.
-LANGUAGE_FLAGS = -std=gnu11 -ffp-contract=off -D_GNU_SOURCE -I. $(shell $(PKG_CONFIG) --cflags $(LIBRARIES))
+DIALECT        = -std=gnu23 -ffp-contract=off -D_GNU_SOURCE -I. --embed-dir=. --embed-dir=$(OUT)
+LANGUAGE_FLAGS = $(DIALECT) $(shell $(PKG_CONFIG) --cflags $(LIBRARIES))
 COMPILE = $(CC) $(LANGUAGE_FLAGS) $(WARNINGS) $(FLAGS.$(VARIANT)) $(CPPFLAGS) $(CFLAGS)
 LINK    = $(CC) $(FLAGS.$(VARIANT)) $(CFLAGS) $(LDFLAGS)
 LIBS    = $(shell $(PKG_CONFIG) --libs $(LIBRARIES)) -lm $(LDLIBS)
@@ -210,18 +211,11 @@ $(OUT): | deps
 
 $(OUT)/%.o: %.c Makefile | deps $(OUT)
 	@[ -d $(@D) ] || { mkdir -p $(@D) && echo "  $(<D)"; }
-	@$(COMPILE) -I$(OUT) -MMD -MP -c $< -o $@
+	@$(COMPILE) -MMD -MP -c $< -o $@
 
-# The contents of these files are embedded in the program.
-$(OUT)/ctl/learn/lessons.o $(BUILD)/wasm/ctl/learn/lessons.o: $(wildcard plans/lessons/*.plan)
-$(OUT)/viz/export/web/web_page.o: $(wildcard $(addprefix viz/export/web/*.,html css js))
-$(OUT)/tests/ctl/playground/playground_test.o: tests/ctl/playground/layout.js
+# The program embeds these generated files. The compiler lists the other embedded files as it lists headers.
 $(OUT)/host/go_build.o $(FUZZ_OUT)/host/go_build.o: $(OUT)/go_sources.bin
-$(OUT)/host/server/server.o: host/server/ringside.py host/server/ringside_members.py
-$(OUT)/ctl/grade/grade_suite.o: $(wildcard plans/course/*.plan)
-$(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
-$(OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(wildcard node/core/*.c node/bugs/wrong_*.c) \
-                        node/turn_rules.c node/peer.c node/storage/journal.c $(OUT)/bug_plans.txt
+$(OUT)/node/bugs/bug_story.o $(FUZZ_OUT)/node/bugs/bug_story.o $(BUILD)/wasm/node/bugs/bug_story.o: $(OUT)/bug_plans.txt
 GO_SOURCES := host/go/go.mod $(sort $(shell find host/go -name '*.s' -o -name '*.go' ! -name '*_test.go'))
 $(OUT)/go_sources.bin: $(GO_SOURCES) $(dir $(GO_SOURCES)) | $(OUT)
 	@for f in $(GO_SOURCES); do printf '%s\0' "$${f#host/go/}"; cat "$$f"; printf '\0'; done >$@
@@ -262,8 +256,7 @@ fuzz-cc:
 	    { echo "make fuzz needs clang; type: sudo apt-get install clang" >&2; exit 1; }
 $(FUZZ_OUT)/%.o: %.c Makefile | deps fuzz-cc
 	@mkdir -p $(@D)
-	@$(FUZZ_CC) $(FUZZ_FLAGS) -I$(OUT) -MMD -MP -c $< -o $@
-$(FUZZ_OUT)/node/bugs/bug_story.o: $(OUT)/bug_plans.txt
+	@$(FUZZ_CC) $(FUZZ_FLAGS) -MMD -MP -c $< -o $@
 $(FUZZ_OUT)/ringside.a: $(SOURCES:%.c=$(FUZZ_OUT)/%.o)
 $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c=$(FUZZ_OUT)/%.o) \
                            $(FUZZ_OUT)/ringside.a
@@ -310,9 +303,7 @@ $(WASM_OUT)/libraries.o: $(WASM_OUT)/jansson/LICENSE | $(WASM_HEADERS)
 	@$(EMCC) -w -r -DHAVE_CONFIG_H -DXXH_STATIC_LINKING_ONLY -DXXH_IMPLEMENTATION $(@D)/xxhash.c $(<D)/src/*.c -o $@
 $(WASM_OUT)/%.o: %.c Makefile | $(WASM_HEADERS)
 	@[ -d $(@D) ] || { mkdir -p $(@D) && echo "  $(<D) for WebAssembly"; }
-	@$(EMCC) -std=gnu11 -ffp-contract=off -D_GNU_SOURCE -Werror=implicit -I. -I$(OUT) \
-	    -include ctl/playground/emscripten_gaps.h -MMD -MP -c $< -o $@
-$(WASM_OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(OUT)/bug_plans.txt
+	@$(EMCC) $(DIALECT) -include ctl/playground/emscripten_gaps.h -MMD -MP -c $< -o $@
 $(WASM_OUT)/ringside.a: AR = emar
 $(WASM_OUT)/ringside.a: $(WASM_SOURCES:%.c=$(WASM_OUT)/%.o)
 # If malloc could fail, a full memory would look like a failed CHECK in a peer.

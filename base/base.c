@@ -32,12 +32,12 @@ void check_format(const struct failed_check *check, char *text, size_t size)
              check->condition);
 }
 
-_Noreturn void check_failed(const char *file, int line, const char *condition)
+[[noreturn]] void check_failed(const char *file, int line, const char *condition)
 {
     check_abort(&(struct failed_check){ file, line, .condition = condition });
 }
 
-_Noreturn void check_abort(const struct failed_check *check)
+[[noreturn]] void check_abort(const struct failed_check *check)
 {
     char text[512];
     if (failure_handler != NULL) failure_handler(check);
@@ -63,7 +63,7 @@ void memory_set_handler(void (*handler)(const char *text))
     memory_handler = handler;
 }
 
-_Noreturn void memory_run_out(const char *advice)
+[[noreturn]] void memory_run_out(const char *advice)
 {
     char text[256];
     snprintf(text, sizeof(text), "out of memory; %s", advice);
@@ -75,7 +75,7 @@ _Noreturn void memory_run_out(const char *advice)
     _exit(EXIT_INPUT);
 }
 
-_Noreturn void check_out_of_memory(void)
+[[noreturn]] void check_out_of_memory(void)
 {
     memory_run_out("check what is available with: ulimit -v; free -m");
 }

@@ -4,7 +4,6 @@
 #ifndef BASE_BASE_H
 #define BASE_BASE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -38,8 +37,8 @@ struct failed_check {
     uint32_t reason; /* of a CHECK_RAFT (base/words/violation_text.h), or 0 */
 };
 /* Call the handler, print a message and abort. */
-_Noreturn void check_abort(const struct failed_check *check);
-_Noreturn void check_failed(const char *file, int line, const char *condition);
+[[noreturn]] void check_abort(const struct failed_check *check);
+[[noreturn]] void check_failed(const char *file, int line, const char *condition);
 /* Write the message for a failed CHECK: "internal error at base/base.c:12: CHECK failed: count >
  * 0". */
 void check_format(const struct failed_check *check, char *text, size_t size);
@@ -51,7 +50,7 @@ void check_set_context(const char *name, const char *bug);
 void check_set_handler(void (*handler)(const struct failed_check *check));
 
 /* End the process with a message and the exit code for a problem of the machine. */
-_Noreturn void memory_run_out(const char *advice);
+[[noreturn]] void memory_run_out(const char *advice);
 /* Set a function that gets that message first, or NULL. It may end the process itself. */
 void memory_set_handler(void (*handler)(const char *text));
 
@@ -64,7 +63,7 @@ void memory_set_handler(void (*handler)(const char *text));
 #define xstrndup(text, length) check_allocated(strndup(text, length))
 /* Do the same for the result of another function that can only run out of memory. */
 #define CHECK_ALLOCATED(memory) ((memory) != NULL ? (void)0 : check_out_of_memory())
-_Noreturn void check_out_of_memory(void);
+[[noreturn]] void check_out_of_memory(void);
 void *check_allocated(void *memory) __attribute__((returns_nonnull));
 /* Grow the array so that array[index] is valid, and zero the new elements. Return the array, which
  * may have moved. */

@@ -11,7 +11,7 @@
 /* Remove all elements from a table, and free them. */
 #define HASH_FREE(table)                                                                           \
     do {                                                                                           \
-        __typeof__(table) element, next;                                                           \
+        typeof(table) element, next;                                                               \
         HASH_ITER(hh, table, element, next)                                                        \
         {                                                                                          \
             HASH_DEL(table, element);                                                              \

@@ -11,7 +11,8 @@
 #define CHECK_ALLOCATING(condition)                                                                \
     ((errno = 0, (condition)) ? (void)0 : check_allocating_failed(__FILE__, __LINE__, #condition))
 
-_Noreturn static inline void check_allocating_failed(const char *file, int line, const char *text)
+[[noreturn]] static inline void check_allocating_failed(const char *file, int line,
+                                                        const char *text)
 {
     if (errno == ENOMEM) check_out_of_memory();
     check_failed(file, line, text);

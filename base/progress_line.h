@@ -9,8 +9,6 @@
 #ifndef BASE_PROGRESS_LINE_H
 #define BASE_PROGRESS_LINE_H
 
-#include <stdbool.h>
-
 /* Return the width of the terminal `fd`, or 80 if it is unknown. */
 int terminal_columns(int fd);
 /* Return true if the line is rewritten in place, and false if standard error counts as a log. */

@@ -4,7 +4,6 @@
 #ifndef BASE_SIZE_H
 #define BASE_SIZE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

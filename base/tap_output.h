@@ -4,7 +4,6 @@
 #ifndef BASE_TAP_OUTPUT_H
 #define BASE_TAP_OUTPUT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -13,16 +14,14 @@ bool decimal_parse(const char *text, size_t length, uint64_t scale, uint64_t max
     uint64_t whole = 0, sum = 0;
     size_t i = 0, digits = 0;
     for (; i < length && text[i] >= '0' && text[i] <= '9'; i++, digits++)
-        if (__builtin_mul_overflow(whole, 10, &whole) ||
-            __builtin_add_overflow(whole, (uint64_t)(text[i] - '0'), &whole))
-            return false;
-    if (digits == 0 || __builtin_mul_overflow(whole, scale, &sum)) return false;
+        if (ckd_mul(&whole, whole, 10) || ckd_add(&whole, whole, text[i] - '0')) return false;
+    if (digits == 0 || ckd_mul(&sum, whole, scale)) return false;
     if (i < length && text[i] == '.') {
         for (digits = 0, i++; i < length && text[i] >= '0' && text[i] <= '9'; i++, digits++) {
             uint64_t digit = (uint64_t)(text[i] - '0');
             /* Reject a number that has too many decimal places for `scale`. */
             if (digit > 0 && (scale == 0 || digit * scale % 10 != 0)) return false;
-            if (__builtin_add_overflow(sum, digit * scale / 10, &sum)) return false;
+            if (ckd_add(&sum, sum, digit * scale / 10)) return false;
             scale = scale % 10 == 0 ? scale / 10 : 0;
         }
     }

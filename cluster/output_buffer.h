@@ -4,7 +4,6 @@
 #ifndef CLUSTER_OUTPUT_BUFFER_H
 #define CLUSTER_OUTPUT_BUFFER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -5,7 +5,6 @@
 #ifndef CLUSTER_TEMPORARY_FILES_H
 #define CLUSTER_TEMPORARY_FILES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

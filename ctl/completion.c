@@ -3,7 +3,6 @@
  * from this program's tables. */
 #include "ctl/subcommands.h"
 
-#include "base/embed.h"
 #include "base/raft/preset.h"
 #include "base/suggestion.h"
 #include "cluster/live/control/control_request.h"
@@ -18,16 +17,22 @@
 #include <stdio.h>
 #include <string.h>
 
-EMBED(completion_bash, "ctl/completion/ringside.bash")
-EMBED(completion_zsh, "ctl/completion/ringside.zsh")
-EMBED(completion_fish, "ctl/completion/ringside.fish")
+static const unsigned char embedded_completion_bash[] = {
+#embed "ctl/completion/ringside.bash" suffix(, 0)
+};
+static const unsigned char embedded_completion_zsh[] = {
+#embed "ctl/completion/ringside.zsh" suffix(, 0)
+};
+static const unsigned char embedded_completion_fish[] = {
+#embed "ctl/completion/ringside.fish" suffix(, 0)
+};
 
 static const struct {
     const char *name, *script;
 } shells[] = {
-    { "bash", embedded_completion_bash },
-    { "zsh", embedded_completion_zsh },
-    { "fish", embedded_completion_fish },
+    { "bash", (const char *)embedded_completion_bash },
+    { "zsh", (const char *)embedded_completion_zsh },
+    { "fish", (const char *)embedded_completion_fish },
 };
 
 /* The word to complete. If it starts with "--name=", `option` is "--name=", otherwise "". */

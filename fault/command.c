@@ -68,7 +68,7 @@ err_t command_count_new_peers(const struct command *command, uint32_t peers, uin
 enum operation_kind verb_operation(enum verb verb)
 {
 #define SAME_ORDER(name, ...)                                                                      \
-    _Static_assert(VERB_##name - (int)VERB_PUT == (int)OPERATION_##name, "same order");
+    static_assert(VERB_##name - (int)VERB_PUT == (int)OPERATION_##name, "same order");
     OPERATION_LIST(SAME_ORDER)
 #undef SAME_ORDER
     CHECK(verb_is_operation(verb));

@@ -1,7 +1,6 @@
 /* host/go_build.c - unpacks the Go module host/go into the cache, and runs its builder there. */
 #include "host/go_build.h"
 
-#include "base/embed.h"
 #include "base/process/interrupt.h"
 #include "base/progress_line.h"
 #include "base/text.h"
@@ -22,7 +21,9 @@
 #include <xxhash.h>
 
 /* The name and the text of each file, as consecutive strings. An empty name ends the list. */
-EMBED(go_sources, "go_sources.bin")
+static const unsigned char embedded_go_sources[] = {
+#embed "go_sources.bin" suffix(, 0)
+};
 
 static const char *next_string(const char *string)
 {
@@ -58,7 +59,7 @@ static void add_argument(struct out *out, const char *text)
     out_add(out, "'");
 }
 
-_Noreturn static void exec_script(const struct script *script)
+[[noreturn]] static void exec_script(const struct script *script)
 {
     char text[16 * PATH_MAX];
     struct out out = { text, sizeof(text), 0 };
@@ -127,7 +128,8 @@ static err_t find_cache(char cache[CACHE_PATH_MAX])
                        GO_MINOR_MIN);
 
     uint64_t hash = XXH64(version, strlen(version), 0);
-    for (const char *string = embedded_go_sources; *string != '\0'; string = next_string(string))
+    for (const char *string = (const char *)embedded_go_sources; *string != '\0';
+         string = next_string(string))
         hash = XXH64(string, strlen(string), hash);
 
     const char *parent = getenv("XDG_CACHE_HOME");
@@ -197,7 +199,7 @@ static err_t unpack_module(const char *module)
     /* no build may see what a sandboxed compiler has left here (CB2) */
     if (access(module, F_OK) == 0) return err_set(ERR_SYSTEM, "cannot remove %s", module);
 
-    for (const char *name = embedded_go_sources; *name != '\0';
+    for (const char *name = (const char *)embedded_go_sources; *name != '\0';
          name = next_string(next_string(name))) {
         FILE *file = create_file(module, name);
         if (file == NULL) return ERR_SYSTEM;

@@ -11,7 +11,6 @@
 #include "base/err.h"
 #include <jansson.h>
 #include <limits.h>
-#include <stdbool.h>
 
 struct go_source {
     const char *kind; /* a key of `kinds` in host/go/build/main.go */

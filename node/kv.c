@@ -16,8 +16,8 @@ struct command_header {
     uint16_t op, is_load;
     uint32_t key_bytes, value_bytes, expected_bytes;
 };
-_Static_assert(sizeof(struct command_header) == 32,
-               "the header must not have padding, whose bytes could differ between peers");
+static_assert(sizeof(struct command_header) == 32,
+              "the header must not have padding, whose bytes could differ between peers");
 
 struct kv_command kv_command_of(uint32_t op, const char *key, const char *value,
                                 const char *expected)

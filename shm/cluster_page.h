@@ -20,12 +20,12 @@ struct cluster_page {
     uint64_t checked;    /* number of trace events that the safety checker has read */
     /* Number of trace events overwritten before the checker could read them. */
     uint64_t missed;
-    uint64_t reads;         /* enum read_check */
+    enum read_check reads;
     uint64_t node_problems; /* a bit for each enum node_problem that has occurred */
     uint64_t operations;    /* number of successful operations of all loads */
     uint64_t load_on;       /* 1 if the load is running, otherwise 0 */
     uint64_t load_per_s;    /* the load's target rate, or 0 if it runs at full speed */
-    uint64_t holding;       /* enum holding */
+    enum holding holding;
     /* The peers that Ringside has paused after a failure, and the cluster time at which it did. The
      * set is empty again as soon as any peer runs. */
     peer_set halted;
@@ -36,7 +36,7 @@ struct cluster_page {
 /* The bytes before `first_violation`, which has padding, so that memcmp cannot compare it. */
 #define CLUSTER_PAGE_COUNTER_BYTES offsetof(struct cluster_page, first_violation)
 #define CLUSTER_PAGE_WORDS (sizeof(struct cluster_page) / sizeof(uint64_t))
-_Static_assert(sizeof(struct cluster_page) % sizeof(uint64_t) == 0,
-               "a latch copies whole 64-bit words");
+static_assert(sizeof(struct cluster_page) % sizeof(uint64_t) == 0,
+              "a latch copies whole 64-bit words");
 
 #endif

@@ -8,7 +8,7 @@
 #include "shm/clock.h"
 
 /* The actions that a user can apply to a held message. */
-enum manual_action {
+enum manual_action : uint64_t {
     MANUAL_DELIVER = 1,
     MANUAL_DROP = 2,
     MANUAL_DUP = 3,
@@ -16,7 +16,7 @@ enum manual_action {
     MANUAL_HOLD = 5 /* hold the message until the next command */
 };
 struct manual_command {
-    uint64_t action; /* enum manual_action */
+    enum manual_action action;
     /* sender and sequence number of the message; if duplicated, selects the first copy */
     uint64_t from, sequence;
 };

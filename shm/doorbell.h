@@ -31,11 +31,11 @@
 /* SLEEPING: the owner waits in a futex. POLLING: the owner waits in poll() on an eventfd that the
  * callers have inherited. Only the supervisor uses POLLING, because it also waits for sockets and
  * child processes. */
-enum doorbell_state { DOORBELL_AWAKE, DOORBELL_SLEEPING, DOORBELL_POLLING };
+enum doorbell_state : uint32_t { DOORBELL_AWAKE, DOORBELL_SLEEPING, DOORBELL_POLLING };
 
 struct doorbell {
-    _Atomic uint32_t calls;      /* number of times the doorbell has been rung */
-    _Atomic uint32_t state;      /* enum doorbell_state */
+    _Atomic uint32_t calls; /* number of times the doorbell has been rung */
+    _Atomic enum doorbell_state state;
     _Atomic uint32_t seen_calls; /* the value of `calls` at the last doorbell_listen() */
     _Atomic uint32_t timeouts;   /* number of sleeps that timed out */
     uint32_t unused[28];

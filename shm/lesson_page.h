@@ -8,9 +8,9 @@
 #include "base/lesson_limits.h"
 
 /* In the state LESSON_WAITS, the lesson is paused until the user continues. */
-enum lesson_state { LESSON_NONE, LESSON_WAITS, LESSON_RUNS, LESSON_OVER };
+enum lesson_state : uint64_t { LESSON_NONE, LESSON_WAITS, LESSON_RUNS, LESSON_OVER };
 struct lesson_page {
-    uint64_t state;     /* enum lesson_state */
+    enum lesson_state state;
     uint64_t number;    /* lesson number, starting at 1 */
     uint64_t say_count; /* number of `say` statements so far; `text` comes from the latest */
     /* current page number and total page count, across all parts of the lesson */
@@ -53,10 +53,9 @@ struct lesson_page {
         const char *texts[LESSON_CHOICES + 8]; /* all of the above */
     };
 };
-_Static_assert(offsetof(struct lesson_page, web_answer) + sizeof(char *) ==
-                   offsetof(struct lesson_page, texts) +
-                       sizeof(((struct lesson_page *)NULL)->texts),
-               "`texts` covers all texts");
+static_assert(offsetof(struct lesson_page, web_answer) + sizeof(char *) ==
+                  offsetof(struct lesson_page, texts) + sizeof(((struct lesson_page *)NULL)->texts),
+              "`texts` covers all texts");
 
 /* The latch has room for the longest texts that a plan may have, and for what Ringside adds to
  * them. A character has at most four bytes. */

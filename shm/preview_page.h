@@ -19,7 +19,7 @@ struct preview_page {
     struct preview_item items[PREVIEW_ITEMS]; /* the newest keys */
 };
 #define PREVIEW_PAGE_WORDS (sizeof(struct preview_page) / sizeof(uint64_t))
-_Static_assert(sizeof(struct preview_page) % sizeof(uint64_t) == 0,
-               "a latch copies whole 64-bit words");
+static_assert(sizeof(struct preview_page) % sizeof(uint64_t) == 0,
+              "a latch copies whole 64-bit words");
 
 #endif

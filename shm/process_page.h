@@ -16,7 +16,7 @@ struct process_page {
     char death_reason[DEATH_TEXT];
 };
 #define PROCESS_PAGE_WORDS (sizeof(struct process_page) / sizeof(uint64_t))
-_Static_assert(sizeof(struct process_page) % sizeof(uint64_t) == 0,
-               "a latch copies whole 64-bit words");
+static_assert(sizeof(struct process_page) % sizeof(uint64_t) == 0,
+              "a latch copies whole 64-bit words");
 
 #endif

@@ -49,7 +49,7 @@ struct region_config {
     /* directory for the files of a user's nodes, such as peer-2/log, which contains peer 2's
      * stderr. Empty if the peers are Ringside's own */
     char node_files[256];
-    uint32_t program; /* an enum program_kind; read it with region_program() */
+    enum program_kind program; /* read it with region_program() */
 };
 struct region; /* a process's own mapping of the shared memory */
 

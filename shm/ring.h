@@ -48,8 +48,8 @@ struct ring_consumer {
     _Atomic uint64_t corrupt; /* how many times the ring was emptied because of invalid bytes */
     uint64_t unused[12];
 };
-_Static_assert(sizeof(struct ring_producer) == 2 * CACHE_LINE, "no false sharing");
-_Static_assert(sizeof(struct ring_consumer) == 2 * CACHE_LINE, "no false sharing");
+static_assert(sizeof(struct ring_producer) == 2 * CACHE_LINE, "no false sharing");
+static_assert(sizeof(struct ring_consumer) == 2 * CACHE_LINE, "no false sharing");
 /* Read a counter that another process may be changing. */
 static inline uint64_t counter_read(const _Atomic uint64_t *counter)
 {

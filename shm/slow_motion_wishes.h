@@ -10,7 +10,6 @@
 #include "base/events/trace_event.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 
 struct slow_motion_wishes {
     atomic_bool is_on;

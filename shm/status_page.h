@@ -24,7 +24,7 @@ struct status_page {
     uint64_t incarnation; /* number of times the peer has been started */
     /* number of bytes read from disk so far during startup; 0 once the peer has started */
     uint64_t start_bytes;
-    uint64_t role;      /* enum role */
+    enum role role;
     uint64_t term;      /* the peer's current term */
     uint64_t voted_for; /* the candidate that this peer voted for in the current term, or 0 */
     /* the term and the vote on disk; `has_disk_state` is 0 for a user's node */
@@ -98,7 +98,7 @@ static inline void status_page_set_runs(struct status_page *page, const struct t
         page->term_runs[i] = runs[count - page->term_run_count + i];
 }
 #define STATUS_PAGE_WORDS (sizeof(struct status_page) / sizeof(uint64_t))
-_Static_assert(sizeof(struct status_page) % sizeof(uint64_t) == 0,
-               "a latch copies whole 64-bit words");
+static_assert(sizeof(struct status_page) % sizeof(uint64_t) == 0,
+              "a latch copies whole 64-bit words");
 
 #endif

@@ -7,8 +7,8 @@
 #include <string.h>
 
 enum { EVENT_WORDS = 7, SLOT_WORDS = EVENT_WORDS + 1 };
-_Static_assert(sizeof(struct trace_event) == EVENT_WORDS * sizeof(uint64_t),
-               "one slot must have room for one event");
+static_assert(sizeof(struct trace_event) == EVENT_WORDS * sizeof(uint64_t),
+              "one slot must have room for one event");
 #define LAST_MAX (UINT64_MAX / 2) /* a higher event number means that the memory is corrupted */
 
 static uint64_t newest_number(const struct trace *trace)

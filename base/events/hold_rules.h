@@ -17,7 +17,7 @@
 #include <stdatomic.h>
 
 /* Which messages are held, or will be. Recordings store these numbers. */
-enum holding {
+enum holding : uint64_t {
     HOLDING_NONE = 0,
     HOLDING_ALL = 1,
     HOLDING_SOME = 2,

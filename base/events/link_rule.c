@@ -132,7 +132,7 @@ struct packed_kind_fault {
     struct message_kinds kinds;
     uint32_t delay_min_us, delay_max_us;
 };
-_Static_assert(sizeof(struct packed_kind_fault) == TRACE_COMMAND_MAX, "it fills an event");
+static_assert(sizeof(struct packed_kind_fault) == TRACE_COMMAND_MAX, "it fills an event");
 
 void kind_fault_encode(const struct kind_fault *fault, uint32_t from, uint32_t to,
                        struct trace_event *event)

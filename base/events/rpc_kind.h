@@ -31,8 +31,8 @@ extern const char *const rpc_words[RPC_COUNT];
 enum rpc_part { PART_REQUEST = 0, PART_GRANTED = 1, PART_REFUSED = 2, PART_REPLY = 3, PART_COUNT };
 
 /* A kind is a number below RPC_KIND_COUNT. RPC_UNRECOGNIZED is no part of any of these RPCs. */
-#define RPC_KIND(rpc, part) ((uint8_t)((rpc) * PART_COUNT + (part)))
-enum { RPC_UNRECOGNIZED = RPC_COUNT * PART_COUNT, RPC_KIND_COUNT };
+#define RPC_KIND(rpc, part) ((uint8_t)((int)(rpc) * PART_COUNT + (int)(part)))
+enum { RPC_UNRECOGNIZED = RPC_KIND(RPC_COUNT, 0), RPC_KIND_COUNT };
 
 typedef uint32_t rpc_set; /* one bit for each kind, except RPC_UNRECOGNIZED */
 #define RPC_BIT(rpc, part) ((rpc_set)1 << RPC_KIND(rpc, part))

@@ -54,7 +54,7 @@ enum state_member {
 
 /* A set of members has these bits. An event's `unreported` has room only for the first 32. */
 typedef uint64_t state_set;
-_Static_assert(STATE_MEMBER_COUNT <= 64, "each member has a bit");
+static_assert(STATE_MEMBER_COUNT <= 64, "each member has a bit");
 #define STATE_BIT(name) ((state_set)1 << STATE_##name)
 /* Either of these members gives the terms of the log. */
 #define STATE_ANY_LOG (STATE_BIT(LOG) | STATE_BIT(ENTRIES))

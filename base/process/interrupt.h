@@ -10,7 +10,6 @@
 #include "base/err.h"
 
 #include <signal.h>
-#include <stdbool.h>
 
 /* Install the handlers. System calls are restarted, except for those that wait, such as poll(). */
 void interrupt_catch(void);

@@ -14,7 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-_Noreturn static void run(const struct janitor_task *task, int pipe_fd)
+[[noreturn]] static void run(const struct janitor_task *task, int pipe_fd)
 {
     setsid(); /* a signal to the parent's process group must not end the janitor (JN1) */
     prctl(PR_SET_NAME, task->name);

@@ -8,7 +8,6 @@
 #define BASE_PROCESS_JANITOR_H
 
 #include "base/err.h"
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 #ifndef BASE_PROCESS_PROCESS_STAT_H
 #define BASE_PROCESS_PROCESS_STAT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

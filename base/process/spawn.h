@@ -5,7 +5,6 @@
 
 #include "base/err.h"
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 
-enum change_kind {
+enum change_kind : uint64_t {
     CHANGE_ADD = 0, /* add the peers as learners, and then promote them */
     CHANGE_ADD_LEARNERS = 1,
     CHANGE_PROMOTE = 2,
@@ -19,7 +19,7 @@ enum change_kind {
 
 /* The core validates the members, so a request can come straight from a message. */
 struct change_request {
-    uint64_t kind; /* enum change_kind */
+    enum change_kind kind;
     peer_set peers;
     uint64_t is_forced; /* not 0 to make the change even if the new voters have no quorum */
 };

@@ -12,7 +12,7 @@
 
 struct last_seen {
     uint64_t term; /* 0 if nothing was seen since the node's start, or if it reports its role */
-    uint64_t role; /* enum role */
+    enum role role;
 };
 
 static inline bool last_seen_is(struct last_seen seen, enum role role)

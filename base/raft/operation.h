@@ -10,7 +10,7 @@
 #define OPERATION_LIST(X)                                                                          \
     X(PUT, 0, "put") X(GET, 1, "get") X(DEL, 2, "del") X(APPEND, 3, "append") X(CAS, 4, "cas")
 #define OPERATION_ENUM(name, number, ...) OPERATION_##name = (number),
-enum operation_kind { OPERATION_LIST(OPERATION_ENUM) };
+enum operation_kind : uint8_t { OPERATION_LIST(OPERATION_ENUM) };
 #undef OPERATION_ENUM
 enum { OPERATION_COUNT = ROW_COUNT(OPERATION_LIST) };
 extern const char *const operation_names[OPERATION_COUNT];

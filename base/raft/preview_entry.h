@@ -7,7 +7,7 @@
 
 #include "base/raft/operation.h"
 
-enum preview_kind {
+enum preview_kind : uint8_t {
     PREVIEW_OTHER = 0,
     PREVIEW_NOOP = 1,
     PREVIEW_OPERATION = 2,
@@ -19,7 +19,7 @@ struct preview_entry {
     /* the client's request in an entry of Ringside's own Raft (node/kv.h); otherwise 0 */
     uint64_t session, sequence;
     char text[48]; /* printable UTF-8, such as "put color red" */
-    uint8_t kind;  /* enum preview_kind */
+    enum preview_kind kind;
     /* for PREVIEW_OPERATION */
     uint8_t op;
     uint8_t is_load;          /* this flag and the next two are 0 or 1 */

@@ -4,11 +4,11 @@
 #ifndef BASE_RAFT_PROGRAM_H
 #define BASE_RAFT_PROGRAM_H
 
-#include <stdbool.h>
+#include <stdint.h>
 
 /* In the order of what Ringside can see: the most comes first. Where only a node's reports or a
  * file are at hand, PROGRAM_NODE also stands for the two kinds that are built into a node. */
-enum program_kind {
+enum program_kind : uint32_t {
     PROGRAM_OWN = 0, /* Ringside's own Raft */
     PROGRAM_NODE = 1,
     PROGRAM_COURSE = 2,

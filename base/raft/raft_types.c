@@ -1,7 +1,7 @@
 /* base/raft/raft_types.c - the names and descriptions that base/raft/raft_types.h declares. */
 #include "base/raft/raft_types.h"
 
-const char *role_name(uint32_t role)
+const char *role_name(enum role role)
 {
     static const char *const names[] = { ROLE_LIST(NUMBERED_VALUE) };
     return role < COUNT(names) ? names[role] : "?";

@@ -11,9 +11,9 @@
     X(FOLLOWER, 0, "follower")                                                                     \
     X(CANDIDATE, 1, "candidate") X(LEADER, 2, "leader") X(PRE_CANDIDATE, 3, "pre-candidate")
 #define ROLE_ENUM(name, number, ...) name = (number),
-enum role { ROLE_LIST(ROLE_ENUM) ROLE_COUNT = ROW_COUNT(ROLE_LIST) };
+enum role : uint64_t { ROLE_LIST(ROLE_ENUM) ROLE_COUNT = ROW_COUNT(ROLE_LIST) };
 #undef ROLE_ENUM
-const char *role_name(uint32_t role);
+const char *role_name(enum role role);
 static inline bool role_is_campaigning(uint64_t role)
 {
     return role == CANDIDATE || role == PRE_CANDIDATE;
@@ -47,7 +47,9 @@ static inline bool role_is_campaigning(uint64_t role)
     X(CHANGE_REPLY, 21, "changed")                                                                 \
     X(HEARTBEAT_NOW, 22, "heartbeat-now")
 #define MESSAGE_ENUM(name, number, ...) MESSAGE_##name = (number),
-enum message_kind { MESSAGE_LIST(MESSAGE_ENUM) MESSAGE_KIND_COUNT = ROW_COUNT(MESSAGE_LIST) };
+enum message_kind : uint8_t {
+    MESSAGE_LIST(MESSAGE_ENUM) MESSAGE_KIND_COUNT = ROW_COUNT(MESSAGE_LIST)
+};
 #undef MESSAGE_ENUM
 const char *message_kind_name(uint32_t kind);
 /* Return true for messages between the Raft cores of two peers (node/core/message.h). */
@@ -73,14 +75,14 @@ static inline bool message_has_proposed_term(uint32_t kind, bool granted)
     X(SNAPSHOT, "snapshot")                                                                        \
     X(CONFIGURATION, "configuration")
 #define ENTRY_ENUM(name, text) ENTRY_##name,
-enum entry_kind { ENTRY_LIST(ENTRY_ENUM) ENTRY_KIND_COUNT };
+enum entry_kind : uint32_t { ENTRY_LIST(ENTRY_ENUM) ENTRY_KIND_COUNT };
 #undef ENTRY_ENUM
 const char *entry_kind_name(uint32_t kind);
 /* maximum size of an entry's data: room for a value of 1 MiB, its key and a header */
 #define ENTRY_BYTES_MAX ((1u << 20) + 4096u)
 struct entry { /* a log entry, which does not own its payload */
     uint64_t term;
-    uint32_t kind; /* enum entry_kind */
+    enum entry_kind kind;
     uint32_t bytes;
     const uint8_t *data;
 };

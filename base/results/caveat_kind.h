@@ -8,6 +8,8 @@
 #ifndef BASE_RESULTS_CAVEAT_KIND_H
 #define BASE_RESULTS_CAVEAT_KIND_H
 
+#include <stdint.h>
+
 /* The first two let a test pass, and the others do not. A verdict names the last that occurs. */
 enum consequence {
     CONSEQUENCE_NOTE,
@@ -166,7 +168,7 @@ enum caveat_trait {
     X(PROGRAM_NOTE, "program-note", NOTE, ONLY_IF_VERBOSE,                                         \
       "a node, adapter or script sent a note, such as the exit of a removed server", NULL)
 #define CAVEAT_ENUM(name, ...) CAVEAT_##name,
-enum caveat_kind { CAVEAT_LIST(CAVEAT_ENUM) CAVEAT_KIND_COUNT };
+enum caveat_kind : uint32_t { CAVEAT_LIST(CAVEAT_ENUM) CAVEAT_KIND_COUNT };
 #undef CAVEAT_ENUM
 
 struct caveat_row {

@@ -4,8 +4,6 @@
 #ifndef BASE_RESULTS_LAST_WORDS_H
 #define BASE_RESULTS_LAST_WORDS_H
 
-#include <stdbool.h>
-
 enum { LAST_CAUSE_SIZE = 320, LAST_INPUT_SIZE = 400, LAST_LINES = 10, LAST_LINE_SIZE = 200 };
 
 /* A zeroed struct has no words. */

@@ -2,7 +2,9 @@
 #ifndef BASE_RESULTS_READ_CHECK_H
 #define BASE_RESULTS_READ_CHECK_H
 
-enum read_check {
+#include <stdint.h>
+
+enum read_check : uint64_t {
     READS_CHECKED, /* all, except for those of the last second or two */
     READS_LATE,    /* the check is behind, but can still catch up */
     READS_SKIPPED, /* some will never be checked */

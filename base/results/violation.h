@@ -21,7 +21,7 @@ struct named_entry {
 };
 
 /* What is known about the clocks, on which leases depend. */
-enum clock_verdict {
+enum clock_verdict : uint16_t {
     CLOCKS_IRRELEVANT = 0,
     CLOCKS_WITHIN_BOUND = 1,
     CLOCK_SKEWED = 2,
@@ -30,7 +30,7 @@ enum clock_verdict {
     CLOCK_BYPASSED = 5   /* the leader has told a peer to start an election without waiting */
 };
 struct clock_finding {
-    uint16_t state; /* enum clock_verdict */
+    enum clock_verdict state;
     uint16_t peer;
     uint32_t rate_ppm; /* for CLOCK_SKEWED */
 };
@@ -54,8 +54,8 @@ enum { DRAWING_BYTES = 1024 };
 /* Members that the reason does not name are 0. Explanations start their search at `peer`, `term`
  * and `index`, so those are the ones at fault. */
 struct violation {
-    uint32_t reason; /* enum violation_reason */
-    uint32_t line;   /* the line of the plan that was running, or 0 */
+    enum violation_reason reason;
+    uint32_t line; /* the line of the plan that was running, or 0 */
     uint32_t peer, other, vote, other_vote;
     uint64_t term, other_term;
     uint64_t index, other_index, last_index;

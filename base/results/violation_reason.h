@@ -170,7 +170,7 @@
     X(REPORTS_LATE, 155, PROTOCOL_ERROR, USUAL)                                                    \
     X(FROM_LATER_VERSION, 156, UNKNOWN, USUAL)
 #define VIOLATION_ENUM(name, number, ...) VIOLATION_##name = (number),
-enum violation_reason {
+enum violation_reason : uint32_t {
     VIOLATION_NONE = 0,
     VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT = 1 + ROW_COUNT(VIOLATION_LIST)
 };

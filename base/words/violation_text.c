@@ -124,7 +124,7 @@ void violation_add_answer_time(struct out *out, const struct violation *violatio
         out_add(out, "; the answer came at %.3fs", (double)answer_ms / 1e3);
 }
 
-_Static_assert(sizeof(struct violation_text) <= SPANS_BYTES, "templates do not cut it off");
+static_assert(sizeof(struct violation_text) <= SPANS_BYTES, "templates do not cut it off");
 
 struct violation_text violation_describe(const struct violation *violation)
 {
@@ -165,8 +165,8 @@ const char *violation_banner(const struct violation *violation)
     return kind == FAILURE_UNMET_EXPECTATION ? "PLAN FAILED" : "UNSAFE";
 }
 
-_Noreturn void violation_abort(const char *file, int line, const char *condition,
-                               enum violation_reason reason)
+[[noreturn]] void violation_abort(const char *file, int line, const char *condition,
+                                  enum violation_reason reason)
 {
     char text[256];
     snprintf(text, sizeof(text), "%s (%s)", violation_words(reason), condition);

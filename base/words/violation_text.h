@@ -23,7 +23,7 @@ const char *violation_banner(const struct violation *violation);
  * of a failed check begins with that reason's text. */
 #define CHECK_RAFT(condition, name)                                                                \
     ((condition) ? (void)0 : violation_abort(__FILE__, __LINE__, #condition, VIOLATION_##name))
-_Noreturn void violation_abort(const char *file, int line, const char *condition,
-                               enum violation_reason reason);
+[[noreturn]] void violation_abort(const char *file, int line, const char *condition,
+                                  enum violation_reason reason);
 
 #endif

@@ -37,12 +37,15 @@ struct data_directory {
 /* Create the directory if it is missing, lock it, and update `size` from its data. Return an error
  * if it is in use, has another owner or size, or could lose data in a start. Without a path, do
  * nothing. Call data_directory_close() in any case. */
-err_t data_directory_open(struct data_directory *directory, const struct data_request *request,
-                          struct cluster_size *size);
+[[nodiscard]] err_t data_directory_open(struct data_directory *directory,
+                                        const struct data_request *request,
+                                        struct cluster_size *size);
 /* Return ERR_INPUT if `verb`, which destroys stored data, must not be used in this directory. */
-err_t data_directory_allow_damage(const struct data_directory *directory, const char *verb);
+[[nodiscard]] err_t data_directory_allow_damage(const struct data_directory *directory,
+                                                const char *verb);
 /* Write and sync DIR/cluster, and create it if necessary. Without a path, do nothing. */
-err_t data_directory_write_marks(struct data_directory *directory, const struct data_marks *marks);
+[[nodiscard]] err_t data_directory_write_marks(struct data_directory *directory,
+                                               const struct data_marks *marks);
 void data_directory_close(struct data_directory *directory);
 
 #endif

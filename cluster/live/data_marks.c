@@ -17,8 +17,8 @@ struct sector {
     uint16_t high[PEER_MAX];
     uint64_t checksum;
 };
-_Static_assert(offsetof(struct sector, format) == 264, "stored files have the number here");
-_Static_assert(sizeof(struct sector) == 400, "stored files have this length, within one sector");
+static_assert(offsetof(struct sector, format) == 264, "stored files have the number here");
+static_assert(sizeof(struct sector) == 400, "stored files have this length, within one sector");
 
 static uint64_t checksum_of(const struct sector *sector)
 {

@@ -28,8 +28,8 @@ struct data_marks {
 
 /* Return ERR_EMPTY if the marks were never written, ERR_STORAGE if the file is damaged, or
  * ERR_INPUT if it has a later format. */
-err_t data_marks_read(const struct data_file *file, struct data_marks *marks);
+[[nodiscard]] err_t data_marks_read(const struct data_file *file, struct data_marks *marks);
 /* Write and sync the marks. On ERR_STORAGE, the context contains the path. */
-err_t data_marks_write(const struct data_file *file, const struct data_marks *marks);
+[[nodiscard]] err_t data_marks_write(const struct data_file *file, const struct data_marks *marks);
 
 #endif

@@ -31,7 +31,7 @@ struct data_survey {
 
 /* Fill `found`. `marks` is DIR/cluster, and is not open if there is no such file. Return ERR_INPUT
  * if it has a later format. */
-err_t data_survey_take(const char *directory, const struct data_file *marks,
-                       struct data_survey *found);
+[[nodiscard]] err_t data_survey_take(const char *directory, const struct data_file *marks,
+                                     struct data_survey *found);
 
 #endif

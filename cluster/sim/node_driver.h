@@ -12,14 +12,14 @@
 
 struct node_driver {
     const struct machine_driver *machine; /* starts a node and runs its turns */
-    __typeof__(virtual_nodes_traits) *traits;
-    __typeof__(virtual_nodes_members) *members;
-    __typeof__(virtual_nodes_status) *status;
-    __typeof__(virtual_nodes_warnings) *warnings;
-    __typeof__(virtual_nodes_add_panic) *add_panic;
-    __typeof__(virtual_nodes_cut_power) *cut_power;
-    __typeof__(virtual_nodes_disk_gaps) *disk_gaps;
-    __typeof__(virtual_nodes_set_calm) *set_calm;
+    typeof(virtual_nodes_traits) *traits;
+    typeof(virtual_nodes_members) *members;
+    typeof(virtual_nodes_status) *status;
+    typeof(virtual_nodes_warnings) *warnings;
+    typeof(virtual_nodes_add_panic) *add_panic;
+    typeof(virtual_nodes_cut_power) *cut_power;
+    typeof(virtual_nodes_disk_gaps) *disk_gaps;
+    typeof(virtual_nodes_set_calm) *set_calm;
     /* Return true if the node has begun a write, and has not synced it. */
     bool (*is_writing)(const struct virtual_nodes *nodes, uint32_t id);
 };

@@ -8,7 +8,6 @@
 
 #include "base/err.h"
 #include <jansson.h>
-#include <stdbool.h>
 
 struct control_client {
     int fd;

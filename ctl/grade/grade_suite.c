@@ -1,33 +1,72 @@
 /* ctl/grade/grade_suite.c - the table of built-in tests. */
 #include "ctl/grade/grade_suite.h"
 
-#include "base/embed.h"
 #include "base/memory_check.h"
 #include "ctl/runner/plan_files.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-EMBED(plan_a1, "plans/course/a1-first-election.plan")
-EMBED(plan_a2, "plans/course/a2-new-election.plan")
-EMBED(plan_a3, "plans/course/a3-many-elections.plan")
-EMBED(plan_b1, "plans/course/b1-agreement.plan")
-EMBED(plan_b2, "plans/course/b2-follower-fails.plan")
-EMBED(plan_b3, "plans/course/b3-no-majority.plan")
-EMBED(plan_b4, "plans/course/b4-concurrent-commands.plan")
-EMBED(plan_b5, "plans/course/b5-rejoin.plan")
-EMBED(plan_b6, "plans/course/b6-backup.plan")
-EMBED(plan_b7, "plans/course/b7-few-messages.plan")
-EMBED(plan_b8, "plans/course/b8-stale-reads.plan")
-EMBED(plan_c1, "plans/course/c1-restart.plan")
-EMBED(plan_c2, "plans/course/c2-rolling-restart.plan")
-EMBED(plan_c3, "plans/course/c3-figure-8.plan")
-EMBED(plan_c4, "plans/course/c4-unreliable.plan")
-EMBED(plan_c5, "plans/course/c5-churn.plan")
-EMBED(plan_d1, "plans/course/d1-catch-up.plan")
-EMBED(plan_d2, "plans/course/d2-catch-up-after-restart.plan")
-EMBED(plan_d3, "plans/course/d3-all-restart.plan")
-EMBED(plan_d4, "plans/course/d4-short-logs.plan")
+static const unsigned char embedded_plan_a1[] = {
+#embed "plans/course/a1-first-election.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_a2[] = {
+#embed "plans/course/a2-new-election.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_a3[] = {
+#embed "plans/course/a3-many-elections.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b1[] = {
+#embed "plans/course/b1-agreement.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b2[] = {
+#embed "plans/course/b2-follower-fails.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b3[] = {
+#embed "plans/course/b3-no-majority.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b4[] = {
+#embed "plans/course/b4-concurrent-commands.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b5[] = {
+#embed "plans/course/b5-rejoin.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b6[] = {
+#embed "plans/course/b6-backup.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b7[] = {
+#embed "plans/course/b7-few-messages.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_b8[] = {
+#embed "plans/course/b8-stale-reads.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_c1[] = {
+#embed "plans/course/c1-restart.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_c2[] = {
+#embed "plans/course/c2-rolling-restart.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_c3[] = {
+#embed "plans/course/c3-figure-8.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_c4[] = {
+#embed "plans/course/c4-unreliable.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_c5[] = {
+#embed "plans/course/c5-churn.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_d1[] = {
+#embed "plans/course/d1-catch-up.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_d2[] = {
+#embed "plans/course/d2-catch-up-after-restart.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_d3[] = {
+#embed "plans/course/d3-all-restart.plan" suffix(, 0)
+};
+static const unsigned char embedded_plan_d4[] = {
+#embed "plans/course/d4-short-logs.plan" suffix(, 0)
+};
 
 static const struct test_row {
     const char *name;
@@ -36,30 +75,30 @@ static const struct test_row {
     uint64_t first_seed, last_seed;
     uint64_t file_bytes_max;
 } rows[] = {
-    { "a1-first-election", 'A', .text = embedded_plan_a1 },
-    { "a2-new-election", 'A', .text = embedded_plan_a2 },
-    { "a3-many-elections", 'A', .text = embedded_plan_a3 },
+    { "a1-first-election", 'A', .text = (const char *)embedded_plan_a1 },
+    { "a2-new-election", 'A', .text = (const char *)embedded_plan_a2 },
+    { "a3-many-elections", 'A', .text = (const char *)embedded_plan_a3 },
     { "a-seeds-1..10", 'A', .first_seed = 1, .last_seed = 10 },
-    { "b1-agreement", 'B', .text = embedded_plan_b1 },
-    { "b2-follower-fails", 'B', .text = embedded_plan_b2 },
-    { "b3-no-majority", 'B', .text = embedded_plan_b3 },
-    { "b4-concurrent-commands", 'B', .text = embedded_plan_b4 },
-    { "b5-rejoin", 'B', .text = embedded_plan_b5 },
-    { "b6-backup", 'B', .text = embedded_plan_b6 },
-    { "b7-few-messages", 'B', .text = embedded_plan_b7 },
-    { "b8-stale-reads", 'B', .text = embedded_plan_b8 },
+    { "b1-agreement", 'B', .text = (const char *)embedded_plan_b1 },
+    { "b2-follower-fails", 'B', .text = (const char *)embedded_plan_b2 },
+    { "b3-no-majority", 'B', .text = (const char *)embedded_plan_b3 },
+    { "b4-concurrent-commands", 'B', .text = (const char *)embedded_plan_b4 },
+    { "b5-rejoin", 'B', .text = (const char *)embedded_plan_b5 },
+    { "b6-backup", 'B', .text = (const char *)embedded_plan_b6 },
+    { "b7-few-messages", 'B', .text = (const char *)embedded_plan_b7 },
+    { "b8-stale-reads", 'B', .text = (const char *)embedded_plan_b8 },
     { "b-seeds-11..25", 'B', .first_seed = 11, .last_seed = 25 },
-    { "c1-restart", 'C', .text = embedded_plan_c1 },
-    { "c2-rolling-restart", 'C', .text = embedded_plan_c2 },
-    { "c3-figure-8", 'C', .text = embedded_plan_c3 },
-    { "c4-unreliable", 'C', .text = embedded_plan_c4 },
-    { "c5-churn", 'C', .text = embedded_plan_c5 },
+    { "c1-restart", 'C', .text = (const char *)embedded_plan_c1 },
+    { "c2-rolling-restart", 'C', .text = (const char *)embedded_plan_c2 },
+    { "c3-figure-8", 'C', .text = (const char *)embedded_plan_c3 },
+    { "c4-unreliable", 'C', .text = (const char *)embedded_plan_c4 },
+    { "c5-churn", 'C', .text = (const char *)embedded_plan_c5 },
     { "c-seeds-26..50", 'C', .first_seed = 26, .last_seed = 50 },
-    { "d1-catch-up", 'D', .text = embedded_plan_d1 },
-    { "d2-catch-up-after-restart", 'D', .text = embedded_plan_d2 },
-    { "d3-all-restart", 'D', .text = embedded_plan_d3 },
+    { "d1-catch-up", 'D', .text = (const char *)embedded_plan_d1 },
+    { "d2-catch-up-after-restart", 'D', .text = (const char *)embedded_plan_d2 },
+    { "d3-all-restart", 'D', .text = (const char *)embedded_plan_d3 },
     /* more than fileBytesMax in host/go/course/disk.go, but less than the plan's commands need */
-    { "d4-short-logs", 'D', .text = embedded_plan_d4, .file_bytes_max = 12 << 10 },
+    { "d4-short-logs", 'D', .text = (const char *)embedded_plan_d4, .file_bytes_max = 12 << 10 },
     { "d-seeds-51..60", 'D', .first_seed = 51, .last_seed = 60 },
 };
 

@@ -1,7 +1,6 @@
 /* ctl/learn/lessons.c - the table of lessons. */
 #include "ctl/learn/lessons.h"
 
-#include "base/embed.h"
 #include "base/exit_code.h"
 #include "base/kept_text.h"
 
@@ -9,69 +8,121 @@
 #include <stdio.h>
 #include <string.h>
 
-EMBED(lesson_election, "plans/lessons/01-election.plan")
-EMBED(lesson_split_vote, "plans/lessons/02-split-vote.plan")
-EMBED(lesson_same_timeout, "plans/lessons/02-same-timeout.plan")
-EMBED(lesson_sync_rpc, "plans/lessons/03-sync-rpc.plan")
-EMBED(lesson_no_trap, "plans/lessons/03-no-trap.plan")
-EMBED(lesson_replication, "plans/lessons/04-replication.plan")
-EMBED(lesson_leader_dies, "plans/lessons/05-leader-dies.plan")
-EMBED(lesson_old_leader, "plans/lessons/06-old-leader.plan")
-EMBED(lesson_log_repair, "plans/lessons/07-log-repair.plan")
-EMBED(lesson_counting, "plans/lessons/08-counting.plan")
-EMBED(lesson_own_term, "plans/lessons/08-own-term.plan")
-EMBED(lesson_safe_commit, "plans/lessons/08-safe-commit.plan")
-EMBED(lesson_one_way, "plans/lessons/09-one-way.plan")
-EMBED(lesson_paused_leader, "plans/lessons/10-paused-leader.plan")
-EMBED(lesson_snapshot, "plans/lessons/11-snapshot.plan")
-EMBED(lesson_partial_partition, "plans/lessons/12-partial-partition.plan")
-EMBED(lesson_pre_vote, "plans/lessons/12-pre-vote.plan")
-EMBED(lesson_spare_peer, "plans/lessons/13-spare-peer.plan")
-EMBED(lesson_replace_peer, "plans/lessons/13-replace-peer.plan")
-EMBED(lesson_stale_read, "plans/lessons/14-stale-read.plan")
-EMBED(lesson_read_index, "plans/lessons/14-read-index.plan")
+static const unsigned char embedded_lesson_election[] = {
+#embed "plans/lessons/01-election.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_split_vote[] = {
+#embed "plans/lessons/02-split-vote.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_same_timeout[] = {
+#embed "plans/lessons/02-same-timeout.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_sync_rpc[] = {
+#embed "plans/lessons/03-sync-rpc.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_no_trap[] = {
+#embed "plans/lessons/03-no-trap.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_replication[] = {
+#embed "plans/lessons/04-replication.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_leader_dies[] = {
+#embed "plans/lessons/05-leader-dies.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_old_leader[] = {
+#embed "plans/lessons/06-old-leader.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_log_repair[] = {
+#embed "plans/lessons/07-log-repair.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_counting[] = {
+#embed "plans/lessons/08-counting.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_own_term[] = {
+#embed "plans/lessons/08-own-term.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_safe_commit[] = {
+#embed "plans/lessons/08-safe-commit.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_one_way[] = {
+#embed "plans/lessons/09-one-way.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_paused_leader[] = {
+#embed "plans/lessons/10-paused-leader.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_snapshot[] = {
+#embed "plans/lessons/11-snapshot.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_partial_partition[] = {
+#embed "plans/lessons/12-partial-partition.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_pre_vote[] = {
+#embed "plans/lessons/12-pre-vote.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_spare_peer[] = {
+#embed "plans/lessons/13-spare-peer.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_replace_peer[] = {
+#embed "plans/lessons/13-replace-peer.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_stale_read[] = {
+#embed "plans/lessons/14-stale-read.plan" suffix(, 0)
+};
+static const unsigned char embedded_lesson_read_index[] = {
+#embed "plans/lessons/14-read-index.plan" suffix(, 0)
+};
 
 /* Each row has a title and a summary, and for each part its file, text, bug and exit code. */
 const struct lesson lessons[] = {
     { "an election", "timers, votes, heartbeats",
-      .parts = { { "01-election.plan", embedded_lesson_election, NULL, EXIT_OK } } },
+      .parts = { { "01-election.plan", (const char *)embedded_lesson_election, NULL, EXIT_OK } } },
     { "a split vote", "why election timeouts are random",
-      .parts = { { "02-split-vote.plan", embedded_lesson_split_vote, NULL, EXIT_OK },
-                 { "02-same-timeout.plan", embedded_lesson_same_timeout, "same-timeout",
-                   EXIT_UNMET } } },
+      .parts = { { "02-split-vote.plan", (const char *)embedded_lesson_split_vote, NULL, EXIT_OK },
+                 { "02-same-timeout.plan", (const char *)embedded_lesson_same_timeout,
+                   "same-timeout", EXIT_UNMET } } },
     { "the synchronous RPC trap", "one paused peer prevents an election",
-      .parts = { { "03-sync-rpc.plan", embedded_lesson_sync_rpc, "sync-rpc", EXIT_UNMET },
-                 { "03-no-trap.plan", embedded_lesson_no_trap, NULL, EXIT_OK } } },
+      .parts = { { "03-sync-rpc.plan", (const char *)embedded_lesson_sync_rpc, "sync-rpc",
+                   EXIT_UNMET },
+                 { "03-no-trap.plan", (const char *)embedded_lesson_no_trap, NULL, EXIT_OK } } },
     { "replication and commit", "the path of one command",
-      .parts = { { "04-replication.plan", embedded_lesson_replication, NULL, EXIT_OK } } },
+      .parts = { { "04-replication.plan", (const char *)embedded_lesson_replication, NULL,
+                   EXIT_OK } } },
     { "a leader dies", "how the other peers notice a dead leader",
-      .parts = { { "05-leader-dies.plan", embedded_lesson_leader_dies, NULL, EXIT_OK } } },
+      .parts = { { "05-leader-dies.plan", (const char *)embedded_lesson_leader_dies, NULL,
+                   EXIT_OK } } },
     { "an old leader returns", "two leaders, one majority",
-      .parts = { { "06-old-leader.plan", embedded_lesson_old_leader, NULL, EXIT_OK } } },
+      .parts = { { "06-old-leader.plan", (const char *)embedded_lesson_old_leader, NULL,
+                   EXIT_OK } } },
     { "log repair", "Figure 7 from the paper, entry by entry",
-      .parts = { { "07-log-repair.plan", embedded_lesson_log_repair, NULL, EXIT_OK } } },
+      .parts = { { "07-log-repair.plan", (const char *)embedded_lesson_log_repair, NULL,
+                   EXIT_OK } } },
     { "a majority is not enough", "Figure 8, with the rule switched off, then on",
-      .parts = { { "08-counting.plan", embedded_lesson_counting, "commit-by-counting",
+      .parts = { { "08-counting.plan", (const char *)embedded_lesson_counting, "commit-by-counting",
                    EXIT_UNSAFE },
-                 { "08-own-term.plan", embedded_lesson_own_term, NULL, EXIT_OK },
-                 { "08-safe-commit.plan", embedded_lesson_safe_commit, NULL, EXIT_OK } } },
+                 { "08-own-term.plan", (const char *)embedded_lesson_own_term, NULL, EXIT_OK },
+                 { "08-safe-commit.plan", (const char *)embedded_lesson_safe_commit, NULL,
+                   EXIT_OK } } },
     { "a one-way cut", "why terms keep rising",
-      .parts = { { "09-one-way.plan", embedded_lesson_one_way, NULL, EXIT_OK } } },
+      .parts = { { "09-one-way.plan", (const char *)embedded_lesson_one_way, NULL, EXIT_OK } } },
     { "a paused leader wakes up", "how an old leader learns about the new one",
-      .parts = { { "10-paused-leader.plan", embedded_lesson_paused_leader, NULL, EXIT_OK } },
+      .parts = { { "10-paused-leader.plan", (const char *)embedded_lesson_paused_leader, NULL,
+                   EXIT_OK } },
       .needs_processes = true }, /* a simulated peer reads all its messages in one order */
     { "a snapshot", "what a follower gets if old entries are gone",
-      .parts = { { "11-snapshot.plan", embedded_lesson_snapshot, NULL, EXIT_OK } } },
+      .parts = { { "11-snapshot.plan", (const char *)embedded_lesson_snapshot, NULL, EXIT_OK } } },
     { "a partial partition", "endless elections, and how pre-vote ends them",
-      .parts = { { "12-partial-partition.plan", embedded_lesson_partial_partition, NULL, EXIT_OK },
-                 { "12-pre-vote.plan", embedded_lesson_pre_vote, NULL, EXIT_OK } } },
+      .parts = { { "12-partial-partition.plan", (const char *)embedded_lesson_partial_partition,
+                   NULL, EXIT_OK },
+                 { "12-pre-vote.plan", (const char *)embedded_lesson_pre_vote, NULL, EXIT_OK } } },
     { "replacing a peer", "learners and joint consensus",
-      .parts = { { "13-spare-peer.plan", embedded_lesson_spare_peer, NULL, EXIT_OK },
-                 { "13-replace-peer.plan", embedded_lesson_replace_peer, NULL, EXIT_OK } } },
+      .parts = { { "13-spare-peer.plan", (const char *)embedded_lesson_spare_peer, NULL, EXIT_OK },
+                 { "13-replace-peer.plan", (const char *)embedded_lesson_replace_peer, NULL,
+                   EXIT_OK } } },
     { "a stale read", "why reads need a majority: ReadIndex",
-      .parts = { { "14-stale-read.plan", embedded_lesson_stale_read, "read-without-quorum",
-                   EXIT_UNSAFE },
-                 { "14-read-index.plan", embedded_lesson_read_index, NULL, EXIT_OK } } },
+      .parts = { { "14-stale-read.plan", (const char *)embedded_lesson_stale_read,
+                   "read-without-quorum", EXIT_UNSAFE },
+                 { "14-read-index.plan", (const char *)embedded_lesson_read_index, NULL,
+                   EXIT_OK } } },
 };
 const uint32_t lesson_count = COUNT(lessons);
 

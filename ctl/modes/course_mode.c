@@ -97,7 +97,7 @@ static json_t *request_of(const struct test_run *run)
     return request;
 }
 
-_Noreturn static void exec_test(const struct test_run *run, const int fds[3])
+[[noreturn]] static void exec_test(const struct test_run *run, const int fds[3])
 {
     setenv("RINGSIDE_TEST", json_dumps(request_of(run), JSON_COMPACT), 1);
     setenv("GOMAXPROCS", "1", 1);

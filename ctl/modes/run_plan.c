@@ -89,7 +89,7 @@ static void summarize(struct live_backend *live, struct run_result *result)
     result->counts[COUNT_KILLS] = live->kills;
     /* a peer forgets its commit index when it restarts */
     result->counts[COUNT_COMMITS] = live->counts.commits;
-    for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
+    for (enum trace_kind kind = 0; kind < TRACE_KIND_COUNT; kind++)
         count_events(result->counts, kind, trace_monitor_count(supervisor->monitor, kind));
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;

@@ -470,7 +470,7 @@ static bool check_outputs(const struct parser *parser)
     return are_safe;
 }
 
-static _Noreturn void exit_with_help(const struct syntax *syntax, const char *name)
+[[noreturn]] static void exit_with_help(const struct syntax *syntax, const char *name)
 {
     options_print_help(syntax, name);
     exit(output_finish(EXIT_OK));

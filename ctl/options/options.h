@@ -10,7 +10,6 @@
 #include "ctl/options/file_kind.h"
 #include "ctl/options/output_guard.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

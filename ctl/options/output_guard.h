@@ -43,7 +43,8 @@ struct named_file {
 /* Return ERR_INPUT if `output` is an input, standard input, another output, part of an input's
  * data directory, or a file of another kind. Outputs that are "-", devices or pipes are always
  * accepted. The files that a failure leaves beside the file of --record also count as outputs. */
-err_t output_guard_check(const struct named_file *output, const struct named_file *outputs,
-                         size_t output_count, const struct named_file *inputs, size_t input_count);
+[[nodiscard]] err_t output_guard_check(const struct named_file *output,
+                                       const struct named_file *outputs, size_t output_count,
+                                       const struct named_file *inputs, size_t input_count);
 
 #endif

@@ -3,8 +3,6 @@
 #ifndef CTL_OPTIONS_SHELL_COMMAND_H
 #define CTL_OPTIONS_SHELL_COMMAND_H
 
-#include <stdbool.h>
-
 /* Call `visit` for each such word, possibly twice. The word is valid during the call.
  * `is_redirection` says that it follows a `>`. Nothing is executed. */
 void shell_command_each_word(const char *command,

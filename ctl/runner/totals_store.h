@@ -7,7 +7,6 @@
 #ifndef CTL_RUNNER_TOTALS_STORE_H
 #define CTL_RUNNER_TOTALS_STORE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct totals_store;

@@ -19,7 +19,7 @@
  * cluster if that is running, and otherwise NULL; a user's program is tried only there. This can
  * take ten seconds. Return ERR_SYSTEM if the file cannot be written, ERR_INPUT if the recording has
  * neither a plan nor commands, and ERR_CORRUPT if its commands are invalid. */
-err_t saved_plan_write(const struct recording *recording, const char *live_directory,
-                       const char *path, struct saved_plan *saved);
+[[nodiscard]] err_t saved_plan_write(const struct recording *recording, const char *live_directory,
+                                     const char *path, struct saved_plan *saved);
 
 #endif

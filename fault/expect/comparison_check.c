@@ -3,7 +3,7 @@
 
 #include "fault/expect/tallies.h"
 
-_Static_assert((int)COMPARED_RUNS_MAX <= (int)FACT_RUNS_MAX, "a view has all terms that can match");
+static_assert((int)COMPARED_RUNS_MAX <= (int)FACT_RUNS_MAX, "a view has all terms that can match");
 
 static bool relates(uint64_t left, enum relation relation, uint64_t right)
 {

@@ -160,9 +160,7 @@ static struct question question_of_failure(struct interpreter *run, const struct
     };
 
     switch (step->expect) {
-    case EXPECT_LEADER:
-        question.leader = (uint32_t)step->number;
-        /* fall through */
+    case EXPECT_LEADER: question.leader = (uint32_t)step->number; [[fallthrough]];
     case EXPECT_ONE_LEADER:
         question.needs_no_commit = true;
         question.keeps_leader = step->for_ns > 0;

@@ -4,7 +4,6 @@
 #ifndef FAULT_PLAN_SAVED_WORDS_H
 #define FAULT_PLAN_SAVED_WORDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Return true if `length` bytes begin like a plan that 2.1 has saved. */

@@ -43,7 +43,7 @@ void count_events(uint64_t *counts, enum trace_kind kind, uint64_t times)
         [TRACE_SLOW_DISK] = COUNT_DISKS_SLOWED,
         [TRACE_DISK_FAILED] = COUNT_DISK_FAILURES,
     };
-    _Static_assert(COUNT_COMMITS == 0, "0 stands for `not counted`, so no event can use counter 0");
+    static_assert(COUNT_COMMITS == 0, "0 stands for `not counted`, so no event can use counter 0");
     if (counters[kind] != 0) counts[counters[kind]] += times;
 }
 

@@ -339,11 +339,12 @@ static enum file_call_kind decode_write(const struct seccomp_notif *request, uin
 {
     const __s64 *arguments = (const __s64 *)request->data.args;
     switch (request->data.nr) {
-    case SCMP_SYS(pwrite64): call->offset = arguments[3]; /* fall through */
+    case SCMP_SYS(pwrite64): call->offset = arguments[3]; [[fallthrough]];
     case SCMP_SYS(write): call->length = arguments[2]; break;
     case SCMP_SYS(pwritev):
     case SCMP_SYS(pwritev2):
-        call->offset = arguments[3] != -1 ? arguments[3] : call->offset; /* fall through */
+        call->offset = arguments[3] != -1 ? arguments[3] : call->offset;
+        [[fallthrough]];
     case SCMP_SYS(writev): call->length = vector_length(request); break;
     case SCMP_SYS(fallocate):
         call->offset = arguments[2];

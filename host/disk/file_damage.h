@@ -6,7 +6,6 @@
 #define HOST_DISK_FILE_DAMAGE_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct file_damage {

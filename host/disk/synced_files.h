@@ -27,7 +27,6 @@
 #ifndef HOST_DISK_SYNCED_FILES_H
 #define HOST_DISK_SYNCED_FILES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

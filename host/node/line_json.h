@@ -6,7 +6,6 @@
 #define HOST_NODE_LINE_JSON_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct line_json {
     json_t *value;      /* the caller frees it; NULL if the text is invalid */

@@ -24,7 +24,7 @@
 
 enum { CHANNEL_FD = 199 }; /* above the descriptors that scripts use */
 
-enum notice_kind {
+enum notice_kind : uint32_t {
     NOTICE_HELLO,  /* a process has started, and waits for a grant */
     NOTICE_CLAIM,  /* a process reads the node's stdin, so it is the node and not a wrapper */
     NOTICE_IDLE,   /* no thread can go on, and the process waits for a grant */

@@ -9,8 +9,6 @@
 #ifndef HOST_PRELOAD_GUARD_H
 #define HOST_PRELOAD_GUARD_H
 
-#include <stdbool.h>
-
 /* Call this before each read of the node's stdin. Until then, the process may be a wrapper, which
  * is free to start other programs. */
 void guard_claim(void);

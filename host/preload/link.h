@@ -6,7 +6,6 @@
 
 #include "host/preload/channel.h"
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* Return true if this process has the socket and both pipes of the node. The helpers of a wrapper
@@ -19,6 +18,6 @@ struct channel_grant link_ask(enum notice_kind kind, int64_t due_ns);
 void link_claim(void);
 /* Tell Ringside that the run is void, and exit. `action` continues the words "the node". A signal
  * handler may call this. */
-_Noreturn void link_refuse(const char *action);
+[[noreturn]] void link_refuse(const char *action);
 
 #endif

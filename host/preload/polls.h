@@ -4,8 +4,6 @@
 #ifndef HOST_PRELOAD_POLLS_H
 #define HOST_PRELOAD_POLLS_H
 
-#include <stdbool.h>
-
 /* Wait until a read would not block. Return false and set errno if a signal ends the wait. The
  * caller must have the turn. */
 bool polls_await_input(int fd);

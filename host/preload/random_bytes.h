@@ -3,7 +3,6 @@
 #ifndef HOST_PRELOAD_RANDOM_BYTES_H
 #define HOST_PRELOAD_RANDOM_BYTES_H
 
-#include <stdbool.h>
 #include <sys/stat.h>
 #include <sys/types.h>
 

@@ -25,7 +25,7 @@ static inline void *real_find(void **cache, const char *name, const char *versio
 #define REAL_VERSION(name, version)                                                                \
     (__extension__({                                                                               \
         static void *cache;                                                                        \
-        (__typeof__(name) *)real_find(&cache, #name, version);                                     \
+        (typeof(name) *)real_find(&cache, #name, version);                                         \
     }))
 #define REAL(name) REAL_VERSION(name, NULL)
 

@@ -96,8 +96,8 @@ static void run_shell(const struct child_config *config)
 /* Run the program in the forked child, with `ends` as its stdin, stdout and stderr. All other
  * descriptors are closed. Before exec, send the process ID to child_start() through the stdout
  * pipe, and the listener through `socket`, unless that is -1. */
-_Noreturn static void exec_program(const struct child_config *config, const int ends[3], int socket,
-                                   const struct preload *preload)
+[[noreturn]] static void exec_program(const struct child_config *config, const int ends[3],
+                                      int socket, const struct preload *preload)
 {
     pid_t self = getpid();
     if (write(ends[1], &self, sizeof(self)) != sizeof(self)) _exit(0);

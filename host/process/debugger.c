@@ -53,7 +53,7 @@ void debugger_allow(void)
     setrlimit(RLIMIT_CORE, &(struct rlimit){ 0 });
 }
 
-_Noreturn static void exec_debugger(const struct debugger *debugger, pid_t program)
+[[noreturn]] static void exec_debugger(const struct debugger *debugger, pid_t program)
 {
     char pid[16], commands[32];
     snprintf(pid, sizeof(pid), "%d", (int)program);

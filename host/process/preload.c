@@ -1,10 +1,7 @@
 /* host/process/preload.c - hands the embedded library to the dynamic loader. */
 #include "host/process/preload.h"
 
-#define EMBED_BEGIN(name) ".section .rodata\n"
-#define EMBED_END(name) ".global " name "_end\n" name "_end:\n.previous\n"
 #include "base/base.h"
-#include "base/embed.h"
 #include "base/text.h"
 #include "host/preload/channel.h"
 
@@ -18,12 +15,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-EMBED(preload, "preload.so")
-extern const char embedded_preload_end[];
+static const unsigned char embedded_preload[] = {
+#embed "preload.so"
+};
 
 err_t preload_open(struct preload *preload)
 {
-    ssize_t bytes = (ssize_t)((uintptr_t)embedded_preload_end - (uintptr_t)embedded_preload);
+    ssize_t bytes = sizeof embedded_preload;
     int image = memfd_create("ringside-preload.so", MFD_CLOEXEC), sockets[2];
     bool is_open = image >= 0 && write(image, embedded_preload, (size_t)bytes) == bytes &&
                    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) == 0;

@@ -47,7 +47,7 @@ static int await_program(pid_t program, const sigset_t *signals)
 }
 
 /* Exit the same way as the program did, but without a core dump. */
-_Noreturn static void exit_like_program(int status)
+[[noreturn]] static void exit_like_program(int status)
 {
     sigset_t none;
     if (WIFEXITED(status)) _exit(WEXITSTATUS(status));

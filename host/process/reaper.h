@@ -9,7 +9,6 @@
 #ifndef HOST_PROCESS_REAPER_H
 #define HOST_PROCESS_REAPER_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Like fork(), but with a new reaper as the child's parent. Return 0 in the child, and the reaper's

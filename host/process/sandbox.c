@@ -322,7 +322,7 @@ static void add_environment(struct words *environment)
             if (strncmp(*variable, kept[i], strlen(kept[i])) == 0) ADD(environment, *variable);
 }
 
-_Noreturn static void exit_with_error(const char *action)
+[[noreturn]] static void exit_with_error(const char *action)
 {
     fprintf(stderr, "cannot %s: %s\n", action, strerror(errno));
     _exit(127);

@@ -35,7 +35,7 @@ void sandbox_free(struct sandbox *sandbox);
 bool sandbox_find_bubblewrap(void);
 /* Replace this process with `sh -c SCRIPT` in a new sandbox. `directory` is the node's directory,
  * or NULL. After an error, write one line to stderr and exit. Call this after reaper_fork(). */
-_Noreturn void sandbox_exec(const struct sandbox *sandbox, const char *directory,
-                            const char *script);
+[[noreturn]] void sandbox_exec(const struct sandbox *sandbox, const char *directory,
+                               const char *script);
 
 #endif

@@ -3,8 +3,6 @@
 #ifndef HOST_PROCESS_USER_NAMESPACE_H
 #define HOST_PROCESS_USER_NAMESPACE_H
 
-#include <stdbool.h>
-
 /* Move this process to a new user namespace, in which it keeps its user and group IDs. `others` has
  * the CLONE_NEW flags of further namespaces. Return false and set errno after an error. */
 bool user_namespace_enter(int others);

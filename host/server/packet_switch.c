@@ -194,7 +194,7 @@ static void wait_for_work(const struct packet_switch *self, struct pollfd *fds)
     ppoll(fds, self->peers + 1, &(struct timespec){ .tv_nsec = (long)wait_ns }, NULL);
 }
 
-_Noreturn void packet_switch_run(struct region *region, int socket)
+[[noreturn]] void packet_switch_run(struct region *region, int socket)
 {
     struct packet_switch *self = xcalloc(1, sizeof(*self));
     self->region = region;

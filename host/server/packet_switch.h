@@ -11,7 +11,7 @@
 #include "shm/region.h"
 
 /* Run until the process is killed. `socket` is one end of a pair of Unix datagram sockets. */
-_Noreturn void packet_switch_run(struct region *region, int socket);
+[[noreturn]] void packet_switch_run(struct region *region, int socket);
 /* Move this process into a new network (host/server/namespaces.h), which replaces that of the
  * peer's previous incarnation. `socket` is the other end of the pair. */
 err_t packet_switch_join(int socket, uint32_t peer, uint64_t incarnation);

@@ -1,7 +1,6 @@
 /* host/server/server.c - prepares a peer's process for the bridge. */
 #include "host/server/server.h"
 
-#include "base/embed.h"
 #include "base/text.h"
 #include "host/server/packet_switch.h"
 #include "host/shared/node_warnings.h"
@@ -16,8 +15,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-EMBED(python_module, "host/server/ringside.py")
-EMBED(python_members, "host/server/ringside_members.py")
+static const unsigned char embedded_python_module[] = {
+#embed "host/server/ringside.py" suffix(, 0)
+};
+static const unsigned char embedded_python_members[] = {
+#embed "host/server/ringside_members.py" suffix(, 0)
+};
 
 static const char *shared_path(const struct node_files *files, const char *name,
                                char path[PATH_MAX])
@@ -49,8 +52,9 @@ err_t server_write_hosts(const struct node_files *files, uint32_t peers)
 
 err_t server_write_modules(const struct node_files *files)
 {
-    err_t err = write_file(files, "ringside_members.py", embedded_python_members);
-    return err != ERR_OK ? err : write_file(files, "ringside.py", embedded_python_module);
+    err_t err = write_file(files, "ringside_members.py", (const char *)embedded_python_members);
+    return err != ERR_OK ? err
+                         : write_file(files, "ringside.py", (const char *)embedded_python_module);
 }
 
 bool server_is_silent(const struct node_files *files, uint32_t peer)

@@ -11,7 +11,6 @@
 #include "base/results/last_words.h"
 #include "base/results/violation.h"
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -2,47 +2,80 @@
  * functions in them. */
 #include "node/bugs/bug_story.h"
 
-#include "base/embed.h"
-
 #include <stdio.h>
 #include <string.h>
 
-EMBED(stories, "node/bugs/stories.txt")
-EMBED(plans, "bug_plans.txt") /* the Makefile concatenates the files in plans/bugs */
-EMBED(rules, "node/core/rules.c")
-EMBED(election, "node/core/election.c")
-EMBED(turn_rules, "node/turn_rules.c")
-EMBED(snapshot, "node/core/snapshot.c")
-EMBED(turn, "node/peer.c")
-EMBED(journal, "node/storage/journal.c")
-EMBED(pre_vote, "node/core/pre_vote.c")
-EMBED(check_quorum, "node/core/check_quorum.c")
-EMBED(configuration_log, "node/core/configuration_log.c")
-EMBED(membership, "node/core/membership.c")
-EMBED(read_index, "node/core/read_index.c")
-EMBED(lease, "node/core/lease.c")
-EMBED(wrong_thesis_rules, "node/bugs/wrong_thesis_rules.c")
-EMBED(wrong_rules, "node/bugs/wrong_rules.c")
-EMBED(wrong_event_loop, "node/bugs/wrong_event_loop.c")
+static const unsigned char embedded_stories[] = {
+#embed "node/bugs/stories.txt" suffix(, 0)
+};
+/* the Makefile concatenates the files in plans/bugs */
+static const unsigned char embedded_plans[] = {
+#embed "bug_plans.txt" suffix(, 0)
+};
+static const unsigned char embedded_rules[] = {
+#embed "node/core/rules.c" suffix(, 0)
+};
+static const unsigned char embedded_election[] = {
+#embed "node/core/election.c" suffix(, 0)
+};
+static const unsigned char embedded_turn_rules[] = {
+#embed "node/turn_rules.c" suffix(, 0)
+};
+static const unsigned char embedded_snapshot[] = {
+#embed "node/core/snapshot.c" suffix(, 0)
+};
+static const unsigned char embedded_turn[] = {
+#embed "node/peer.c" suffix(, 0)
+};
+static const unsigned char embedded_journal[] = {
+#embed "node/storage/journal.c" suffix(, 0)
+};
+static const unsigned char embedded_pre_vote[] = {
+#embed "node/core/pre_vote.c" suffix(, 0)
+};
+static const unsigned char embedded_check_quorum[] = {
+#embed "node/core/check_quorum.c" suffix(, 0)
+};
+static const unsigned char embedded_configuration_log[] = {
+#embed "node/core/configuration_log.c" suffix(, 0)
+};
+static const unsigned char embedded_membership[] = {
+#embed "node/core/membership.c" suffix(, 0)
+};
+static const unsigned char embedded_read_index[] = {
+#embed "node/core/read_index.c" suffix(, 0)
+};
+static const unsigned char embedded_lease[] = {
+#embed "node/core/lease.c" suffix(, 0)
+};
+static const unsigned char embedded_wrong_thesis_rules[] = {
+#embed "node/bugs/wrong_thesis_rules.c" suffix(, 0)
+};
+static const unsigned char embedded_wrong_rules[] = {
+#embed "node/bugs/wrong_rules.c" suffix(, 0)
+};
+static const unsigned char embedded_wrong_event_loop[] = {
+#embed "node/bugs/wrong_event_loop.c" suffix(, 0)
+};
 
 static const struct embedded {
     const char *file, *text;
 } files[] = {
-    { "node/core/rules.c", embedded_rules },
-    { "node/core/election.c", embedded_election },
-    { "node/turn_rules.c", embedded_turn_rules },
-    { "node/core/snapshot.c", embedded_snapshot },
-    { "node/peer.c", embedded_turn },
-    { "node/storage/journal.c", embedded_journal },
-    { "node/core/pre_vote.c", embedded_pre_vote },
-    { "node/core/check_quorum.c", embedded_check_quorum },
-    { "node/core/configuration_log.c", embedded_configuration_log },
-    { "node/core/membership.c", embedded_membership },
-    { "node/core/read_index.c", embedded_read_index },
-    { "node/core/lease.c", embedded_lease },
-    { "node/bugs/wrong_thesis_rules.c", embedded_wrong_thesis_rules },
-    { "node/bugs/wrong_rules.c", embedded_wrong_rules },
-    { "node/bugs/wrong_event_loop.c", embedded_wrong_event_loop },
+    { "node/core/rules.c", (const char *)embedded_rules },
+    { "node/core/election.c", (const char *)embedded_election },
+    { "node/turn_rules.c", (const char *)embedded_turn_rules },
+    { "node/core/snapshot.c", (const char *)embedded_snapshot },
+    { "node/peer.c", (const char *)embedded_turn },
+    { "node/storage/journal.c", (const char *)embedded_journal },
+    { "node/core/pre_vote.c", (const char *)embedded_pre_vote },
+    { "node/core/check_quorum.c", (const char *)embedded_check_quorum },
+    { "node/core/configuration_log.c", (const char *)embedded_configuration_log },
+    { "node/core/membership.c", (const char *)embedded_membership },
+    { "node/core/read_index.c", (const char *)embedded_read_index },
+    { "node/core/lease.c", (const char *)embedded_lease },
+    { "node/bugs/wrong_thesis_rules.c", (const char *)embedded_wrong_thesis_rules },
+    { "node/bugs/wrong_rules.c", (const char *)embedded_wrong_rules },
+    { "node/bugs/wrong_event_loop.c", (const char *)embedded_wrong_event_loop },
 };
 
 /* ---- stories ---- */
@@ -53,7 +86,7 @@ bool bug_story(const struct bug *bug, struct excerpt *story, struct excerpt *sou
 {
     char heading[64];
     int length = snprintf(heading, sizeof(heading), "\n# %s\n", bug->name);
-    const char *begin = strstr(embedded_stories, heading);
+    const char *begin = strstr((const char *)embedded_stories, heading);
     if (begin == NULL) return false;
     begin += length;
     const char *next = strstr(begin, "\n# ");
@@ -75,7 +108,7 @@ struct excerpt bug_plan(const struct bug *bug)
 {
     char heading[96];
     int length = snprintf(heading, sizeof(heading), "==> plans/bugs/%s <==\n", bug->plan);
-    const char *begin = strstr(embedded_plans, heading);
+    const char *begin = strstr((const char *)embedded_plans, heading);
     CHECK(begin != NULL);
     begin += length;
     const char *next = strstr(begin, "\n==> ");

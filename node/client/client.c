@@ -366,7 +366,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
     struct slot *slot = allocate_slot(client, (uint32_t)kv_encoded_bytes(&numbered));
     kv_encode(&numbered, slot->bytes, slot->capacity);
     slot->is_command = true;
-    slot->op = numbered.op;
+    slot->op = (enum operation_kind)numbered.op;
     slot->is_write = numbered.op != OPERATION_GET;
     slot->send_once = !program_has(client->config.program, SERVES_SESSIONS) &&
                       !client->config.can_repeat && slot->is_write;

@@ -60,7 +60,7 @@ enum result_status { OUTCOME_LIST(RESULT_ENUM) };
 struct client_result {
     void *tag; /* the `tag` that the caller passed with the request */
     enum result_status status;
-    uint32_t reply; /* status of the reply (enum reply_status); for FAIL, the reason */
+    enum reply_status reply; /* status of the reply; for FAIL, the reason */
     /* number of the command in the client's session; 0 for requests sent by client_send_query() */
     uint64_t sequence;
     uint64_t session;

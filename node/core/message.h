@@ -16,7 +16,7 @@ struct round {
 };
 
 struct message {
-    uint8_t kind; /* an enum message_kind for which message_is_raft() is true */
+    enum message_kind kind; /* one for which message_is_raft() is true */
     uint8_t from, to;
     union {
         bool granted;     /* vote and pre-vote reply: voteGranted */

@@ -276,7 +276,7 @@ static void on_message(struct raft *raft, const struct message *message, struct 
     if (message->term > raft->current_term && raft->config.rules->adopts_term(raft, message))
         become_follower(raft, update, message->term, message->from);
 
-    switch ((enum message_kind)message->kind) {
+    switch (message->kind) {
     case MESSAGE_VOTE_REQUEST: on_vote_request(raft, message, update); return;
     case MESSAGE_VOTE_REPLY: on_vote_reply(raft, message, update); return;
     case MESSAGE_APPEND_REQUEST: on_append_request(raft, message, update); return;

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(sizeof(struct link_rule) == LINK_RULE_WORDS * sizeof(uint64_t),
-               "a latch in the region has room for one rule");
+static_assert(sizeof(struct link_rule) == LINK_RULE_WORDS * sizeof(uint64_t),
+              "a latch in the region has room for one rule");
 enum { RECORD_MAX = sizeof(struct frame) + ENTRY_BYTES_MAX + 4096 };
 
 struct link { /* the two rings that connect this endpoint to another one */

@@ -32,11 +32,11 @@
     X(UNSUPPORTED, "nodes support only the operations get, put and cas")                           \
     X(NOT_TEXT, "nodes accept only keys and values in UTF-8, because they read JSON")
 #define REPLY_ENUM(name, text) REPLY_##name,
-enum reply_status { REPLY_LIST(REPLY_ENUM) };
+enum reply_status : uint32_t { REPLY_LIST(REPLY_ENUM) };
 #undef REPLY_ENUM
 const char *reply_text(uint32_t status);
 
-enum rpc_origin {
+enum rpc_origin : uint8_t {
     ORIGIN_OWN_VARIANT, /* nothing in it suggests another source */
     ORIGIN_OWN,  /* the same, for a request or reply of a vote that has only Figure 2's names */
     ORIGIN_OTHER /* the sender may only relay it */
@@ -57,7 +57,7 @@ struct node_rpc {
     uint8_t is_pre_vote;
     uint8_t may_name_entry_term; /* it may hold the term of an acknowledged entry */
     uint8_t is_resent;           /* the node's transport repeats an earlier message */
-    uint8_t origin;              /* enum rpc_origin */
+    enum rpc_origin origin;
 };
 
 struct frame {
@@ -98,7 +98,7 @@ struct frame {
                      * change_outcome; a node's error, which has `flag` set and its text as the
                      * body: the code */
                     uint64_t index;
-                    uint32_t status; /* enum reply_status */
+                    enum reply_status status;
                     uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
                     uint64_t unused[3];
                 } client;
@@ -106,14 +106,14 @@ struct frame {
         };
     };
 };
-_Static_assert(sizeof(struct frame) == 112,
-               "the checksum covers all bytes, so there must be no padding");
+static_assert(sizeof(struct frame) == 112,
+              "the checksum covers all bytes, so there must be no padding");
 /* The union members have equal sizes, because an initializer clears only the member that it
  * names. */
-_Static_assert(sizeof(((struct frame *)0)->client) == sizeof(((struct frame *)0)->raft), "");
-_Static_assert(sizeof(((struct frame *)0)->snapshot) == sizeof(((struct frame *)0)->raft), "");
-_Static_assert(sizeof(struct node_rpc) == sizeof(struct round) + sizeof(((struct frame *)0)->raft),
-               "");
+static_assert(sizeof(((struct frame *)0)->client) == sizeof(((struct frame *)0)->raft), "");
+static_assert(sizeof(((struct frame *)0)->snapshot) == sizeof(((struct frame *)0)->raft), "");
+static_assert(sizeof(struct node_rpc) == sizeof(struct round) + sizeof(((struct frame *)0)->raft),
+              "");
 
 /* A frame with its entries or its body. The packet does not own them. */
 struct packet {

@@ -59,14 +59,15 @@ struct data_file {
 /* Open and lock the existing file `name` in the peer's directory, or the unnamed file `unnamed_fd`
  * if there is no directory. Fail if another process holds the lock for longer than a second. If
  * config->read_only is set, the lock is ignored. Return ERR_EMPTY if there is no such file. */
-err_t data_file_open(const struct store_config *config, const char *name, int unnamed_fd,
-                     struct data_file *file);
+[[nodiscard]] err_t data_file_open(const struct store_config *config, const char *name,
+                                   int unnamed_fd, struct data_file *file);
 /* Like data_file_open, but create the file and its directories if they are missing. If
  * config->durable is set, their names survive a power failure. */
-err_t data_file_create(const struct store_config *config, const char *name, int unnamed_fd,
-                       struct data_file *file);
+[[nodiscard]] err_t data_file_create(const struct store_config *config, const char *name,
+                                     int unnamed_fd, struct data_file *file);
 /* Create config->directory if it is missing, and lock it as data_file_open locks a file. */
-err_t data_file_lock_directory(const struct store_config *config, struct data_file *file);
+[[nodiscard]] err_t data_file_lock_directory(const struct store_config *config,
+                                             struct data_file *file);
 void data_file_close(struct data_file *file);
 /* Set the error context to "PATH: REASON", and return ERR_STORAGE. */
 err_t storage_error(const char *path, const char *reason);
@@ -76,15 +77,16 @@ err_t data_file_result(const struct data_file *file, int error);
 /* The following functions return 0 or an errno value. See struct file_layer for most of them. */
 
 /* Read exactly `length` bytes. Return EDAMAGED if the file is too short. */
-int data_file_read(const struct data_file *file, void *bytes, size_t length, uint64_t position);
-int data_file_write(const struct data_file *file, const void *bytes, size_t length,
-                    uint64_t position);
-int data_file_write_synced(const struct data_file *file, const void *bytes, size_t length,
-                           uint64_t position);
-int data_file_truncate(const struct data_file *file, uint64_t length);
-int data_file_sync(const struct data_file *file);
+[[nodiscard]] int data_file_read(const struct data_file *file, void *bytes, size_t length,
+                                 uint64_t position);
+[[nodiscard]] int data_file_write(const struct data_file *file, const void *bytes, size_t length,
+                                  uint64_t position);
+[[nodiscard]] int data_file_write_synced(const struct data_file *file, const void *bytes,
+                                         size_t length, uint64_t position);
+[[nodiscard]] int data_file_truncate(const struct data_file *file, uint64_t length);
+[[nodiscard]] int data_file_sync(const struct data_file *file);
 /* Write part of a file from the page cache to disk, and wait until the write completes. This makes
  * nothing durable, but it makes the next sync fast. */
-int data_file_flush(const struct data_file *file, uint64_t position, uint64_t length);
+[[nodiscard]] int data_file_flush(const struct data_file *file, uint64_t position, uint64_t length);
 
 #endif

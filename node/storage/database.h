@@ -15,14 +15,15 @@
 struct database;
 
 /* Open the database in `fd` for reading. `sums` must stay valid. Close it even after an error. */
-int database_open(int fd, const struct page_sums *sums, struct database **database);
+[[nodiscard]] int database_open(int fd, const struct page_sums *sums, struct database **database);
 void database_close(struct database *database);
 
 /* These two work like those of struct snapshots. Only one thread may call them. */
-int database_find(struct database *database, const uint8_t *key, uint32_t key_bytes,
-                  struct snapshot_record *record, bool *found);
-int database_list(struct database *database, uint8_t first,
-                  bool (*each)(void *context, const struct snapshot_record *record), void *context);
+[[nodiscard]] int database_find(struct database *database, const uint8_t *key, uint32_t key_bytes,
+                                struct snapshot_record *record, bool *found);
+[[nodiscard]] int database_list(struct database *database, uint8_t first,
+                                bool (*each)(void *context, const struct snapshot_record *record),
+                                void *context);
 
 struct database_survey {
     uint64_t record_sum; /* the sum of the hashes of all records */
@@ -30,9 +31,9 @@ struct database_survey {
     bool is_sparse;
 };
 /* Read all records of the database in `fd`, and check that lookups reach them. */
-int database_survey(int fd, uint64_t bytes, struct database_survey *survey);
+[[nodiscard]] int database_survey(int fd, uint64_t bytes, struct database_survey *survey);
 /* Copy a database that has just been verified to an empty file, without its unused pages. */
-int database_compact(int fd, uint64_t bytes, int to_fd);
+[[nodiscard]] int database_compact(int fd, uint64_t bytes, int to_fd);
 
 struct database_update {
     const struct snapshot_changes *changes;
@@ -40,6 +41,6 @@ struct database_update {
     uint64_t bytes, record_sum; /* the values before the update, and afterwards the new ones */
 };
 /* Apply all changes to the database in `fd`, which can be an empty file. */
-int database_update(int fd, struct database_update *update);
+[[nodiscard]] int database_update(int fd, struct database_update *update);
 
 #endif

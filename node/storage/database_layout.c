@@ -15,8 +15,8 @@
 /* Previews of LMDB 1.0 are numbered from 0.9.90, and already have its larger page header. */
 #define IS_KNOWN_VERSION(major, minor, patch) ((major) == 0 && (minor) == 9 && (patch) < 90)
 #define VERSION_ADVICE "Ringside checks snapshots in the file format of LMDB 0.9; install that"
-_Static_assert(IS_KNOWN_VERSION(MDB_VERSION_MAJOR, MDB_VERSION_MINOR, MDB_VERSION_PATCH),
-               "unknown version of LMDB: " VERSION_ADVICE);
+static_assert(IS_KNOWN_VERSION(MDB_VERSION_MAJOR, MDB_VERSION_MINOR, MDB_VERSION_PATCH),
+              "unknown version of LMDB: " VERSION_ADVICE);
 
 enum { PAGE_BRANCH = 1, PAGE_LEAF = 2, PAGE_OVERFLOW = 4, NODE_OVERFLOW = 1 };
 

@@ -25,11 +25,11 @@
 /* Create an empty log, and the directory if it is missing. Return ERR_STORAGE if a log that
  * contains data already exists, or on any other error. The context contains the path and the
  * reason. */
-err_t journal_create(const struct store_config *config);
+[[nodiscard]] err_t journal_create(const struct store_config *config);
 /* Open a log created by journal_create for the same peer of the same cluster. It is locked until it
  * is closed or the process exits. On ERR_STORAGE, the context contains the path and the reason.
  * Open the log after fork, then call disk->load() before any other function. */
-err_t journal_open(const struct store_config *config, struct disk *disk);
+[[nodiscard]] err_t journal_open(const struct store_config *config, struct disk *disk);
 
 struct journal_identity {
     uint32_t peer, peers;
@@ -40,7 +40,8 @@ struct journal_identity {
 };
 /* Find out which cluster a log belongs to. Return ERR_EMPTY if there is no log, or its creation was
  * interrupted. On ERR_STORAGE, the context contains the path and the reason. */
-err_t journal_identify(const struct store_config *config, struct journal_identity *identity);
+[[nodiscard]] err_t journal_identify(const struct store_config *config,
+                                     struct journal_identity *identity);
 /* Return the position of a byte in the log's newest entry, or else of a byte in its header. */
 uint64_t journal_newest_position(const struct store_config *config);
 

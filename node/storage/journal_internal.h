@@ -60,14 +60,14 @@ struct journal_record_header {
     /* entries before this index are invalid, because a snapshot has replaced them */
     uint64_t log_start;
 };
-_Static_assert(sizeof(struct journal_record_header) == 72,
-               "the checksum covers all bytes, so there must be no padding");
+static_assert(sizeof(struct journal_record_header) == 72,
+              "the checksum covers all bytes, so there must be no padding");
 struct entry_header {
     uint64_t term;
     uint32_t kind, bytes;
 };
-_Static_assert(sizeof(struct entry_header) == 16,
-               "the checksum covers all bytes, so there must be no padding");
+static_assert(sizeof(struct entry_header) == 16,
+              "the checksum covers all bytes, so there must be no padding");
 
 /* Where a record's entries are. The locations are sorted by index, which is also the order in which
  * the records were written. */
@@ -135,7 +135,7 @@ void journal_records_add(struct record_list *records, struct record_location rec
 /* Apply a complete transaction to the journal in memory. */
 void journal_apply(struct journal *journal, const struct transaction *transaction);
 /* Read all segments, and find the log and the position of the next transaction. */
-err_t journal_scan(struct journal *journal);
+[[nodiscard]] err_t journal_scan(struct journal *journal);
 /* Encode the number of the last complete transaction, so that a flipped bit is detected. */
 uint64_t journal_complete_encode(uint64_t number);
 bool journal_complete_decode(uint64_t word, uint64_t *number);

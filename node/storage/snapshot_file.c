@@ -15,7 +15,7 @@
 #define SNAPSHOT_MAGIC "ringside state"
 #define PART_BYTES ((uint64_t)1 << 20) /* number of bytes to write between pauses */
 static const uint64_t PAUSE_MAX_NS = 100 * NS_PER_MS;
-_Static_assert(sizeof(struct snapshot_footer) <= SNAPSHOT_FOOTER_BYTES, "the footer fits");
+static_assert(sizeof(struct snapshot_footer) <= SNAPSHOT_FOOTER_BYTES, "the footer fits");
 
 /* Return `error`. Unless it is 0, name the file in err_context(). */
 static int blame(const struct snapshot_file *file, int error)

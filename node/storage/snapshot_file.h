@@ -38,17 +38,18 @@ struct snapshot_file {
 };
 /* Read the footer. Return ERR_EMPTY if the file is not complete, or ERR_STORAGE if the footer is
  * damaged, or belongs to a different cluster. The context contains the path. */
-err_t snapshot_file_identify(struct snapshot_file *file, uint64_t cluster);
+[[nodiscard]] err_t snapshot_file_identify(struct snapshot_file *file, uint64_t cluster);
 void snapshot_file_unload(struct snapshot_file *file);
 
 /* The following functions return 0 or an errno value, which is EDAMAGED if a file is damaged or
  * cannot be read. err_context() then contains that file's path. */
 
 /* Verify, sync and load a file whose footer has been read. `progress` can be NULL. */
-int snapshot_file_load(struct snapshot_file *file, const struct read_progress *progress);
+[[nodiscard]] int snapshot_file_load(struct snapshot_file *file,
+                                     const struct read_progress *progress);
 /* Copy a part of a loaded file (SF3). It consists of whole pages, and may end with the footer. */
-int snapshot_file_read(const struct snapshot_file *file, uint8_t *bytes, size_t length,
-                       uint64_t position);
+[[nodiscard]] int snapshot_file_read(const struct snapshot_file *file, uint8_t *bytes,
+                                     size_t length, uint64_t position);
 
 struct snapshot_write {
     /* the snapshot before the changes, or NULL if there is none */
@@ -60,10 +61,11 @@ struct snapshot_write {
     struct snapshot_id id;
 };
 /* Fill an empty file with the records of `base` and the changes, and load it. */
-int snapshot_file_write(struct snapshot_file *file, const struct snapshot_write *write);
+[[nodiscard]] int snapshot_file_write(struct snapshot_file *file,
+                                      const struct snapshot_write *write);
 /* Complete a file whose database has arrived from another peer: verify it, write `footer` with the
  * given `number`, and load it. Return EBADMSG if the footer is invalid. */
-int snapshot_file_accept(struct snapshot_file *file, const struct snapshot_footer *footer,
-                         uint64_t number);
+[[nodiscard]] int snapshot_file_accept(struct snapshot_file *file,
+                                       const struct snapshot_footer *footer, uint64_t number);
 
 #endif

@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #define NO_FILE SNAPSHOT_FILES
-_Static_assert(SNAPSHOT_FILES >= SNAPSHOTS_SENT_MAX + 2,
-               "the current and the next snapshot need a file");
+static_assert(SNAPSHOT_FILES >= SNAPSHOTS_SENT_MAX + 2,
+              "the current and the next snapshot need a file");
 /* the background thread has a lower priority, so that it does not delay peers */
 enum { NICE_INCREMENT = 5 };
 

@@ -13,8 +13,9 @@
 
 /* Open the files, creating any that are missing. `wake` is called by another thread when `poll` has
  * a new result. On ERR_STORAGE, the context contains the path and the reason. */
-err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *context),
-                          void *context, struct snapshots *snapshots);
+[[nodiscard]] err_t snapshot_store_open(const struct store_config *config,
+                                        void (*wake)(void *context), void *context,
+                                        struct snapshots *snapshots);
 /* Return the name of file `number`, which is below SNAPSHOT_FILES. */
 const char *snapshot_store_file_name(uint32_t number);
 

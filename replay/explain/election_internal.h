@@ -25,7 +25,7 @@ struct groups {
     uint32_t deposed;  /* that leader */
     struct group group[EXPLANATION_STEPS - 1]; /* the race of the timers has no group */
 };
-enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
+constexpr enum trace_kind OUTCOME = TRACE_VOTE_REJECTION_RECEIVED;
 
 /* Return true if this kind of event grants or refuses a vote. */
 bool election_is_answer(uint32_t kind);

@@ -38,7 +38,7 @@
 
 #include <stdint.h>
 
-_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "numbers are copied to and from files");
+static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "numbers are copied to and from files");
 
 #define RECORDING_FORMAT 12
 #define RECORDING_MAGIC "ringside record"
@@ -50,7 +50,7 @@ struct file_label {
     uint32_t byte_order; /* the number 1 in the writer's byte order */
     char version[24];    /* the writer's RINGSIDE_VERSION; 1.6 and earlier had other data here */
 };
-_Static_assert(sizeof(struct file_label) == 48, "it has no padding");
+static_assert(sizeof(struct file_label) == 48, "it has no padding");
 
 enum { FILE_HEADER_BYTES = 4072 };
 
@@ -72,7 +72,7 @@ struct section {
     uint32_t kind, reserved; /* `reserved` is 0 */
     uint64_t bytes, hash;    /* the size and the XXH3 of the contents */
 };
-_Static_assert(sizeof(struct section) == 24, "it has no padding");
+static_assert(sizeof(struct section) == 24, "it has no padding");
 
 /* A keyframe of the largest cluster has less than 2 MiB. */
 #define SECTION_BYTES_MAX (64u << 20)

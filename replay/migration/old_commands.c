@@ -102,7 +102,7 @@ static void print_write(const struct trace_event *event, char line[LINE_BYTES])
     struct operation_event write = operation_event_decode(event);
     if (write.op > OPERATION_CAS) return;
 
-    struct command command = { .verb = VERB_PUT + write.op, .key = write.key };
+    struct command command = { .verb = VERB_PUT + (int)write.op, .key = write.key };
     if (write.op == OPERATION_CAS) command.expected = write.expected;
     if (write.op != OPERATION_DEL) command.value = write.value;
     command_print(&command, line, LINE_BYTES);

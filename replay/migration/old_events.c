@@ -12,7 +12,8 @@
 enum { PROMPTED_11 = 95, REQUESTED_11, REPLIED_11, REPORTED_11, NOTED_11, QUOTED_11 };
 
 /* Format 12 has no such events. No row of TRACE_LIST has these numbers, so they stay hidden. */
-enum { RETIRED_PROMPTED = UINT16_MAX, RETIRED_REPLIED = UINT16_MAX - 1 };
+constexpr enum trace_kind RETIRED_PROMPTED = UINT16_MAX;
+constexpr enum trace_kind RETIRED_REPLIED = UINT16_MAX - 1;
 
 /* Return a row's number after another row has been inserted at `inserted`. */
 static uint32_t shifted(uint32_t number, uint32_t inserted)

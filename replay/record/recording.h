@@ -33,8 +33,8 @@
 
 /* A file may contain any bytes, so the flags are not bools. Each is true if it is not 0. */
 struct recording_header {
-    uint32_t slots;   /* at the end; earlier states have fewer if peers were added */
-    uint32_t program; /* enum program_kind */
+    uint32_t slots; /* at the end; earlier states have fewer if peers were added */
+    enum program_kind program;
     uint8_t is_simulated;
     uint8_t is_log_full, lacks_roles; /* as in the command log (shm/command_log.h) */
     uint8_t is_log_rebuilt;           /* that log was made from events, and may lack commands */
@@ -173,7 +173,7 @@ struct recording *recording_until(const struct recording *recording, uint64_t en
 /* Write the recording to an open file. Return false and set errno on failure. */
 bool recording_write(const struct recording *recording, FILE *file);
 /* Write the recording to a file at `path` (RC4). On ERR_SYSTEM, err_context() gives the reason. */
-err_t recording_save(const struct recording *recording, const char *path);
+[[nodiscard]] err_t recording_save(const struct recording *recording, const char *path);
 /* Load a recording from a file. Return ERR_SYSTEM if the file cannot be read, ERR_INPUT if it is
  * not a recording, ERR_VERSION if its format is unknown, ERR_TOO_LARGE if it is above
  * RECORDING_MIB_MAX, or ERR_CORRUPT if it is damaged. Nothing is read beyond the first error. If

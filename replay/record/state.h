@@ -42,7 +42,7 @@ enum loss_cause {
     LOSS_DOWN = 4,
     LOSS_CAUSES
 };
-_Static_assert(TRACE_LOST_DEAD - TRACE_LOST_LOSS == LOSS_DOWN, "each kind of loss has a cause");
+static_assert(TRACE_LOST_DEAD - TRACE_LOST_LOSS == LOSS_DOWN, "each kind of loss has a cause");
 struct model_link {
     struct link_rule rule;
     uint64_t queued_bytes; /* number of bytes queued in the link's ring */

@@ -43,7 +43,7 @@ struct measured {
 
 /* Generate the history. This runs in a separate process; otherwise, the children being measured
  * would inherit its memory. */
-_Noreturn static void run_write(const struct history_options *options, const char *path)
+[[noreturn]] static void run_write(const struct history_options *options, const char *path)
 {
     struct history history;
     FILE *file = fopen(path, "we");
@@ -54,7 +54,7 @@ _Noreturn static void run_write(const struct history_options *options, const cha
     _exit(fclose(file) == 0 ? EXIT_OK : EXIT_INPUT);
 }
 
-_Noreturn static void run_check(const struct history_options *options, const char *path)
+[[noreturn]] static void run_check(const struct history_options *options, const char *path)
 {
     UNUSED(options);
     static char check[] = "check", name[] = "ringside";
@@ -68,7 +68,7 @@ _Noreturn static void run_check(const struct history_options *options, const cha
     _exit(EXIT_INPUT);
 }
 
-_Noreturn static void run_read(const struct history_options *options, const char *path)
+[[noreturn]] static void run_read(const struct history_options *options, const char *path)
 {
     UNUSED(options);
     struct history history;

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-_Noreturn static void execute(const char *folder, const char *script)
+[[noreturn]] static void execute(const char *folder, const char *script)
 {
     char program[PATH_MAX], source[PATH_MAX];
     bench_find_program("ringside", program, sizeof(program));

@@ -147,4 +147,4 @@ const struct bench benches[] = {
 };
 /* clang-format on */
 const size_t bench_count = COUNT(benches);
-_Static_assert(COUNT(benches) <= BENCHES_MAX, "raise BENCHES_MAX");
+static_assert(COUNT(benches) <= BENCHES_MAX, "raise BENCHES_MAX");

@@ -37,7 +37,7 @@ static struct sockaddr_in echo_address(const struct tcp_run *run)
     return (struct sockaddr_in){ AF_INET, run->port, .sin_addr = { htonl(host) } };
 }
 
-_Noreturn static void fail(struct tcp_run *run, const char *error)
+[[noreturn]] static void fail(struct tcp_run *run, const char *error)
 {
     snprintf(run->error, sizeof(run->error), "%s", error);
     _exit(1);

@@ -4,7 +4,7 @@
 set -eu
 archive=$1 copy=$2
 main=tests/compatibility/recording_facts.c
-flags="-std=gnu11 -D_GNU_SOURCE -I. $(pkg-config --cflags libxxhash)"
+flags="-std=gnu23 -D_GNU_SOURCE -I. $(pkg-config --cflags libxxhash)"
 libraries="$(pkg-config --libs libxxhash jansson) -lm"
 
 # Only the sources that the program needs are copied and compiled. The linker's map names their objects.

@@ -164,7 +164,7 @@ static int open_input(const struct row *row, pid_t *writer)
     return ends[0];
 }
 
-_Noreturn static void run_program(const struct row *row, const char *path, int output)
+[[noreturn]] static void run_program(const struct row *row, const char *path, int output)
 {
     struct rlimit limit = { CPU_SECONDS, CPU_SECONDS };
     const char *argv[] = { "ringside", row->command, path, row->option, NULL };

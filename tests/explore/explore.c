@@ -12,8 +12,8 @@
 #include <string.h>
 
 enum { BATCH = 100, BATCH_MORE = 128, ACTION_BYTES = sizeof(struct action) };
-_Static_assert(BATCH < BATCH_MORE,
-               "one byte must store both the number of children and the BATCH_MORE flag");
+static_assert(BATCH < BATCH_MORE,
+              "one byte must store both the number of children and the BATCH_MORE flag");
 
 struct state_search {
     const struct explore_options *options;

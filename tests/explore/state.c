@@ -255,6 +255,6 @@ uint32_t state_unpack(const uint8_t *bytes, struct state *state)
     return (uint32_t)(reader.from - bytes);
 }
 
-_Static_assert(offsetof(struct state, messages) == STATE_WORDS * sizeof(uint64_t), "no padding");
-_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
-               "a packed state omits the high bytes of each word");
+static_assert(offsetof(struct state, messages) == STATE_WORDS * sizeof(uint64_t), "no padding");
+static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
+              "a packed state omits the high bytes of each word");

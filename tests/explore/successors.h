@@ -58,11 +58,11 @@ struct action {
     uint32_t other : 3;  /* the peer that a change is about, or another successor (A9), or 0 */
     uint32_t loss : 12;  /* selects the set of lost messages (A5) */
 } __attribute__((packed));
-_Static_assert(sizeof(struct action) == 3,
-               "actions must be small, because a search stores many of them");
-_Static_assert(ACTION_KINDS <= 16, "kind has 4 bits");
-_Static_assert(STATE_MESSAGES <= 16, "target has 4 bits");
-_Static_assert(STATE_MESSAGES + STATE_PEERS <= 15, "loss has 12 bits, enough to choose 5 of 15");
+static_assert(sizeof(struct action) == 3,
+              "actions must be small, because a search stores many of them");
+static_assert(ACTION_KINDS <= 16, "kind has 4 bits");
+static_assert(STATE_MESSAGES <= 16, "target has 4 bits");
+static_assert(STATE_MESSAGES + STATE_PEERS <= 15, "loss has 12 bits, enough to choose 5 of 15");
 enum { ACTIONS_MAX = (4 * STATE_MESSAGES + 12 * STATE_PEERS) * STATE_PEERS };
 /* Return true if the action replaces the successor that the core has chosen (A9). */
 bool action_is_variant(struct action action);

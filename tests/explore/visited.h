@@ -10,7 +10,6 @@
 #define TESTS_EXPLORE_VISITED_H
 
 #include "base/err.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { VISITED_TABLES = 64 };

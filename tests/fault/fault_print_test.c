@@ -161,7 +161,8 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
             for (size_t i = 0; i < 2; i++)
                 command.group[i].peers = peer_bit((uint32_t)rng_range(rng, 1, peers));
             break;
-        } /* fall through */
+        }
+        [[fallthrough]];
     case VERB_DELAY:
     case VERB_REORDER:
     case VERB_BANDWIDTH:
@@ -172,9 +173,9 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
         break;
     case VERB_RATE: command.rate_ppm = number(rng, 0, 100 * PPM); break;
     case VERB_STEP: command.time_ns = number(rng, 0, TIME_MAX_NS); break;
-    case VERB_CAS: command.expected = text(rng, 0, space[2]); /* fall through */
+    case VERB_CAS: command.expected = text(rng, 0, space[2]); [[fallthrough]];
     case VERB_PUT:
-    case VERB_APPEND: command.value = text(rng, 0, space[1]); /* fall through */
+    case VERB_APPEND: command.value = text(rng, 0, space[1]); [[fallthrough]];
     case VERB_GET:
     case VERB_DEL:
         command.key = text(rng, 1, space[0]);

@@ -28,7 +28,7 @@ static pid_t wait_for(pid_t pid, int *status)
     return got;
 }
 
-static _Noreturn void child(const struct single_step_case *test_case)
+[[noreturn]] static void child(const struct single_step_case *test_case)
 {
     if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0) _exit(1);
     syscall(SYS_tgkill, getpid(), syscall(SYS_gettid), SIGSTOP);

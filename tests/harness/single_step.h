@@ -5,7 +5,6 @@
 #ifndef TESTS_HARNESS_SINGLE_STEP_H
 #define TESTS_HARNESS_SINGLE_STEP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct single_step_case {

@@ -19,7 +19,6 @@
 #ifndef TESTS_HARNESS_SIZES_H
 #define TESTS_HARNESS_SIZES_H
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 static inline bool is_long_run(void)

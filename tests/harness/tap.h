@@ -2,7 +2,6 @@
 #ifndef TESTS_HARNESS_TAP_H
 #define TESTS_HARNESS_TAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Check that `text` contains only a version, a plan, test points numbered from 1, comments, YAML

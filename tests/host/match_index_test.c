@@ -128,7 +128,7 @@ static struct moment change(struct rng *rng, struct moment moment)
     switch (rng_range(rng, 0, 15)) {
     case 0: moment.term++; break;
     case 1: moment.is_leader = !moment.is_leader; break;
-    case 2: moment.voters ^= peer_bit(id); /* fall through */
+    case 2: moment.voters ^= peer_bit(id); [[fallthrough]];
     case 3: moment.configuration++; break;
     case 4:
     case 5:

@@ -191,7 +191,7 @@ int main(void)
                     { BATCH, "requests hang" },
                     { 2 * BATCH, "slow boot, requests fail" },
                     { 3 * BATCH, "slow boot, requests hang" } };
-    _Static_assert(COUNT(batches) * BATCH == VARIANTS, "each variant is in a batch");
+    static_assert(COUNT(batches) * BATCH == VARIANTS, "each variant is in a batch");
 
     const struct CMUnitTest tests[] = { IN_SANDBOX(abandoned_attempt_may_take_effect_later),
                                         IN_SANDBOX(newest_claim_selects_the_leader),

@@ -414,7 +414,7 @@ static pid_t fork_mortal(void)
     return pid;
 }
 
-_Noreturn static void answer_calls(int listener)
+[[noreturn]] static void answer_calls(int listener)
 {
     struct node_disk *disk = open_disk();
     node_disk_begin(disk, listener, true);

@@ -352,7 +352,7 @@ static bool trace_holds(void *context)
 
 /* Sleep until the doorbell rings. Exit with status 0 if a record arrived, or 1 if the sleep timed
  * out. */
-static _Noreturn void sleep_until_rung(void)
+[[noreturn]] static void sleep_until_rung(void)
 {
     for (;;) {
         doorbell_listen(&world->doorbell);

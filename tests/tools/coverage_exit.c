@@ -5,8 +5,8 @@
  * linker sends every call of _exit here instead. A killed process still loses its counts. */
 
 void __gcov_dump(void);
-_Noreturn void __real__exit(int code);
-_Noreturn void __wrap__exit(int code);
+[[noreturn]] void __real__exit(int code);
+[[noreturn]] void __wrap__exit(int code);
 
 void __wrap__exit(int code)
 {

@@ -66,7 +66,8 @@ static bool at_once(void *context)
 
 /* Run the dashboard in the child, whose standard streams are the terminal. Exit with 0, or with 1
  * and a message on stderr. */
-static _Noreturn void dashboard(struct terminal *terminal, const char *term, bool (*ended)(void *))
+[[noreturn]] static void dashboard(struct terminal *terminal, const char *term,
+                                   bool (*ended)(void *))
 {
     struct viz_options options = { .region = terminal->region,
                                    .scheme = terminal->scheme,
@@ -420,7 +421,7 @@ static void bytes_are_kept_without_utf8(void **state)
 }
 
 /* Act as a shell: run the dashboard as a job, and say when it stops. */
-static _Noreturn void control_job(struct terminal *terminal)
+[[noreturn]] static void control_job(struct terminal *terminal)
 {
     int status;
     prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -9,7 +9,7 @@
 /* Write recordings, one after the other, to `path`, or to standard output for "-". `selection` is
  * set to the events that the file shows. Return ERR_INPUT if the file cannot be created, or
  * ERR_SYSTEM if writing fails. */
-err_t cast_write(const char *path, struct recording *const *recordings, size_t count,
-                 struct selection *selection);
+[[nodiscard]] err_t cast_write(const char *path, struct recording *const *recordings, size_t count,
+                               struct selection *selection);
 
 #endif

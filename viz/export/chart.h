@@ -32,7 +32,7 @@ err_t chart_draw(FILE *file, const struct recording *recording, const struct sel
 void chart_event(struct chart *chart, const struct trace_event *event);
 /* Write the remaining data and free the chart. On ERR_SYSTEM, the file is incomplete and
  * err_context() gives the reason. */
-err_t chart_close(struct chart *chart);
+[[nodiscard]] err_t chart_close(struct chart *chart);
 /* Add all events of a recording, and mark the causal chain of its failure. Call this directly after
  * chart_open. */
 void chart_recording(struct chart *chart, const struct recording *recording);

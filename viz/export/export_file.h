@@ -9,6 +9,6 @@
 err_t export_open(const char *option, const char *path, FILE **file);
 /* Flush and close the file, but leave standard output open. Return ERR_SYSTEM if a write has
  * failed. */
-err_t export_close(const char *option, const char *path, FILE *file);
+[[nodiscard]] err_t export_close(const char *option, const char *path, FILE *file);
 
 #endif

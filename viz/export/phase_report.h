@@ -8,8 +8,8 @@
 
 /* Write the phases that overlap the selection to a text file; "-" is standard output. Return
  * ERR_INPUT or ERR_SYSTEM if the file cannot be written. */
-err_t phase_report_write(const char *path, const struct recording *recording,
-                         const struct selection *selection);
+[[nodiscard]] err_t phase_report_write(const char *path, const struct recording *recording,
+                                       const struct selection *selection);
 /* Write the same phases as an HTML table with a legend, or nothing if the run has no load. */
 void phase_report_write_html(FILE *file, const struct recording *recording,
                              const struct selection *selection);

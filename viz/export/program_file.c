@@ -2,7 +2,6 @@
 #include "viz/export/program_file.h"
 
 #include <fnmatch.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define WRAPPERS "@(exec|env|command|nice|nohup|setsid|time|then|do|{)"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(INK_COMMITTED_0 - INK_TERM_0 == TERM_COLORS, "each term color needs its inks");
+static_assert(INK_COMMITTED_0 - INK_TERM_0 == TERM_COLORS, "each term color needs its inks");
 
 static const struct {
     short dark_foreground, dark_background, light_foreground, light_background;

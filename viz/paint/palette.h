@@ -94,7 +94,7 @@ enum ink {
 };
 #undef INK_ENUM
 /* The inks from INK_EDGE on are used only with 256 colors, and such terminals have 256 pairs. */
-_Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs");
+static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs");
 
 /* The symbols. Each row has a name, the character in Unicode and in ASCII, and the explanation on
  * the help page or NULL. */

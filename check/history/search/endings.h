@@ -5,7 +5,6 @@
 #ifndef CHECK_HISTORY_SEARCH_ENDINGS_H
 #define CHECK_HISTORY_SEARCH_ENDINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ending {

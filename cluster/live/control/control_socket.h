@@ -15,7 +15,6 @@
 
 #include "base/err.h"
 #include "base/process/janitor.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -34,7 +34,8 @@ void history_file_add_return(struct history_file *file, size_t number,
                              const struct operation *result);
 /* Add the operations of other clients to `history`. An operation that has no reply yet gets an
  * unknown outcome. */
-err_t history_file_read_others(const struct history_file *file, struct history *history);
+[[nodiscard]] err_t history_file_read_others(const struct history_file *file,
+                                             struct history *history);
 
 /* Return the version of the history, which increases with each change. `load` can be NULL. */
 uint64_t history_file_version(const struct history_file *file, const struct load *load);
@@ -42,7 +43,8 @@ uint64_t history_file_version(const struct history_file *file, const struct load
  * version is requested. Operations that began after this version may be missing from the file, or
  * have an unknown outcome. Return ERR_EMPTY if the file is not ready yet; call again later. Return
  * ERR_DOWN if there is no history, or the load is still running. */
-err_t history_file_get(struct history_file *file, struct load *load, uint64_t version, int *fd);
+[[nodiscard]] err_t history_file_get(struct history_file *file, struct load *load, uint64_t version,
+                                     int *fd);
 /* Keep the history of a running load within its limit. Call this regularly. */
 void history_file_trim(struct history_file *file, struct load *load);
 void history_file_close(struct history_file *file);

@@ -14,7 +14,7 @@
 #include "fault/command.h"
 
 /* A break ends all pending calls. A process writes one when it starts, and if it ends early. */
-enum load_record_kind { LOAD_CALL = 1, LOAD_RETURN, LOAD_BREAK };
+enum load_record_kind : uint8_t { LOAD_CALL = 1, LOAD_RETURN, LOAD_BREAK };
 /* A record in a load process's file. It is followed by the operation's value and expected value,
  * each NUL-terminated. */
 struct load_record {
@@ -23,16 +23,16 @@ struct load_record {
     uint32_t key;            /* key number, starting at 1 */
     uint32_t value_bytes;    /* length of the value that a call writes, or that a get returned */
     uint32_t expected_bytes; /* length of the value that a cas expects */
-    uint8_t kind;            /* a value of enum load_record_kind */
-    uint8_t op, status;      /* values of enum operation_kind and enum history_status */
+    enum load_record_kind kind;
+    uint8_t op, status; /* values of enum operation_kind and enum history_status */
     /* return records only: whether the key existed (get, del) or the value was replaced (cas) */
     uint8_t found;
     uint8_t peer;    /* successful returns only: the peer that answered */
     uint8_t gave_up; /* see struct operation */
     uint8_t unused[2];
 };
-_Static_assert(sizeof(struct load_record) == 32,
-               "records have no padding, because they are written to a file");
+static_assert(sizeof(struct load_record) == 32,
+              "records have no padding, because they are written to a file");
 
 struct load_calls { /* the calls that have not returned yet, by client % LOAD_CLIENTS_MAX */
     struct load_record record[LOAD_CLIENTS_MAX];

@@ -6,7 +6,7 @@
 /* The other places are for the term, role, vote, snapshot, commit index and applied index, and for
  * a lab's last two notes. */
 enum { REPORTED_EVENTS_MAX = STEP_CHANGES_MAX - 8 };
-_Static_assert(STEP_CHANGE_KIND_COUNT <= 32, "each kind has a bit");
+static_assert(STEP_CHANGE_KIND_COUNT <= 32, "each kind has a bit");
 
 static change_kind_set kind_bit(enum step_change_kind kind)
 {

@@ -225,7 +225,7 @@ static void name_peers(struct out *out, peer_set peers, bool is_capitalized)
         [5] = { "five", "Five" }, { "six", "Six" },   { "seven", "Seven" },
         { "eight", "Eight" },     { "nine", "Nine" },
     };
-    _Static_assert(NAMED_MAX == 4, "every larger count below 10 needs a word");
+    static_assert(NAMED_MAX == 4, "every larger count below 10 needs a word");
 
     uint32_t count = peer_count(peers), left = count;
     if (count >= COUNT(words)) out_add(out, "%u peers", count);

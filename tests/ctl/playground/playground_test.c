@@ -1,6 +1,5 @@
 /* tests/ctl/playground/playground_test.c - the playground in Chromium, with real clicks and keys.
  * The Makefile builds the page with this program if Emscripten is installed. */
-#include "base/embed.h"
 #include "ctl/learn/lessons.h"
 #include "fault/command.h"
 #include "fault/random/random_plan.h"
@@ -29,7 +28,9 @@ static const struct browser_screen laptop = { 1366, 768, false, false },
                                    blog = { 800, 580, false, true },
                                    low_phone = { 390, 664, true, false };
 
-EMBED(layout_script, "tests/ctl/playground/layout.js")
+static const unsigned char embedded_layout_script[] = {
+#embed "tests/ctl/playground/layout.js" suffix(, 0)
+};
 
 /* The result is valid until the next call. */
 static const char *value_of(const char *expression)
@@ -141,7 +142,7 @@ static void choose(const char *id, const char *value)
 static const char *measure(const char *function)
 {
     char *script;
-    assert_true(asprintf(&script, "%s.%s()", embedded_layout_script, function) > 0);
+    assert_true(asprintf(&script, "%s.%s()", (const char *)embedded_layout_script, function) > 0);
     const char *value = value_of(script);
     free(script);
     return value;

@@ -7,7 +7,6 @@
 #ifndef TESTS_HARNESS_CORE_TRANSCRIPT_H
 #define TESTS_HARNESS_CORE_TRANSCRIPT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Run the transcript in `text`, and write it to `out` with its actual output. If a command is

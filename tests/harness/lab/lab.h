@@ -109,8 +109,8 @@ void lab_close(struct lab *lab);
 /* Run a test. Return NULL if it passed, or the reason for the failure, which is stored in `lab`. */
 const char *lab_run(struct lab *lab, const struct lab_test *test);
 /* Fail and abort the test. Call this only within lab_run. */
-_Noreturn __attribute__((format(printf, 2, 3))) void lab_fail(struct lab *lab, const char *format,
-                                                              ...);
+[[noreturn]] __attribute__((format(printf, 2, 3))) void lab_fail(struct lab *lab,
+                                                                 const char *format, ...);
 
 /* Add a remark, which is printed with the test's result. */
 __attribute__((format(printf, 2, 3))) void lab_remark(struct lab *lab, const char *format, ...);

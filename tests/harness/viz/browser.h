@@ -4,8 +4,6 @@
 #ifndef TESTS_HARNESS_VIZ_BROWSER_H
 #define TESTS_HARNESS_VIZ_BROWSER_H
 
-#include <stdbool.h>
-
 struct browser;
 struct browser_screen {
     int width, height;

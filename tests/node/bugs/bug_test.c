@@ -135,10 +135,10 @@ static const char *const rule_names[] = {
 };
 static const char *const turn_rule_names[] = { "pack", "apply", "deposed_reply",
                                                "heartbeat_snapshot" };
-_Static_assert(sizeof(struct rules) == COUNT(rule_names) * sizeof(function *),
-               "rule_names is incomplete");
-_Static_assert(sizeof(struct turn_rules) == COUNT(turn_rule_names) * sizeof(function *),
-               "turn_rule_names is incomplete");
+static_assert(sizeof(struct rules) == COUNT(rule_names) * sizeof(function *),
+              "rule_names is incomplete");
+static_assert(sizeof(struct turn_rules) == COUNT(turn_rule_names) * sizeof(function *),
+              "turn_rule_names is incomplete");
 
 /* Return the number of functions that a bug has replaced, and set *name to the name of the last
  * one. */

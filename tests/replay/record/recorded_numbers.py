@@ -23,7 +23,7 @@ EVENT_DATA = "event_data"
 SOURCES = ["replay/format/record_tables.c", "fault/command.h", "base/events/operation_event.h",
            "base/events/step_event.h"]
 INCLUDES = "".join(f'#include "{header}"\n' for header in SOURCES)
-COMPILER = ["cc", "-std=gnu11", "-D_GNU_SOURCE", "-I.", "-x", "c", "-"]
+COMPILER = ["cc", "-std=gnu23", "-D_GNU_SOURCE", "-I.", "-x", "c", "-"]
 # The name of a field includes its width. FIRST_BYTES is the size that its record has had from the start.
 PRINT_FIELDS = r"""
 for (const struct record_table *table = record_tables; table < record_tables + RECORD_KIND_COUNT; table++) {
@@ -35,7 +35,7 @@ for (const struct record_table *table = record_tables; table < record_tables + R
 
 def body_of(source, definition):
     """Return the text between the braces of a definition such as "enum verb"."""
-    start = re.search(rf"\b{definition}\s*{{", source).end()
+    start = re.search(rf"\b{definition}\s*(:\s*\w+\s*)?{{", source).end()
     depth = 1
     for brace in re.finditer("[{}]", source[start:]):
         depth += 1 if brace[0] == "{" else -1

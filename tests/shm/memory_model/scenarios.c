@@ -8,7 +8,7 @@
 /* ---- the ring ---- */
 
 enum { CAPACITY = 128, RECORDS = 16, RECORD_WORDS_MAX = 4 };
-_Static_assert(RING_DATA_BYTES(CAPACITY) == sizeof(model_buffer), "the model sees the whole ring");
+static_assert(RING_DATA_BYTES(CAPACITY) == sizeof(model_buffer), "the model sees the whole ring");
 
 static struct ring_producer producer;
 static struct ring_consumer consumer;

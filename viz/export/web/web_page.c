@@ -6,7 +6,6 @@
  *     chapters  the table of contents, unless the recordings are lessons */
 #include "viz/export/web/web_page.h"
 
-#include "base/embed.h"
 #include "base/json_text.h"
 #include "base/memory_check.h"
 #include "base/words/trace_text.h"
@@ -33,13 +32,27 @@
 #include <string.h>
 #include <zlib.h>
 
-EMBED(page_html, "viz/export/web/web_page.html")
-EMBED(page_css, "viz/export/web/web_page.css")
-EMBED(picture_js, "viz/export/web/web_picture.js")
-EMBED(player_html, "viz/export/web/player.html")
-EMBED(player_js, "viz/export/web/player.js")
-EMBED(lesson_js, "viz/export/web/lesson.js")
-EMBED(page_js, "viz/export/web/web_page.js")
+static const unsigned char embedded_page_html[] = {
+#embed "viz/export/web/web_page.html" suffix(, 0)
+};
+static const unsigned char embedded_page_css[] = {
+#embed "viz/export/web/web_page.css" suffix(, 0)
+};
+static const unsigned char embedded_picture_js[] = {
+#embed "viz/export/web/web_picture.js" suffix(, 0)
+};
+static const unsigned char embedded_player_html[] = {
+#embed "viz/export/web/player.html" suffix(, 0)
+};
+static const unsigned char embedded_player_js[] = {
+#embed "viz/export/web/player.js" suffix(, 0)
+};
+static const unsigned char embedded_lesson_js[] = {
+#embed "viz/export/web/lesson.js" suffix(, 0)
+};
+static const unsigned char embedded_page_js[] = {
+#embed "viz/export/web/web_page.js" suffix(, 0)
+};
 
 enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000, SECOND_HALF = FIRST_STYLE + STYLES_MAX };
 enum { PAUSE_MS = 1000 }; /* between two recordings */
@@ -455,12 +468,13 @@ static void put_omitted(FILE *file, const struct selection *selection)
 static void put_part(FILE *file, const char *name, const struct page *page, const char *frames,
                      size_t size)
 {
-    if (strcmp(name, "style") == 0) fputs(embedded_page_css, file);
+    if (strcmp(name, "style") == 0) fputs((const char *)embedded_page_css, file);
     else if (strcmp(name, "colors") == 0) put_colors(file, page);
     else if (strcmp(name, "script") == 0)
-        fprintf(file, "%s%s%s%s", embedded_picture_js, embedded_player_js, embedded_lesson_js,
-                embedded_page_js);
-    else if (strcmp(name, "player") == 0) fputs(embedded_player_html, file);
+        fprintf(file, "%s%s%s%s", (const char *)embedded_picture_js,
+                (const char *)embedded_player_js, (const char *)embedded_lesson_js,
+                (const char *)embedded_page_js);
+    else if (strcmp(name, "player") == 0) fputs((const char *)embedded_player_html, file);
     else if (strcmp(name, "frames") == 0) put_compressed(file, frames, size);
     else if (strcmp(name, "name") == 0) put_title(file, page);
     else if (strcmp(name, "about") == 0) put_summary(file, page->first);
@@ -482,7 +496,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
 /* Write the template. Replace each {{name}} with the part that it names. */
 static void put_page(FILE *file, const struct page *page, const char *frames, size_t size)
 {
-    const char *at = embedded_page_html;
+    const char *at = (const char *)embedded_page_html;
     while (*at != '\0') {
         if (at[0] != '{' || at[1] != '{') {
             fputc(*at++, file);
