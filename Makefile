@@ -7,7 +7,7 @@
 #   make coverage  shows how many lines of the product `make test` and `make test-all` execute; needs gcovr
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
 #   make explore  tries every order of events on the Raft core; ARGS="--peers 2" sets the bounds
-#   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
+#   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang 22
 #   make playground  builds the lessons and the simulator as one web page; needs Emscripten. See also `make site`
 #   make install, make deb  install Ringside under PREFIX, or build a Debian package
 #   make dist  builds an archive that needs only glibc, and runs from any folder
@@ -39,10 +39,10 @@ endif
 
 # The libraries by their names for pkg-config, and the Debian packages that the program and its tests need.
 LIBRARIES     := lmdb ncursesw jansson libseccomp libmnl libxxhash zlib
-PACKAGES      := gcc libc6-dev pkgconf liblmdb-dev libncurses-dev libjansson-dev libseccomp-dev libxxhash-dev \
+PACKAGES      := libc6-dev pkgconf liblmdb-dev libncurses-dev libjansson-dev libseccomp-dev libxxhash-dev \
                  libmnl-dev zlib1g-dev uthash-dev
 SHORT_TEST_PACKAGES  := libcmocka-dev python3
-MEDIUM_TEST_PACKAGES := bubblewrap g++
+MEDIUM_TEST_PACKAGES := bubblewrap $(if $(shell command -v g++),,g++)
 
 # Only recipes expand these variables, so pkg-config runs after the packages are installed. Fused floating-point
 # operations would give a seed different results on different CPUs.
@@ -75,7 +75,7 @@ endif
 # The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz/fuzz_test.c runs a short version.
 FUZZ      ?= plan history control wire ring trace reports region
 FUZZ_TIME ?= 60
-FUZZ_CC   ?= clang
+FUZZ_CC   ?= clang-22
 FUZZ_OUT  := $(BUILD)/fuzz
 FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
@@ -93,14 +93,18 @@ run: all
 # tests/check, with their medium tests, and TESTS=course:correct runs one test. SKIP leaves programs or folders out.
 # UPTIME=SECONDS runs them as if the machine had booted SECONDS ago, and SLOW=SECONDS lists the tests that take so long.
 # Many programs sleep most of the time, so several run on each CPU. They use the system's Python, because wrappers such
-# as pyenv start slowly.
+# as pyenv start slowly. Some compile the product's sources with CC.
+export CC
 JOBS ?= $(shell expr 3 '*' $(CPUS))
-RUN_TESTS = PATH="/usr/bin:$$PATH" scripts/run_tests.py --suite $@ --build $(OUT) $(SKIP:%=--skip %) $(TESTS)
+RUN_TESTS = PATH="$$(realpath $(OUT))/python:$$PATH" \
+            scripts/run_tests.py --suite $@ --build $(OUT) $(SKIP:%=--skip %) $(TESTS)
 
 test test-all test-long: all
-test test-all test-long test-threads:
+test test-all test-long test-threads: | $(OUT)/python
 	+@programs=$$($(RUN_TESTS) --list) && $(MAKE) -s $$programs
 	@$(RUN_TESTS) --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
+$(OUT)/python: | $(OUT)
+	@mkdir $@ && ln -s /usr/bin/python3 $@
 
 # Folders have these two names, so make would otherwise do nothing, and succeed.
 check tests: test
@@ -169,12 +173,15 @@ packages:
 INSTALLING_GOALS  := $(filter deps run test test-all,$(GOALS))
 PACKAGES.test     := $(SHORT_TEST_PACKAGES) $(if $(TESTS),$(MEDIUM_TEST_PACKAGES))
 PACKAGES.test-all := $(SHORT_TEST_PACKAGES) $(MEDIUM_TEST_PACKAGES)
-CHECK_DEPS = scripts/check_deps.sh '$(subst ','\'',$(CC) $(CPPFLAGS) $(CFLAGS))' '$(PKG_CONFIG)' $(LIBRARIES)
+QUOTED_CC  = '$(subst ','\'',$(CC) $(CPPFLAGS) $(CFLAGS))'
+CHECK_DEPS = scripts/check_deps.sh $(QUOTED_CC) '$(PKG_CONFIG)' $(LIBRARIES)
 TEST_NEEDS := $(if $(filter test test-%,$(GOALS)),cmocka python3 setpriv)
 deps:
+	@scripts/check_compiler.sh $(QUOTED_CC)
 ifneq ($(INSTALLING_GOALS),)
 	@scripts/install_packages.sh $$($(CHECK_DEPS) 2>/dev/null || echo $(PACKAGES)) \
 	    $(sort $(foreach goal,$(INSTALLING_GOALS),$(PACKAGES.$(goal))))
+	@scripts/check_compiler.sh --install $(QUOTED_CC)
 endif
 	@$(CHECK_DEPS) $(TEST_NEEDS)
 
@@ -253,7 +260,7 @@ $(OUT)/tests/shm_stress_test: $(OUT)/tests/shm/shm_stress_test.o $(ENVIRONMENT) 
 
 fuzz-cc:
 	@command -v $(FUZZ_CC) >/dev/null || \
-	    { echo "make fuzz needs clang; type: sudo apt-get install clang" >&2; exit 1; }
+	    { echo "make fuzz needs clang 22; type: sudo apt-get install clang-22 libclang-rt-22-dev" >&2; exit 1; }
 $(FUZZ_OUT)/%.o: %.c Makefile | deps fuzz-cc
 	@mkdir -p $(@D)
 	@$(FUZZ_CC) $(FUZZ_FLAGS) -MMD -MP -c $< -o $@
@@ -273,8 +280,7 @@ WASM_UNUSED := base/process/% node/main_loop.c fault/random/random_% cluster/sim
                $(shell grep -lE 'include <(curses|lmdb|zlib|linux/)' $(SOURCES) /dev/null)
 WASM_SOURCES := $(filter-out $(WASM_UNUSED),$(filter $(WASM_PARTS),$(SOURCES)))
 WASM_HEADERS := $(addprefix $(WASM_OUT)/include/,jansson.h jansson_config.h xxhash.h uthash.h utlist.h)
-# Debian's Emscripten needs Debian's modules, which another build of Node.js does not search.
-EMCC = NODE_PATH=/usr/share/nodejs PATH="/usr/bin:$$PATH" emcc -O1 -I$(WASM_OUT)/include
+EMCC = emcc -O1 -I$(WASM_OUT)/include
 
 playground: $(PLAYGROUND)
 	@echo "open $(PLAYGROUND) in a browser"
@@ -291,8 +297,8 @@ $(BENCH)-playground: $(OUT)/tests/bench/playground/main.o $(OUT)/harness.a $(OUT
 $(OUT)/tests/playground_test: | $(if $(shell command -v emcc),playground)
 
 emcc:
-	@command -v emcc >/dev/null || \
-	    { echo "make playground needs Emscripten; type: sudo apt-get install emscripten" >&2; exit 1; }
+	@[ "$$(emcc -dumpversion 2>/dev/null | cut -d . -f 1)" -ge 4 ] 2>/dev/null || \
+	    { echo "make playground needs Emscripten 4 or later; docs/playground.md says how to get it" >&2; exit 1; }
 $(WASM_HEADERS): | deps emcc
 	@mkdir -p $(@D) && ln -sf /usr/include/$(@F) $@
 $(WASM_OUT)/jansson/LICENSE: | emcc
@@ -326,15 +332,16 @@ LINT_STEPS ?= 20000
 LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
 CODE = $(sort $(shell find $(FOLDERS) tests examples -name '*.[ch]'))
 SCRIPTS = $(wildcard viz/export/web/*.js ctl/playground/*.js tests/ctl/playground/*.js)
-# Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
-lint: tidy $(OBJECTS) $(OUT)/ctl/main.o
+node_modules: package.json package-lock.json
+	@npm ci --loglevel error >/dev/null && touch $@
+lint: tidy node_modules $(OBJECTS) $(OUT)/ctl/main.o
 	@scripts/circles.sh $(filter %.o,$^)
-	@clang-tidy --version >/dev/null
+	@clang-tidy-22 --version >/dev/null
 	@clang-format-22 --dry-run -Werror $(CODE) $(SCRIPTS)
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
 	@scripts/lint_scripts.sh
 	@printf '%s\n' $(SOURCES) $(PRELOAD_SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
-	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
+	    sh -c 'clang-tidy-22 --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 	@scripts/lint_new.sh $(LINT_FLAGS)
 
@@ -356,7 +363,7 @@ install: all
 deb:
 	@command -v dh >/dev/null || { echo "make deb needs some packages; type: sudo apt-get build-dep ./" >&2; exit 1; }
 	@rm -rf $(BUILD)/deb && mkdir -p $(BUILD)/deb/ringside
-	@cp -R $(filter-out build $(BUILD),$(wildcard *)) $(BUILD)/deb/ringside
+	@cp -R $(filter-out build node_modules $(BUILD),$(wildcard *)) $(BUILD)/deb/ringside
 	@cd $(BUILD)/deb/ringside && env -u MAKEFLAGS -u BUILD dpkg-buildpackage --build=binary --no-sign
 	@rm -rf $(BUILD)/deb/ringside && ls $(BUILD)/deb/ringside_*.deb
 

@@ -38,13 +38,13 @@ while [ "$(date +%s)" -lt "$end" ]; do
 done
 echo "$round rounds of $(ls plans/*.plan | wc -l) plans"
 
-if command -v clang >/dev/null; then
+if command -v clang-22 >/dev/null; then
     step "fuzzing" "$(share 10)"
     make -s fuzz FUZZ_TIME="$(($(share 10) / 7 + 1))" || verdict=1
 else
-    echo "== no fuzzing, because clang is missing"
+    echo "== no fuzzing, because clang-22 is missing"
 fi
-if command -v clang-tidy >/dev/null; then
+if command -v clang-tidy-22 >/dev/null; then
     echo "== deep static analysis"
     make -s lint LINT_STEPS=225000 || verdict=1
 fi

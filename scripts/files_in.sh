@@ -7,4 +7,4 @@ suffix=$1 interpreter=${2:-}
 
 set -- -false
 [ -z "$interpreter" ] || set -- -executable -exec awk "{ exit !/^#!.*$interpreter/ }" {} \;
-find . \( -path ./build -o -path ./.git \) -prune -o -type f \( -name "*.$suffix" -o "$@" \) -printf '%P\n' | sort
+find . \( -path ./build -o -path ./.git -o -path ./node_modules \) -prune -o -type f \( -name "*.$suffix" -o "$@" \) -printf '%P\n' | sort

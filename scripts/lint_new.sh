@@ -18,7 +18,7 @@ new_files() { scripts/files_in.sh "$@" | { grep -vxFf "$work/exempt" || true; };
 # `make lint` checks the product and the benchmarks itself. The analyzer needs a process for each file.
 lint_c() {
     new_files '[ch]' | { grep -E '^(examples|scripts|tests)/' || true; } |
-        xargs -r -P "$(scripts/cpu_count.sh)" -I FILE clang-tidy --quiet FILE -- -x c -Iexamples/c "$@" 2>&1 |
+        xargs -r -P "$(scripts/cpu_count.sh)" -I FILE clang-tidy-22 --quiet FILE -- -x c -Iexamples/c "$@" 2>&1 |
         { ! grep -E 'warning:|error:'; }
 }
 
@@ -55,9 +55,8 @@ lint_go() {
     return $result
 }
 
-# Debian's ESLint needs Debian's modules, which another build of Node.js does not search.
 lint_javascript() {
-    new_files js node | NODE_PATH=/usr/share/nodejs xargs -r eslint --format unix --no-ignore --max-warnings 0
+    new_files '*js' node | xargs -r node_modules/.bin/eslint --max-warnings 0
 }
 
 # Scripts in different folders may have the same name, so each gets its own run.

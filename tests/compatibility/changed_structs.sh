@@ -9,7 +9,7 @@ libraries="$(pkg-config --libs libxxhash jansson) -lm"
 
 # Only the sources that the program needs are copied and compiled. The linker's map names their objects.
 # shellcheck disable=SC2086 # the flags are several words
-cc $flags $main "$archive" -o "$copy/unchanged" -Wl,-Map="$copy/map",--unresolved-symbols=ignore-all
+${CC:-cc} $flags $main "$archive" -o "$copy/unchanged" -Wl,-Map="$copy/map",--unresolved-symbols=ignore-all
 sources=$(sed -n 's/^[^ ].*ringside\.a(\(.*\)\.o).*/\1.c/p' "$copy/map" | sort -u |
     while read -r name; do find base shm check fault replay -name "$name"; done)
 # shellcheck disable=SC2086
@@ -50,4 +50,4 @@ edit base/events/trace_event.h "s/^#define TRACE_LIST(X)/& X(ADDED, $kind, VOTE,
 edit fault/command.h "s/^#define VERB_LIST(X)/& X(ADDED, $verb, \"added\", nothing, NO_PEERS, NO_FAULT, \"\", 0, 0, \"\", RAFT, \"\", \"\")/"
 
 # shellcheck disable=SC2086
-cc $flags -w $main $sources -o facts $libraries
+${CC:-cc} $flags -w $main $sources -o facts $libraries

@@ -10,10 +10,10 @@ build() {
     [ ! -x "$work/model" ] || return 0
 
     for source in shm/ring.c shm/latch.c shm/trace.c shm/doorbell.c $model/scenarios.c; do
-        cc -O1 -D_GNU_SOURCE -Werror=implicit -I $model -I . -include $model/prelude.h -c $source -o "$work/${source##*/}.o"
+        ${CC:-cc} -std=gnu23 -O1 -D_GNU_SOURCE -I $model -I . -include $model/prelude.h -c $source -o "$work/${source##*/}.o"
     done
     # Relacy switches threads with longjmp, which a fortified C library forbids.
-    g++ -O1 -w -U_FORTIFY_SOURCE -I . $model/relacy.cpp "$work"/*.o -o "$work/model"
+    g++ -std=gnu++23 -O1 -w -U_FORTIFY_SOURCE -I . $model/relacy.cpp "$work"/*.o -o "$work/model"
 }
 
 # Print the line, the function and the variable of each access in a file that is not relaxed.

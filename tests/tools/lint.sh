@@ -4,15 +4,17 @@
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 
 new_tree() {
-    for package in clang-tidy shellcheck pyflakes3 eslint mypy golang-github-hashicorp-raft-dev; do
+    for package in clang-tidy-22 shellcheck pyflakes3 mypy golang-github-hashicorp-raft-dev; do
         needs_package $package
     done
     needs_go
+    [ -d node_modules/eslint ] || skip_for feature 'ESLint, which make lint installs'
 
     rm -rf "$work/tree"
     mkdir "$work/tree"
-    cp -r --parents .clang-tidy .eslintrc.json scripts/cpu_count.sh scripts/files_in.sh scripts/lint_new.sh \
+    cp -r --parents .clang-tidy eslint.config.mjs scripts/cpu_count.sh scripts/files_in.sh scripts/lint_new.sh \
         scripts/lint_scripts.sh scripts/dist.sh examples/campaign host/go tests/course/labgob "$work/tree"
+    ln -s "$root/node_modules" "$work/tree"
     cd "$work/tree"
     scripts/files_in.sh go >scripts/lint_exempt.txt
 }
@@ -74,7 +76,8 @@ javascript_is_checked() {
     plant viz/new.js '/* global byId */' 'function title() { return byId("a")?.title ?? document.title; }'
     passes
     plant viz/new.js 'function title() { return documnet.title; }'
-    finds 'new.js.*no-undef'
+    finds 'documnet.*no-undef'
+    says viz/new.js
 }
 
 python_needs_types_outside_tests() {

@@ -115,6 +115,48 @@ static void plain_make_names_what_is_missing(void **state)
     free(tools);
 }
 
+/* The stand-in for a compiler prints its macros __clang_major__ and __GNUC__. */
+static const struct compiler_row {
+    const char *name, *macros, *offered_by_apt, *output;
+    bool is_refused;
+} compilers[] = {
+    { "GCC 16 is accepted", "__clang_major__ 16", "4:12.2.0-3", "", false },
+    { "clang 23 is accepted", "23 4", "4:12.2.0-3", "", false },
+    { "GCC 15 is refused", "__clang_major__ 15", "4:16.1.0-3",
+      "Ringside needs GCC 16 or clang 22, but ./cc is GCC 15. Set CC, or use the archive "
+      "(docs/install.md).\n",
+      true },
+    { "clang 21 is refused", "21 4", "4:16.1.0-3",
+      "Ringside needs GCC 16 or clang 22, but ./cc is clang 21. Set CC, or use the archive "
+      "(docs/install.md).\n",
+      true },
+    { "an old GCC is not installed", NULL, "4:12.2.0-3",
+      "Ringside needs GCC 16 or clang 22, but apt has only GCC 12. Set CC, or use the archive "
+      "(docs/install.md).\n",
+      true },
+    { "a new GCC is installed", NULL, "4:16.1.0-3", "installing missing packages: gcc\n", false },
+};
+
+static void compiler_is_checked(void **state)
+{
+    const struct compiler_row *row = *state;
+    skip_without_executable_sandbox();
+    setenv("D", sandbox_path(""), 1);
+    setenv("MACROS", row->macros != NULL ? row->macros : "", 1);
+    setenv("OFFERED", row->offered_by_apt, 1);
+
+    int status = system("script=$PWD/scripts/check_compiler.sh; cd $D; PATH=$D:$PATH;"
+                        "[ -z \"$MACROS\" ] || echo 'echo $MACROS' >cc;"
+                        "echo 'echo Version: $OFFERED' >apt-cache; echo 'echo 0' >id;"
+                        ": >apt-get; : >dpkg-query; chmod +x *;"
+                        "\"$script\" --install ./cc >output 2>&1");
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_string_equal(output, row->output);
+    assert_int_equal(status != 0, row->is_refused);
+    free(output);
+}
+
 /* Stand-ins replace apt-get and dpkg-query, so this installs nothing. */
 static void installer_is_careful_and_shows_the_error(void **state)
 {
@@ -416,6 +458,7 @@ int main(void)
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX_FAILED(run_without_a_terminal_exits_with_the_verdict));
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(installer_is_careful_and_shows_the_error));
+    GROUP_ROWS_WITH(compilers, name, compiler_is_checked, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(systems, name, system_gets_its_advice, sandbox_setup, sandbox_teardown);
     GROUP_ROWS_WITH(quotas, name, cpus_are_counted, sandbox_setup, sandbox_teardown);
     for (size_t i = 0; i < COUNT(commands); i++)

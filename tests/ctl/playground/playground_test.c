@@ -93,7 +93,7 @@ static void reload(void)
 static void open_link(const struct browser_screen *screen, const char *link)
 {
     if (browser == NULL) skip_for_package("chromium");
-    if (system("command -v emcc >/dev/null") != 0) skip_for_package("emscripten");
+    if (system("command -v emcc >/dev/null") != 0) skip_for_feature("Emscripten");
 
     char program[PATH_MAX], *url;
     assert_non_null(realpath(program_path(), program));

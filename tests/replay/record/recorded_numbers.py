@@ -7,6 +7,7 @@ removes one. Run it in the root of the source tree.
 """
 import os
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -23,7 +24,7 @@ EVENT_DATA = "event_data"
 SOURCES = ["replay/format/record_tables.c", "fault/command.h", "base/events/operation_event.h",
            "base/events/step_event.h"]
 INCLUDES = "".join(f'#include "{header}"\n' for header in SOURCES)
-COMPILER = ["cc", "-std=gnu23", "-D_GNU_SOURCE", "-I.", "-x", "c", "-"]
+COMPILER = [*shlex.split(os.environ.get("CC", "cc")), "-std=gnu23", "-D_GNU_SOURCE", "-I.", "-x", "c", "-"]
 # The name of a field includes its width. FIRST_BYTES is the size that its record has had from the start.
 PRINT_FIELDS = r"""
 for (const struct record_table *table = record_tables; table < record_tables + RECORD_KIND_COUNT; table++) {
