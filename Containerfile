@@ -1,12 +1,12 @@
-# Ringside in a container, for macOS, Windows and Kubernetes (docs/install.md).
-FROM docker.io/library/debian:13-slim AS build
+# Ringside in a container, for macOS, Windows and Kubernetes (docs/install.md). Debian 14, "forky", has GCC 16.
+FROM docker.io/library/debian:forky-slim AS build
 WORKDIR /source
 COPY . .
 # Files from Windows are all executable, and debhelper would run this one.
 RUN chmod -x debian/links
 RUN apt-get update && apt-get build-dep -y --no-install-recommends ./ && make deb
 
-FROM docker.io/library/debian:13-slim
+FROM docker.io/library/debian:forky-slim
 COPY --from=build /source/build/deb/ringside_*.deb /tmp/
 # Go needs the C compiler for --race.
 RUN apt-get update \

@@ -5,11 +5,12 @@ on: [push, pull_request]
 jobs:
   seeds:
     runs-on: ubuntu-latest
+    container: { image: "debian:forky", options: --init } # Ringside needs GCC 16
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: actions/checkout@v7
         with: { repository: "${{ vars.RINGSIDE }}", path: ringside }
-      - run: sudo apt-get update && sudo apt-get build-dep -y ./ringside && sudo make -C ringside install
+      - run: apt-get update && apt-get build-dep -y ./ringside && make -C ringside install
       # Build your adapter here (docs/testing-a-library.md).
       # The log gets one line for each plan that passes, the whole verdict for a failure, and a total:
       #   ok   plans/failover.plan: 23 operations, 1 kill, 2 elections
@@ -21,5 +22,5 @@ jobs:
       - name: Random plans
         run: ringside sim --node ./adapter --seeds 1..1000 --for 600s --strict --junit /tmp/ringside-seeds.xml
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: failures, path: "/tmp/ringside-*.*" }

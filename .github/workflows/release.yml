@@ -13,8 +13,12 @@ jobs:
     runs-on: ${{ matrix.runner }}
     container: debian:12 # a newer system would make the archive need a newer glibc
     steps:
-      - uses: actions/checkout@v4
-      - run: scripts/install_packages.sh make && make deps && make dist
+      - uses: actions/checkout@v7
+      - run: scripts/install_packages.sh make ca-certificates
+      - uses: mamba-org/setup-micromamba@v3
+        with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
+      - run: . .ci/tools.sh && provide_gcc && make deps && make dist
+        shell: bash
       - name: Try the archive, whose version must be that of the tag
         run: |
           tar -xzf "build/dist/ringside-${GITHUB_REF_NAME#v}-linux-$(uname -m).tar.gz" -C /opt --strip-components=1
@@ -26,7 +30,7 @@ jobs:
           mkdir lgpl-sources
           (cd lgpl-sources && apt-get update && apt-get source --download-only libmnl libseccomp)
           tar -cf build/dist/lgpl-sources.tar lgpl-sources
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: { name: "${{ matrix.runner }}", path: build/dist }
 
   image:
@@ -37,7 +41,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     permissions: { contents: read, packages: write }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - env: { GH_TOKEN: "${{ github.token }}" }
         run: |
           image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(uname -m)
@@ -52,7 +56,7 @@ jobs:
     permissions: { contents: write, packages: write }
     env: { GH_TOKEN: "${{ github.token }}" }
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: { merge-multiple: true }
       - name: Give both images one name
         run: |
