@@ -522,6 +522,7 @@ int up_main(int argc, char **argv)
                                               .spares = CLUSTER_SPARES,
                                               .clients = LOAD_PROCESSES,
                                               .history_bytes = HISTORY_BYTES,
+                                              .is_interactive = true,
                                               .seed = real_now_ns() },
                                  .listen = true,
                                  .is_watched = true },

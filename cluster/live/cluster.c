@@ -11,8 +11,10 @@
 #include "base/raft/preset.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/live/forced_cluster.h"
+#include "cluster/live/session_numbers.h"
 #include "cluster/sim/given_disk.h"
 #include "cluster/temporary_files.h"
+#include "host/shared/request_set.h"
 #include "node/bugs/bug.h"
 #include "node/storage/database_layout.h"
 
@@ -390,6 +392,21 @@ err_t cluster_protect_data(const struct cluster *cluster, const struct command *
 }
 
 /* The size is stored before any peer's directory exists, so a kill cannot leave a smaller one. */
+static bool may_inherit_data(const struct cluster *cluster)
+{
+    return cluster->config.data_dir != NULL || cluster->config.is_interactive;
+}
+
+uint64_t cluster_new_session(struct cluster *cluster)
+{
+    if (program_has(cluster->config.program.kind, SERVES_SESSIONS))
+        return session_number_for_raft();
+
+    uint64_t last = cluster->last_session;
+    cluster->last_session = may_inherit_data(cluster) ? session_number_for_nodes(last) : last + 1;
+    return cluster->last_session;
+}
+
 static err_t open_program_files(struct cluster *cluster, const struct cluster_size *size)
 {
     struct data_directory *directory = &cluster->directory;
@@ -402,7 +419,10 @@ static err_t open_program_files(struct cluster *cluster, const struct cluster_si
     if (err != ERR_OK) return err;
 
     struct node_root root = { directory->request.path, directory->lock.fd };
-    return node_files_open(root.path != NULL ? &root : NULL, size->peers, &cluster->node_files);
+    err = node_files_open(root.path != NULL ? &root : NULL, size->peers, &cluster->node_files);
+    if (err == ERR_OK && may_inherit_data(cluster))
+        request_set_expect_earlier(cluster->node_files.requests);
+    return err;
 }
 
 /* Open the peers' files. An existing data directory determines the size of the cluster. */

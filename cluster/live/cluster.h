@@ -38,6 +38,7 @@ struct cluster_config {
     const char *data_dir;
     uint32_t survivor; /* if not 0, make this peer the only voter (cluster/live/forced_cluster.h) */
     bool accepts_data_loss; /* --accept-data-loss */
+    bool is_interactive;    /* `up`, whose nodes may keep files of their own from start to start */
     /* a command of the cluster's plan that destroys stored data, or NULL */
     const struct command *planned_damage;
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
@@ -100,6 +101,7 @@ struct cluster {
     struct link_table links;
     struct control_page control_page[PEER_MAX + 1];
     struct cluster_page page;
+    uint64_t last_session;     /* of a client of users' nodes, or 0 */
     struct rng rng;            /* random numbers for selectors such as `random` */
     uint64_t started_ns;       /* real time */
     uint64_t clock_started_ns; /* real time at which the cluster's clock started */
@@ -139,6 +141,8 @@ void cluster_reap(struct cluster *cluster);
 err_t cluster_fork_client(struct cluster *cluster, uint32_t client, int (*run)(void *context),
                           void *context, const int *keep, size_t keep_count);
 void cluster_kill_client(struct cluster *cluster, uint32_t client);
+/* Return a session that no client of this cluster's data has had. This may sleep for 1 ms. */
+uint64_t cluster_new_session(struct cluster *cluster);
 static inline uint32_t cluster_client_endpoint(const struct cluster *cluster, uint32_t client)
 {
     return 1 + region_config(cluster->region)->slots + client;

@@ -4,9 +4,9 @@
 
 #include "base/events/link_rule.h"
 #include "base/events/state_member.h"
+#include "cluster/live/session_numbers.h"
 
 #include <stdlib.h>
-#include <time.h>
 
 /* How often to check the clock and look for lost messages while operations are pending. */
 static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
@@ -113,19 +113,10 @@ static void check_declarations(struct live_client *live)
 
 /* ---- the client ---- */
 
-uint64_t live_client_new_session(void)
-{
-    static uint64_t last;
-    struct timespec now; /* use the wall clock, because the monotonic clock restarts at each boot */
-    clock_gettime(CLOCK_REALTIME, &now);
-    last = MAX_OF(last + 1, (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec);
-    return last;
-}
-
 static uint64_t new_session(void *net_state)
 {
     UNUSED(net_state);
-    return live_client_new_session();
+    return session_number_for_raft();
 }
 
 static uint64_t count_duplicates(void *net_state)

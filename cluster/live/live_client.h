@@ -17,11 +17,7 @@ struct client_timeouts {
 };
 struct live_client;
 
-/* Return a session number for a new client. The numbers increase over time, as node/kv.h requires.
- * Call this only in the supervisor; otherwise, two processes could get the same number. */
-uint64_t live_client_new_session(void);
-/* Open a client at endpoint `self` of the region. `session` must be higher than any session ever
- * used with this cluster's data. */
+/* Open a client at endpoint `self` of the region. `session` comes from cluster_new_session(). */
 struct live_client *live_client_open(struct region *region, uint32_t self, uint64_t session,
                                      const struct client_timeouts *timeouts);
 void live_client_close(struct live_client *live);

@@ -11,6 +11,7 @@
 #include "host/node/rpc_fields.h"
 #include "host/node/settings_json.h"
 #include "host/shared/node_text.h"
+#include "node/client/client.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -21,11 +22,12 @@
 
 /* ---- names (RO3) ----
  * Each slot of a client (node/client/client.c) has one request at a time, so a node sees it as a
- * client of its own. That client's number contains the slot, the upper bits of the request's
- * generation, and the endpoint. `msg_id` contains the lower bits and the operation, so it rises
- * with each request. */
+ * client of its own. That client's number contains the session and the slot. `msg_id` contains the
+ * number of the slot's calls and the operation, so it rises with each request. */
 
-enum { ENDPOINT_BITS = 7, EPOCH_BITS = 14, GENERATION_BITS = 18, OP_BITS = 2, NAME_SIZE = 24 };
+enum { SLOT_BITS = 12, OP_BITS = 2, NAME_SIZE = 24 };
+static_assert(CLIENT_OUTSTANDING_MAX < 1 << SLOT_BITS, "worn slots also need room");
+static_assert((uint64_t)(CLIENT_CALLS_MAX + 1) << OP_BITS == 1ull << 31, "msg_id fits an int");
 enum node_op { OP_CHANGE, OP_READ, OP_WRITE, OP_CAS };
 static const char *const op_types[] = { "change", "read", "write", "cas" };
 static const char *const op_replies[] = { "change_ok", "read_ok", "write_ok", "cas_ok" };
@@ -37,10 +39,11 @@ static uint64_t low_bits(uint64_t number, unsigned bits)
     return number & ((1ull << bits) - 1);
 }
 
-static void client_name(uint32_t client, uint64_t request, char name[NAME_SIZE])
+static void client_name(const struct frame *request, char name[NAME_SIZE])
 {
-    uint64_t slot = low_bits(request, 32), epoch = request >> (32 + GENERATION_BITS);
-    snprintf(name, NAME_SIZE, "c%llu", U((slot << EPOCH_BITS | epoch) << ENDPOINT_BITS | client));
+    uint64_t slot = low_bits(request->client.request, 32);
+    CHECK(slot >> SLOT_BITS == 0);
+    snprintf(name, NAME_SIZE, "c%llu", U(request->client.session << SLOT_BITS | slot));
 }
 
 /* Scramble the operation with a hash of the other ID bits. A reply with a wrong ID then most likely
@@ -50,18 +53,19 @@ static uint64_t mix_operation(uint64_t call, uint64_t op)
     return op ^ call * 0x9e3779b97f4a7c15 >> (64 - OP_BITS);
 }
 
-static uint64_t message_id(uint64_t request, enum node_op op)
+static uint64_t message_id(const struct frame *request, enum node_op op)
 {
-    uint64_t call = low_bits(request >> 32, GENERATION_BITS);
+    uint32_t generation = (uint32_t)(request->client.request >> 32);
+    uint64_t call = generation - client_first_generation(request->client.session);
+    CHECK(call <= CLIENT_CALLS_MAX);
     return call << OP_BITS | mix_operation(call, op);
 }
 
 static void decode_request_id(uint64_t name, uint64_t id, struct protocol_message *message)
 {
-    uint64_t epoch = low_bits(name >> ENDPOINT_BITS, EPOCH_BITS);
-    uint64_t generation = epoch << GENERATION_BITS | id >> OP_BITS;
-    message->client = (uint32_t)low_bits(name, ENDPOINT_BITS);
-    message->request = generation << 32 | name >> (ENDPOINT_BITS + EPOCH_BITS);
+    message->session = name >> SLOT_BITS;
+    uint32_t generation = client_first_generation(message->session) + (uint32_t)(id >> OP_BITS);
+    message->request = (uint64_t)generation << 32 | low_bits(name, SLOT_BITS);
 }
 
 /* Parse "n12" or "c12". Return false if `text` does not have this form. */
@@ -169,8 +173,8 @@ static json_t *value_json(const uint8_t *text, uint32_t bytes)
     return json_stringn((const char *)text, bytes);
 }
 
-char *protocol_request(uint32_t self, uint32_t client, uint64_t request,
-                       const struct kv_command *command, uint64_t now_ms)
+char *protocol_request(const struct frame *request, const struct kv_command *command,
+                       uint64_t now_ms)
 {
     static const enum node_op ops[OPERATION_COUNT] = { [OPERATION_GET] = OP_READ,
                                                        [OPERATION_PUT] = OP_WRITE,
@@ -190,8 +194,8 @@ char *protocol_request(uint32_t self, uint32_t client, uint64_t request,
     json_decref(key);
     json_decref(value);
     json_decref(expected);
-    client_name(client, request, name);
-    char *line = message_to(name, self, body, now_ms);
+    client_name(request, name);
+    char *line = message_to(name, request->to, body, now_ms);
     if (is_valid) return line;
     free(line);
     return NULL;
@@ -211,10 +215,10 @@ char *protocol_change(const struct packet *packet, uint64_t now_ms)
     if (request.kind >= CHANGE_KIND_COUNT) return NULL;
 
     char name[NAME_SIZE];
-    client_name(frame->from, frame->client.request, name);
+    client_name(frame, name);
     json_t *body = json_pack("{s:s, s:I, s:s, s:o}", "type", op_types[OP_CHANGE], "msg_id",
-                             (json_int_t)message_id(frame->client.request, OP_CHANGE), "op",
-                             ops[request.kind], "nodes", names_json(request.peers));
+                             (json_int_t)message_id(frame, OP_CHANGE), "op", ops[request.kind],
+                             "nodes", names_json(request.peers));
     return message_to(name, frame->to, body, now_ms);
 }
 
@@ -395,13 +399,13 @@ struct packet protocol_packet(uint32_t self, const struct protocol_message *mess
 
 /* ---- replies to clients ---- */
 
-struct packet protocol_reply(uint32_t self, const struct protocol_message *reply)
+struct packet protocol_reply(uint32_t self, uint32_t endpoint, const struct protocol_message *reply)
 {
     struct packet packet = {
         .frame = { .kind = reply->outcome != CHANGE_PENDING ? MESSAGE_CHANGE_REPLY
                                                             : MESSAGE_CLIENT_REPLY,
                    .from = (uint8_t)self,
-                   .to = (uint8_t)reply->client,
+                   .to = (uint8_t)endpoint,
                    .flag = reply->found,
                    .term = 1,
                    .body_bytes = (uint32_t)reply->value_bytes,
@@ -500,7 +504,7 @@ static enum node_problem decode_reply(uint64_t name, json_t *body, struct protoc
     message->kind = PROTOCOL_REPLY;
     if (is_error) message->error_text = text != NULL ? text : "";
 
-    bool is_possible = id > 0 && id >> (GENERATION_BITS + OP_BITS) == 0;
+    bool is_possible = id > 0 && id >> OP_BITS <= CLIENT_CALLS_MAX;
     if (!is_possible) return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "in_reply_to %lld", id);
     if (!is_error && strcmp(message->type, op_replies[op]) != 0)
         return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "in_reply_to %lld needs %s, not %.20s", id,

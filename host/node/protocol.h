@@ -45,11 +45,10 @@ struct protocol_init {
     uint64_t log_limit;                /* in bytes, or 0 */
 };
 char *protocol_init(const struct protocol_init *init);
-/* Return a client's command as a request to node `self`. `client` is the client's endpoint, and
- * `request` is the number in its frame. Return NULL if the protocol has no such operation (`del`
- * and `append`), or the key or a value is not UTF-8. */
-char *protocol_request(uint32_t self, uint32_t client, uint64_t request,
-                       const struct kv_command *command, uint64_t now_ms);
+/* Return a client's command as a request to the frame's receiver. Return NULL if the protocol has
+ * no such operation (`del` and `append`), or the key or a value is not UTF-8. */
+char *protocol_request(const struct frame *request, const struct kv_command *command,
+                       uint64_t now_ms);
 /* Return a MESSAGE_CHANGE_REQUEST as a request to its receiver, or NULL if it is invalid. */
 char *protocol_change(const struct packet *packet, uint64_t now_ms);
 /* Return a message from another node (protocol_message.text), with the virtual time if any. If the
@@ -123,9 +122,8 @@ struct protocol_message {
     const char *type;
     uint64_t term;
     rpc_set stated_kind; /* for FORWARD: see rpc_fields_stated_kind() */
-    /* for REPLY: the client's endpoint, the number of its request, and the result */
-    uint32_t client;
-    uint64_t request;
+    /* for REPLY: the client's session, the number of its request, and the result */
+    uint64_t session, request;
     enum reply_status status;
     enum change_outcome outcome; /* CHANGE_PENDING, unless it answers a change or transfer */
     bool found;
@@ -139,7 +137,8 @@ struct protocol_message {
  * packet has been sent. */
 struct packet protocol_packet(uint32_t self, const struct protocol_message *message);
 /* Return a packet that contains a reply to a client. `reply` needs only the members of REPLY. */
-struct packet protocol_reply(uint32_t self, const struct protocol_message *reply);
+struct packet protocol_reply(uint32_t self, uint32_t endpoint,
+                             const struct protocol_message *reply);
 /* Decode a line from node `self`. Return PROBLEM_NONE, or what is wrong with the line;
  * err_context() then contains the details. Call protocol_free in both cases. */
 enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *line, size_t length,

@@ -35,8 +35,7 @@ static char *encode_request(const struct session *session, const struct packet *
     switch ((enum message_kind)frame->kind) {
     case MESSAGE_CLIENT_REQUEST:
         if (kv_decode(packet->body, frame->body_bytes, &command) != ERR_OK) return NULL;
-        return protocol_request(session_self(session), frame->from, frame->client.request, &command,
-                                now_ms);
+        return protocol_request(frame, &command, now_ms);
     case MESSAGE_CHANGE_REQUEST: return protocol_change(packet, now_ms);
     case MESSAGE_TAKE_SNAPSHOT_REQUEST:
         if (!session_declares(session, STATE_BIT(SNAPSHOTS)) || frame->client.index != 0)
@@ -80,12 +79,11 @@ static enum reply_status refusal_of(const struct packet *packet)
 static void reject_request(struct session *session, const struct packet *packet)
 {
     const struct frame *request = &packet->frame;
-    struct protocol_message refusal = { .client = request->from,
-                                        .request = request->client.request };
+    struct protocol_message refusal = { .request = request->client.request };
     if (request->kind == MESSAGE_CHANGE_REQUEST)
         refusal.outcome = session->is_ready ? CHANGE_INVALID : CHANGE_NOT_LEADER;
     else refusal.status = session->is_ready ? refusal_of(packet) : REPLY_NOT_LEADER;
-    session_send_reply(session, &refusal);
+    session_send_reply(session, request->from, &refusal);
 }
 
 /* Return NULL if the packet is rejected or lost. */
@@ -112,7 +110,10 @@ static char *accept_packet(struct session *session, const struct packet *packet)
         return NULL;
     }
 
-    request_set_add(session->config.files->requests, frame->from, frame->client.request);
+    bool gets_answer = frame->kind != MESSAGE_TAKE_SNAPSHOT_REQUEST;
+    if (gets_answer)
+        request_set_add(session->config.files->requests, frame->from, frame->client.session,
+                        frame->client.request);
     excerpt_emit_operation(&session->sink, packet);
     return line;
 }

@@ -60,6 +60,7 @@ void session_block_after_report(struct session *session);
 
 /* ---- session_output.c ---- */
 
-void session_send_reply(struct session *session, const struct protocol_message *reply);
+void session_send_reply(struct session *session, uint32_t endpoint,
+                        const struct protocol_message *reply);
 
 #endif

@@ -6,6 +6,7 @@
 #include "host/shared/request_set.h"
 
 #include <stdio.h>
+#include <string.h>
 
 static void quote_output(const struct session *session, const struct protocol_message *message)
 {
@@ -47,9 +48,10 @@ static void send_message(struct session *session, const struct protocol_message 
     session_reach_crash_point(session, CRASH_AFTER_SEND);
 }
 
-void session_send_reply(struct session *session, const struct protocol_message *reply)
+void session_send_reply(struct session *session, uint32_t endpoint,
+                        const struct protocol_message *reply)
 {
-    struct packet packet = protocol_reply(session_self(session), reply);
+    struct packet packet = protocol_reply(session_self(session), endpoint, reply);
     packet.frame.client.leader = reported_state_status(&session->reported).leader;
     send_packet(session, &packet);
     session->replies += reply->outcome == CHANGE_PENDING;
@@ -215,12 +217,16 @@ static enum node_problem process_race(const struct session *session,
 
 static enum node_problem match_reply(struct session *session, const struct protocol_message *reply)
 {
-    if (!request_set_may_have(session->config.files->requests, reply->client, reply->request))
+    uint32_t endpoint;
+    enum request_origin origin = request_set_find(session->config.files->requests, reply->session,
+                                                  reply->request, &endpoint);
+    bool is_to_ringside = strcmp(reply->dest, "c0") == 0; /* it sends only `init` */
+    if (origin == REQUEST_NEVER_SENT || is_to_ringside)
         return protocol_problem(PROBLEM_NO_SUCH_REQUEST, "%s has not sent this msg_id",
                                 reply->dest);
 
     quote_output(session, reply);
-    session_send_reply(session, reply);
+    if (origin == REQUEST_OF_CLIENT) session_send_reply(session, endpoint, reply);
     return PROBLEM_NONE;
 }
 

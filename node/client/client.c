@@ -118,14 +118,9 @@ static uint64_t request_number(const struct client *client, const struct slot *s
     return (uint64_t)slot->generation << 32 | (uint64_t)(slot - client->slots);
 }
 
-/* Return the initial generation for a slot. It is a hash of the session ID, so that late replies to
- * a previous client on this endpoint do not match this client's requests. */
-static uint32_t first_generation(const struct client *client)
+uint32_t client_first_generation(uint64_t session)
 {
-    uint32_t hash = (uint32_t)((client->config.session * 0x9e3779b97f4a7c15ull) >> 32);
-    /* The generation's low bits appear in the message IDs that a user's node sees. Clear them to
-     * keep the IDs small. */
-    return !program_has(client->config.program, SERVES_SESSIONS) ? hash & ~0u << 18 : hash;
+    return (uint32_t)((session * 0x9e3779b97f4a7c15ull) >> 32);
 }
 
 static struct slot *new_slot(struct client *client)
@@ -135,7 +130,7 @@ static struct slot *new_slot(struct client *client)
         client->slots = xreallocarray(client->slots, client->slot_capacity, sizeof(*client->slots));
     }
     struct slot *slot = &client->slots[client->slot_count++];
-    *slot = (struct slot){ .generation = first_generation(client) };
+    *slot = (struct slot){ .generation = client_first_generation(client->config.session) };
     return slot;
 }
 
@@ -169,9 +164,14 @@ static void free_slot(struct client *client, struct slot *slot)
     CHECK(slot->is_used);
     CHECK(client->outstanding > 0);
     slot->is_used = false;
+    client->outstanding--;
+
+    /* a user's node sees the number of a slot's calls in `msg_id`, which must fit an int */
+    uint32_t calls = slot->generation - client_first_generation(client->config.session);
+    if (calls == CLIENT_CALLS_MAX) return;
+
     slot->next_free = client->first_free;
     client->first_free = (uint32_t)(slot - client->slots);
-    client->outstanding--;
 }
 
 /* Return true if a command may take effect through a copy other than the `refused` ones whose
@@ -226,6 +226,7 @@ static void send_to(struct client *client, struct slot *slot, uint32_t peer, enu
     if (!message_is_raft(kind)) {
         packet.frame.client.request = request_number(client, slot);
         packet.frame.client.index = index;
+        packet.frame.client.session = client->config.session;
     }
     client->config.net.send(client->config.net.state, &packet);
 }

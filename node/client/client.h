@@ -47,6 +47,7 @@
 #include "node/network/net.h"
 
 #define CLIENT_OUTSTANDING_MAX 2048u
+#define CLIENT_CALLS_MAX ((1u << 29) - 1) /* of one slot; another slot then replaces it */
 
 /* When clients ask another peer and when they give up, in real and in virtual time: the clients of
  * a load, and the client that executes commands such as `put`. */
@@ -109,6 +110,10 @@ struct client_request {
 bool client_submit(struct client *client, const struct client_request *request, uint64_t now_ns);
 /* Return the sequence number of the newest command, or 0 before the first one. */
 uint64_t client_last_sequence(const struct client *client);
+/* A request's number has a slot in its lower half, and that slot's generation in its upper half.
+ * Return the generation before a slot's first request. It is a hash of the session, so that late
+ * replies to a previous client on the same endpoint match no request. */
+uint32_t client_first_generation(uint64_t session);
 /* Return the session that new commands get. */
 uint64_t client_session(const struct client *client);
 

@@ -99,8 +99,9 @@ struct frame {
                      * body: the code */
                     uint64_t index;
                     enum reply_status status;
-                    uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
-                    uint64_t unused[3];
+                    uint32_t leader;  /* ID of the current leader, or 0 if it is unknown */
+                    uint64_t session; /* in a request: the client's, which names it for a node */
+                    uint64_t unused[2];
                 } client;
             };
         };

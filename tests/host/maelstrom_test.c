@@ -1,6 +1,7 @@
 /* tests/host/maelstrom_test.c - a node gets what Maelstrom would give it, and may write what
  * Maelstrom would accept. */
 #include "host/node/protocol.h"
+#include "node/client/client.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 
@@ -16,20 +17,27 @@ static enum node_problem decode(const char *line, struct protocol_message *messa
 
 /* ---- clients ---- */
 
-enum { ENDPOINT = 17 };
+enum { SESSION = 17 };
 
 struct call {
     char name[24];
     json_int_t id;
 };
 
-/* Return how a node sees a write with this number (node/client/client.c). */
-static struct call call_of(uint32_t slot, uint32_t generation)
+static uint64_t request_of(uint64_t session, uint32_t slot, uint32_t number)
 {
+    return (uint64_t)(client_first_generation(session) + number) << 32 | slot;
+}
+
+/* Return how a node sees a slot's write with this number (node/client/client.c). */
+static struct call call_in(uint64_t session, uint32_t slot, uint32_t number)
+{
+    struct frame frame = {
+        .to = 1, .client = { .request = request_of(session, slot, number), .session = session }
+    };
     struct kv_command put = { .op = OPERATION_PUT, .key = (const uint8_t *)"x", .key_bytes = 1 };
     put.value = put.expected = put.key;
-    char *line =
-        protocol_request(1, ENDPOINT, (uint64_t)generation << 32 | slot, &put, PROTOCOL_REAL_TIME);
+    char *line = protocol_request(&frame, &put, PROTOCOL_REAL_TIME);
     json_t *json = json_loads(line, 0, NULL);
 
     struct call call;
@@ -40,6 +48,11 @@ static struct call call_of(uint32_t slot, uint32_t generation)
     json_decref(json);
     free(line);
     return call;
+}
+
+static struct call call_of(uint32_t slot, uint32_t number)
+{
+    return call_in(SESSION, slot, number);
 }
 
 static enum node_problem decode_reply(struct call call, const char *members,
@@ -59,6 +72,16 @@ static void concurrent_requests_come_from_different_clients(void **state)
         assert_string_not_equal(call_of(slot, 1).name, call_of(slot - 1, 1).name);
 }
 
+static void name_of_a_client_never_returns(void **state)
+{
+    UNUSED(state);
+    uint64_t last = 0;
+    for (uint64_t session = 1; session < 20000; session++) {
+        assert_true(strtoull(call_in(session, 0, 1).name + 1, NULL, 10) > last);
+        last = strtoull(call_in(session, CLIENT_OUTSTANDING_MAX, 1).name + 1, NULL, 10);
+    }
+}
+
 static void ids_of_a_client_rise(void **state)
 {
     UNUSED(state);
@@ -72,7 +95,7 @@ static void ids_of_a_client_rise(void **state)
 static void reply_finds_its_request(void **state)
 {
     UNUSED(state);
-    static const uint32_t generations[] = { 1, (1 << 18) - 1, 1 << 18, UINT32_MAX };
+    static const uint32_t generations[] = { 1, (1 << 18) - 1, 1 << 18, CLIENT_CALLS_MAX };
     for (size_t i = 0; i < COUNT(generations); i++) {
         for (uint32_t slot = 0; slot < 2048; slot += 2047) {
             struct protocol_message reply;
@@ -80,8 +103,8 @@ static void reply_finds_its_request(void **state)
             assert_in_range(call.id, 1, INT32_MAX);
 
             assert_int_equal(decode_reply(call, "\"type\":\"write_ok\"", &reply), PROBLEM_NONE);
-            assert_int_equal(reply.client, ENDPOINT);
-            assert_int_equal(reply.request, (uint64_t)generations[i] << 32 | slot);
+            assert_int_equal(reply.session, SESSION);
+            assert_int_equal(reply.request, request_of(SESSION, slot, generations[i]));
             protocol_free(&reply);
         }
     }
@@ -194,6 +217,7 @@ static void line_is_refused(void **state)
 int main(void)
 {
     GROUP_TEST(concurrent_requests_come_from_different_clients);
+    GROUP_TEST(name_of_a_client_never_returns);
     GROUP_TEST(ids_of_a_client_rise);
     GROUP_TEST(reply_finds_its_request);
     GROUP_ROWS(errors, members, reply_has_status);

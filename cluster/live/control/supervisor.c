@@ -90,7 +90,7 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
     live_record_open(&supervisor->clients, supervisor->cluster);
     supervisor->monitor = trace_monitor_open(supervisor->cluster, &monitor);
     supervisor->client = live_client_open(supervisor->cluster->region, SUPERVISOR,
-                                          live_client_new_session(), &timeouts);
+                                          cluster_new_session(supervisor->cluster), &timeouts);
     live_client_watch_refusals(supervisor->client,
                                (struct refusal_watch){ live_record_refusal, supervisor });
 

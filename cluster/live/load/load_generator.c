@@ -70,7 +70,7 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
         .process_count = process_count,
         .seed = load->cluster->config.seed,
         .records = records,
-        .session = live_client_new_session(),
+        .session = cluster_new_session(load->cluster),
         .ops = has_numbers ? command->load.ops & NODE_LOAD_OPS : command->load.ops,
         .per_second = command->load.per_second,
         .keys = command->load.burst > 0 ? command->load.burst : command->load.keys,

@@ -6,6 +6,7 @@
 #include "cluster/live/live_client.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/load/load_process.h"
+#include "cluster/live/session_numbers.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
@@ -356,9 +357,9 @@ static void history_does_not_wait_for_other_clients(void **state)
 static void new_sessions_have_higher_numbers(void **state)
 {
     UNUSED(state);
-    uint64_t last = live_client_new_session();
+    uint64_t last = session_number_for_raft();
     for (int i = 0; i < 1000; i++) {
-        uint64_t next = live_client_new_session();
+        uint64_t next = session_number_for_raft();
         assert_true(next > last);
         last = next;
     }
