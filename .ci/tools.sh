@@ -9,7 +9,7 @@ PATH=$TOOLS/bin:$PATH
 from_conda_forge() {
     command -v micromamba >/dev/null || { echo "install ${*:2}, or micromamba to get that (docs/install.md)" >&2 && exit 1; }
     echo "installing ${*:2} in $TOOLS"
-    micromamba create --quiet --yes --prefix "$TOOLS/$1" --override-channels --channel conda-forge "${@:2}"
+    micromamba create --yes --prefix "$TOOLS/$1" --override-channels --channel conda-forge "${@:2}" >/dev/null
 }
 
 # wrap NAME WORD...: make NAME a command that runs these words, followed by its own arguments.
