@@ -28,6 +28,7 @@ provide_gcc() {
     prefix=$TOOLS/gcc target=$(uname -m)-conda-linux-gnu
     from_conda_forge gcc gcc=16 gxx=16
     rm -rf "${prefix:?}/$target/sysroot"
+    rm -f "$prefix/lib/gcc/$target"/*/conda.specs
     sed -i 's/%{!static:-rpath [^}]*}/%{%:sanitize(address)|%:sanitize(thread): &}/' "$prefix/lib/gcc/$target"/*/specs
 
     wrap cc "$prefix/bin/gcc" --sysroot=/
