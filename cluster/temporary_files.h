@@ -14,8 +14,9 @@
 /* The files from a failed run. A path is "" if there is no such file. */
 struct artifacts {
     char trace[ARTIFACT_PATH_MAX], recording[ARTIFACT_PATH_MAX];
-    char logs[ARTIFACT_PATH_MAX]; /* stderr of a user's nodes */
-    char plan[ARTIFACT_PATH_MAX]; /* a plan of `grade` that has no other file, or "" */
+    char logs[ARTIFACT_PATH_MAX];      /* stderr of a user's nodes */
+    char own_files[ARTIFACT_PATH_MAX]; /* folder with what they have written, such as logs */
+    char plan[ARTIFACT_PATH_MAX];      /* a plan of `grade` that has no other file, or "" */
 };
 
 /* Create a file with a unique name and write its name to `path`. `kind` is a word such as "trace",

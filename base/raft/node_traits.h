@@ -37,11 +37,27 @@ struct node_traits {
     struct steering steering;
 };
 
-/* Call this after a write, with the size of all nodes' files. A node that was written for Maelstrom
- * stores nothing, and does not know that it could declare that. */
-static inline void node_traits_infer_volatile(struct node_traits *traits, uint64_t file_bytes)
+/* What the nodes of a probe have done with files. */
+struct node_storage {
+    bool has_files;
+    bool keeps_state; /* see node_disk_keeps_state() */
+};
+
+#define PROBE_RESTART "kill all\nrestart all\nwait 1s\nget 0 expect any result"
+
+/* Return true if only a restart can show whether the files are more than a debug log. */
+static inline bool node_traits_need_restart(const struct node_traits *traits,
+                                            struct node_storage storage)
 {
-    traits->is_volatile |= traits->is_undeclared && file_bytes == 0;
+    return traits->is_undeclared && storage.has_files && !storage.keeps_state;
+}
+
+/* Call this after a write. A node that was written for Maelstrom stores nothing, and does not know
+ * that it could declare that. */
+static inline void node_traits_infer_volatile(struct node_traits *traits,
+                                              struct node_storage storage)
+{
+    traits->is_volatile |= traits->is_undeclared && !(storage.has_files && storage.keeps_state);
 }
 
 #endif

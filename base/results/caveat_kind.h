@@ -59,6 +59,9 @@ enum caveat_trait {
     X(HIDDEN_KIND, "hidden-kind", INCONCLUSIVE, EXCUSES_FAILURE,                                   \
       "a fault names a kind of message that the nodes' messages do not show",                      \
       "state each message's kind (docs/node-protocol.md), or name one of the nodes' types")        \
+    X(INHERITED_FILE, "inherited-file", INCONCLUSIVE, EXCUSES_FAILURE,                             \
+      "a run failed or differed after a node had read a file that another run wrote",              \
+      "remove that file, and keep such data in `dir` (docs/node-disks.md)")                        \
     X(UNREPORTED_STATE, "unreported-state", NOTE, ONLY_IN_JSON,                                    \
       "the nodes do not report, or have withdrawn, state that a safety rule needs", NULL)          \
     X(UNCHECKED_RULES, "unchecked-rules", NOTE, ONLY_IN_JSON,                                      \

@@ -3,6 +3,8 @@
 #include "cluster/live/cluster_internal.h"
 #include "host/process/start_advice.h"
 #include "host/server/server.h"
+#include "host/shared/file_history.h"
+#include "host/shared/node_warnings.h"
 
 #include "base/exit_code.h"
 #include "base/process/interrupt.h"
@@ -269,6 +271,7 @@ static err_t start_error(struct cluster *cluster, uint32_t id, const siginfo_t *
     exit_reason_describe(&cluster->last_errors[id], info, reason, sizeof(reason));
     struct out out = { reason, sizeof(reason), strlen(reason) };
     start_advice_add(&out, cluster->config.program.kind, cluster->config.program.command);
+    node_warnings_add_excuse(cluster->node_files.warnings, &out);
     quote_output(&out, &cluster->node_files, id);
 
     /* Discard the rest, because other peers may still be writing the same message. */
@@ -418,6 +421,7 @@ static err_t open_program_files(struct cluster *cluster, const struct cluster_si
     err_t err = data_directory_write_marks(directory, &marks);
     if (err != ERR_OK) return err;
 
+    if (cluster->config.is_test) cluster->node_files.run = file_history_begin_run();
     struct node_root root = { directory->request.path, directory->lock.fd };
     err = node_files_open(root.path != NULL ? &root : NULL, size->peers, &cluster->node_files);
     if (err == ERR_OK && may_inherit_data(cluster))

@@ -51,6 +51,7 @@ struct cluster_config {
     /* approximate limit for the files with the load's history, or 0 to keep all operations */
     uint64_t history_bytes;
     bool has_stopped_clock; /* start with the cluster clock stopped; see clock_stop_at */
+    bool is_test;           /* users' nodes get their own current directories */
     bool offers_clock;      /* users' nodes may take their time from the cluster clock */
     /* print the peers' stderr only at the end, because a dashboard is using the terminal */
     bool defers_stderr;

@@ -285,6 +285,7 @@ void machine_spare_writes(struct machine *machine, uint32_t count)
 
 void machine_fail_disk(struct machine *machine, int error)
 {
+    if (machine->disk_errno != 0) machine->working_since_ns = machine->world->now_ns;
     machine->disk_errno = error;
     machine_spare_writes(machine, 0);
 }
@@ -511,6 +512,7 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
     bool was_leader = machine_status(machine).role == LEADER;
     struct session_faults faults = { .disk_error = machine->disk_errno,
                                      .spared_writes = &machine->spared_writes,
+                                     .working_ns = world->now_ns - machine->working_since_ns,
                                      .is_kill_pending = machine->crash_at == CRASH_BEFORE_WRITE,
                                      .slow_disk = { machine->write_delay_ns, machine->slow_work } };
     virtual_nodes_set_time(world->nodes, world->now_ns);

@@ -54,9 +54,10 @@ struct machine {
     uint32_t events_before_crash;
     /* number of trace events published in the current turn */
     uint32_t events_published;
-    int disk_errno;         /* errno with which all writes fail, or 0 if they succeed */
-    uint32_t spared_writes; /* number of writes that still succeed despite `disk_errno` */
-    int read_errno;         /* errno with which all reads fail, or 0 if they succeed */
+    int disk_errno;            /* errno with which all writes fail, or 0 if they succeed */
+    uint64_t working_since_ns; /* the end of the last disk error or pause */
+    uint32_t spared_writes;    /* number of writes that still succeed despite `disk_errno` */
+    int read_errno;            /* errno with which all reads fail, or 0 if they succeed */
     /* true if the log cannot be loaded; while the peer runs, only `damaged_index` is unreadable */
     bool is_log_damaged;
     uint64_t damaged_index;

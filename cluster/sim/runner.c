@@ -363,27 +363,39 @@ bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
     return result.end != PLAN_UNSAFE;
 }
 
-static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers)
+static void write_once(struct virtual_nodes *nodes, uint32_t peers, const char *ending)
 {
-    char text[64];
+    char text[160];
     struct plan plan;
     struct parse_error error;
     struct run_result outcome;
-    snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
+    snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0%s\n", peers, ending);
     CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
     run_probe(nodes, &plan, &outcome);
     plan_free(&plan);
+}
+
+static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers)
+{
+    write_once(nodes, peers, "");
 
     uint64_t file_bytes = 0;
     for (uint32_t id = 1; id <= peers; id++) file_bytes += virtual_nodes_file_bytes(nodes, id);
 
     struct node_traits traits = *virtual_nodes_traits(nodes);
-    node_traits_infer_volatile(&traits, file_bytes);
     for (uint32_t id = 1; id <= peers; id++)
         traits.shows_leader |= last_seen_is(virtual_nodes_status(nodes, id).seen, LEADER);
     traits.has_own_files =
         file_bytes > 0 && !program_has(virtual_nodes_program(nodes), RUNS_IN_OUR_PROGRAM);
+
+    struct node_storage storage = { file_bytes > 0 || virtual_nodes_write_outside(nodes),
+                                    virtual_nodes_keep_state(nodes) };
+    if (node_traits_need_restart(&traits, storage)) {
+        write_once(nodes, peers, " expect any result\n" PROBE_RESTART);
+        storage.keeps_state = virtual_nodes_keep_state(nodes);
+    }
+    node_traits_infer_volatile(&traits, storage);
     return traits;
 }
 

@@ -102,6 +102,7 @@ void world_power_cut(struct world *world, uint32_t id, bool leaves_zeros)
 
 void world_pause(struct world *world, uint32_t id, uint64_t until_ns)
 {
+    if (world_is_paused(world, id)) world->machines[id].working_since_ns = world->now_ns;
     world->machines[id].paused_ns = until_ns;
 }
 

@@ -8,6 +8,7 @@
 #include "ctl/modes/run_plan.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
+#include "host/shared/file_history.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -70,6 +71,7 @@ static err_t explain_run(const struct suite *suite, const struct failure_case *f
     failure_list_set_steps(failure->distinct, &failure->point->outcome->result.steps);
     result_print_failure("failed", &failure->point->outcome->result, tap);
     printer_remarks(failure->point, tap);
+    run_plan_print_own_files(&failure->point->outcome->artifacts, tap);
     suite_print_rerun_command(failure, tap);
     result_print_recording(&failure->point->outcome->artifacts, tap);
     return ERR_OK;
@@ -170,7 +172,7 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
 
 /* If the nodes fail here, the first seed will say why. */
 static err_t probe_with(const struct shared_options *options, const char *steps,
-                        struct node_traits *traits, bool *has_passed)
+                        struct node_traits *traits, struct node_storage *storage, bool *has_passed)
 {
     char text[256];
     snprintf(text, sizeof(text), "cluster %u preset fast\n%s\n", MAX_OF(traits->peers_min, 3u),
@@ -178,9 +180,11 @@ static err_t probe_with(const struct shared_options *options, const char *steps,
 
     struct plan_run plan_run;
     struct job_outcome outcome;
-    struct run_config config = {
-        .shared = *options, .keeps = KEEPS_NOTHING, .hides_stderr = true, .traits = traits
-    };
+    struct run_config config = { .shared = *options,
+                                 .keeps = KEEPS_NOTHING,
+                                 .hides_stderr = true,
+                                 .traits = traits,
+                                 .storage = storage };
     plan_run_parse(xstrdup(text), &plan_run);
     err_t err = run_plan(&config, PLAN_FILE, &plan_run.plan, &(struct tap){ 0 }, &outcome);
     *has_passed = outcome.result.end == PLAN_DONE;
@@ -192,12 +196,20 @@ static err_t probe_with(const struct shared_options *options, const char *steps,
 static err_t probe(const struct shared_options *options, struct node_traits *traits)
 {
     bool has_passed;
-    err_t err = probe_with(options, "wait 1ms", traits, &has_passed);
+    struct node_storage storage = { 0 };
+    err_t err = probe_with(options, "wait 1ms", traits, &storage, &has_passed);
     if (err != ERR_OK) return err;
 
     const char *steps = traits->is_polled ? PROBE_WRITES PROBE_EACH_SERVER : PROBE_WRITES;
-    err = probe_with(options, traits->only_elects ? "wait leader" : steps, traits, &has_passed);
+    err = probe_with(options, traits->only_elects ? "wait leader" : steps, traits, &storage,
+                     &has_passed);
     traits->answers_anywhere = traits->is_polled && has_passed;
+
+    struct node_traits restarted = *traits;
+    steps = has_passed ? PROBE_WRITES PROBE_RESTART : "wait 5s\n" PROBE_RESTART;
+    if (err == ERR_OK && node_traits_need_restart(traits, storage))
+        err = probe_with(options, steps, &restarted, &storage, &has_passed);
+    node_traits_infer_volatile(traits, storage);
     return err;
 }
 
@@ -209,6 +221,7 @@ int real_mode_run(const struct test_options *options, const char *name,
     struct suite suite = { "run", options, options->has_seeds ? &range : &single,
                            .context = &name };
 
+    file_history_share();
     bool needs_traits =
         files->count == 0 && program_has(options->shared.program.kind, RUNS_PROGRAM);
     if (needs_traits && probe(&options->shared, &suite.traits) != ERR_OK)

@@ -18,6 +18,7 @@
 #include "host/disk/node_disk.h"
 #include "host/server/server.h"
 #include "host/shared/node_warnings.h"
+#include "host/shared/work_directory.h"
 #include "replay/explain/last_steps/failure_story.h"
 
 #include <errno.h>
@@ -140,17 +141,24 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     return err;
 }
 
-static struct node_traits learn_traits(const struct cluster *cluster, struct coverage coverage)
+static struct node_storage learn_storage(const struct cluster *cluster)
 {
-    uint64_t file_bytes = 0;
-    for (uint32_t id = 1; id <= cluster->peers && cluster->node_files.root != NULL; id++) {
+    const char *root = cluster->node_files.root;
+    if (root == NULL) return (struct node_storage){ 0 };
+
+    struct node_storage storage = { node_disk_writes_outside(root, 0),
+                                    node_disk_keeps_state(root, 0) };
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct node_paths paths;
         node_files_paths(&cluster->node_files, id, &paths);
-        file_bytes += node_files_bytes(paths.files);
+        storage.has_files |= node_files_bytes(paths.files) > 0;
     }
+    return storage;
+}
 
+static struct node_traits learn_traits(const struct cluster *cluster, struct coverage coverage)
+{
     struct node_traits traits = status_traits(cluster, coverage);
-    node_traits_infer_volatile(&traits, file_bytes);
 
     struct status_page page;
     for (uint32_t id = 1; id <= cluster->peers; id++)
@@ -176,6 +184,23 @@ static void copy_log(const struct node_files *files, uint32_t peer, const char *
     close(log);
 }
 
+/* Copy what the nodes have written, such as debug logs, to peer-N in `folder`. */
+static void save_own_files(const struct cluster *cluster, const char *folder,
+                           struct artifacts *artifacts)
+{
+    const struct node_files *files = &cluster->node_files;
+    if (files->root == NULL || program_has(cluster->config.program.kind, USES_SCRIPT)) return;
+
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct node_paths paths;
+        char to[ARTIFACT_PATH_MAX + 32];
+        node_files_paths(files, id, &paths);
+        snprintf(to, sizeof(to), "%s/own-files/peer-%u", folder, id);
+        if (work_directory_save(paths.work, paths.files, to))
+            snprintf(artifacts->own_files, ARTIFACT_PATH_MAX, "%.4000s/own-files", folder);
+    }
+}
+
 /* Create the folder, with the files that would disappear with the cluster. It omits the nodes'
  * data, with which many failures could fill the disk. */
 static err_t make_folder(const struct live_backend *live, uint64_t seed, struct job_outcome *run)
@@ -189,6 +214,7 @@ static err_t make_folder(const struct live_backend *live, uint64_t seed, struct 
     const struct cluster *cluster = live->supervisor->cluster;
     for (uint32_t id = 1; id <= cluster->peers && cluster->node_files.root != NULL; id++)
         copy_log(&cluster->node_files, id, run->folder);
+    save_own_files(cluster, run->folder, &run->artifacts);
 
     char path[ARTIFACT_PATH_MAX + 16];
     snprintf(path, sizeof(path), "%s/history.jsonl", run->folder);
@@ -386,6 +412,7 @@ static err_t keep_files(const struct run_config *config, const struct live_backe
     if (!keeps_files(config, run)) return keep_logs_for_warnings(live, seed, run);
     if (config->keeps == KEEPS_FOLDER) return make_folder(live, seed, run);
 
+    save_own_files(live->supervisor->cluster, files->root, &run->artifacts);
     node_files_keep(files, run->artifacts.logs, ARTIFACT_PATH_MAX);
     return ERR_OK;
 }
@@ -426,6 +453,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     run_result_note_spared_disks(&run->result, plan);
     run->is_interrupted = supervisor->stop;
     if (was_starved) blame_busy_machine(&run->result);
+    if (config->storage != NULL) *config->storage = learn_storage(supervisor->cluster);
     if (config->traits != NULL)
         *config->traits = learn_traits(supervisor->cluster, run->result.coverage);
     node_warnings_read_calls(supervisor->cluster->node_files.warnings, &run->result.attempts);
@@ -454,6 +482,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
     bool has_name = config->name != NULL;
     return (struct supervisor_config){
         .cluster = { .name = has_name ? config->name : "run",
+                     .is_test = true,
                      .slots = plan->peers,
                      .spares = plan->spares,
                      .clients = has_name ? LOAD_PROCESSES : load_processes(plan_clients(plan)),
@@ -551,6 +580,12 @@ err_t run_plan(const struct run_config *config, const char *path, const struct p
     if (recorder_close(&recorder, config->shared.record_path) != ERR_OK && err == ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
     return err;
+}
+
+void run_plan_print_own_files(const struct artifacts *artifacts, struct tap *tap)
+{
+    if (artifacts->own_files[0] != '\0')
+        tap_comment(tap, "the nodes' own files: %s", artifacts->own_files);
 }
 
 err_t run_plan_and_print(const struct run_config *config, const char *path, const struct plan *plan,

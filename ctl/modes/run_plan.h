@@ -26,11 +26,12 @@ struct run_config {
     const struct sandbox *sandbox; /* for users' nodes, or NULL */
     int expected_code;             /* a plan that demonstrates a bug is expected to fail */
     enum run_keeps keeps;
-    bool checks_machine;        /* if a step fails, take a second to measure starvation */
-    bool hides_stderr;          /* see struct cluster_config */
-    struct run_times *times;    /* the run adds its samples; may be NULL */
-    const struct job *job;      /* for the progress line; may be NULL */
-    struct node_traits *traits; /* receives those of the program; may be NULL */
+    bool checks_machine;          /* if a step fails, take a second to measure starvation */
+    bool hides_stderr;            /* see struct cluster_config */
+    struct run_times *times;      /* the run adds its samples; may be NULL */
+    const struct job *job;        /* for the progress line; may be NULL */
+    struct node_storage *storage; /* receives what the nodes do with files; may be NULL */
+    struct node_traits *traits;   /* receives those of the program; may be NULL */
 };
 
 /* Run `plan`, which came from the file `path`, write its steps to `steps`, and fill `outcome`.
@@ -44,5 +45,7 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
                          struct tap *tap, struct job_outcome *outcome);
 /* Return EXIT_OK if the result is what config->expected_code asks for, or else its exit code. */
 int run_plan_exit_code(const struct run_config *config, const struct run_result *result);
+/* Name the folder with the nodes' own files, if there is one. */
+void run_plan_print_own_files(const struct artifacts *artifacts, struct tap *tap);
 
 #endif

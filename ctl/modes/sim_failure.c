@@ -9,6 +9,7 @@
 #include "cluster/sim/investigate/stall_trial.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
+#include "ctl/modes/run_plan.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/runner/printer.h"
 #include "ctl/runner/result_print.h"
@@ -157,6 +158,7 @@ static void print_files(const struct explanation *explanation, struct tap *tap)
     if (files->exports.phases != NULL) tap_comment(tap, "phases: %s", files->exports.phases);
     if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
     result_print_logs(&explanation->files, tap);
+    run_plan_print_own_files(&explanation->files, tap);
 }
 
 static void print_harm(const struct bug *bug, const struct recorded_harm *harm, struct tap *tap)

@@ -66,13 +66,13 @@ static err_t examine_run(const struct suite *suite, const struct job *job, const
 }
 
 /* Return an error if the plan does not repeat with the preloaded library. */
-static err_t confirm_plan(const struct suite *suite, const struct plan *plan)
+static err_t confirm_plan(const struct suite *suite, const struct plan *plan,
+                          struct run_result *result)
 {
-    struct run_result result;
     struct runner_config config = config_of(suite);
     config.stopped = interrupt_has_arrived;
 
-    err_t err = sim_confirm(&config, plan, true, NULL, &result);
+    err_t err = sim_confirm(&config, plan, true, NULL, result);
     return interrupt_has_arrived() ? interrupt_check() : err;
 }
 
@@ -83,9 +83,11 @@ static err_t try_once(const struct suite *suite, const struct job *job, struct t
 {
     const struct test *test = job->test;
     struct shared_options files = suite->options->shared;
-    err_t err =
-        virtual_nodes_are_preloaded(suite->nodes) ? confirm_plan(suite, test->plan) : ERR_OK;
-    if (err != ERR_OK) return err;
+    err_t err = virtual_nodes_are_preloaded(suite->nodes)
+                    ? confirm_plan(suite, test->plan, &outcome->result)
+                    : ERR_OK;
+    if (err != ERR_OK || violation_kind(&outcome->result.violation) == FAILURE_NOT_DETERMINISTIC)
+        return err;
 
     if (files.log != NULL) event_log_mark(files.log);
     if (!can_rewrite_files(&files) && !will_pass(suite, test->plan))

@@ -115,6 +115,17 @@ static FILE *open_messages(struct virtual_nodes *nodes, const char *record_path,
     return file;
 }
 
+/* Save the nodes' own files in a new folder, so that no file of the user's is replaced. */
+static void save_own_files(const struct virtual_nodes *nodes, uint64_t seed,
+                           struct artifacts *artifacts)
+{
+    char *folder = artifacts->own_files;
+    if (artifact_make_folder(seed, folder) && virtual_nodes_save_files(nodes, folder)) return;
+
+    rmdir(folder);
+    folder[0] = '\0';
+}
+
 static void save_harm(const struct recording *recording, const char *record_path,
                       char path[ARTIFACT_PATH_MAX])
 {
@@ -210,6 +221,7 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
         virtual_nodes_log(config.nodes, NULL, false);
         artifact_close(messages, artifacts->logs);
     }
+    if (config.nodes != NULL) save_own_files(config.nodes, plan->seed, artifacts);
     end_recording(&output, &rerun);
     if (broken == NULL) failure_story_add_to_result(output.recorder.recording, result);
     if (broken == NULL) recorder_save(&output.recorder, record_path, artifacts->recording);

@@ -71,6 +71,17 @@ static bool run_again(const struct runner_config *config, const struct plan *pla
     return difference[0] != '\0';
 }
 
+/* Return true if the latest run has read a file of another run, and add that to `outcome`. */
+static bool excuse_difference(const struct runner_config *config, struct run_result *outcome)
+{
+    struct caveat_list warnings = { 0 };
+    if (config->nodes != NULL) virtual_nodes_warnings(config->nodes, true, &warnings);
+
+    const struct caveat *inherited = caveat_list_find(&warnings, CAVEAT_INHERITED_FILE);
+    if (inherited != NULL) caveat_add(&outcome->caveats, inherited->kind, NULL, inherited->text);
+    return inherited != NULL;
+}
+
 void sim_twice(const struct runner_config *config, const struct plan *plan, struct tap *steps,
                struct run_result *outcome)
 {
@@ -88,6 +99,7 @@ void sim_twice(const struct runner_config *config, const struct plan *plan, stru
 
     struct violation violation = { .reason = VIOLATION_RUNS_DIFFER };
     run_result_set_unsafe(outcome, violation_set_detail(&violation, difference));
+    excuse_difference(config, outcome);
 }
 
 err_t sim_confirm(const struct runner_config *config, const struct plan *plan, bool is_always_twice,
@@ -108,6 +120,12 @@ err_t sim_confirm(const struct runner_config *config, const struct plan *plan, b
     bool differs = run_again(&unmeasured, plan, steps, first, &second, difference);
     err = virtual_nodes_check_control(config->nodes);
     if (err != ERR_OK || !differs) return err;
+
+    if (excuse_difference(config, outcome)) {
+        struct violation violation = { .reason = VIOLATION_RUNS_DIFFER };
+        run_result_set_unsafe(outcome, violation_set_detail(&violation, difference));
+        return ERR_OK;
+    }
 
     return err_set(ERR_INPUT,
                    "no verdict, because this program does not repeat in virtual time. To test it "

@@ -115,7 +115,11 @@ static void add_gaps_in_coverage(struct totals *totals)
 static bool is_excused(const struct totals *totals, const struct caveat *caveat)
 {
     unsigned traits = caveat_rows[caveat->kind].traits;
-    if ((traits & BLAMES_AUTHOR) && totals->is_generated) return true;
+
+    /* a program that declares `syncs` has asked for the power cuts of a generated plan */
+    bool misses_power_cuts =
+        caveat->kind == CAVEAT_UNSEEN_WRITES && coverage_has(totals->coverage, STATE_BIT(SYNCS));
+    if ((traits & BLAMES_AUTHOR) && totals->is_generated && !misses_power_cuts) return true;
 
     /* the lack of a required attempt says the same, and more */
     bool is_implied = caveat->kind == CAVEAT_UNCHECKED_HISTORY &&

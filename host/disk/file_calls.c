@@ -5,6 +5,7 @@
 #include "base/memory_check.h"
 #include "base/process/descriptor_message.h"
 #include "host/shared/node_files.h"
+#include "host/shared/work_directory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -77,6 +78,9 @@ static const struct call_row {
     { CALL(msync, SYNC), NONE, NONE, 2, MS_SYNC },
     { CALL(sync, SYNC_ALL), NONE, NONE, NONE, 0 },
     { CALL(syncfs, SYNC_ALL), NONE, NONE, NONE, 0 },
+    { CALL(chdir, UNRELATED), NONE, 0, NONE, 0 },
+    { CALL(chmod, UNRELATED), NONE, 0, NONE, 0 },
+    { CALL(fchmodat, UNRELATED), 0, 1, NONE, 0 },
     { "openat2", SYS_openat2, FILE_CALL_UNKNOWN, 0, 1, NONE, 0 },
     { CALL(recvmsg, UNKNOWN), NONE, NONE, NONE, 0 },
     { CALL(io_setup, UNKNOWN), NONE, NONE, NONE, 0 },
@@ -92,10 +96,16 @@ static bool stop_if(scmp_filter_ctx filter, int number, int argument, int compar
     return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 1, condition) == 0;
 }
 
-static bool add_rules(scmp_filter_ctx filter, const struct call_row *row)
+static bool is_open(int number)
+{
+    return number == SCMP_SYS(open) || number == SCMP_SYS(openat);
+}
+
+static bool add_rules(scmp_filter_ctx filter, const struct call_row *row, bool stops_reads)
 {
     int number = row->number;
     if (number < 0) return true; /* this architecture lacks the call */
+    if (row->kind == FILE_CALL_UNRELATED && !stops_reads) return true;
     if (number == SCMP_SYS(write) || number == SCMP_SYS(writev))
         return stop_if(filter, number, 0, SCMP_CMP_GT, STDERR_FILENO);
     if (number == SCMP_SYS(dup2) || number == SCMP_SYS(dup3))
@@ -106,7 +116,8 @@ static bool add_rules(scmp_filter_ctx filter, const struct call_row *row)
     if (number == SCMP_SYS(mmap)) /* only ld.so sets MAP_DENYWRITE, for its many libraries */
         return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 1,
                                 SCMP_A3(SCMP_CMP_MASKED_EQ, MAP_ANONYMOUS | MAP_DENYWRITE, 0)) == 0;
-    if (row->needed_flags == 0) return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 0) == 0;
+    if (row->needed_flags == 0 || (is_open(number) && stops_reads))
+        return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 0) == 0;
 
     for (unsigned flag = 1; flag <= row->needed_flags; flag <<= 1) {
         if ((row->needed_flags & flag) == 0) continue;
@@ -116,11 +127,12 @@ static bool add_rules(scmp_filter_ctx filter, const struct call_row *row)
 }
 
 /* Return the number of instructions, or 0 after an error. */
-static unsigned short compile_filter(struct sock_filter *code, size_t size)
+static unsigned short compile_filter(struct sock_filter *code, size_t size, bool stops_reads)
 {
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
     bool is_valid = seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ALLOW) == 0;
-    for (size_t i = 0; i < COUNT(rows) && is_valid; i++) is_valid = add_rules(filter, &rows[i]);
+    for (size_t i = 0; i < COUNT(rows) && is_valid; i++)
+        is_valid = add_rules(filter, &rows[i], stops_reads);
 
     int fd = memfd_create("filter", MFD_CLOEXEC);
     ssize_t bytes = is_valid && seccomp_export_bpf(filter, fd) == 0 ? pread(fd, code, size, 0) : 0;
@@ -131,10 +143,10 @@ static unsigned short compile_filter(struct sock_filter *code, size_t size)
 
 /* Return the listener, or -1. seccomp_load() in libseccomp 2.5 cannot set WAIT_KILLABLE_RECV.
  * Without that flag, a signal such as Go's SIGURG can make a call arrive twice. */
-static int load_filter(void)
+static int load_filter(bool stops_reads)
 {
     struct sock_filter code[BPF_MAXINSNS];
-    struct sock_fprog program = { compile_filter(code, sizeof(code)), code };
+    struct sock_fprog program = { compile_filter(code, sizeof(code), stops_reads), code };
     if (program.len == 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return -1;
 
     /* kernels that know TSYNC_ESRCH (5.7) can also execute a stopped call (5.5) */
@@ -147,13 +159,13 @@ static int load_filter(void)
 
 /* ---- the listener ---- */
 
-void file_calls_install(int socket)
+void file_calls_install(int socket, bool stops_reads)
 {
     const char *setting = getenv("RINGSIDE_DISK_FAULTS");
     bool is_off = setting != NULL && strcmp(setting, "off") == 0;
     if (is_off || access("/proc/self/fdinfo", F_OK) != 0) return;
 
-    int listener = load_filter();
+    int listener = load_filter(stops_reads);
     if (listener < 0) return;
 
     descriptor_send(socket, listener, &(char){ 0 }, 1);
@@ -219,13 +231,26 @@ static bool read_memory(uint32_t pid, uint64_t address, void *bytes, size_t size
     return has_read;
 }
 
-static bool find_name(uint32_t pid, int fd, uint64_t address, char path[PATH_MAX])
+/* Programs read hundreds of these files while they start, and keep no state in them. */
+static bool is_system_file(const char *name)
+{
+    static const char *const folders[] = { "/usr/lib", "/usr/share", "/lib", "/proc", "/sys" };
+    for (size_t i = 0; i < COUNT(folders); i++)
+        if (path_is_inside(name, folders[i])) return true;
+    return false;
+}
+
+/* The name is prepared for its `use` first, because that changes what it refers to (WD1). */
+static bool find_name(const struct file_watch *watch, uint32_t pid, int fd, uint64_t address,
+                      enum work_use use, char path[PATH_MAX])
 {
     char name[PATH_MAX] = "", base[PATH_MAX] = "", whole[2 * PATH_MAX + 1];
     if (!read_memory(pid, address, name, sizeof(name) - 1)) return false;
     if (name[0] != '/' && !find_descriptor(pid, fd, base)) return false;
+    if (use == WORK_LISTS && is_system_file(name)) return false;
 
-    snprintf(whole, sizeof(whole), "%s/%s", base, name);
+    snprintf(whole, sizeof(whole), "%s%s%s", base, name[0] != '/' ? "/" : "", name);
+    if (watch->work != NULL) work_directory_prepare(watch->work, whole, use);
     if (realpath(whole, path) != NULL) return true;
 
     /* the file does not exist yet, so resolve only its directory */
@@ -311,12 +336,30 @@ static bool find_open_file(struct file_watch *watch, uint32_t pid, int fd, struc
     return snprintf(watch->path, PATH_MAX, "%s", call->path) > 0;
 }
 
+static bool only_reads_name(const struct seccomp_notif *request)
+{
+    int number = request->data.nr;
+    uint64_t flags = request->data.args[number == SCMP_SYS(open) ? 1 : 2];
+    return number == SCMP_SYS(chdir) || (is_open(number) && (flags & OPEN_FLAGS) == 0);
+}
+
+static enum work_use use_of_name(const struct call_row *row, const struct seccomp_notif *request)
+{
+    if (only_reads_name(request)) return WORK_LISTS;
+
+    bool opens = is_open(row->number) || row->number == SCMP_SYS(creat);
+    bool is_about_name = row->kind == FILE_CALL_RENAME || (row->kind == FILE_CALL_CREATE && !opens);
+    return is_about_name ? WORK_REPLACES : WORK_CHANGES;
+}
+
 static bool find_file(const struct call_row *row, const struct seccomp_notif *request,
                       struct file_watch *watch, struct file_call *call, int *mode)
 {
     const __u64 *arguments = request->data.args;
     int fd = row->fd != NONE ? (int)arguments[row->fd] : AT_FDCWD;
-    if (row->path != NONE) return find_name(request->pid, fd, arguments[row->path], call->path);
+    if (row->path != NONE)
+        return find_name(watch, request->pid, fd, arguments[row->path], use_of_name(row, request),
+                         call->path);
     if (row->fd != NONE) return find_open_file(watch, request->pid, fd, call, mode);
     return find_mapping(request->pid, arguments[0], call);
 }
@@ -406,12 +449,13 @@ static enum file_call_kind kind_of_create(const struct seccomp_notif *request, c
 
 /* Find the old name in a rename or a link. Return false for other calls. */
 static bool find_source(const struct call_row *row, const struct seccomp_notif *request,
-                        char path[PATH_MAX])
+                        const struct file_watch *watch, char path[PATH_MAX])
 {
     bool has_fds = row->path == 3; /* renameat or linkat */
     bool has_source = has_fds || row->number == SCMP_SYS(rename) || row->number == SCMP_SYS(link);
     int fd = has_fds ? (int)request->data.args[0] : AT_FDCWD;
-    return has_source && find_name(request->pid, fd, request->data.args[has_fds ? 1 : 0], path);
+    return has_source && find_name(watch, request->pid, fd, request->data.args[has_fds ? 1 : 0],
+                                   WORK_CHANGES, path);
 }
 
 /* Return true if a call moves a file into the directory, or links across its border. Syncs under
@@ -475,6 +519,17 @@ static enum file_call_kind kind_outside(const struct call_row *row,
     return writes ? FILE_CALL_OUTSIDE_WRITE : FILE_CALL_UNRELATED;
 }
 
+static enum file_access access_of(const struct call_row *row, const struct seccomp_notif *request)
+{
+    if (row->number == SCMP_SYS(mmap)) return ACCESS_READ;
+    if (!is_open(row->number)) return ACCESS_NONE;
+
+    uint64_t flags = request->data.args[row->flags];
+    if ((flags & O_TRUNC) != 0) return ACCESS_EMPTY;
+    if ((flags & (O_WRONLY | O_PATH)) != 0) return ACCESS_NONE;
+    return (flags & O_RDWR) != 0 ? ACCESS_UPDATE : ACCESS_READ;
+}
+
 static enum file_call_kind decode(const struct call_row *row, const struct seccomp_notif *request,
                                   struct file_watch *watch, struct file_call *call)
 {
@@ -488,14 +543,18 @@ static enum file_call_kind decode(const struct call_row *row, const struct secco
     }
 
     int mode = 0;
-    if (row->path != NONE) watch->file_id = 0; /* the path that it remembers may change */
+    bool spares_data = only_reads_name(request) || row->kind == FILE_CALL_UNRELATED;
+    if (row->path != NONE && !spares_data) watch->file_id = 0; /* its path may change */
     if (!find_file(row, request, watch, call, &mode)) {
         bool is_invalid_call = errno == ENOENT || errno == ESRCH || errno == EFAULT;
-        return is_invalid_call ? FILE_CALL_UNRELATED : FILE_CALL_UNKNOWN;
+        return is_invalid_call || spares_data ? FILE_CALL_UNRELATED : FILE_CALL_UNKNOWN;
     }
 
+    call->access = access_of(row, request);
+    if (spares_data) return FILE_CALL_UNRELATED;
+
     bool is_inside = path_is_inside(call->path, watch->directory);
-    if (!find_source(row, request, call->source)) call->source[0] = '\0';
+    if (!find_source(row, request, watch, call->source)) call->source[0] = '\0';
     if (crosses_border(row, call->source, watch->directory, is_inside)) return FILE_CALL_UNKNOWN;
     if (!is_inside) return kind_outside(row, request);
 
@@ -562,6 +621,7 @@ void file_calls_refuse(int listener)
     if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request) != 0) return;
 
     struct file_call call = { .id = request.id };
-    if (is_private_mapping(&request)) file_calls_execute(listener, &call);
+    if (is_private_mapping(&request) || only_reads_name(&request))
+        file_calls_execute(listener, &call);
     else file_calls_skip(listener, &call, EIO);
 }

@@ -33,9 +33,17 @@ enum file_call_kind {
     FILE_CALL_SYNC,
     FILE_CALL_SYNC_ALL
 };
+/* What a call does with the contents that a file has already. */
+enum file_access {
+    ACCESS_NONE,
+    ACCESS_READ,
+    ACCESS_UPDATE, /* opens it to read and write */
+    ACCESS_EMPTY
+};
 struct file_call {
     uint64_t id;
     enum file_call_kind kind;
+    enum file_access access;
     const char *name;      /* the system call */
     char path[PATH_MAX];   /* the absolute path of the file */
     char source[PATH_MAX]; /* the old name in a rename or a link; otherwise "" */
@@ -48,6 +56,7 @@ struct file_call {
 /* Remembers the descriptor that a program has used last. Close `info` unless it is -1. */
 struct file_watch {
     const char *directory; /* a real path */
+    const char *work;      /* host/shared/work_directory.h, or NULL */
     int info, fd;          /* `info` is the fdinfo of `fd` in /proc, and initially -1 */
     uint64_t thread, file_id, inode;
     char path[PATH_MAX];
@@ -56,8 +65,9 @@ struct file_watch {
 };
 
 /* Filter the calls of this process, and send the listener through a Unix socket. Call this between
- * fork and exec. Does nothing if the system forbids it, or RINGSIDE_DISK_FAULTS is "off". */
-void file_calls_install(int socket);
+ * fork and exec. Does nothing if the system forbids it, or RINGSIDE_DISK_FAULTS is "off". With
+ * `stops_reads`, also stop the calls that open a file only to read it, or enter a directory. */
+void file_calls_install(int socket, bool stops_reads);
 /* Wait for the listener at the other end of the socket. Return -1 if the socket is closed first.
  * The listener is readable while a call is waiting. */
 int file_calls_accept(int socket);
@@ -72,8 +82,8 @@ bool file_calls_receive(int listener, struct file_watch *watch, struct file_call
 void file_calls_execute(int listener, const struct file_call *call);
 /* Make the call return without effect: with an errno value, or successfully if `error` is 0. */
 void file_calls_skip(int listener, const struct file_call *call, int error);
-/* Make the waiting call fail with EIO, if there is one. `listener` may be -1. A private mapping is
- * executed, because a sanitizer needs one to name the functions in its report. */
+/* Make the waiting call fail with EIO, if there is one. `listener` may be -1. A call that only
+ * reads is executed, because a backtrace needs it to name functions and to quote lines. */
 void file_calls_refuse(int listener);
 
 #endif

@@ -32,6 +32,7 @@ static uint64_t count_data(const char *path, uint64_t limit, off_t *last)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) return 0;
+    fcntl(fd, F_SETFL, O_NOATIME); /* the access time must show only the node's reads (DM1) */
 
     /* skip holes, because a database can map terabytes */
     uint64_t count = 0;

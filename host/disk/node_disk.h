@@ -9,13 +9,16 @@
  *        (ND3) node_disk_gaps() names each kind of fault that was requested, but could not be
  *              injected
  *        (ND4) a slow sync blocks only the thread that has called it. The data becomes durable only
- *              when the sync ends. */
+ *              when the sync ends
+ *        (ND5) a node has recovered shortly after it makes progress again. After an error, it also
+ *              has once the disk has been working for longer than a shutdown takes. */
 #ifndef HOST_DISK_NODE_DISK_H
 #define HOST_DISK_NODE_DISK_H
 
 #include "base/base.h"
 #include "base/err.h"
 #include "base/events/step_event.h"
+#include "base/text.h"
 #include "host/report/reporter.h"
 
 struct crash_search;
@@ -29,6 +32,8 @@ struct node_disk_id {
 struct node_disk_config {
     struct node_disk_id id;
     const char *directory;          /* the node's files */
+    const char *work;               /* host/shared/work_directory.h, or NULL */
+    uint64_t run;                   /* host/shared/file_history.h, or 0 if reads are not stopped */
     struct node_warnings *warnings; /* host/shared/node_warnings.h */
     uint64_t seed;
     struct crash_search *crash_search; /* NULL in real time */
@@ -43,6 +48,7 @@ struct node_disk_faults {
     /* How many operations still succeed although `error` applies to them, or NULL for none. The
      * disk counts it down. It belongs to the caller, because it outlasts a restart. */
     uint32_t *spared_writes;
+    uint64_t working_ns;    /* for how long the disk has worked again, if that is known */
     bool is_kill_pending;   /* kill the node before one of its next operations */
     bool is_killed;         /* allow no further operation */
     uint64_t sync_delay_ns; /* how long a sync takes, also if it has begun already */
@@ -77,8 +83,14 @@ void node_disk_trace(struct node_disk *disk, const struct reporter *reporter);
 bool node_disk_is_mapped(const struct node_disk *disk);
 /* Return the number of injected errors. */
 uint64_t node_disk_failures(const struct node_disk *disk);
-/* Return true after such an error, until the node has long been using its disk again. */
-bool node_disk_tolerates_exit(const struct node_disk *disk, uint64_t now_ns);
+/* Return true if the node has got such an error, and has not recovered since (ND5). */
+bool node_disk_has_met_error(const struct node_disk *disk);
+/* The same for corrupted or wiped files. */
+bool node_disk_has_met_damage(const struct node_disk *disk);
+/* Record that the node is working. `is_certain` is false if its shutdown could look the same. */
+void node_disk_note_progress(struct node_disk *disk, bool is_certain);
+/* Name the earlier faults, as the end of a failure that they do not excuse. */
+void node_disk_describe_faults(const struct node_disk *disk, struct out *out);
 /* Return true if the node's files have ever been corrupted or wiped. */
 bool node_disk_is_damaged(const struct node_disk *disk);
 
@@ -96,6 +108,11 @@ void node_disk_forget(const char *root, uint32_t cluster);
 /* Return a bit for each enum disk_gap that has prevented a fault in any process of this cluster
  * (ND3). `root` may be NULL. */
 uint8_t node_disk_gaps(const char *root, uint32_t cluster);
+/* Return true if a node of this cluster has synced or replaced a file in its directory, or has read
+ * back a file after a restart, or if Ringside cannot tell. A debug log alone gives false. */
+bool node_disk_keeps_state(const char *root, uint32_t cluster);
+/* Return true if a node of this cluster has written a file outside its directory. */
+bool node_disk_writes_outside(const char *root, uint32_t cluster);
 /* Return ERR_INPUT if it is already known that a fault would not reach this node's files.
  * `loses_data` is true for a power cut. */
 err_t node_disk_check_reach(struct node_disk_id id, bool loses_data);

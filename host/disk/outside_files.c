@@ -3,6 +3,7 @@
 #include "host/disk/outside_files.h"
 
 #include "base/text.h"
+#include "host/shared/node_files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -28,7 +29,6 @@ enum { LINK_SIZE = 48, LINKS_PER_CLEANUP = 256 };
 static const char *const harmless_patterns[] = {
     "*.pyc",            /* Python compiles a module when it is first imported */
     "*/go/telemetry/*", /* `go run` maps its counters */
-    "*/members.json",   /* of host/server/ringside_members.py */
 };
 
 struct survivor {
@@ -91,13 +91,31 @@ static bool has_contents(const char *path)
     return stat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0;
 }
 
+bool outside_files_is_harmless(const char *path)
+{
+    for (size_t i = 0; i < COUNT(harmless_patterns); i++)
+        if (fnmatch(harmless_patterns[i], path, 0) == 0) return true;
+
+    /* host/server/ringside_members.py keeps this file beside Ringside's own folder */
+    const char *name = basename(path);
+    if (strcmp(name, "members.json") != 0) return false;
+
+    char own[PATH_MAX];
+    snprintf(own, sizeof(own), "%.*s" NODE_DISK_FOLDER, (int)(name - path), path);
+    return access(own, F_OK) == 0;
+}
+
+bool outside_files_has(const struct outside_files *files, const char *path)
+{
+    char link[LINK_SIZE];
+    name_link(WRITTEN, path, link);
+    return faccessat(files->backup, link, F_OK, AT_SYMLINK_NOFOLLOW) == 0 &&
+           !outside_files_is_harmless(path);
+}
+
 static void move_to_survivors(struct outside_files *files, const char *path)
 {
-    bool is_harmless = !has_contents(path);
-    for (size_t i = 0; i < COUNT(harmless_patterns); i++)
-        is_harmless |= fnmatch(harmless_patterns[i], path, 0) == 0;
-
-    if (!is_harmless) add_link(files, SURVIVED, path);
+    if (has_contents(path) && !outside_files_is_harmless(path)) add_link(files, SURVIVED, path);
     remove_link(files, WRITTEN, path);
 }
 

@@ -19,6 +19,11 @@ void outside_files_close(struct outside_files *files);
 /* Return true if the host has refused to watch a file, so that reads may go unnoticed. */
 bool outside_files_misses_reads(const struct outside_files *files);
 
+/* Return true for a file that holds nothing that the node has promised to keep, such as a cache. */
+bool outside_files_is_harmless(const char *path);
+/* Return true if the node has written this file after a start, and since its last loss. */
+bool outside_files_has(const struct outside_files *files, const char *path);
+
 /* Take note of a FILE_CALL_OUTSIDE_* other than a sync, before it is executed. */
 void outside_files_note(struct outside_files *files, const struct file_call *call,
                         bool is_starting);

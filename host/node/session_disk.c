@@ -16,14 +16,32 @@ static void set_disk_faults(struct session *session)
 {
     struct node_disk_faults faults = { .error = session->faults.disk_error,
                                        .spared_writes = session->faults.spared_writes,
+                                       .working_ns = session->faults.working_ns,
                                        .is_kill_pending = session->faults.is_kill_pending,
                                        .is_killed = session->is_past_crash_point,
                                        .sync_delay_ns = write_delay_ns(session) };
     node_disk_set_faults(session->disk, faults, session->now_ns);
 }
 
+/* Only a new commit is certain. A node that is shutting down can also sync and reply. */
+static void note_progress(struct session *session)
+{
+    const struct reporter *reporter = &session->reported.reporter;
+    bool shows_commits =
+        (reporter_members(reporter) & (STATE_BIT(COMMIT) | STATE_BIT(APPLIED))) != 0;
+    bool is_polled = session->config.peer.reported.is_polled;
+
+    /* a server's script replies even if the server is down */
+    uint64_t work = node_disk_syncs(session->disk) + (is_polled ? 0 : session->replies);
+    uint64_t progress = shows_commits ? reporter->now.commit : work;
+    if (progress > session->progress)
+        node_disk_note_progress(session->disk, shows_commits && !is_polled);
+    session->progress = progress;
+}
+
 void session_advance(struct session *session, uint64_t now_ns, const struct session_faults *faults)
 {
+    note_progress(session);
     session->now_ns = now_ns;
     session->faults = *faults;
     if (session_has_virtual_time(session)) session->deferred.slow_disk = faults->slow_disk;

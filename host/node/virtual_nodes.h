@@ -86,6 +86,12 @@ err_t virtual_nodes_wipe(struct virtual_nodes *nodes, uint32_t id);
 void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id, bool leaves_zeros);
 /* Return the total size of a node's files. */
 uint64_t virtual_nodes_file_bytes(const struct virtual_nodes *nodes, uint32_t id);
+/* Return node_disk_keeps_state() and node_disk_writes_outside() for the current run. */
+bool virtual_nodes_keep_state(const struct virtual_nodes *nodes);
+bool virtual_nodes_write_outside(const struct virtual_nodes *nodes);
+/* Copy the nodes' own logs to peer-N in `folder`, which is created only if there are any. Return
+ * true in that case. */
+bool virtual_nodes_save_files(const struct virtual_nodes *nodes, const char *folder);
 /* Return node_disk_gaps() for the current run. */
 uint8_t virtual_nodes_disk_gaps(const struct virtual_nodes *nodes);
 

@@ -9,6 +9,7 @@
 #include "host/process/debugger.h"
 #include "host/process/preload.h"
 #include "host/process/reaper.h"
+#include "host/shared/work_directory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -101,7 +102,8 @@ static void run_shell(const struct child_config *config)
 {
     pid_t self = getpid();
     if (write(ends[1], &self, sizeof(self)) != sizeof(self)) _exit(0);
-    if (socket >= 0) file_calls_install(socket);
+    bool has_directory = config->work == NULL || work_directory_enter(config->work);
+    if (socket >= 0) file_calls_install(socket, config->stops_reads);
     if (config->allows_debugger) debugger_allow();
     /* duplicate the descriptor first, because dup2(0, 0) would keep O_CLOEXEC */
     for (int i = 0; i < 3; i++) {
@@ -115,8 +117,9 @@ static void run_shell(const struct child_config *config)
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
-    run_shell(config);
-    fprintf(stderr, "/bin/sh: %s\n", strerror(errno));
+    if (has_directory) run_shell(config);
+    if (has_directory) fprintf(stderr, "/bin/sh: %s\n", strerror(errno));
+    else fprintf(stderr, "cannot enter %s\n", config->work);
     _exit(127);
 }
 

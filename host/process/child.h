@@ -24,6 +24,7 @@ struct child_config {
     const char *command;           /* the command that `sh -c` runs in the current directory */
     const struct sandbox *sandbox; /* NULL for no sandbox */
     const char *directory;         /* the directory that is writable in the sandbox, or NULL */
+    const char *work; /* its own current directory (host/shared/work_directory.h), or NULL */
     /* File for the program's stderr, or NULL to discard it. When it exceeds CHILD_LOG_BYTES, it is
      * renamed to *.old, and a new file is started. */
     const char *log;
@@ -34,6 +35,7 @@ struct child_config {
     bool joins_group;
     /* true if the caller answers the program's file operations (see child_listener()) */
     bool stops_file_calls;
+    bool stops_reads; /* these operations include opening a file to read it */
     bool allows_debugger;
     bool is_preloaded; /* true if it gets the library of host/process/preload.h; not in a sandbox */
     /* Descriptors that stay open until all processes of the program have exited. Unused elements

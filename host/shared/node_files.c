@@ -213,7 +213,9 @@ err_t node_files_open_in_memory(struct node_files *files)
     struct statvfs memory;
     bool has_room = access("/dev/shm", W_OK) == 0 && statvfs("/dev/shm", &memory) == 0 &&
                     memory.f_bavail * memory.f_frsize >= ROOM_BYTES;
-    return open_root(NULL, has_room ? "/dev/shm" : "/tmp", files);
+    /* a node's TMPDIR is there, and `go run` executes its program from it */
+    bool is_usable = has_room && (memory.f_flag & ST_NOEXEC) == 0;
+    return open_root(NULL, is_usable ? "/dev/shm" : "/tmp", files);
 }
 
 err_t node_files_check_room(const struct node_files *files, bool has_enospc)
@@ -239,6 +241,8 @@ void node_files_paths(const struct node_files *files, uint32_t peer, struct node
     snprintf(paths->files, PATH_MAX, "%.*s/" NODE_FILES_FOLDER, PATH_MAX - 16, paths->directory);
     snprintf(paths->panic, PATH_MAX, "%.*s/panic", PATH_MAX - 16, paths->directory);
     snprintf(paths->failure, PATH_MAX, "%.*s/" NODE_DISK_FOLDER "/%u.end", ROOT_BYTES_MAX,
+             files->root, peer);
+    snprintf(paths->work, PATH_MAX, "%.*s/" NODE_DISK_FOLDER "/%u.work", ROOT_BYTES_MAX,
              files->root, peer);
     snprintf(paths->log, PATH_MAX, "%.*s/log", PATH_MAX - 16, paths->directory);
 }

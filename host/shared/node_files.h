@@ -22,6 +22,7 @@ struct node_files {
     char *root; /* absolute path of the directory, or NULL if there are no nodes */
     /* true if the directory is deleted at the end, unless node_files_keep() was called */
     bool is_temporary;
+    uint64_t run;                   /* in a test, see host/shared/file_history.h; otherwise 0 */
     struct janitor janitor;         /* every reaper keeps its pipe open (NF1) */
     struct log_hashes *hashes;      /* host/report/log_hashes.h */
     struct request_set *requests;   /* host/shared/request_set.h */
@@ -31,6 +32,7 @@ struct node_files {
 struct node_paths {
     char directory[PATH_MAX]; /* the node's directory, which contains `files` and `log` */
     char files[PATH_MAX];     /* directory for the node's own data */
+    char work[PATH_MAX];      /* in a test, see host/shared/work_directory.h */
     char log[PATH_MAX];       /* file with the node's stderr */
     char panic[PATH_MAX];     /* file with the first panic of the current incarnation, if any */
     char failure[PATH_MAX];   /* file with the latest struct node_failure */

@@ -159,7 +159,23 @@ void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct 
         if (record == NULL) continue;
 
         const struct remark *remark = &record->remark;
-        if (has_failed || !remark->is_hint) caveat_quote(list, remark->kind, remark->text);
+        bool is_excuse = (caveat_rows[remark->kind].traits & EXCUSES_FAILURE) != 0;
+        if (!has_failed && (remark->is_hint || is_excuse)) continue;
+
+        if (is_excuse) caveat_add(list, remark->kind, NULL, remark->text);
+        else caveat_quote(list, remark->kind, remark->text);
+    }
+}
+
+void node_warnings_add_excuse(const struct node_warnings *warnings, struct out *out)
+{
+    for (int slot = 0; warnings != NULL && slot < NODE_WARNINGS_MAX; slot++) {
+        const struct record *record = atomic_load(&warnings->slots[slot]);
+        if (record == NULL || !(caveat_rows[record->remark.kind].traits & EXCUSES_FAILURE))
+            continue;
+
+        out_add(out, "; %s", record->remark.text);
+        return;
     }
 }
 

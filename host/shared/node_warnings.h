@@ -8,6 +8,7 @@
 
 #include "base/results/attempts.h"
 #include "base/results/caveat.h"
+#include "base/text.h"
 
 /* Half of the warnings are reserved for Ringside, so that the nodes' own cannot displace them. */
 enum { NODE_WARNINGS_MAX = 32, NODE_COUNTED_MAX = 32, NODE_WARNING_SIZE = 320 };
@@ -27,8 +28,11 @@ void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, co
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text);
 /* Return true if a node has sent such a message. */
 bool node_warnings_has_quotes(const struct node_warnings *warnings);
-/* Add them to `list`, the hints only if the run has failed. `warnings` may be NULL. */
+/* Add them to `list`, hints and excuses only if the run has failed. `warnings` may be NULL. */
 void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct caveat_list *list);
+
+/* Append the text that would excuse a failure, if there is one, as the end of an error. */
+void node_warnings_add_excuse(const struct node_warnings *warnings, struct out *out);
 
 /* Count a node's text. Texts that are equal up to their first colon count together, and the first
  * one is kept. Kinds beyond NODE_COUNTED_MAX are dropped, but notes leave room for warnings. */

@@ -150,6 +150,17 @@ static void error_begins_after_the_spared_operations(void **state)
     }
 }
 
+static void files_belong_to_one_node_and_one_run(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+
+    char line[1024];
+    snprintf(line, sizeof(line), "tests/harness/transcript.py %s tests/ctl/terminal/files.md",
+             program_word());
+    assert_int_equal(system(line), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -158,6 +169,7 @@ int main(void)
         IN_SANDBOX_FAILED(slow_sync_fails_after_its_write_has_worked),
         IN_SANDBOX_FAILED(error_begins_after_the_spared_operations),
         IN_SANDBOX_FAILED(missing_seccomp_is_reported),
+        IN_SANDBOX_FAILED(files_belong_to_one_node_and_one_run),
     };
     GROUP_ROWS_WITH(rows, way, power_cut_loses_only_unsynced_data, sandbox_setup,
                     sandbox_teardown_failed);

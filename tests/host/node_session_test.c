@@ -23,6 +23,8 @@
 #define SLOW_WRITE "slow-disk 1h\nput k 2222\n"
 #define RESTART "kill all\nrestart 1\n"
 #define RECOVERY "fail-disk eio\nput k 1111 expect any result\nfail-disk off\nput k 2222\n"
+#define IDLE_AFTER_ERROR "put k 2222\nfail-disk eio\nput k 1111 expect any result\nfail-disk off\n"
+#define CRASH "put k 9999 expect any result\n"
 #define STAYS_DEAD "expect dead 1 within 60s\n"
 
 enum { SIM = 1, REAL = 2, BOTH = SIM | REAL };
@@ -66,6 +68,13 @@ static const struct row {
       RECOVERY "put k 9999 expect any result\n" STAYS_DEAD, EXIT_OK, "" },
     { "an exit long after a disk error fails", SIM, "outlives-errors",
       RECOVERY "wait 11s\nput k 9999 expect any result\n", EXIT_UNSAFE, "the bug" },
+    { "an idle node's error does not excuse a later exit", SIM, "outlives-errors",
+      IDLE_AFTER_ERROR "wait 13s\n" CRASH, EXIT_UNSAFE, "fail-disk had given it an error" },
+    { "a pause leaves time for a shutdown", SIM, "outlives-errors",
+      IDLE_AFTER_ERROR "pause 1\nwait 13s\nresume 1\n" CRASH STAYS_DEAD, EXIT_OK, "" },
+    { "an exit is tolerated while the disk fails", SIM, "outlives-errors",
+      "put k 2222\nfail-disk eio\nput k 1111 expect any result\nwait 50s\n" CRASH STAYS_DEAD,
+      EXIT_OK, "" },
     { "a slow sync ends", BOTH, "", "slow-disk 50ms\nput k 2222\n", EXIT_OK, "" },
     { "a slow sync has saved nothing yet", SIM, "replies-early",
       SLOW_WRITE "wait 200ms\npower-cut 1\nrestart 1\nexpect value k 1000 within 60s\n",
@@ -109,6 +118,16 @@ static const struct row {
     { "a node may refuse a wiped disk", BOTH, "",
       "put k 2222\nwipe-disk 1\npower-cut 1\nrestart 1\n" STAYS_DEAD, EXIT_OK,
       VERBOSE("my files are gone") },
+    { "damage that is not read excuses no crash", BOTH, "outlives-errors",
+      "put k 2222\ncorrupt-disk 1\n" CRASH "wait 60s\n", EXIT_UNSAFE, "has not read that file" },
+    { "a running node may find the damage", BOTH, "",
+      "put k 2222\ncorrupt-disk 1\nget k expect any result\n" STAYS_DEAD, EXIT_OK,
+      VERBOSE("log is damaged") },
+    { "damage that is overwritten excuses no crash", SIM, "outlives-errors",
+      "put k 2222\ncorrupt-disk 1\nput k 3333\n" RESTART CRASH, EXIT_UNSAFE, "has recovered" },
+    { "a wipe excuses no crash after a recovery", SIM, "outlives-errors trusts-files",
+      "wipe-disk 1\nrestart 1\nput k 2222\nwait 11s\n" CRASH, EXIT_UNSAFE,
+      "wipe-disk had erased its files" },
     { "a node must not serve damaged data", BOTH, "trusts-files",
       "put k 2222\ncorrupt-disk 1\n" RESTART "expect value k 2223 within 60s\n", EXIT_UNSAFE,
       "has started although its files were damaged" },

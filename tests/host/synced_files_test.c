@@ -433,7 +433,7 @@ static void run_incarnation(void (*run_node)(void), unsigned acknowledgments)
     pid_t node = fork_mortal();
     if (node == 0) {
         CHECK(chdir(directory) == 0);
-        file_calls_install(sockets[1]);
+        file_calls_install(sockets[1], false);
         run_node();
         _exit(0);
     }
@@ -599,6 +599,7 @@ static const struct outside_row {
     { "../scratch", "append read remove cut append read", false },
     { "../module.pyc", "replace cut read", false },
     { "../members.json", "replace cut read", false },
+    { "../folder/members.json", "replace cut read", true },
     { "/dev/null", "append cut read", false },
 };
 static const char *outside_path;

@@ -48,14 +48,16 @@ func init() {
 	os.Stdout = os.Stderr
 
 	// Some solutions create log files. The current directory may be the student's folder, so use the
-	// cache, or the private /tmp of the sandbox.
-	const mayWrite = 2
-	files := os.Args[0] + "-files"
-	os.Mkdir(files, 0o700)
-	if syscall.Access(files, mayWrite) != nil {
-		files = os.TempDir()
+	// cache, or the private /tmp of the sandbox. In other tests, each node has its own directory.
+	if os.Getenv("RINGSIDE_OWN_DIRECTORY") == "" {
+		const mayWrite = 2
+		files := os.Args[0] + "-files"
+		os.Mkdir(files, 0o700)
+		if syscall.Access(files, mayWrite) != nil {
+			files = os.TempDir()
+		}
+		os.Chdir(files)
 	}
-	os.Chdir(files)
 
 	// When delve kills a program, it leaves its breakpoints behind. Go's handler would print all stacks at one of them.
 	var defaultAction [4]uint64

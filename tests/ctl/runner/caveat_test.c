@@ -173,6 +173,8 @@ static const struct {
     { CAVEAT_OTHER_COMMAND, "tests/ctl/runner/report_test.c",
       "shard_with_other_arguments_gets_a_note", "the shards differ in" },
     { CAVEAT_UNSEEN_WRITES, "tests/host/node_disk_test.c", "such as io_uring", "no-sync" },
+    { CAVEAT_INHERITED_FILE, "tests/ctl/terminal/files.md", "what another run wrote",
+      "$HOME/state.json only-logs" },
     { CAVEAT_NEVER_WORKED, "tests/ctl/runner/empty_pass_test.c", "all attempts work",
       "cas never worked" },
     { CAVEAT_FEW_ATTEMPTS, "tests/ctl/runner/empty_pass_test.c", "a few failures can be bad luck",
