@@ -47,6 +47,7 @@ struct node_child {
     void *context;
     int stdin_fd, stdout_fd, stderr_fd, log_fd, listener;
     struct preload preload;
+    char *work; /* see struct child_config */
     char *log_path;
     off_t log_bytes;
     /* the part of the current line that has not been written to stdin yet */
@@ -185,6 +186,7 @@ static err_t start_process(const struct child_config *config, const struct prelo
     set_nonblocking(child->stdin_fd);
     set_nonblocking(child->stdout_fd);
     set_nonblocking(child->stderr_fd);
+    if (config->work != NULL) child->work = xstrdup(config->work);
     if (config->log != NULL) {
         child->log_path = xstrdup(config->log);
         open_log(child);
@@ -260,6 +262,10 @@ void child_read_stderr(struct node_child *child)
         length = read(child->stderr_fd, text, sizeof(text));
         if (length == 0) child->has_closed_stderr = true;
         if (length <= 0) return;
+
+        /* a backtrace must name files that the user can open, and the same ones in every run */
+        if (child->work != NULL)
+            length = (ssize_t)work_directory_hide(child->work, text, (size_t)length);
         panic_scanner_add(&child->scanner, text, (size_t)length);
         write_log(child, text, (size_t)length);
         if (child->on_stderr != NULL) child->on_stderr(child->context, text, (size_t)length);
@@ -583,6 +589,7 @@ void child_stop(struct node_child *child)
     if (child->log_fd >= 0) close(child->log_fd);
     if (child->listener >= 0) close(child->listener);
     preload_close(&child->preload);
+    free(child->work);
     free(child->log_path);
     free(child->pending);
     free(child->buffer);

@@ -20,7 +20,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-enum { ROOT_BYTES_MAX = PATH_MAX - 32 }; /* leaves room for the rest of struct node_paths */
+enum { ROOT_BYTES_MAX = PATH_MAX - 48 }; /* leaves room for the rest of struct node_paths */
 /* how long to wait for the janitor; a process that is blocked on disk I/O may never exit */
 static const uint64_t CLOSE_TIMEOUT_NS = 2 * NS_PER_S;
 

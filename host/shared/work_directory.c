@@ -188,6 +188,20 @@ const char *work_directory_original(const char *work, const char *path)
     return path_is_inside(path, mirror.text) ? path + strlen(mirror.text) : NULL;
 }
 
+size_t work_directory_hide(const char *work, char *text, size_t length)
+{
+    struct path mirror = join(work, MIRROR, "");
+    size_t prefix = strlen(mirror.text);
+    CHECK(prefix > 0);
+
+    char *at = text, *end = text + length;
+    while ((at = memmem(at, (size_t)(end - at), mirror.text, prefix)) != NULL) {
+        end -= prefix;
+        memmove(at, at + prefix, (size_t)(end - at));
+    }
+    return (size_t)(end - text);
+}
+
 bool work_directory_is_copy(const char *work, const char *path)
 {
     const char *original = work_directory_original(work, path);

@@ -15,6 +15,8 @@
 
 #include "base/err.h"
 
+#include <stddef.h>
+
 enum work_use {
     WORK_LISTS,    /* the call enters or opens a directory, or only reads a file */
     WORK_REPLACES, /* it creates, removes or replaces the name itself */
@@ -34,6 +36,8 @@ void work_directory_clear(const char *work);
 void work_directory_prepare(const char *work, const char *path, enum work_use use);
 /* Return the user's path for a real path in the mirror, or NULL for any other. */
 const char *work_directory_original(const char *work, const char *path);
+/* Turn the mirror's paths in a node's output into the user's. Return the new length. */
+size_t work_directory_hide(const char *work, char *text, size_t length);
 /* Return true if `path` is a copy of a user's file that the node has not changed (WD2). */
 bool work_directory_is_copy(const char *work, const char *path);
 /* Copy the files that the node has written to the folder `to`, which is created only if there are
