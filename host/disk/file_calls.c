@@ -105,7 +105,6 @@ static bool add_rules(scmp_filter_ctx filter, const struct call_row *row, bool s
 {
     int number = row->number;
     if (number < 0) return true; /* this architecture lacks the call */
-    if (row->kind == FILE_CALL_UNRELATED && !stops_reads) return true;
     if (number == SCMP_SYS(write) || number == SCMP_SYS(writev))
         return stop_if(filter, number, 0, SCMP_CMP_GT, STDERR_FILENO);
     if (number == SCMP_SYS(dup2) || number == SCMP_SYS(dup3))

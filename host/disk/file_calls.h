@@ -66,7 +66,7 @@ struct file_watch {
 
 /* Filter the calls of this process, and send the listener through a Unix socket. Call this between
  * fork and exec. Does nothing if the system forbids it, or RINGSIDE_DISK_FAULTS is "off". With
- * `stops_reads`, also stop the calls that open a file only to read it, or enter a directory. */
+ * `stops_reads`, also stop the calls that open a file only to read it. */
 void file_calls_install(int socket, bool stops_reads);
 /* Wait for the listener at the other end of the socket. Return -1 if the socket is closed first.
  * The listener is readable while a call is waiting. */
