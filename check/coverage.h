@@ -42,6 +42,12 @@ static inline bool coverage_has(struct coverage coverage, state_set needs)
 {
     return coverage_missing(coverage, needs) == 0;
 }
+/* Return true if a committed entry cannot leave the logs without breaking a safety rule. */
+static inline bool coverage_shows_logs(struct coverage coverage)
+{
+    return program_has(coverage.program, REPORTS_EACH_CHANGE) &&
+           coverage_has(coverage, STATE_BIT(TERM) | STATE_BIT(LOG) | STATE_BIT(COMMIT));
+}
 /* Return the members that show which peer leads. A server's status needs no term. */
 static inline state_set coverage_leader_members(struct coverage coverage)
 {

@@ -3,11 +3,16 @@
 
 #include <string.h>
 
+bool message_filter_has_link(const struct message_filter *filter, uint32_t from, uint32_t to)
+{
+    bool has_sender = peer_in(filter->senders, from), has_receiver = peer_in(filter->receivers, to);
+    return filter->is_any_end ? has_sender || has_receiver : has_sender && has_receiver;
+}
+
 bool message_filter_matches(const struct message_filter *filter, uint32_t from, uint32_t to,
                             struct message_label label)
 {
-    bool has_sender = peer_in(filter->senders, from), has_receiver = peer_in(filter->receivers, to);
-    bool has_link = filter->is_any_end ? has_sender || has_receiver : has_sender && has_receiver;
+    bool has_link = message_filter_has_link(filter, from, to);
     if (!has_link || filter->kinds.count > KINDS_MAX) return false; /* it may be in shared memory */
 
     return filter->kinds.count == 0 || kinds_list_matches(&filter->kinds, label);

@@ -29,6 +29,7 @@ struct message_filter {
     bool is_any_end;         /* it suffices if the sender or the receiver matches */
     struct kinds_list kinds; /* empty for all kinds */
 };
+bool message_filter_has_link(const struct message_filter *filter, uint32_t from, uint32_t to);
 bool message_filter_matches(const struct message_filter *filter, uint32_t from, uint32_t to,
                             struct message_label label);
 

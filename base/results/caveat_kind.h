@@ -85,7 +85,10 @@ enum caveat_trait {
       "use a slower load, fewer `clients`, or another number of `keys`")                           \
     X(UNCHECKED_HISTORY, "unchecked-history", INCONCLUSIVE, NEEDS_EVERY_RUN | ONLY_IN_JSON,        \
       "the history lacks a successful read or write that could show a lost write",                 \
-      "end the plan with its repairs, `put x 1` and `get x`")                                      \
+      "let a write succeed before the faults, and read its key after the repairs")                 \
+    X(UNFINISHED_CLOSING, "closing-check", INCONCLUSIVE, BLAMES_AUTHOR,                            \
+      "the closing check could not look for lost writes",                                          \
+      "end the plan with a working cluster, and a read of each key that it writes")                \
     /* what a plan asks for, but does not get */                                                   \
     X(HOST_LIMIT, "host-limit", INCONCLUSIVE, HIDES_VIOLATIONS | BLAMES_AUTHOR,                    \
       "this machine does not allow the plan's disk faults",                                        \

@@ -578,6 +578,7 @@ const struct node_driver machine_node_driver = {
     .add_panic = virtual_nodes_add_panic,
     .cut_power = virtual_nodes_cut_power,
     .disk_gaps = virtual_nodes_disk_gaps,
+    .storage = virtual_nodes_storage,
     .set_calm = virtual_nodes_set_calm,
     .is_writing = is_node_writing,
 };

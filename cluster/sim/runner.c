@@ -389,11 +389,10 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
     traits.has_own_files =
         file_bytes > 0 && !program_has(virtual_nodes_program(nodes), RUNS_IN_OUR_PROGRAM);
 
-    struct node_storage storage = { file_bytes > 0 || virtual_nodes_write_outside(nodes),
-                                    virtual_nodes_keep_state(nodes) };
+    struct node_storage storage = virtual_nodes_storage(nodes, peers);
     if (node_traits_need_restart(&traits, storage)) {
         write_once(nodes, peers, " expect any result\n" PROBE_RESTART);
-        storage.keeps_state = virtual_nodes_keep_state(nodes);
+        storage.keeps_state = virtual_nodes_storage(nodes, peers).keeps_state;
     }
     node_traits_infer_volatile(&traits, storage);
     return traits;

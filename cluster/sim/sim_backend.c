@@ -380,10 +380,32 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     history->count = completed;
 }
 
-static uint64_t count_served(void *state)
+static struct served count_served(void *state)
 {
-    const struct sim_backend *backend = state;
-    return backend->world->counts[COUNT_OPERATIONS_OK];
+    const uint64_t *counts = ((const struct sim_backend *)state)->world->counts;
+    uint64_t reads = counts[count_of_operation(OPERATION_GET, HISTORY_OK)] +
+                     counts[count_of_operation(OPERATION_CAS, HISTORY_OK)] -
+                     counts[COUNT_CAS_REPLACED];
+    return (struct served){ counts[COUNT_OPERATIONS_OK], counts[COUNT_OPERATIONS_OK] - reads };
+}
+
+static err_t read_history(void *state, struct history *history)
+{
+    const struct history *own = &((const struct sim_backend *)state)->workload.history;
+    err_t err = ERR_OK;
+    for (size_t i = 0; i < own->count && err == ERR_OK; i++)
+        err = history_add(history, &own->operations[i]);
+    return err;
+}
+
+static bool is_volatile(void *state)
+{
+    const struct world *world = ((const struct sim_backend *)state)->world;
+    CHECK(world->nodes != NULL);
+
+    struct node_traits traits = *world->node_driver->traits(world->nodes);
+    node_traits_infer_volatile(&traits, world->node_driver->storage(world->nodes, world->slots));
+    return traits.is_volatile;
 }
 
 static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
@@ -676,6 +698,8 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .submit = submit,
                                          .get_answer = get_answer,
                                          .count_served = count_served,
+                                         .read_history = read_history,
+                                         .is_volatile = is_volatile,
                                          .observe = observe,
                                          .hold_rules = hold_rules,
                                          .is_settled = is_settled,

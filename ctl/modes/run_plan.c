@@ -141,21 +141,6 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     return err;
 }
 
-static struct node_storage learn_storage(const struct cluster *cluster)
-{
-    const char *root = cluster->node_files.root;
-    if (root == NULL) return (struct node_storage){ 0 };
-
-    struct node_storage storage = { node_disk_writes_outside(root, 0),
-                                    node_disk_keeps_state(root, 0) };
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
-        struct node_paths paths;
-        node_files_paths(&cluster->node_files, id, &paths);
-        storage.has_files |= node_files_bytes(paths.files) > 0;
-    }
-    return storage;
-}
-
 static struct node_traits learn_traits(const struct cluster *cluster, struct coverage coverage)
 {
     struct node_traits traits = status_traits(cluster, coverage);
@@ -453,7 +438,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     run_result_note_spared_disks(&run->result, plan);
     run->is_interrupted = supervisor->stop;
     if (was_starved) blame_busy_machine(&run->result);
-    if (config->storage != NULL) *config->storage = learn_storage(supervisor->cluster);
+    if (config->storage != NULL) *config->storage = live_backend_storage(supervisor->cluster);
     if (config->traits != NULL)
         *config->traits = learn_traits(supervisor->cluster, run->result.coverage);
     node_warnings_read_calls(supervisor->cluster->node_files.warnings, &run->result.attempts);

@@ -47,6 +47,11 @@ struct verdict {
     struct violation violation; /* valid if the history is not linearizable */
 };
 
+struct served { /* the operations that have succeeded so far, including those of the load */
+    uint64_t operations;
+    uint64_t writes; /* a cas counts only if it has replaced the value */
+};
+
 struct backend {
     void *state;
     struct event_watch *watch;   /* the backend passes all events to it */
@@ -73,9 +78,13 @@ struct backend {
      * its client gives up after a timeout. */
     bool (*get_answer)(void *state, const struct pending_operation *operation,
                        struct answer *answer);
-    /* Return how many operations have succeeded so far, including those of the load. The function
-     * pointer is NULL if a user may disturb the cluster, so that an outage means nothing. */
-    uint64_t (*count_served)(void *state);
+    /* The function pointer is NULL if a user may disturb the cluster. An outage then means nothing,
+     * and there is no closing check. */
+    struct served (*count_served)(void *state);
+    /* Add all finished operations to `history`. Call this only after a check of the history. */
+    err_t (*read_history)(void *state, struct history *history);
+    /* Return true if a user's program stores nothing, so that it must not be restarted. */
+    bool (*is_volatile)(void *state);
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
     struct hold_rules *(*hold_rules)(void *state);

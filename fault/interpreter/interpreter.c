@@ -322,6 +322,8 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     run->conditions.settings = plan->settings;
     run->conditions.is_virtual = backend->is_virtual;
     run->conditions.observed_ns = run->conditions.since_ns = interpreter_history_now(run);
+    run->conditions.unblocked_ns = run->conditions.since_ns;
+    if (backend->hold_rules != NULL) run->conditions.holds = backend->hold_rules(backend->state);
     leader_gaps_begin(&run->leader_gaps, run->cluster_start_ns);
     begin_round(run, 1);
     return run;
@@ -350,6 +352,36 @@ static void run_steps(struct interpreter *run)
     run->phase = PHASE_HISTORY;
 }
 
+/* End a plan in which no step has failed, and count what it has shown (IN4). */
+static void decide_result(struct interpreter *run)
+{
+    if (run->result.end != PLAN_RUNNING) return;
+    run->result.end = PLAN_DONE;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    conditions_finish(&run->conditions, &view, interpreter_history_now(run));
+
+    bool is_judged = program_has(view.coverage.program, REPORTS_EACH_CHANGE);
+    bool shows_elections =
+        is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    /* a leader may have term 0; without roles, `elections` only counts terms */
+    bool has_elected = view.counts.term > 0 || (shows_elections && view.counts.elections > 0);
+    bool may_lack_election =
+        (run->has_asked_question || run->expects_no_election) && !run->conditions.had_time_to_elect;
+    run->result.needs_answer =
+        !run->has_asked_question && !may_lack_election && !(is_judged && has_elected);
+
+    struct attempts plan = { ATTEMPT_EMPTY_PLAN, true, .tried = plan_is_empty(run->plan) };
+    struct attempts election = { ATTEMPT_FIRST_ELECTION, true, .tried = shows_elections,
+                                 .worked = has_elected, .tolerated = may_lack_election };
+    attempt_list_add(&run->result.attempts, &plan);
+    attempt_list_add(&run->result.attempts, &election);
+
+    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
+    request_watch_finish(&run->requests, &view, cluster_ns, &run->result);
+}
+
 /* How long the news of a server's exit may take to pass its script and its bridge. */
 static const uint64_t EXIT_DELAY_NS = 300 * NS_PER_MS;
 
@@ -362,6 +394,17 @@ static void run_last_check(struct interpreter *run)
     if (interpreter_awaits_recovery(run)) {
         run->phase = PHASE_RECOVERY;
         run->result.has_outlasted_plan = true;
+        interpreter_poll_again_soon(run);
+        return;
+    }
+
+    if (interpreter_begin_closing(run)) {
+        /* judge the plan's lines now, or the check's repairs and messages would count for them */
+        decide_result(run);
+        interpreter_list_ineffective(run);
+
+        run->result.end = PLAN_RUNNING;
+        run->phase = PHASE_CLOSING;
         interpreter_poll_again_soon(run);
         return;
     }
@@ -426,42 +469,13 @@ static void note_unknown_state(struct interpreter *run)
         caveat_add(&run->result.caveats, CAVEAT_SILENT_NODE, NULL, text);
 }
 
-/* End a plan in which no step has failed, and count what it has shown (IN4). */
-static void decide_result(struct interpreter *run)
-{
-    if (run->result.end != PLAN_RUNNING) return;
-    run->result.end = PLAN_DONE;
-
-    struct expect_view view;
-    run->backend->observe(run->backend->state, &view);
-    conditions_finish(&run->conditions, &view, interpreter_history_now(run));
-
-    bool is_judged = program_has(view.coverage.program, REPORTS_EACH_CHANGE);
-    bool shows_elections =
-        is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
-    /* a leader may have term 0; without roles, `elections` only counts terms */
-    bool has_elected = view.counts.term > 0 || (shows_elections && view.counts.elections > 0);
-    bool may_lack_election =
-        (run->has_asked_question || run->expects_no_election) && !run->conditions.had_time_to_elect;
-    run->result.needs_answer =
-        !run->has_asked_question && !may_lack_election && !(is_judged && has_elected);
-
-    struct attempts plan = { ATTEMPT_EMPTY_PLAN, true, .tried = plan_is_empty(run->plan) };
-    struct attempts election = { ATTEMPT_FIRST_ELECTION, true, .tried = shows_elections,
-                                 .worked = has_elected, .tolerated = may_lack_election };
-    attempt_list_add(&run->result.attempts, &plan);
-    attempt_list_add(&run->result.attempts, &election);
-
-    uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
-    request_watch_finish(&run->requests, &view, cluster_ns, &run->result);
-}
-
 enum interpreter_end interpreter_poll(struct interpreter *run)
 {
     const struct backend *backend = run->backend;
     if (run->phase == PHASE_END) return run->result.end;
     const struct violation *violation = backend->get_violation(backend->state);
-    bool is_testing = run->phase == PHASE_STEPS || run->phase == PHASE_RECOVERY;
+    bool is_testing =
+        run->phase == PHASE_STEPS || run->phase == PHASE_RECOVERY || run->phase == PHASE_CLOSING;
     bool may_crash = is_testing && backend->get_crash != NULL;
     const struct violation *crash = may_crash ? backend->get_crash(backend->state) : NULL;
     run->now_ns = backend->now(backend->state);
@@ -488,18 +502,22 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
         run->phase = PHASE_END;
     if (run->phase == PHASE_STEPS) run_steps(run);
     if (run->phase == PHASE_RECOVERY) run_recovery(run);
+    if (run->phase == PHASE_CLOSING && interpreter_run_closing(run)) run->phase = PHASE_HISTORY;
     if (run->phase == PHASE_HISTORY) run_last_check(run);
     if (run->phase != PHASE_END) return PLAN_RUNNING;
-    decide_result(run);
+
+    bool has_judged_lines = run->closing != NULL;
+    if (!has_judged_lines) decide_result(run);
+    else if (run->result.end == PLAN_RUNNING) run->result.end = PLAN_DONE;
     note_unknown_state(run);
-    interpreter_list_ineffective(run);
+    if (!has_judged_lines) interpreter_list_ineffective(run);
     return run->result.end;
 }
 
 void interpreter_skip_steps(struct interpreter *run)
 {
-    run->outage.is_waived = true;
-    if (run->phase != PHASE_STEPS) return;
+    run->outage.is_waived = run->skips_closing = true;
+    if (run->phase != PHASE_STEPS && run->phase != PHASE_CLOSING) return;
 
     interpreter_end_backgrounds(run, 0);
     run->phase = PHASE_HISTORY;
@@ -520,7 +538,7 @@ void interpreter_leave_running(struct interpreter *run)
 
 bool interpreter_awaits_result(const struct interpreter *run)
 {
-    if (run->phase == PHASE_RECOVERY) return true;
+    if (run->phase == PHASE_RECOVERY || run->phase == PHASE_CLOSING) return true;
     if (run->phase != PHASE_STEPS || !run->has_step_begun) return run->checking;
 
     const struct step *step = interpreter_current_step(run);
@@ -533,6 +551,7 @@ void interpreter_name_activity(const struct interpreter *run, char *text, size_t
     const struct step *step = interpreter_current_step(run);
     if (run->phase == PHASE_STEPS && step != NULL) interpreter_name_step(run, step, text, size);
     else if (run->phase == PHASE_RECOVERY) snprintf(text, size, "the recovery after the last line");
+    else if (run->phase == PHASE_CLOSING) snprintf(text, size, "the closing check");
     else snprintf(text, size, "the check of the history");
 }
 
@@ -557,6 +576,7 @@ void interpreter_close(struct interpreter *run)
         free(run->effects[i].no_effect_text);
     free(run->effects);
     free(run->backgrounds);
+    interpreter_free_closing(run);
     fault_log_free(&run->faults);
     request_watch_free(&run->requests);
     kind_watch_free(&run->kinds);

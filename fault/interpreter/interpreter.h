@@ -21,8 +21,10 @@
  *              result that needs no leader, such as the answer to `electable`
  *        (IN5) the run ends one poll after the last step, so that the events of that step are
  *              checked
- *        -     a cluster that could work fails if it serves nothing for 30 s. If the plan ends
- *              sooner while clients are waiting, the run goes on until that is decided.
+ *        -     a cluster that could work fails if it serves nothing, or no write, for 30 s. If the
+ *              plan ends sooner while clients are waiting, the run goes on until that is decided
+ *        -     if a crash may have lost a write, and the logs would not show that, the run ends
+ *              with the closing check (fault/interpreter/interpreter_closing.c).
  *
  * A run fails if a command cannot be executed, for example `kill 3` if peer 3 is dead. It goes on
  * if a selector matches no peer, for example `kill leader` without a leader, and its result lists

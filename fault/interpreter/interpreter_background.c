@@ -39,7 +39,7 @@ static void run_background(struct interpreter *run, struct background *backgroun
     err_t err = is_operation ? interpreter_submit(run, step->command, &pending)
                              : interpreter_execute(run, step, outcome);
     if (is_operation) interpreter_record_lack(run, step, err == ERR_OK ? NULL : err_context());
-    if (is_operation && step->command->groups == 0) interpreter_note_request(run);
+    if (is_operation && step->command->groups == 0) interpreter_note_request(run, step->command);
 
     background->runs++;
     if (err == ERR_OK) return;

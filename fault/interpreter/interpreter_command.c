@@ -53,10 +53,7 @@ static void follow_command(struct interpreter *run, const struct step *step,
 
     interpreter_update_conditions(run, step->command);
 
-    if (step->command->verb == VERB_POWER_CUT) {
-        run->result.power_cut_line = step->line;
-        run->result.power_cut_ns = interpreter_history_now(run);
-    }
+    if (step->command->verb == VERB_POWER_CUT) run->result.power_cut_line = step->line;
 }
 
 /* Count a command that has been executed. */

@@ -30,10 +30,11 @@ static void report_failure(struct interpreter *run, const char *name, const char
                            struct failure_id id)
 {
     char problems[sizeof(run->result.node_problems)] = "";
+    struct out problems_out = { problems, sizeof(problems), 0 };
     struct last_words words = { 0 };
+    run_result_add_origin(&problems_out, &run->result);
     if (run->backend->add_node_problems != NULL)
-        run->backend->add_node_problems(run->backend->state,
-                                        &(struct out){ problems, sizeof(problems), 0 }, &words);
+        run->backend->add_node_problems(run->backend->state, &problems_out, &words);
 
     char reason[sizeof(run->result.failure)];
     out_add(&(struct out){ reason, sizeof(reason), 0 }, "%s%s", cause, problems);
@@ -47,7 +48,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
         return;
     }
 
-    const struct step *step = run->outage.has_failed ? NULL : interpreter_current_step(run);
+    const struct step *step = run->outage.failure != NULL ? NULL : interpreter_current_step(run);
     struct run_result *result = &run->result;
     bool is_unmet = kind == FAILURE_UNMET_EXPECTATION;
     enum interpreter_end end = is_unmet ? PLAN_UNMET : PLAN_UNSAFE;
@@ -148,7 +149,7 @@ static void fail_step(struct interpreter *run, const struct step *step, const ch
     struct violation violation = VIOLATION(STEP_FAILED, .line = step != NULL ? step->line : 0);
     struct out headline = { violation.headline, sizeof(violation.headline), 0 };
     if (step != NULL) interpreter_add_statement(&headline, run, step);
-    else interpreter_describe_outage(run, &headline);
+    else out_add(&headline, "%s", run->outage.failure);
     if (stall != NULL) diagnosis_keep(stall, &violation);
 
     char name[640];
@@ -253,6 +254,12 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     struct diagnosis diagnosis;
     struct diagnosis_text words;
     run->backend->diagnose(run->backend->state, question, &diagnosis);
+    if (step == NULL && diagnosis.facts.holding == HOLDING_SOME) {
+        /* an outage is only reported if a majority could work without the held messages */
+        diagnosis = (struct diagnosis){ .facts = diagnosis.facts, .question = question };
+        diagnosis.facts.holding = HOLDING_LATER;
+        diagnose(&diagnosis);
+    }
     run->result.lacks_majority = step != NULL && lacks_majority(run, step);
     diagnosis_put_in_words(&diagnosis, &words);
 

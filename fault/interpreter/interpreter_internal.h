@@ -15,6 +15,8 @@
 enum { MESSAGE_SIZE = 768 };
 /* the time limit of a wait for which the plan has chosen none */
 static const uint64_t WAIT_WITHIN_NS = 30 * NS_PER_S;
+/* for how long a cluster with the usual election timeout may serve nothing */
+static const uint64_t OUTAGE_NS = 30 * NS_PER_S;
 /* interval between checks of an expectation */
 static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 
@@ -45,15 +47,20 @@ struct step_effect { /* summary of all executions of a command */
 struct advance { /* a sample at which an entry had been committed, or a follower was catching up */
     uint64_t time_ns, turns, commits;
 };
-struct outage_watch {           /* see interpreter_outage.c; next_* are on the plan's clock */
+struct service {                /* what clients have asked for, and have got */
     uint64_t served, served_ns; /* the operations that have succeeded, and when that last grew */
     uint64_t asked_ns;          /* of the last request that should succeed, if `has_asked` */
-    uint64_t excused_ns;        /* when a step with its own deadline was last waiting */
     bool has_asked;
-    bool is_waived;  /* the run must end soon */
-    bool has_failed; /* the failure that is being reported belongs to no step */
-    struct pending_operation *read;
-    uint64_t next_sample_ns, next_read_ns;
+};
+struct outage_watch { /* see interpreter_outage.c; next_* are on the plan's clock */
+    struct service any, writes;
+    uint64_t excused_ns; /* when a step with its own deadline was last waiting */
+    bool is_waived;      /* the run must end soon */
+    const char *failure; /* the headline of an outage while it is being reported, or else NULL */
+    struct pending_operation *probe;
+    bool is_probe_write;
+    bool is_proven; /* a probe has failed after the time was over */
+    uint64_t next_sample_ns, next_probe_ns;
 };
 enum message_phase { /* of a line that acts on held messages */
                      MESSAGES_UNSEEN,
@@ -65,6 +72,7 @@ enum phase {
     PHASE_STEPS,
     PHASE_HISTORY,
     PHASE_RECOVERY,
+    PHASE_CLOSING,
     PHASE_LAST_EVENTS,
     PHASE_HALTED,
     PHASE_END
@@ -147,6 +155,8 @@ struct interpreter {
     bool counts_messages;                     /* a comparison of the plan does */
     struct conditions conditions;
     struct outage_watch outage;
+    struct closing *closing; /* NULL unless the closing check has begun */
+    bool skips_closing;      /* the run must end soon */
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
 };
@@ -260,14 +270,31 @@ void interpreter_end_halted(struct interpreter *run);
 /* ---- interpreter_outage.c ---- */
 
 /* Note that a client has sent an operation which any working cluster would serve. */
-void interpreter_note_request(struct interpreter *run);
+void interpreter_note_request(struct interpreter *run, const struct command *operation);
 /* Note the operations that have succeeded. Call this before the faults or the load change. */
 void interpreter_count_served(struct interpreter *run);
 /* Call this at each poll while the steps run. It may fail the run. */
 void interpreter_watch_outage(struct interpreter *run);
 /* Call this at each poll after the last step, until it returns false. It may fail the run. */
 bool interpreter_awaits_recovery(struct interpreter *run);
-void interpreter_describe_outage(const struct interpreter *run, struct out *out);
+/* Return for how long a cluster may serve nothing, or TIME_NEVER if its timers are meant not to
+ * expire. */
+uint64_t interpreter_outage_limit_ns(const struct interpreter *run, const struct expect_view *view);
+/* Fail the run, because no operation like this one has succeeded for `length_ns`. `subject` begins
+ * the sentence that says so, as in "no write has". */
+void interpreter_fail_outage(struct interpreter *run, const struct command *operation,
+                             const char *subject, uint64_t length_ns);
+/* Return a write to a key that the plan does not use. Its strings belong to the interpreter. */
+struct command interpreter_own_write(struct interpreter *run);
+
+/* ---- interpreter_closing.c ---- */
+
+/* Call this after the history of the plan has been checked. Return true if the closing check is
+ * due, and has now begun. */
+bool interpreter_begin_closing(struct interpreter *run);
+/* Then call this at each poll, until it returns true. It may fail the run. */
+bool interpreter_run_closing(struct interpreter *run);
+void interpreter_free_closing(struct interpreter *run);
 
 /* ---- interpreter_failure.c ---- */
 

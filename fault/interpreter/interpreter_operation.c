@@ -173,7 +173,7 @@ static void start_unawaited(struct interpreter *run, const struct step *step)
     err_t err = interpreter_submit(run, step->command, &pending);
     if (err == ERR_OK) {
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
-        if (step->command->groups == 0) interpreter_note_request(run);
+        if (step->command->groups == 0) interpreter_note_request(run, step->command);
         interpreter_record_effect(run, step, &(struct command_effect){ .changed = 1 }, "sent");
         interpreter_comment_step(run, step, "sent");
     } else if (err == ERR_DOWN || err == ERR_FULL) {
@@ -221,7 +221,7 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
 
     bool may_ask_any_peer = step->command->groups == 0;
     if (answer.status != HISTORY_OK && step->any_result && may_ask_any_peer)
-        interpreter_note_request(run);
+        interpreter_note_request(run, step->command);
 
     if (step->no_answer) {
         interpreter_expect_stall(run);

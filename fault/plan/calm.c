@@ -41,7 +41,7 @@ static bool has_counted_elections(const struct plan *plan, const struct step *st
 
 bool plan_needs_calm(const struct plan *plan, const struct step *step)
 {
-    if (step == NULL) return false;
+    if (step == NULL) return true; /* the recovery and the closing check expect progress */
     return expects_progress(step) || must_succeed(step) ||
            precedes_strict_expectation(step, plan->steps + plan->count) ||
            has_counted_elections(plan, step);

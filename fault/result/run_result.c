@@ -72,29 +72,8 @@ static bool is_empty_on_purpose(const struct run_result *result, const struct hi
     return !attempts_are_in_vain(&operations.reads) && !attempts_are_in_vain(&operations.writes);
 }
 
-/* A server reports no log, so only a read can show that a power cut has lost a write. */
-static void check_read_after_power_cut(struct run_result *result, const struct history *history)
-{
-    bool is_complete =
-        result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
-    if (!is_complete || history->count == 0 || result->power_cut_line == 0) return;
-    if (program_has(result->coverage.program, REPORTS_EACH_CHANGE)) return;
-
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        bool sees_value = operation->op == OPERATION_GET || operation->op == OPERATION_CAS;
-        bool is_later = operation->call_ns >= result->power_cut_ns;
-        if (sees_value && is_later && operation->status == HISTORY_OK) return;
-    }
-
-    caveat_add_formatted(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL,
-                         "nothing was read after the power cut in line %u, so a lost write would "
-                         "not show",
-                         result->power_cut_line);
-}
-
-void run_result_count_operations(struct run_result *result, const struct history *history,
-                                 const struct conditions *conditions)
+static void count_operations(struct run_result *result, const struct history *history,
+                             const struct conditions *conditions)
 {
     struct expected_failures of_steps = result->tolerance.operations;
     struct expected_failures expected = of_steps, tolerated = of_steps;
@@ -118,7 +97,6 @@ void run_result_count_operations(struct run_result *result, const struct history
         result->end == PLAN_DONE && result->unchecked_history[0] != '\0' && !has_ignored;
     if (is_unchecked && !is_empty_on_purpose(result, history, expected))
         caveat_add(&result->caveats, CAVEAT_UNCHECKED_HISTORY, NULL, result->unchecked_history);
-    check_read_after_power_cut(result, history);
 
     struct attempt_list *list = &result->attempts;
     struct history_attempts operations = history_count_attempts(history, tolerated);
@@ -131,6 +109,29 @@ void run_result_count_operations(struct run_result *result, const struct history
         item->is_disturbed |= result->tolerance.is_disturbed;
         item->tolerated = MIN_OF(item->tolerated, item->tried - item->worked);
     }
+}
+
+/* Ringside's own writes must not make up for those of the plan, which may all have been refused. */
+void run_result_count_operations(struct run_result *result, const struct history *history,
+                                 const struct conditions *conditions)
+{
+    if (result->own_key[0] == '\0') {
+        count_operations(result, history, conditions);
+        return;
+    }
+
+    struct history rest = *history; /* it shares the strings */
+    rest.operations = xcalloc(history->count + 1, sizeof(*rest.operations));
+    rest.count = 0;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        bool is_own = operation->op == OPERATION_PUT && !operation->is_load &&
+                      strcmp(operation->key, result->own_key) == 0;
+        if (!is_own) rest.operations[rest.count++] = *operation;
+    }
+
+    count_operations(result, &rest, conditions);
+    free(rest.operations);
 }
 
 bool run_result_passes(const struct run_result *result)
@@ -164,7 +165,17 @@ void run_result_set_unsafe(struct run_result *result, const struct violation *vi
     result->end = PLAN_UNSAFE;
     result->violation = *violation;
     result->id = id;
-    snprintf(result->failure, sizeof(result->failure), "%s", violation_describe(violation).text);
+
+    struct out failure = { result->failure, sizeof(result->failure), 0 };
+    out_add(&failure, "%s", violation_describe(violation).text);
+    run_result_add_origin(&failure, result);
+}
+
+void run_result_add_origin(struct out *out, const struct run_result *result)
+{
+    if (result->has_closing_check)
+        out_add(out, "; found by the closing check, which repairs all faults after the last line, "
+                     "reads each key and writes once");
 }
 
 /* ---- IDs ---- */

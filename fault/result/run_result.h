@@ -53,7 +53,6 @@ struct run_result {
     struct coverage coverage;
     struct ignore_list ignored;
     uint32_t power_cut_line; /* of the last `power-cut`, or 0 */
-    uint64_t power_cut_ns;   /* its time on the history's clock */
     struct caveat_list caveats;
     struct reach reach;
     struct buggify_points fired;
@@ -86,6 +85,8 @@ struct run_result {
     bool blames_handicap; /* as in struct diagnosis */
 
     bool has_outlasted_plan; /* the run has gone on after its last line, to await a recovery */
+    bool has_closing_check;  /* the plan itself has passed, and that check has begun */
+    char own_key[16];        /* the key of the writes that Ringside has added, or "" */
     bool is_simulated;
     uint64_t end_ns; /* the length of the run, in virtual or real time */
     uint64_t counts[COUNT_PRINTED];
@@ -145,6 +146,9 @@ bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,
 /* End the run at `violation`, which replaces any earlier failure unless it is ignored. Only a
  * safety rule replaces a wrong answer. */
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation);
+
+/* Append where a new failure comes from, if that is not the plan. */
+void run_result_add_origin(struct out *out, const struct run_result *result);
 
 /* Return the ID for a step that has failed. It names the expectation or the verb. */
 struct failure_id failure_id_of_step(const struct step *step);

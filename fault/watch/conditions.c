@@ -59,10 +59,16 @@ static bool has_faults(const struct cluster_facts *facts, peer_set members)
 
 uint64_t conditions_healthy_since_ns(const struct conditions *conditions, enum health health)
 {
-    if (health == HEALTH_WHOLE) return conditions->whole_ns;
-
-    bool lacks_it = conditions->is_harsh || (health == HEALTH_FAULTLESS && conditions->has_faults);
-    return lacks_it ? TIME_NEVER : MAX_OF(conditions->since_ns, conditions->fault_ns);
+    switch (health) {
+    case HEALTH_WHOLE: return conditions->whole_ns;
+    case HEALTH_MAJORITY:
+        if (conditions->is_blocked) break;
+        return MAX_OF(conditions->unblocked_ns, conditions->fault_ns);
+    case HEALTH_FAULTLESS:
+        if (conditions->is_harsh || conditions->has_faults) break;
+        return MAX_OF(conditions->since_ns, conditions->fault_ns);
+    }
+    return TIME_NEVER;
 }
 
 /* The facts have room for the largest cluster, and are too large to clear at each command. */
@@ -78,13 +84,65 @@ static const struct diagnosis *gather_facts(struct conditions *conditions,
     return conditions->scratch;
 }
 
+static bool can_serve(const struct conditions *conditions)
+{
+    if (conditions->has_slow_clock) return false;
+    return conditions->has_unknown_voters ? support_can_any_voters_serve(conditions->scratch)
+                                          : support_can_serve(conditions->scratch);
+}
+
+/* Let the links lose all messages that match the filter. */
+static void lose_messages(struct link_table *links, uint32_t slots,
+                          const struct message_filter *filter)
+{
+    for (uint32_t from = 1; from <= slots; from++)
+        for (uint32_t to = 1; to <= slots; to++) {
+            if (from == to || !message_filter_has_link(filter, from, to)) continue;
+
+            struct link_rule *rule = &links->rule[from][to];
+            if (filter->kinds.count == 0) rule->cut = true;
+            for (uint32_t i = 0; i < MIN_OF(filter->kinds.count, (uint32_t)KINDS_MAX); i++) {
+                struct kind_fault loss = { .kinds = filter->kinds.at[i], .loss_ppm = PPM };
+                if (!kind_faults_set(&rule->of_kinds, &loss)) rule->cut = true;
+            }
+        }
+}
+
+/* Return true if a majority could work without all that the holds catch. A `hold N` runs out, and
+ * may never catch anything, so it counts only at the moments at which it does. */
+static bool can_serve_despite_holds(struct conditions *conditions, const struct expect_view *view,
+                                    uint64_t now_ns)
+{
+    CHECK(conditions->holds != NULL);
+    if (conditions->held_links == NULL)
+        conditions->held_links = xcalloc(1, sizeof(*conditions->held_links));
+
+    struct link_table *links = conditions->held_links;
+    for (uint32_t from = LINK_CLIENTS; from <= view->slots; from++)
+        memcpy(links->rule[from], view->links->rule[from],
+               (view->slots + 1) * sizeof(struct link_rule));
+    conditions->scratch->facts.links = links;
+    conditions->scratch->facts.holding = HOLDING_NONE;
+
+    const struct hold_rule *rules = conditions->holds->rule;
+    for (size_t i = 0; i < HOLD_RULES_MAX; i++)
+        if (rules[i].left == HOLD_UNLIMITED) lose_messages(links, view->slots, &rules[i].filter);
+    bool can_work = can_serve(conditions);
+
+    for (size_t i = 0; i < HOLD_RULES_MAX; i++) {
+        uint32_t left = rules[i].left;
+        if (left < conditions->holds_left[i]) lose_messages(links, view->slots, &rules[i].filter);
+        conditions->holds_left[i] = left;
+    }
+    if (can_work && !can_serve(conditions)) conditions->held_ns = now_ns;
+    return can_work;
+}
+
 void conditions_observe(struct conditions *conditions, const struct expect_view *view,
                         uint64_t now_ns)
 {
     const struct diagnosis *diagnosis = gather_facts(conditions, view);
-    bool can_serve = conditions->has_unknown_voters ? support_can_any_voters_serve(diagnosis)
-                                                    : support_can_serve(diagnosis);
-    bool is_harsh = conditions->has_slow_clock || !can_serve;
+    bool is_harsh = !can_serve(conditions);
 
     /* A crash point or a failed disk takes effect at some time between two observations. */
     if (is_harsh != conditions->is_harsh) {
@@ -92,7 +150,10 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
         conditions->since_ns = conditions->observed_ns;
     }
     conditions->is_harsh = is_harsh;
-    conditions->observed_ns = now_ns;
+    conditions->has_timers = facts_has_timers(&diagnosis->facts);
+
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (!peer_in(view->dead, id)) conditions->running_ns[id] = now_ns;
 
     struct configuration configuration = expect_view_configuration(view);
     peer_set members = configuration_members(&configuration);
@@ -103,6 +164,14 @@ void conditions_observe(struct conditions *conditions, const struct expect_view 
 
     bool has_lasted = now_ns - conditions->since_ns > facts_quiet_ns(&diagnosis->facts);
     conditions->had_time_to_elect |= !is_harsh && has_lasted;
+
+    /* this comes last, because it changes the facts */
+    bool is_blocked = view->holding == HOLDING_NONE
+                          ? is_harsh
+                          : !can_serve_despite_holds(conditions, view, now_ns);
+    if (is_blocked != conditions->is_blocked) conditions->unblocked_ns = conditions->observed_ns;
+    conditions->is_blocked = is_blocked;
+    conditions->observed_ns = now_ns;
 }
 
 void conditions_add_command(struct conditions *conditions, const struct command *command,
@@ -110,6 +179,8 @@ void conditions_add_command(struct conditions *conditions, const struct command 
 {
     if (command->verb == VERB_RATE)
         conditions->has_slow_clock = is_slow_for_clients(conditions, command->rate_ppm);
+    if (command->verb == VERB_LOAD)
+        conditions->load_has_writes = (command->load.ops & ~(uint32_t)LOAD_GET) != 0;
     if (verb_changes_members(command->verb))
         conditions->has_unknown_voters = !coverage_has(view->coverage, STATE_BIT(VOTERS));
 
@@ -163,6 +234,7 @@ void conditions_free(struct conditions *conditions)
 {
     free(conditions->stalls);
     free(conditions->scratch);
+    free(conditions->held_links);
     *conditions = (struct conditions){ 0 };
 }
 

@@ -22,7 +22,7 @@
 
 /* How free of faults a cluster is. */
 enum health {
-    HEALTH_MAJORITY,  /* a majority can work, and the faults have not changed */
+    HEALTH_MAJORITY,  /* a majority can work without held messages, and no fault has changed */
     HEALTH_WHOLE,     /* all members run, and no link between them or to the clients is cut */
     HEALTH_FAULTLESS, /* no member has any fault */
 };
@@ -31,30 +31,44 @@ struct diagnosis;
 struct expected_stall {
     uint64_t start_ns, stop_ns; /* TIME_NEVER while it lasts */
 };
-/* At the start of a run, only `settings`, `is_virtual`, `observed_ns` and `since_ns` are set. */
+/* At the start of a run, only `settings`, `is_virtual` and `holds` are set, and `observed_ns`,
+ * `since_ns` and `unblocked_ns` are the current time. */
 struct conditions {
     struct settings settings;
     bool is_virtual;
+    const struct hold_rules *holds; /* the backend's; may be NULL if it never holds a message */
     struct expected_stall *stalls;
     size_t count;
     bool expects_stall; /* a step has expected one, with or without a majority */
 
     /* what a view does not show */
     bool has_slow_clock, has_unknown_voters;
+    bool load_has_writes; /* the last `load` has other operations than get */
 
     bool is_harsh;          /* a correct program may be unable to serve */
     uint64_t observed_ns;   /* when that was last decided */
     uint64_t since_ns;      /* when it last changed, or a stall was ended */
     bool had_time_to_elect; /* a majority could work for several election timeouts in a row */
 
+    bool has_timers; /* elections begin without a command */
+
+    /* Any `hold` makes the conditions harsh. But Raft must not wait for a single message, so for
+     * these members, a held message is a lost one. */
+    bool is_blocked;       /* like `is_harsh` */
+    uint64_t unblocked_ns; /* like `since_ns` */
+    uint64_t held_ns;      /* when a `hold N` last caught messages that a majority needs */
+    uint32_t holds_left[HOLD_RULES_MAX]; /* of each rule, at the last observation */
+
     bool has_faults;    /* on any member */
     uint64_t whole_ns;  /* see HEALTH_WHOLE; 0 if it has always held */
     uint64_t fault_ns;  /* of the last fault or repair */
     uint64_t leader_ns; /* the last time at which the plan was waiting for a leader */
+    uint64_t running_ns[PEER_MAX + 1]; /* the last observation at which a peer was not dead */
     uint64_t end_ns;
     uint32_t election_ms;
 
-    struct diagnosis *scratch; /* for conditions_observe(); NULL before the first call */
+    struct diagnosis *scratch;     /* for conditions_observe(); NULL before the first call */
+    struct link_table *held_links; /* likewise; NULL before the first `hold` */
 };
 
 /* Decide whether a majority can work. Call this before and after anything that may change that. */

@@ -124,11 +124,7 @@ static bool outlasts_lag(const struct fault_log *log, const struct missing_write
 bool fault_log_shows_loss(const struct fault_log *log, const struct missing_write *write,
                           struct coverage coverage, uint64_t whole_ns)
 {
-    /* a committed entry cannot leave these logs without breaking a safety rule first */
-    bool has_checked_logs =
-        program_has(coverage.program, REPORTS_EACH_CHANGE) &&
-        coverage_has(coverage, STATE_BIT(TERM) | STATE_BIT(LOG) | STATE_BIT(COMMIT));
-    if (has_checked_logs) return false;
+    if (coverage_shows_logs(coverage)) return false;
 
     /* a peer that was cut off never had the write, and may still be outside the cluster */
     if (was_in_minority(log, write, write->last_reader) && !fault_log_shows_minority(log, write))

@@ -471,8 +471,19 @@ static void open_request(struct request_watch *watch, const struct sent_command 
     renew(request, view, sent->now_ns);
 }
 
+static void note_leavers(struct request_watch *watch, const struct sent_command *sent)
+{
+    enum verb verb = sent->step->command->verb;
+    if (sent->peers == 0) return;
+
+    if (verb == VERB_REMOVE) watch->leavers |= sent->peers;
+    if (verb == VERB_ADD) watch->leavers &= ~sent->peers;
+    if (verb == VERB_VOTERS) watch->leavers = peers_up_to(sent->before->slots) & ~sent->peers;
+}
+
 void request_watch_add(struct request_watch *watch, const struct sent_command *sent)
 {
+    note_leavers(watch, sent);
     for (size_t i = 0; i < watch->count; i++) disturb(&watch->requests[i], sent);
 
     /* Ringside's own Raft always obeys these verbs */

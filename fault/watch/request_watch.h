@@ -50,6 +50,7 @@ struct request_watch {
     struct watched_request *requests;
     size_t count;
     uint64_t command_ns; /* of the last command */
+    peer_set leavers;    /* the peers whose last change has asked to remove them */
 };
 
 /* Call this for each command that has had an effect, because any can disturb earlier requests. */

@@ -86,9 +86,8 @@ err_t virtual_nodes_wipe(struct virtual_nodes *nodes, uint32_t id);
 void virtual_nodes_cut_power(struct virtual_nodes *nodes, uint32_t id, bool leaves_zeros);
 /* Return the total size of a node's files. */
 uint64_t virtual_nodes_file_bytes(const struct virtual_nodes *nodes, uint32_t id);
-/* Return node_disk_keeps_state() and node_disk_writes_outside() for the current run. */
-bool virtual_nodes_keep_state(const struct virtual_nodes *nodes);
-bool virtual_nodes_write_outside(const struct virtual_nodes *nodes);
+/* Return what the nodes 1..peers have done with files in the current run. */
+struct node_storage virtual_nodes_storage(const struct virtual_nodes *nodes, uint32_t peers);
 /* Copy the nodes' own logs to peer-N in `folder`, which is created only if there are any. Return
  * true in that case. */
 bool virtual_nodes_save_files(const struct virtual_nodes *nodes, const char *folder);

@@ -150,7 +150,8 @@ static void restarted_server_may_report_an_earlier_term(void **state)
     UNUSED(state);
     const char *command = server("forgets-term");
     const char *plan = sandbox_file(
-        "plan", LED("1") "put term 9\nwait term 9\nkill 1\nrestart 1\nwait leader 1\nget k\n");
+        "plan",
+        LED("1") "put term 9\nwait term 9\nkill 1\nrestart 1\nwait leader 1\nget k\nput term 9\n");
     struct output output = RUN("run", "--strict", "--server", command, plan);
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
 }

@@ -298,14 +298,14 @@ static void crash_at_the_last_request_fails_the_run(void **state)
     sandbox_delete_node_logs();
 }
 
-static void power_cut_needs_a_read(void **state)
+static void closing_check_reads_after_a_power_cut(void **state)
 {
     UNUSED(state);
     skip_without_seccomp();
-#define POWER_CUT "cluster 1\nput a 1\nget a\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\n"
+    const char *plan = "cluster 1\nput a 1\nget a\npower-cut 1\nrestart 1\nput b 2\nget b\n";
 
-    assert_contains(run(SLOPPY " none", POWER_CUT, EXIT_INPUT).out, "the power cut in line 4");
-    assert_null(strstr(run(SLOPPY " none", POWER_CUT "get a\n", EXIT_OK).out, "the power cut in"));
+    assert_contains(run(SLOPPY " none", plan, EXIT_UNSAFE).out, "found by the closing check");
+    sandbox_delete_node_logs();
 }
 
 /* Otherwise, the power cut would undo the installation. */
@@ -366,9 +366,10 @@ static void numbers_come_from_the_clients(void **state)
 {
     UNUSED(state);
     skip_without_network();
-    const char *plan = sandbox_file("plan", "cluster 1\nload put 50/s\nput k 1\nwait 1s\nkill 1\n"
-                                            "wait 500ms\nrepeat 1\nevery 1s put k 2\nwait 1s\nend\n"
-                                            "restart 1\nput k 3\nget k\n");
+    const char *plan =
+        sandbox_file("plan", "cluster 1\nload put 50/s\nput k 1\nwait 1s\nwipe-disk 1\n"
+                             "wait 500ms\nrepeat 1\nevery 1s put k 2\nwait 1s\nend\n"
+                             "restart 1\nput k 3\nget k\n");
     const char *const scripts[] = { SLOPPY " none", SLOPPY " role-only" };
     for (size_t i = 0; i < COUNT(scripts); i++) {
         const char *out = RUN_WITH_RESULT("run", "--server", scripts[i], "--phases", "-", plan).out;
@@ -552,7 +553,7 @@ int main(void)
         IN_SANDBOX(exceptions_are_counted_and_quoted),
         IN_SANDBOX(function_that_never_works_fails),
         IN_SANDBOX(refusals_and_empty_answers_do_not_count_as_work),
-        IN_SANDBOX(power_cut_needs_a_read),
+        IN_SANDBOX_FAILED(closing_check_reads_after_a_power_cut),
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
         IN_SANDBOX(shared_secret_outlives_a_power_cut),

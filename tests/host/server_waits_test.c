@@ -54,7 +54,8 @@ static const struct row {
     int code;
     const char *text;
 } rows[] = {
-    { "a server need not answer to end its boot", "silent", RESTART, EXIT_OK, "ok   " },
+    { "a server need not answer to end its boot", "silent", "cluster 1\nget k\nkill 1\nrestart 1\n",
+      EXIT_OK, "ok   " },
     { "a server may listen only with a quorum", "quorum",
       "cluster 2\nput k 1\nkill all\nrestart 1\nrestart 2\nexpect value k 1 within 60s\n", EXIT_OK,
       VERBOSE("accepts no connection within 1 s") },
@@ -98,7 +99,7 @@ static void late_or_killed_server_is_not_silent(void **state)
     UNUSED(state);
     static const char *const plans[] = {
         RESTART "put go 1 expect any result\nexpect value k 1 within 60s\n",
-        RESTART "kill 1\n",
+        RESTART "kill 1\ncorrupt-disk 1\n", /* the closing check would restart an intact server */
     };
     for (size_t i = 0; i < COUNT(plans); i++) {
         unlink(sandbox_path("store/k"));

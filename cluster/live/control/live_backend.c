@@ -10,6 +10,7 @@
 #include "cluster/live/control/status_json.h"
 #include "cluster/live/load/load_generator.h"
 #include "fault/load_mix.h"
+#include "host/disk/node_disk.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -135,7 +136,7 @@ struct pending_operation {
     struct peer_request peer_request;
     struct command command;
     struct supervisor *supervisor;
-    uint64_t *served;      /* the backend's count */
+    struct served *served; /* the backend's counts */
     size_t history_number; /* the operation's number in supervisor->history */
     bool has_result, unanswered, is_refused;
     uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
@@ -156,7 +157,12 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     pending->failure_reason = client_result_reason(result);
     if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
     else if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
-    *pending->served += verb_is_operation(pending->command.verb) && result->status == RESULT_OK;
+    if (verb_is_operation(pending->command.verb) && result->status == RESULT_OK) {
+        enum verb verb = pending->command.verb;
+        pending->served->operations++;
+        pending->served->writes +=
+            verb == VERB_CAS ? result->packet->frame.flag != 0 : verb != VERB_GET;
+    }
 
     if (change_is_refused(pending->outcome))
         command_logger_add_refusal(pending->supervisor->cluster, &pending->command);
@@ -223,6 +229,21 @@ struct coverage live_backend_coverage(struct live_backend *live)
 {
     coverage_merge(&live->coverage, status_coverage(live->supervisor->cluster));
     return live->coverage;
+}
+
+struct node_storage live_backend_storage(const struct cluster *cluster)
+{
+    const char *root = cluster->node_files.root;
+    if (root == NULL) return (struct node_storage){ 0 };
+
+    struct node_storage storage = { node_disk_writes_outside(root, 0),
+                                    node_disk_keeps_state(root, 0) };
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct node_paths paths;
+        node_files_paths(&cluster->node_files, id, &paths);
+        storage.has_files |= node_files_bytes(paths.files) > 0;
+    }
+    return storage;
 }
 
 static void observe_peer(const struct cluster *cluster, uint32_t id, struct expect_view *view)
@@ -319,11 +340,34 @@ static err_t start_check(struct live_backend *live, struct expected_failures exp
     return err;
 }
 
-static uint64_t count_served(void *state)
+static struct served count_served(void *state)
 {
     const struct live_backend *live = state;
     const struct load *load = live->supervisor->load;
-    return live->served + (load != NULL ? load_success_count(load) : 0);
+    if (load == NULL) return live->served;
+
+    return (struct served){ live->served.operations + load_success_count(load),
+                            live->served.writes + load_write_count(load) };
+}
+
+static err_t read_history(void *state, struct history *history)
+{
+    const struct live_backend *live = state;
+    const struct load *load = live->supervisor->load;
+    if (load != NULL && load_is_running(load))
+        return err_set(ERR_DOWN, "another client has started a load");
+
+    history->shorten = load_mix_shorten;
+    return live_backend_history(live, history);
+}
+
+static bool is_volatile(void *state)
+{
+    struct live_backend *live = state;
+    const struct cluster *cluster = live->supervisor->cluster;
+    struct node_traits traits = status_traits(cluster, live_backend_coverage(live));
+    node_traits_infer_volatile(&traits, live_backend_storage(cluster));
+    return traits.is_volatile;
 }
 
 static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
@@ -475,6 +519,8 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .submit = submit,
                      .get_answer = get_answer,
                      .count_served = count_served,
+                     .read_history = read_history,
+                     .is_volatile = is_volatile,
                      .observe = observe,
                      .hold_rules = hold_rules,
                      .is_settled = is_settled,

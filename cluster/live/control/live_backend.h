@@ -21,7 +21,7 @@ struct live_backend {
     /* the most recent readings of the plan's clock, the cluster clock and the system clock */
     uint64_t plan_ns, cluster_ns, real_ns;
     struct pending_operation *operations; /* all operations of the plan */
-    uint64_t served;                      /* how many of them have succeeded */
+    struct served served;                 /* how many of them have succeeded */
     enum { CHECK_IDLE, CHECK_DRAINING, CHECK_WORKING } check_state;
     struct checker_process checker;
     bool has_found_wrong_answer; /* so the plan need not hear of it again */
@@ -40,6 +40,8 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
 void live_backend_close(struct live_backend *live);
 /* Return what a user's nodes have reported in this run. */
 struct coverage live_backend_coverage(struct live_backend *live);
+/* Return what they have done with files. */
+struct node_storage live_backend_storage(const struct cluster *cluster);
 /* Block until all running peers have handled everything that is due, for at most five seconds. */
 void live_backend_await_peers(struct live_backend *live);
 /* Return the real time at which the plan's clock will reach `plan_ns` at the current rate, but at

@@ -153,6 +153,13 @@ uint64_t load_success_count(const struct load *load)
     return sum;
 }
 
+uint64_t load_write_count(const struct load *load)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < CLIENT_MAX; i++) sum += counter_read(&load->counts[i].writes);
+    return sum;
+}
+
 uint64_t load_burst_left(const struct load *load)
 {
     uint64_t successes = load_success_count(load);

@@ -31,6 +31,7 @@ uint32_t load_start_count(const struct load *load);
  * polls. */
 void load_poll(struct load *load);
 uint64_t load_success_count(const struct load *load);
+uint64_t load_write_count(const struct load *load);
 /* Return how many operations of the latest load must still succeed, or 0 if it is no burst. */
 uint64_t load_burst_left(const struct load *load);
 /* Drop the oldest operations if they exceed the cluster's history_bytes. No other process may be

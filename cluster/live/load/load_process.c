@@ -185,6 +185,9 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     uint64_t now_ns = clock_now(&process->clock, record.time_ns);
     count_operation(process->config->counts, result->status == RESULT_OK,
                     now_ns - MIN_OF(client->call_ns, now_ns));
+    bool may_have_written =
+        client->op == OPERATION_CAS ? record.found : client->op != OPERATION_GET;
+    counter_add(&process->config->counts->writes, result->status == RESULT_OK && may_have_written);
     if (process->config->is_burst) advance_burst(process, client, result, now_ns);
 
     /* without a rate, a server's quick errors would leave too many open writes to check */

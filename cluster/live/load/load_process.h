@@ -20,7 +20,8 @@ struct load_counts {
     _Atomic uint64_t record_errno;
     /* see struct load_report */
     _Atomic uint64_t failures, oldest_call_ns, samples;
-    uint64_t unused[3];
+    _Atomic uint64_t writes; /* successful ones; see struct served */
+    uint64_t unused[2];
     _Atomic uint32_t latency_us[LOAD_SAMPLES];
     struct operation_errors errors; /* read these only after the process has ended */
 };

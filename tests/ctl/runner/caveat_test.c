@@ -179,6 +179,8 @@ static const struct {
       "cas never worked" },
     { CAVEAT_FEW_ATTEMPTS, "tests/ctl/runner/empty_pass_test.c", "a few failures can be bad luck",
       "cas never worked" },
+    { CAVEAT_UNFINISHED_CLOSING, "tests/fault/closing_check_test.c",
+      "stopped timers cannot be started", "a timeout replaces stopped timers" },
     { CAVEAT_UNDECIDED_HISTORY, "tests/fault/interpreter_test.c", "LINEARIZABLE_UNDECIDED",
       "LINEARIZABLE_NO" },
     { CAVEAT_SKIPPED, "tests/host/course_tests.sh", "21 runs, 3 skipped", "Skip: .*wrong value" },

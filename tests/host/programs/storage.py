@@ -26,7 +26,7 @@ def replace(data, sync_file=os.fdatasync, sync_directory=os.fsync):
 def mapped(data, syncs):
     with open("sub/value", "r+b") as file:
         memory = mmap.mmap(file.fileno(), 4)
-    memory[:] = data
+    memory[:] = data.ljust(4)
     if syncs:
         memory.flush()
 
