@@ -21,7 +21,8 @@ for line in sys.stdin:
     if body["type"] == "init":
         me, setup = body["node_id"], body["ringside"]
         send(sender, type="init_ok", in_reply_to=body["msg_id"],
-             ringside={"clock": "virtual", "reset": mode == "exits", "retries": mode == "unsure"})
+             ringside={"clock": "virtual", "reset": mode == "exits", "retries": mode == "unsure",
+                       "volatile": mode == "fine"})
         send("ringside", type="state", term=1, role="leader" if me == "n1" else "follower")
     elif body["type"] == "again":
         if mode == "chunks" and body["offset"] < 13000:
