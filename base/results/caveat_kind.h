@@ -53,6 +53,8 @@ enum caveat_trait {
     X(UNKNOWN_MEASURE, "unknown-measure", INCONCLUSIVE, EXCUSES_FAILURE,                           \
       "a comparison needs a field or a count that Ringside cannot see",                            \
       "change the comparison, or report what it needs")                                            \
+    X(MISSPELLED_KIND, "misspelled-kind", INCONCLUSIVE, NEEDS_EVERY_RUN | ONLY_IN_JSON,            \
+      "a line names a type that no message has, and that resembles a known kind or type", NULL)    \
     X(UNKNOWN_TYPE, "unknown-type", INCONCLUSIVE, NEEDS_EVERY_RUN | ONLY_IN_JSON,                  \
       "an expectation counts a word that is no field, and that no message has as its type",        \
       "write one of these, or a field from `ringside help expect`")                                \

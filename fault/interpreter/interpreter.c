@@ -580,6 +580,7 @@ void interpreter_close(struct interpreter *run)
     fault_log_free(&run->faults);
     request_watch_free(&run->requests);
     kind_watch_free(&run->kinds);
+    instant_watch_free(&run->instants);
     tallies_free(&run->step_start_tallies);
     for (size_t i = 0; i < COUNT(run->rounds); i++) tallies_free(&run->rounds[i].tallies);
     conditions_free(&run->conditions);

@@ -8,6 +8,7 @@
 #include "fault/interpreter/interpreter.h"
 #include "fault/watch/catch_up.h"
 #include "fault/watch/fault_log.h"
+#include "fault/watch/instant_watch.h"
 #include "fault/watch/kind_watch.h"
 #include "fault/watch/leader_gaps.h"
 #include "fault/watch/request_watch.h"
@@ -151,6 +152,7 @@ struct interpreter {
     struct fault_log faults;
     struct request_watch requests;
     struct kind_watch kinds;
+    struct instant_watch instants;
     const struct step *holds[HOLD_RULES_MAX]; /* the line of each of the backend's rules, or NULL */
     bool counts_messages;                     /* a comparison of the plan does */
     struct conditions conditions;

@@ -49,7 +49,7 @@ static bool is_go_panic(const char *line)
     return starts_with(line, "panic: ") || starts_with(line, "fatal error: ");
 }
 
-/* Python and Rust print the message after such a line. */
+/* Python, Rust and Ruby print the message after such a line. */
 static bool is_python_heading(const char *line)
 {
     return starts_with(line, "Traceback (most recent call last)");
@@ -60,13 +60,30 @@ static bool is_rust_heading(const char *line)
     return strstr(line, RUST_MARK) != NULL && ends_with(line, ':');
 }
 
+static bool is_ruby_heading(const char *line)
+{
+    const char *thread = strstr(line, "#<Thread:0x");
+    return thread != NULL && strstr(thread, "> terminated with exception") != NULL;
+}
+
+static bool is_perl_death(const char *line)
+{
+    return starts_with(line, "Thread ") && strstr(line, " terminated abnormally: ") != NULL;
+}
+
+static bool is_heading(const char *line)
+{
+    return is_python_heading(line) || is_rust_heading(line) || is_ruby_heading(line);
+}
+
 static bool is_panic(const char *line)
 {
     static const char *const marks[] = { RUST_MARK,     ASSERT_MARK,   "Exception in thread ",
                                          "Caused by: ", "Sanitizer: ", SIGNAL_MARK };
     for (size_t i = 0; i < COUNT(marks); i++)
         if (strstr(line, marks[i]) != NULL) return true;
-    return is_go_panic(line) || is_python_heading(line) || starts_with(line, CPP_MARK);
+    return is_go_panic(line) || is_heading(line) || is_perl_death(line) ||
+           starts_with(line, CPP_MARK);
 }
 
 /* Return true if a language's runtime says that nothing has caught an error. A program can also log
@@ -79,12 +96,14 @@ static bool announces_dead_thread(const char *line)
     bool is_rust = starts_with(line, "thread '") && strstr(line, RUST_MARK) != NULL;
     bool is_java = strstr(line, "Exception in thread \"") != NULL;
     bool is_python = strstr(line, "Exception in thread ") != NULL && ends_with(line, ':');
-    if (is_rust || is_java || is_python) return true;
+    if (is_rust || is_java || is_python || is_ruby_heading(line) || is_perl_death(line))
+        return true;
 
-    /* Python's event loops and futures write these through the program's logger */
+    /* Python writes most of these through the program's logger */
     static const char *const marks[] = { "Task exception was never retrieved",
                                          "Exception in callback ",
-                                         "exception calling callback for <" };
+                                         "exception calling callback for <",
+                                         "Exception ignored in thread started by" };
     for (size_t i = 0; i < COUNT(marks); i++)
         if (strstr(line, marks[i]) != NULL) return true;
     return false;
@@ -145,7 +164,7 @@ static void scan_indented_frame(struct panic_scanner *scanner, const char *line)
 /* Keep a recent panic message, or else the last line. */
 static void scan_message(struct panic_scanner *scanner, const char *line)
 {
-    bool is_announced = is_python_heading(scanner->reason) || is_rust_heading(scanner->reason);
+    bool is_announced = is_heading(scanner->reason);
     bool is_fatal = is_announced || is_panic(line);
     scanner->has_dying_thread |= announces_dead_thread(line);
 

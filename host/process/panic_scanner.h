@@ -1,5 +1,6 @@
 /* host/process/panic_scanner.h - finds panics, exceptions and failed assertions in a program's
- * stderr. It knows the formats of Go, Python, Rust, Java, C++, assert() and the sanitizers. */
+ * stderr. It knows the formats of Go, Python, Rust, Ruby, Perl, Java, C++, assert() and the
+ * sanitizers. */
 #ifndef HOST_PROCESS_PANIC_SCANNER_H
 #define HOST_PROCESS_PANIC_SCANNER_H
 

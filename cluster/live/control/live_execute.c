@@ -302,6 +302,7 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
         command->sequence != 0 ? execute_translate_number(&target, command, repeating) : 0;
 
     err = execute_command(&target, command, effect);
+    if (effect->senders != 0) moment.rng = effect->choice_rng; /* it may have chosen twice */
     effect->holding = live_messages_update_holding(cluster) != HOLDING_NONE;
 
     for (size_t i = 0; i < count && err == ERR_OK; i++)

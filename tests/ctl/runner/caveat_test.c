@@ -67,6 +67,8 @@ static const struct row {
       .plan = WORKS "wait logs equal\n" },
     { "reports follow the messages", CAVEAT_LATE_REPORTS, RAFT "reports-late", "commits-alone",
       .plan = WORKS },
+    { "a kind is misspelled", CAVEAT_MISSPELLED_KIND, RAFT, "reads-memory",
+      .plan = LED "drop 1% of AppendEntires\n" STALE_READ },
     { "a word is no type", CAVEAT_UNKNOWN_TYPE, RAFT, "reads-memory",
       .plan = LED STALE_READ "expect commit_index = 0\n" },
     { "an encoding hides the kinds", CAVEAT_HIDDEN_KIND, PROGRAMS "encoded.py ", "misspells",
