@@ -241,8 +241,11 @@ static err_t grade_program(struct grade *grade, const char *executable)
     struct grading grading = begin_grading(grade);
     struct shared_options *parts = grading.runner.parts;
     char *commands[GRADE_PARTS] = { 0 };
-    for (int i = 0; i < GRADE_PARTS && executable != NULL; i++)
-        parts[i].program.command = commands[i] = shared_options_go_command(&parts[i], executable);
+    for (int i = 0; i < GRADE_PARTS && executable != NULL; i++) {
+        struct shared_options graded = parts[i]; /* printed commands must not have the argument */
+        if (program_has(graded.program.kind, HAS_PARTS)) graded.program.arguments = "graded";
+        parts[i].program.command = commands[i] = shared_options_go_command(&graded, executable);
+    }
 
     struct sandbox sandbox =
         grade->sandbox; /* a copy, so that no submission can read another's program */

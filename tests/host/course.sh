@@ -200,6 +200,16 @@ END
     seeds_are_fully_checked
 }
 
+# The course's tester tolerates this before part D, so it costs no points.
+repeated_applies() {
+    variant 's/^\t\tapplyCh <- message/&; if message.CommandValid { applyCh <- message }/'
+    for part in B C; do
+        fails sim --part $part --seeds 1 --no-shrink --no-blame
+        says '^FAIL .*Raft applies index 1 twice'
+    done
+    passes grade --part B "$root/plans/course/b1-agreement.plan"
+}
+
 endless_applies() {
     variant 's/^\t\t\trf.lastApplied = rf.First$//'
     fails sim --seeds 1..20 --jobs 1 --no-shrink --no-blame
@@ -994,7 +1004,7 @@ retried_commands() {
     passes sim --no-shrink --no-blame lab/retries.plan
 }
 
-[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits endless_applies idle_followers \
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits repeated_applies endless_applies idle_followers \
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration written_plans held_locks dated_votes no_declarations matching_snapshot \
     small_letters decoded_snapshot files_with_other_names errors bugs stale_term rewritten_terms second_vote lost_vote styles saves \

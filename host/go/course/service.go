@@ -1,6 +1,7 @@
 package course
 
-// This file takes what Raft applies, and checks it no more strictly than the course's tester does.
+// This file takes what Raft applies, and checks it no more strictly than the course's tester does,
+// except that a command must not come twice.
 
 import (
 	"bytes"
@@ -37,8 +38,10 @@ type service struct {
 
 	appliesSnapshots bool // in the course's way; until 2020, each student invented one
 
-	checksOrder bool // in part D, but not in the calibration
-	latest      int  // the index of the last ApplyMsg. Unlike applied, it goes back with an old snapshot
+	checksOrder   bool // in part D, but not in the calibration
+	checksRepeats bool // not in the calibration, nor for `grade`
+	isRewound     bool // an old snapshot has come, so Raft may send the commands after it again
+	latest        int  // the index of the last ApplyMsg. Unlike applied, it goes back with an old snapshot
 
 	watched      int // the index of an entry that Snapshot should discard, or 0
 	watchedSince time.Time
@@ -177,6 +180,7 @@ func (p *peer) restore(snapshot []byte) {
 	case last.index == 0 || contents.Decode(&restored) != nil:
 		aboutSnapshot.FailUnsafe("Raft returns a snapshot of %d bytes that it never got from Snapshot", len(snapshot))
 	case last.index < p.applied:
+		p.isRewound = true
 		sched.Warn("Raft applies a snapshot that is older than a command that it has applied")
 	default:
 		p.store, p.applied, p.hashes[last.index] = restored.Store, last.index, restored.Hash
@@ -217,12 +221,14 @@ func (p *peer) applyCommand(index int, c command) {
 		aboutApply.FailUnsafe("Raft applies index %d, but the next index is %d%s", index, p.applied+1, p.remarkOnGap())
 	case isRepeated && c != earlier && c != "":
 		aboutEntry(index).FailUnsafe("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
+	case isRepeated && p.checksRepeats && !(p.isRewound && index == next):
+		aboutApply.FailUnsafe("Raft applies index %d twice", index)
 	case isRepeated:
 		sched.Warn("Raft applies a command twice")
 	case index <= p.applied:
 		sched.Warn("Raft applies an old command after a snapshot that contains it")
 	default:
-		p.applied, p.commands[index] = index, c
+		p.applied, p.commands[index], p.isRewound = index, c, false
 		p.extendHash(c)
 		if c != "" {
 			p.onApply(c, p.store.Execute(c))
