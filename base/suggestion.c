@@ -131,6 +131,12 @@ void suggestion_consider(struct suggestion *suggestion, const char *candidate)
     snprintf(suggestion->text, sizeof(suggestion->text), "; did you mean '%s'?", candidate);
 }
 
+bool suggestion_is_same_word(const char *a, const char *b)
+{
+    struct folded first = fold(a, strlen(a)), second = fold(b, strlen(b));
+    return first.length > 0 && strcmp(first.text, second.text) == 0;
+}
+
 const char *suggestion_for_file(const char *path)
 {
     static char text[PATH_MAX];

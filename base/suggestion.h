@@ -20,6 +20,8 @@ struct suggestion suggestion_for(const char *typed);
  * spaces, - and _ are ignored. What other tools call the candidate, such as `sleep` for `wait`, has
  * the distance 0. `candidate` must outlive the suggestion. */
 void suggestion_consider(struct suggestion *suggestion, const char *candidate);
+/* Return true if two words differ at most in case, spaces, - and _. */
+bool suggestion_is_same_word(const char *a, const char *b);
 /* If `path` does not exist but its folder has a similar name, return "; did you mean 'PATH'?".
  * Otherwise, return "". The next call overwrites the text. */
 const char *suggestion_for_file(const char *path);

@@ -152,20 +152,16 @@ func (d *plainDriver) settle() {
 
 // acceptInitOk returns false if the line is another one.
 func (d *plainDriver) acceptInitOk(line []byte) bool {
-	var answer struct {
-		Body struct {
-			Type     string
-			Ringside Body
-		}
-	}
-	if json.Unmarshal(line, &answer); answer.Body.Type != "init_ok" {
+	var answer struct{ Body map[string]any } // unlike a struct, a map keeps the spelling of names
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	decoder.UseNumber()
+	if decoder.Decode(&answer); answer.Body["type"] != "init_ok" {
 		return false
 	}
 
-	if _, isEcho := answer.Body.Ringside["version"]; isEcho {
-		answer.Body.Ringside = nil // the node has made its answer from the body of `init`
-	}
-	delete(answer.Body.Ringside, "reset") // its goroutines would remain
-	d.conn.Accept(answer.Body.Ringside)
+	// Only Ringside interprets the declarations, so that they mean the same as with --node.
+	declarations, _ := answer.Body["ringside"].(map[string]any)
+	delete(declarations, "reset") // its goroutines would remain
+	d.conn.Accept(declarations)
 	return true
 }

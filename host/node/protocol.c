@@ -5,6 +5,7 @@
 #include "base/memory_check.h"
 #include "base/raft/peer_error.h"
 #include "base/raft/time_scale.h"
+#include "base/suggestion.h"
 #include "base/text.h"
 #include "host/node/declarations.h"
 #include "host/node/line_json.h"
@@ -550,16 +551,34 @@ static state_set member_bit(const char *name)
     return 0;
 }
 
-static const char *find_ignored_member(json_t *body, const struct state_report *report)
+/* A misspelled member would silently turn off a rule or a fault. */
+static enum node_problem refuse_spelling(enum node_problem problem, const char *name,
+                                         const char *known)
+{
+    return protocol_problem(problem, "'%.40s' must be spelled '%s'", name, known);
+}
+
+static enum node_problem decode_state(uint32_t peers, json_t *body,
+                                      struct protocol_message *message)
 {
     static const char *const envelope[] = { "type", "msg_id", "in_reply_to", NULL };
-    if (json_object_size(body) == 1u + __builtin_popcountll(report->members)) return NULL;
+    const struct state_report *report = &message->state;
+    if (state_report_decode(peers, body, &message->state) != ERR_OK) return PROBLEM_BAD_REPORT;
+    if (json_object_size(body) == 1u + __builtin_popcountll(report->members)) return PROBLEM_NONE;
 
     const char *name;
     json_t *value;
-    json_object_foreach (body, name, value)
-        if (!is_listed(name, envelope) && !(member_bit(name) & report->members)) return name;
-    return NULL;
+    json_object_foreach (body, name, value) {
+        if (is_listed(name, envelope) || (member_bit(name) & report->members)) continue;
+        if (message->ignored == NULL) message->ignored = name;
+
+        for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++) {
+            bool is_reportable = !(STATE_DECLARATIONS >> member & 1);
+            if (is_reportable && suggestion_is_same_word(name, state_member_names[member]))
+                return refuse_spelling(PROBLEM_BAD_REPORT, name, state_member_names[member]);
+        }
+    }
+    return PROBLEM_NONE;
 }
 
 /* A member of `init_ok.ringside`, and where it is stored. */
@@ -594,7 +613,10 @@ static enum node_problem decode_declaration(const struct declaration *rows, cons
                                             const json_t *value, struct protocol_message *message)
 {
     const struct declaration *row = rows;
-    while (row->name != NULL && strcmp(row->name, name) != 0) row++;
+    while (row->name != NULL && !suggestion_is_same_word(row->name, name)) row++;
+    if (row->name != NULL && strcmp(row->name, name) != 0)
+        return refuse_spelling(PROBLEM_NOT_A_MESSAGE, name, row->name);
+
     bool is_amount = row->count != NULL || row->number != NULL || row->ms != NULL;
     if (is_amount) return decode_amount(row, value);
 
@@ -625,18 +647,20 @@ static enum node_problem decode_settings(json_t *settings, struct node_traits *t
 
 /* Many nodes for Maelstrom make an answer from the body of its request. What they return of
  * protocol_init() is no declaration, and least of all that of virtual time. */
-static bool is_echo_of_init(const json_t *ringside)
+static void remove_echo_of_init(json_t *ringside)
 {
-    static const char *const sent[] = { "version",  "voters",       "dir",     "restarted",
-                                        "debugged", "clock",        "now_ms",  "seed",
-                                        "trial",    "buggify_seed", "buggify", "settings" };
-    size_t count = 0;
-    for (size_t i = 0; i < COUNT(sent); i++) count += json_object_get(ringside, sent[i]) != NULL;
+    static const char *const only_sent[] = { "version",   "voters",   "dir",
+                                             "restarted", "debugged", "now_ms",
+                                             "seed",      "trial",    "buggify_seed" };
+    if (json_object_get(ringside, "version") == NULL) return;
 
-    bool has_own_clock =
-        json_object_get(ringside, "clock") != NULL && json_object_get(ringside, "now_ms") == NULL;
-    return json_object_get(ringside, "version") != NULL && count == json_object_size(ringside) &&
-           !has_own_clock;
+    /* a node can also declare these three, so their neighbors or their form must show the echo */
+    bool has_time = json_object_get(ringside, "now_ms") != NULL;
+    if (has_time) json_object_del(ringside, "clock");
+    if (has_time || json_object_get(ringside, "dir") != NULL) json_object_del(ringside, "settings");
+    if (json_is_object(json_object_get(ringside, "buggify"))) json_object_del(ringside, "buggify");
+
+    for (size_t i = 0; i < COUNT(only_sent); i++) json_object_del(ringside, only_sent[i]);
 }
 
 #define STATE_MEMBER(name) state_member_names[STATE_##name], .member = STATE_BIT(name)
@@ -678,12 +702,13 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         { STATE_MEMBER(DEFERS_SNAPSHOTS) },
         { STATE_MEMBER(CHECKS_APPLIES) },
         { STATE_MEMBER(SYNCS), .flag = &message->declares_sync },
+        { .name = "settings" }, /* see decode_settings() */
         { 0 },
     };
 
-    if (is_echo_of_init(json_object_get(body, "ringside"))) json_object_del(body, "ringside");
-
     json_t *ringside = json_object_get(body, "ringside"), *value;
+    remove_echo_of_init(ringside);
+
     json_t *half = json_object_get(ringside, state_member_names[STATE_HALF_COMMITS]);
     message->kind = PROTOCOL_INIT_OK;
     message->has_unsafe_quorums = half != NULL && !json_is_boolean(half);
@@ -888,11 +913,7 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
     }
 
     message->kind = PROTOCOL_STATE;
-    if (strcmp(message->type, "state") == 0) {
-        err_t err = state_report_decode(peers, body, &message->state);
-        message->ignored = find_ignored_member(body, &message->state);
-        return err == ERR_OK ? PROBLEM_NONE : PROBLEM_BAD_REPORT;
-    }
+    if (strcmp(message->type, "state") == 0) return decode_state(peers, body, message);
     return protocol_problem(PROBLEM_NOT_A_MESSAGE, "to ringside: %s", message->type);
 }
 

@@ -47,6 +47,11 @@ static const struct row {
     { "\"compaction_writes\":60000", { .compaction_writes = 60000 }, NULL },
     { "\"max_value_bytes\":1000000", { .value_bytes_max = UINT16_MAX }, NULL },
     { "\"election_timeout_ms\":300.5", { .election_ms = 300 }, NULL },
+    { "\"version\":1,\"clock\":\"virtual\",\"now_ms\":0,\"settings\":{\"noop\":true},\"reset\":"
+      "true",
+      { .can_reset = true },
+      NULL },
+    { "\"version\":1,\"clock\":\"virtual\"", { .is_virtual = true }, NULL },
     { "\"volatile\":1", { 0 }, "volatile" },
     { "\"term\":true,\"pre_vote\":\"yes\"", { 0 }, "term" },
 };
@@ -112,6 +117,8 @@ static const struct wrong_row {
     const char *members, *error;
 } wrong_rows[] = {
     { "\"min_nodes\":2.5", "'min_nodes' must be 1.." },
+    { "\"orderedLinks\":true", "'orderedLinks' must be spelled 'ordered_links'" },
+    { "\"Settings\":{}", "'Settings' must be spelled 'settings'" },
     { "\"compaction_writes\":60001", "'compaction_writes' must be 1..60000" },
     { "\"settings\":true", "'settings' must be an object" },
     { "\"settings\":{\"prevote\":true}", "unknown setting 'prevote'" },
@@ -131,11 +138,36 @@ static void wrong_number_is_refused(void **state)
     protocol_free(&message);
 }
 
+static const struct report_row {
+    const char *members, *error;
+} report_rows[] = {
+    { "\"votedFor\":null", "'votedFor' must be spelled 'voted_for'" },
+    { "\"mine\":1,\"Term\":1", "'Term' must be spelled 'term'" },
+    { "\"match-index\":{}", "'match-index' must be spelled 'match_index'" },
+    { "\"term\":1,\"terms\":[]", NULL },
+};
+
+static void only_a_misspelled_report_is_refused(void **state)
+{
+    const struct report_row *row = *state;
+    char line[256];
+    snprintf(line, sizeof(line),
+             "{\"src\":\"n1\",\"dest\":\"ringside\",\"body\":{\"type\":\"state\",%s}}",
+             row->members);
+
+    struct protocol_message message;
+    enum node_problem problem = protocol_decode(1, 3, line, strlen(line), &message);
+    assert_int_equal(problem, row->error != NULL ? PROBLEM_BAD_REPORT : PROBLEM_NONE);
+    if (row->error != NULL) assert_string_equal(err_context(), row->error);
+    protocol_free(&message);
+}
+
 int main(void)
 {
     GROUP_ROWS(rows, members, declaration_is_stored);
     GROUP_TEST(exactly_the_declared_members_are_accepted);
     GROUP_TEST(protocol_lists_every_declaration);
     GROUP_ROWS(wrong_rows, members, wrong_number_is_refused);
+    GROUP_ROWS(report_rows, members, only_a_misspelled_report_is_refused);
     return group_run("declarations");
 }

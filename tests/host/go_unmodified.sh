@@ -27,6 +27,31 @@ other_styles_pass() {
     done
 }
 
+# Each row has the arguments of the node, the exit code and a part of the output.
+declarations_mean_the_same_on_both_hosts() {
+    printf '%s\n' 'cluster 1' 'put x 1' 'power-cut all' 'restart all' 'get x' >"$work/cut.plan"
+    while read -r base members code text; do
+        for host in go node; do
+            set -- --node "tests/host/programs/declares.py $base '$members'"
+            [ $host = node ] || set -- --go tests/host/go-declares --go-args "$base '$members'"
+
+            actual=0
+            "$bin/ringside" sim --no-shrink "$@" "$work/cut.plan" >"$work/out" 2>&1 </dev/null || actual=$?
+            [ $actual = "$code" ] || fail "$*: exits with $actual (expected $code)"
+            says "$text"
+            never_says "'version'\|'dir'"
+        done
+    done <<'END'
+fresh {"syncs":true} 3 ^FAIL
+fresh {"syncs":true,"version":1} 3 ^FAIL
+echo {"syncs":true} 3 ^FAIL
+echo {} 1 do not declare .syncs
+echo {"syncs":true,"snyc":true} 3 'snyc' of .init_ok. is ignored
+fresh {"Syncs":true} 1 must be spelled 'syncs'
+echo {"syncs":true,"minNodes":1} 1 must be spelled 'min_nodes'
+END
+}
+
 stale_read_is_found_and_shrunk() {
     expect 3 reads-locally sim --seeds 1..50
     says 'not linearizable'
@@ -59,5 +84,5 @@ only_real_races_are_found() {
 
 [ $# -gt 0 ] || set -- correct_node_passes_and_repeats it_runs_in_real_time other_styles_pass \
     stale_read_is_found_and_shrunk double_vote_is_found_in_messages stall_ends_without_reports slips_are_named \
-    only_real_races_are_found
+    only_real_races_are_found declarations_mean_the_same_on_both_hosts
 run_tests needs_go "$@"
