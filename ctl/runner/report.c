@@ -273,7 +273,7 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
         point->summary->plan[0] != '\0' || program_has(coverage.program, HAS_FIXED_FEATURES);
     if (is_chosen || !program_has(coverage.program, RUNS_PROGRAM)) return coverage;
 
-    char text[160];
+    char text[REPORT_LINE_SIZE];
     struct out list = { text, sizeof(text), 0 };
     if (point->summary->is_volatile) {
         add_item(&list, "restarts (the node stores nothing)");
@@ -285,11 +285,15 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
     uint64_t snapshots =
         totals->counts[COUNT_SNAPSHOTS_TAKEN] + totals->counts[COUNT_SNAPSHOTS_INSTALLED];
     bool uses_script = program_has(coverage.program, USES_SCRIPT);
+    bool is_explained =
+        point->summary->unused.because[UNUSED_ELECTIONS_ONLY] & STATE_BIT(SNAPSHOTS);
     if (snapshots == 0 && !coverage_has(coverage, STATE_BIT(SNAPSHOTS)))
         add_item(&list, uses_script ? "forced snapshots (pass `snapshot` to serve())"
                                     : "snapshots (declare `snapshots`)");
-    else if (snapshots == 0 && !uses_script && coverage_has(coverage, STATE_BIT(ENTRIES)))
+    else if (snapshots == 0 && !uses_script && !is_explained &&
+             coverage_has(coverage, STATE_BIT(ENTRIES)))
         add_item(&list, "snapshots (the node reported none)");
+    unused_features_list(&list, &point->summary->unused);
 
     if (list.length > 0) tap_comment(tap, "not tested: %s", text);
     return coverage;

@@ -356,6 +356,7 @@ static void open_summary(struct suite_run *run, size_t count)
     summary->is_volatile = run->suite->traits.is_volatile;
     summary->is_real_time = run->suite->mode->is_real_time;
     summary->is_foreign = run->suite->mode->is_foreign;
+    summary->unused = unused_features_of(run->suite->traits, summary->is_real_time, options->peers);
     if (program.bug != NULL) snprintf(summary->bug, sizeof(summary->bug), "%s", program.bug->name);
     if (summary->is_foreign || run->tests->plan != NULL)
         hash_tests(run, count, summary->plan, sizeof(summary->plan));

@@ -25,6 +25,7 @@
 #include "ctl/runner/fingerprint.h"
 #include "ctl/runner/job.h"
 #include "ctl/runner/totals_store.h"
+#include "fault/random/unused_features.h"
 
 /* X(NAME, its name in JSON, whether it makes the result incomplete, text): why no more jobs were
  * started. If there are several reasons, the last of these rows counts. */
@@ -76,6 +77,7 @@ struct summary {
     char plan[24];          /* a hash of the plans or the tests, or "" for random plans */
     uint32_t program;       /* a hash of --node, --server and the like, or 0 if it is unknown */
     bool is_volatile;       /* the program stores nothing, so random plans do not restart it */
+    struct unused_features unused; /* by random plans */
     bool is_real_time;
     bool is_foreign;      /* the tests are the course's own, which count only their virtual time */
     bool is_strict;       /* a warning is a failure */

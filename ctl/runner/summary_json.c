@@ -159,6 +159,7 @@ static json_t *pack_head(const struct summary *summary)
     if (summary->is_foreign) set_number(object, "tests", summary->test_count);
     if (summary->is_real_time) json_object_set_new(object, "real_time", json_true());
     if (summary->is_volatile) json_object_set_new(object, "volatile", json_true());
+    unused_features_to_json(&summary->unused, object);
     if (summary->is_strict) json_object_set_new(object, "strict", json_true());
     if (summary->stop != STOP_NONE)
         json_object_set_new(object, "stopped_by", json_string(stop_rows[summary->stop].name));
@@ -350,6 +351,7 @@ static bool unpack_head(struct summary *summary, json_t *object)
     summary->program = (uint32_t)get_number(object, "program", 0);
     summary->is_real_time = json_is_true(json_object_get(object, "real_time"));
     summary->is_volatile = json_is_true(json_object_get(object, "volatile"));
+    summary->unused = unused_features_from_json(object);
     summary->is_strict = json_is_true(json_object_get(object, "strict"));
     summary->is_foreign = get_number(object, "tests", 0) > 0;
     for (enum stop_reason reason = 0; reason < STOP_REASON_COUNT; reason++)
