@@ -54,6 +54,21 @@ static peer_set choose_successor(const struct cluster_view *view, uint32_t leade
     return chosen != 0 ? chosen : peer_bit(leader);
 }
 
+/* Return the peers among which a word such as `random` chooses. */
+static peer_set preferred_peers(enum verb verb, const struct cluster_view *view, uint32_t leader)
+{
+    const struct configuration *configuration = &view->configuration;
+    peer_set active = cluster_view_active(view), all = peers_up_to(view->slots);
+    peer_set voters = configuration->voters != 0 ? configuration_voters(configuration) : all;
+    peer_set members = voters | configuration_members(configuration);
+
+    if (verb == VERB_ADD) return active & ~members;
+    if (verb == VERB_PROMOTE) return active & members & ~voters;
+    if (verb == VERB_DEMOTE) return voters;
+    if (verb == VERB_REMOVE) return members;
+    return verb == VERB_TRANSFER ? active & voters & ~peer_bit(leader) : active;
+}
+
 err_t change_order_prepare(const struct command *command, const struct cluster_view *view,
                            const struct link_table *links, struct rng *rng,
                            struct change_order *order)
@@ -61,9 +76,10 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
     err_t err = choose_receiver(command, view, links, rng, &order->peer);
     if (err != ERR_OK) return err;
 
-    order->request = (struct change_request){ change_order_kind(command),
-                                              selector_resolve(&command->group[0], view, 0, rng),
-                                              command->is_forced };
+    peer_set preferred = preferred_peers(command->verb, view, order->peer);
+    peer_set peers = selector_resolve_among(&command->group[0], view, 0, preferred, rng);
+    order->request =
+        (struct change_request){ change_order_kind(command), peers, command->is_forced };
     if (selector_is_empty(&command->group[0])) {
         order->request.peers = choose_successor(view, order->peer, rng);
         return ERR_OK;

@@ -338,6 +338,7 @@ struct command {
     bool is_forced;         /* for changes: true to skip the check that the new voters reply */
     bool accepts_refusal;   /* for an operation: true if its line in a plan expects one */
     bool is_nowait;         /* for changes, operations and snapshots: true to go on at once */
+    bool may_miss;          /* true to skip a numbered peer that the verb cannot affect */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
@@ -362,6 +363,8 @@ struct command_effect {
      * is in both, and `is_any_end` says that it suffices for a link to have one end there. */
     peer_set senders, receivers;
     bool is_any_end;
+    peer_set changed_links[PEER_MAX + 1]; /* their receivers, by the sender or LINK_CLIENTS */
+    struct rng choice_rng;                /* the generator just before it chose those peers */
     uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */
     /* For commands on links, the peers that words such as `leader` chose: "3 > 1". May be "". */
     char chosen[64];
@@ -418,6 +421,9 @@ enum operation_kind verb_operation(enum verb verb);
  * no peer matches now, or the peer is dead. */
 err_t command_target_peer(const struct command *command, const struct cluster_view *view,
                           struct rng *rng, uint32_t *peer);
+
+/* Return the RULE_FIELD bits of the faults that a rule has for all kinds of messages. */
+uint32_t link_rule_general_faults(const struct link_rule *rule);
 
 /* The rules for all links, as rule[from][to]. Row and column LINK_CLIENTS are for all clients. */
 struct link_table {

@@ -238,6 +238,17 @@ void link_table_events(const struct link_table *before, const struct link_table 
         }
 }
 
+uint32_t link_rule_general_faults(const struct link_rule *rule)
+{
+    return (rule->loss_ppm != 0 ? RULE_FIELD(VERB_DROP) : 0) |
+           (rule->delay_max_ns != 0 ? RULE_FIELD(VERB_DELAY) : 0) |
+           (rule->dup_ppm != 0 ? RULE_FIELD(VERB_DUP) : 0) |
+           (rule->reorder_ppm != 0 ? RULE_FIELD(VERB_REORDER) : 0) |
+           (rule->corrupt_ppm != 0 ? RULE_FIELD(VERB_CORRUPT) : 0) |
+           (rule->bytes_per_s != 0 ? RULE_FIELD(VERB_BANDWIDTH) : 0) |
+           (rule->unreliable != UNRELIABLE_OFF ? RULE_FIELD(VERB_UNRELIABLE) : 0);
+}
+
 const struct link_rule *link_table_rule(const void *table, uint32_t from, uint32_t to)
 {
     return &((const struct link_table *)table)->rule[from][to];

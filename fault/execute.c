@@ -216,35 +216,82 @@ static err_t skew_clock(struct on_peer *on)
 
 /* ---- peers ---- */
 
-/* Return false if a selector such as `all` skips this peer, because the command would change
- * nothing. For example, "restart all" only restarts dead peers. */
-static bool is_affected(enum verb verb, const struct cluster_view *view, uint32_t peer)
+/* Return the peers that a selector such as `all` does not skip, because the verb can act on them.
+ * For example, "restart all" only restarts dead peers. */
+static peer_set affected_peers(enum verb verb, const struct cluster_view *view)
 {
-    bool is_running = peer_in(view->alive & ~view->exiting, peer);
-    bool is_paused = peer_in(view->paused, peer);
+    peer_set all = peers_up_to(view->slots);
+    if (verb == VERB_RESTART) return all & ~view->alive;
+    if (verb == VERB_PAUSE) return cluster_view_active(view);
+    if (verb == VERB_RESUME) return view->paused;
 
-    if (verb == VERB_RESTART) return !peer_in(view->alive, peer);
-    if (verb == VERB_POWER_CUT) return true; /* a dead peer can still lose unsynced writes */
-    if (verb == VERB_PAUSE) return is_running && !is_paused;
-    if (verb == VERB_RESUME) return is_paused;
-    return is_running || !verb_has(verb, NEEDS_LIVE_PEER);
+    /* for example, a dead peer can still lose unsynced writes in a power cut */
+    return verb_has(verb, NEEDS_LIVE_PEER) ? view->alive & ~view->exiting : all;
+}
+
+/* Return those among which a word such as `random` chooses. */
+static peer_set preferred_peers(const struct command *command, const struct cluster_view *view)
+{
+    enum verb verb = command->verb;
+    peer_set active = cluster_view_active(view);
+    if (verb == VERB_TIMEOUT_NOW) return active & ~view->leaders;
+
+    bool needs_leader = verb == VERB_HEARTBEAT || verb == VERB_PROPOSE;
+    if (needs_leader && (active & view->leaders) != 0) return active & view->leaders;
+
+    bool needs_turn = needs_leader || verb == VERB_SNAPSHOT || command_kills_later(command);
+    bool awaits_writes = verb_disturbs_writes(verb) && command_is_fault(command);
+    return needs_turn || awaits_writes ? active : affected_peers(verb, view);
 }
 
 /* Return the peers that a command acts on. If it needs live peers but names a dead one, return only
  * the peers before that one, and set `*dead` to it. */
 static peer_set choose_peers(const struct execute_target *target, const struct command *command,
-                             const struct cluster_view *view, uint32_t *dead)
+                             const struct cluster_view *view, peer_set preferred, uint32_t *dead)
 {
     const struct selector *group = &command->group[0];
-    peer_set selected = selector_resolve(group, view, 0, target->rng), chosen = 0;
+    peer_set demanded = command->may_miss ? 0 : group->peers, chosen = 0;
+    peer_set selected = selector_resolve_among(group, view, 0, preferred, target->rng);
+    selected &= demanded | affected_peers(command->verb, view);
+
     for (uint32_t peer = 1; peer <= view->slots && *dead == PEER_NONE; peer++) {
-        bool named = peer_in(group->peers, peer);
         if (!peer_in(selected, peer)) continue;
-        if (!named && !is_affected(command->verb, view, peer)) continue;
         if (!peer_in(view->alive, peer) && verb_has(command->verb, NEEDS_LIVE_PEER)) *dead = peer;
         else chosen |= peer_bit(peer);
     }
     return chosen;
+}
+
+static err_t act_on_peers(const struct execute_target *target, const struct command *command,
+                          const struct cluster_view *view, peer_set preferred,
+                          struct command_effect *effect, peer_action *action)
+{
+    uint32_t dead = PEER_NONE;
+    peer_set peers = choose_peers(target, command, view, preferred, &dead);
+
+    /* trace first, because a peer may report the effect at once */
+    trace_peer_fault(target, command, peers, dead != PEER_NONE);
+    for (uint32_t peer = 1; peer <= view->slots; peer++) {
+        if (!peer_in(peers, peer)) continue;
+
+        struct on_peer on = { target, command, peer, .is_unchanged = false };
+        err_t err = action(&on);
+        if (err != ERR_OK) return err;
+        effect->peers |= peer_bit(peer);
+        effect->leaders |= peer_bit(peer) & view->leaders;
+        if (on.is_unchanged) effect->unchanged |= peer_bit(peer);
+    }
+
+    if (dead == PEER_NONE) return ERR_OK;
+    return err_set(ERR_DOWN, "peer %u is %sdead", dead,
+                   command->verb == VERB_KILL ? "already " : "");
+}
+
+static bool depends_on_chance(const struct command *command)
+{
+    for (uint32_t i = 0; i < MIN_OF(command->groups, GROUPS_MAX); i++)
+        if (command->group[i].words & SELECT_BY_CHANCE) return true;
+    return false;
 }
 
 static err_t execute_on_peers(const struct execute_target *target, const struct command *command,
@@ -253,26 +300,19 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
     CHECK(verb_has(command->verb, ON_PEERS));
 
     struct cluster_view view;
-    uint32_t dead = PEER_NONE;
     target->driver->view(target->state, &view);
-    peer_set peers = choose_peers(target, command, &view, &dead);
+    peer_set preferred = preferred_peers(command, &view);
 
-    /* trace first, because a peer may report the effect at once */
-    trace_peer_fault(target, command, peers, dead != PEER_NONE);
-    for (uint32_t peer = 1; peer <= view.slots; peer++) {
-        if (!peer_in(peers, peer)) continue;
+    /* only the driver knows whether a peer already has a fault; then choose another peer */
+    for (;;) {
+        err_t err = act_on_peers(target, command, &view, preferred, effect, action);
+        bool was_in_vain = effect->unchanged == effect->peers && (effect->peers & preferred) != 0;
+        preferred &= ~effect->peers;
+        if (err != ERR_OK || !was_in_vain || preferred == 0 || !depends_on_chance(command))
+            return err;
 
-        struct on_peer on = { target, command, peer, .is_unchanged = false };
-        err_t err = action(&on);
-        if (err != ERR_OK) return err;
-        effect->peers |= peer_bit(peer);
-        effect->leaders |= peer_bit(peer) & view.leaders;
-        if (on.is_unchanged) effect->unchanged |= peer_bit(peer);
+        *effect = (struct command_effect){ 0 };
     }
-
-    if (dead == PEER_NONE) return ERR_OK;
-    return err_set(ERR_DOWN, "peer %u is %sdead", dead,
-                   command->verb == VERB_KILL ? "already " : "");
 }
 
 /* ---- links and messages ---- */
@@ -356,6 +396,30 @@ static peer_set find_bridges(const struct command *partition, const struct link_
     return bridges;
 }
 
+/* Resolve the command into `resolved`, and change the table. If the chosen links already are as the
+ * command wants them, as in a second `isolate random`, choose again. */
+static err_t change_links(const struct execute_target *target, const struct command *command,
+                          const struct cluster_view *view, struct command *resolved,
+                          struct command_effect *effect)
+{
+    enum { CHOICES_MAX = 100 };
+    peer_set isolated = target->links->isolated;
+
+    for (uint32_t left = depends_on_chance(command) ? CHOICES_MAX : 1;
+         left > 0 && effect->changed == 0; left--) {
+        *resolved = *command;
+        target->links->isolated = isolated;
+        effect->choice_rng = *target->rng;
+        effect->chosen[0] = '\0';
+
+        resolve_words(resolved, view, target->rng,
+                      &(struct out){ effect->chosen, sizeof(effect->chosen), 0 });
+        if (command_check_room(resolved, view->slots, target->links) != ERR_OK) return ERR_INPUT;
+        effect->changed = command_apply_links(resolved, view, target->rng, target->links);
+    }
+    return ERR_OK;
+}
+
 static err_t execute_on_links(const struct execute_target *target, const struct command *command,
                               struct command_effect *effect)
 {
@@ -367,21 +431,22 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
         memcpy(before.rule[from], target->links->rule[from],
                (view.slots + 1) * sizeof(struct link_rule));
 
-    struct out chosen = { effect->chosen, sizeof(effect->chosen), 0 };
-    resolve_words(&resolved, &view, target->rng, &chosen);
-    if (command_check_room(&resolved, view.slots, target->links) != ERR_OK) return ERR_INPUT;
+    if (change_links(target, command, &view, &resolved, effect) != ERR_OK) return ERR_INPUT;
 
     effect->is_any_end = resolved.groups == 1;
     effect->senders = resolved.group[0].peers;
     effect->receivers = resolved.group[effect->is_any_end ? 0 : 1].peers;
-    effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
     if (command->verb == VERB_PARTITION)
         effect->bridges = find_bridges(&resolved, target->links, &view);
     if (view.slots > 2 && effect->changed == 2 * (view.slots - 1))
         effect->hub = find_hub(&before, target->links, view.slots);
     for (uint32_t from = LINK_CLIENTS; from <= view.slots; from++)
-        for (uint32_t to = LINK_CLIENTS; to <= view.slots; to++)
-            effect->cut += target->links->rule[from][to].cut != 0;
+        for (uint32_t to = LINK_CLIENTS; to <= view.slots; to++) {
+            const struct link_rule *rule = &target->links->rule[from][to];
+            effect->cut += rule->cut != 0;
+            if (memcmp(rule, &before.rule[from][to], sizeof(*rule)) != 0)
+                effect->changed_links[from] |= peer_bit(to);
+        }
     link_table_events(&before, target->links, view.slots, target->driver->trace, target->state);
     trace_links(target, command, &resolved, effect->chosen);
     target->driver->publish_links(target->state); /* last, so that effects follow their cause */

@@ -30,6 +30,9 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_NAMES, SELECT
 #define SELECT_ANY_WORD ((1u << SELECT_COUNT) - 1)
 #define SELECT_BY_ROLE                                                                             \
     (SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(FOLLOWERS) | SELECT_BIT(CANDIDATE))
+#define SELECT_BY_CHANCE                                                                           \
+    (SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM) | SELECT_BIT(MINORITY) |    \
+     SELECT_BIT(MAJORITY))
 /* the words that name at most one peer */
 #define SELECT_ONE_PEER                                                                            \
     (SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM) |      \
@@ -41,8 +44,8 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_NAMES, SELECT
  *   follower   one live follower that is a voter, chosen at random
  *   candidate  one live candidate or pre-candidate, chosen at random
  *   followers  all live followers that are voters
- *   random     one peer at random, dead or alive
- *   minority   floor((n-1)/2) of the n voters at random, dead or alive; majority: floor(n/2)+1
+ *   random     one peer at random
+ *   minority   floor((n-1)/2) of the n voters at random; majority: floor(n/2)+1
  *   all        every peer
  *   rest       the peers that no earlier group of the command names; before >, the peers that are
  *              not named after it
@@ -79,13 +82,21 @@ struct cluster_view {
     /* peers that were killed, but have not exited yet because they are blocked on their disk */
     peer_set exiting;
 };
+/* Return the peers that can answer now. */
+static inline peer_set cluster_view_active(const struct cluster_view *view)
+{
+    return view->alive & ~view->exiting & ~view->paused;
+}
 /* Let the role in which a live peer was last seen stand in for a report. Call this in the order of
  * the peers. `leader_term` is that of view->leader, and begins at 0. */
 void cluster_view_add_seen(struct cluster_view *view, uint32_t id, struct last_seen seen,
                            uint64_t *leader_term);
 /* Return the peers that a selector names now; the set can be empty. `named` contains the peers of
- * earlier groups, for `rest`. `rng` is used only for words such as `random`, which choose random
- * peers. */
+ * earlier groups, for `rest`. `rng` is used only for the words of SELECT_BY_CHANCE, which choose
+ * among the `preferred` peers, unless those are too few. */
+peer_set selector_resolve_among(const struct selector *selector, const struct cluster_view *view,
+                                peer_set named, peer_set preferred, struct rng *rng);
+/* The same, with a preference for the active peers. */
 peer_set selector_resolve(const struct selector *selector, const struct cluster_view *view,
                           peer_set named, struct rng *rng);
 
@@ -94,7 +105,8 @@ peer_set selector_resolve(const struct selector *selector, const struct cluster_
 uint32_t selector_choose_for_name(const struct selector *selector, uint32_t index,
                                   const struct cluster_view *view, struct rng *rng);
 
-/* Resolve the `count` groups of a command into `sets`. */
+/* Resolve the `count` groups of a command on links into `sets`. A random choice prefers live peers
+ * that no other group has, because a peer has no link to itself. */
 void selector_resolve_groups(const struct selector *groups, uint32_t count,
                              const struct cluster_view *view, struct rng *rng, peer_set *sets);
 

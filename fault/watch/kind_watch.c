@@ -10,18 +10,6 @@ struct watched_line {
     uint32_t unexposed; /* RULE_FIELD bits of its faults for all kinds that have met no message */
 };
 
-/* Return the RULE_FIELD bits of the faults that a rule has for all kinds of messages. */
-static uint32_t general_faults(const struct link_rule *rule)
-{
-    return (rule->loss_ppm != 0 ? RULE_FIELD(VERB_DROP) : 0) |
-           (rule->delay_max_ns != 0 ? RULE_FIELD(VERB_DELAY) : 0) |
-           (rule->dup_ppm != 0 ? RULE_FIELD(VERB_DUP) : 0) |
-           (rule->reorder_ppm != 0 ? RULE_FIELD(VERB_REORDER) : 0) |
-           (rule->corrupt_ppm != 0 ? RULE_FIELD(VERB_CORRUPT) : 0) |
-           (rule->bytes_per_s != 0 ? RULE_FIELD(VERB_BANDWIDTH) : 0) |
-           (rule->unreliable != UNRELIABLE_OFF ? RULE_FIELD(VERB_UNRELIABLE) : 0);
-}
-
 /* Return the receivers of the line's links from one sender that have a fault without a message. */
 static peer_set find_unexposed(const struct watched_line *line, const struct expect_view *view,
                                uint32_t from)
@@ -29,7 +17,8 @@ static peer_set find_unexposed(const struct watched_line *line, const struct exp
     peer_set found = 0, receivers = line->receivers[from] & peers_up_to(view->slots);
     for (; receivers != 0; receivers &= receivers - 1) {
         uint32_t to = (uint32_t)__builtin_ctzll(receivers);
-        if (general_faults(&view->links->rule[from][to]) & line->unexposed) found |= peer_bit(to);
+        if (link_rule_general_faults(&view->links->rule[from][to]) & line->unexposed)
+            found |= peer_bit(to);
     }
     return found;
 }
@@ -46,7 +35,8 @@ static bool update_exposure(const struct kind_watch *watch, struct watched_line 
         bool has_sent = tallies_count_messages(&watch->last, view, NULL, sender, faulty) > 0;
         for (; faulty != 0; faulty &= faulty - 1) {
             uint32_t to = (uint32_t)__builtin_ctzll(faulty);
-            uint32_t faults = general_faults(&view->links->rule[from][to]) & line->unexposed;
+            uint32_t faults =
+                link_rule_general_faults(&view->links->rule[from][to]) & line->unexposed;
             present |= faults;
 
             bool may_be_exposed = has_sent && faults != 0;
@@ -144,7 +134,7 @@ static uint32_t countable_faults(const struct command *command, const struct exp
 
     /* like a cut, a loss of 100% is a state that expectations can see without any message */
     bool needs_message = !link_rule_blocks(&command->rule) && !command_targets_message(command);
-    return is_counted && needs_message ? general_faults(&command->rule) : 0;
+    return is_counted && needs_message ? link_rule_general_faults(&command->rule) : 0;
 }
 
 static struct watched_line *add_line(struct kind_watch *watch, const struct step *step,

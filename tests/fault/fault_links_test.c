@@ -174,11 +174,9 @@ static void random_selectors_choose_all_matching_peers(void **unused)
         uint32_t size;
     } rows[] = {
         /* peer 5 is an old leader, and peers 6 and 7 are dead */
-        { "follower", 1 << 1 | 1 << 8, 1 },
-        { "candidate", 1 << 3 | 1 << 4, 1 },
-        { "random", all, 1 },
-        { "minority", all, 3 },
-        { "majority", all, 5 },
+        { "follower", 1 << 1 | 1 << 8, 1 }, { "candidate", 1 << 3 | 1 << 4, 1 },
+        { "random", view.alive, 1 },        { "minority", view.alive, 3 },
+        { "majority", view.alive, 5 },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         uint32_t seen[PEER_MAX + 1] = { 0 };

@@ -259,7 +259,7 @@ static void events_agree_with_the_disks(void **state)
 {
     UNUSED(state);
     uint32_t lower_terms = 0;
-    for (uint64_t seed = 1; seed <= SHORT_OR_LONG(40, 300); seed++) {
+    for (uint64_t seed = 1; seed <= SHORT_OR_LONG(80, 300); seed++) {
         struct plan plan;
         struct parse_error error;
         char *text = random_plan(seed);

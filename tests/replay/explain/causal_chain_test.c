@@ -143,14 +143,14 @@ static const struct seed_row {
     { "the causal chain of a failed check shows the state of the peer and its late message",
       "append-deleted-again",
       "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
-      "at 24ms kill minority before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
-      "at 269ms kill minority\nat 393ms restart all\nat 1.037s\n",
+      "at 24ms kill 2 3 before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
+      "at 269ms kill 1 5\nat 393ms restart all\nat 1.037s\n",
       { "▌4 > 1 append 30", "▌1 <<COMPACTED index=29>>", "▌4 > 1 append 28" },
       "Cause: peer 1 tries to replace entry 28, which is already in its snapshot" },
     { "the causal chain of a stuck follower shows that it repeats a snapshot",
       "old-snapshot-installed",
       "cluster 3 seed 19 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
-      "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
+      "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s\n"
       "at 7.8s heal\nat 7.8s drop 6% delay 0s..1ms dup 6% on all\nisolate 3\nput last word\n",
       { "▌1 <<SNAPSHOT_INSTALLED snapshot_index=1444>>", "▌2 <<SNAPSHOT_SENDING other=1>>",
         "▌1 <<SNAPSHOT_INSTALLED snapshot_index=1444>>" },
