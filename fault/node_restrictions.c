@@ -3,8 +3,10 @@
 #include "fault/node_restrictions.h"
 
 #include "base/raft/crash_point.h"
-#include "base/suggestion.h"
+#include "fault/expect/misspelling.h"
 #include "fault/syntax/settings_syntax.h"
+
+#include <stdio.h>
 
 #define FEW_OPERATIONS "nodes support only the operations put, get and cas"
 #define OWN_CLOCK "nodes use the machine's clock, except in `ringside sim`"
@@ -158,16 +160,17 @@ static err_t refuse_type(const struct message_kinds *kinds)
     message_kinds_print(&(struct out){ type, sizeof(type), 0 }, kinds);
 
     struct out out = { names, sizeof(names), 0 };
-    struct suggestion suggestion = suggestion_for(type);
-    for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++) {
+    for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++)
         out_add(&out, "%s%s", rpc == 0 ? "" : ", ", rpc_words[rpc]);
-        suggestion_consider(&suggestion, rpc_words[rpc]);
-    }
+
+    char hint[64] = "";
+    struct misspelling slip = misspelling_of_kind(kinds);
+    if (slip.typed != NULL) snprintf(hint, sizeof(hint), "; did you mean '%s'?", slip.meant);
 
     return err_set(ERR_INPUT,
                    "unknown kind of message '%s'%s (expected %s, or one of these with -reply, "
                    "-granted or -refused)",
-                   type, suggestion.text, names);
+                   type, hint, names);
 }
 
 err_t node_restrictions_check_kinds(const struct kinds_list *list, enum program_kind program)

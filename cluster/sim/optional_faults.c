@@ -28,7 +28,11 @@ static bool precedes_wait(const struct plan *plan, const struct step *step)
 {
     const struct step *next = step + 1;
     if (next == plan->steps + plan->count) return false;
-    return next->command == NULL || verb_is_operation(next->command->verb);
+    if (next->command != NULL)
+        return verb_is_operation(next->command->verb) && !next->command->is_nowait;
+
+    /* a condition may hold at once */
+    return next->time_ns > 0 || next->for_ns > 0;
 }
 
 static bool may_miss(const struct plan *plan)

@@ -50,13 +50,6 @@ bool tallies_have_seen(const struct expect_view *view, const struct kinds_list *
     return tallies_count_messages(&start, view, kinds, all, all) > 0;
 }
 
-/* The names of some messages, each once. */
-struct seen_kinds {
-    rpc_set rpcs;
-    uint32_t type_count;
-    struct message_kinds types[TALLY_ROWS_MAX];
-};
-
 static void add_type(struct seen_kinds *seen, struct message_label label)
 {
     for (uint32_t i = 0; i < seen->type_count; i++)
@@ -66,7 +59,7 @@ static void add_type(struct seen_kinds *seen, struct message_label label)
     memcpy(seen->types[seen->type_count++].type, label.type, MESSAGE_TYPE_SIZE - 1);
 }
 
-static struct seen_kinds find_seen(const struct expect_view *view, bool with_all_types)
+struct seen_kinds tallies_find_seen(const struct expect_view *view, bool with_all_types)
 {
     struct seen_kinds seen = { 0 };
     for (uint32_t id = 1; id <= view->slots; id++)
@@ -86,7 +79,7 @@ rpc_set tallies_hidden_kinds(const struct expect_view *view)
 {
     if (!program_has(view->coverage.program, RUNS_PROGRAM)) return 0;
 
-    struct seen_kinds seen = find_seen(view, false);
+    struct seen_kinds seen = tallies_find_seen(view, false);
     rpc_set hidden = 0;
     for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++)
         if ((seen.rpcs & RPC_REPLIES(rpc)) == RPC_BIT(rpc, PART_REPLY))
@@ -107,7 +100,7 @@ rpc_set tallies_hidden_kinds(const struct expect_view *view)
 
 void tallies_list_seen(struct out *out, const struct expect_view *view, bool with_all_types)
 {
-    struct seen_kinds seen = find_seen(view, with_all_types);
+    struct seen_kinds seen = tallies_find_seen(view, with_all_types);
     const char *separator = " ";
     out_add(out, "the peers have sent");
     if (seen.rpcs == 0 && seen.type_count == 0) out_add(out, " no messages");

@@ -31,4 +31,14 @@ bool tallies_have_seen(const struct expect_view *view, const struct kinds_list *
  * own types are listed if Ringside does not recognize them, or else `with_all_types`. */
 void tallies_list_seen(struct out *out, const struct expect_view *view, bool with_all_types);
 
+/* The names of some messages, each once. */
+struct seen_kinds {
+    rpc_set rpcs;
+    uint32_t type_count;
+    struct message_kinds types[TALLY_ROWS_MAX];
+};
+/* Return what the peers have sent in the whole run. Without `with_all_types`, omit the types of
+ * recognized messages. */
+struct seen_kinds tallies_find_seen(const struct expect_view *view, bool with_all_types);
+
 #endif

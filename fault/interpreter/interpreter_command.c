@@ -114,8 +114,11 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     interpreter_count_served(run);
     interpreter_observe(run, &before);
     kind_watch_update(&run->kinds, &before);
+    instant_watch_update(&run->instants, &before,
+                         (struct plan_moment){ run->now_ns, run->step_start_ns });
 
     struct command sent = *command;
+    sent.may_miss = run->plan->has_optional_faults;
     bool awaits = awaits_snapshots(run->plan, step);
     if (command->verb == VERB_SNAPSHOT) sent.is_nowait = !awaits;
 
@@ -124,7 +127,10 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
     err_t err = run->backend->execute(run->backend->state, &sent, &effect);
     bool is_new_hold = err == ERR_OK && command->verb == VERB_HOLD && command->is_on;
     if (is_new_hold && effect.changed > 0) run->holds[effect.hold_rule] = step;
-    if (err == ERR_OK && run->effects != NULL) kind_watch_add(&run->kinds, step, &effect, &before);
+    if (err == ERR_OK && run->effects != NULL) {
+        kind_watch_add(&run->kinds, step, &effect, &before);
+        instant_watch_add(&run->instants, step, &effect, &before);
+    }
     if (err == ERR_OK && awaits) await_snapshots(run, effect.peers, &before);
     if (err == ERR_OK && (command_had_effect(command, &effect) || command->verb == VERB_LOAD))
         follow_command(run, step, &effect, &before);
@@ -213,9 +219,56 @@ static bool run_burst(struct interpreter *run, const struct step *step)
     return true;
 }
 
+/* Return the peers that an operation or a change needs, as far as its line fixes them. */
+static peer_set needed_peers(const struct interpreter *run, const struct command *command)
+{
+    enum verb verb = command->verb;
+    bool needs_first = verb_is_operation(verb) || verb == VERB_TRANSFER || verb == VERB_PROMOTE ||
+                       (verb == VERB_ADD && !command->as_learner);
+    const struct event_watch *watch = run->backend->watch;
+
+    peer_set peers = 0;
+    for (uint32_t i = needs_first ? 0 : 1; i < command->groups; i++) {
+        const struct selector *group = &command->group[i];
+        peers |= group->peers | named_peers_resolve(&watch->named, group->names);
+        if (group->words & SELECT_BIT(ACTOR)) peers |= peer_bit(watch->actor);
+    }
+    return peers;
+}
+
+/* With `faults optional`, a request for a dead peer is only a line without effect, unless the line
+ * expects a certain result. Return true if the step is skipped for this reason. */
+static bool skips_request(struct interpreter *run, const struct step *step)
+{
+    const struct command *command = step->command;
+    bool is_awaited =
+        verb_is_operation(command->verb) ? !command->is_nowait : command_awaits_change(command);
+    bool has_expectation =
+        step_may_fail(step) || step->ending != ENDING_USUAL || step->outcomes != 0;
+    bool is_under_way = run->pending != NULL || run->report_due_ns != 0;
+    if (!run->plan->has_optional_faults || !is_awaited || has_expectation || is_under_way)
+        return false;
+
+    peer_set dead = needed_peers(run, command);
+    if (dead == 0) return false;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    dead &= view.dead;
+    if (dead == 0) return false;
+
+    char lack[32];
+    snprintf(lack, sizeof(lack), "peer %d is dead", __builtin_ctzll(dead));
+    interpreter_trace_step(run, step, lack);
+    interpreter_comment_step(run, step, lack);
+    interpreter_record_lack(run, step, lack);
+    return true;
+}
+
 bool interpreter_run_command(struct interpreter *run, const struct step *step)
 {
     char outcome[MESSAGE_SIZE] = "";
+    if (skips_request(run, step)) return true;
     if (verb_is_operation(step->command->verb)) return interpreter_run_operation(run, step);
     if (command_awaits_change(step->command)) return interpreter_run_change(run, step);
     if (command_targets_message(step->command)) return interpreter_run_on_messages(run, step);

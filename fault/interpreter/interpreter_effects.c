@@ -3,6 +3,7 @@
  * becomes a caveat, and ctl/runner/summary.c fails the test if all of its runs have it. */
 #include "fault/interpreter/interpreter_internal.h"
 
+#include "fault/expect/misspelling.h"
 #include "fault/syntax/selector_syntax.h"
 
 #include <string.h>
@@ -121,6 +122,13 @@ void interpreter_record_lack(struct interpreter *run, const struct step *step, c
 
 void interpreter_record_time(struct interpreter *run, const struct step *step)
 {
+    if (run->instants.is_active) {
+        struct expect_view view;
+        run->backend->observe(run->backend->state, &view);
+        instant_watch_end_step(&run->instants, step, &view,
+                               (struct plan_moment){ run->now_ns, run->step_start_ns });
+    }
+
     uint64_t *waited_ns = &run->rounds[run->depth].waited_ns;
     if (step->kind == STEP_WAIT) *waited_ns += step->time_ns;
     if (step->kind == STEP_EXPECT) *waited_ns += step->for_ns;
@@ -173,50 +181,31 @@ static bool should_act(const struct command *command, const struct step_effect *
     return command_is_fault(command) && !effect->has_found_leader;
 }
 
-/* Return true if the fault or the load stays until a line ends it, and acts only as time passes. */
-static bool needs_time(const struct command *command)
+static bool precedes_expectation(const struct plan *plan, const struct step *step)
 {
-    if (command->verb == VERB_LOAD) return command->load.ops != 0 && command->load.burst == 0;
-    if (!command_is_fault(command) || command_targets_message(command)) return false;
-
-    enum repaired repaired = verb_rows[command->verb].repaired;
-    return repaired == REPAIRED_BY_HEAL || repaired == REPAIRED_BY_RESUME ||
-           repaired == REPAIRED_BY_OFF;
+    for (step++; step < plan->steps + plan->count; step++)
+        if (step->kind == STEP_EXPECT || step->kind == STEP_WAIT) return true;
+    return false;
 }
 
-/* Words such as `follower` may choose another peer each time. */
-static bool are_same_peers(const struct selector *a, const struct selector *b)
+/* Return why no peer can have noticed the step's fault, or NULL. The result may be in `text`. */
+static const char *find_brevity(const struct interpreter *run, const struct step *step,
+                                struct out *text)
 {
-    bool has_words = ((a->words | b->words) & ~SELECT_BIT(NAMES)) != 0;
-    return !has_words && a->peers == b->peers && a->names == b->names;
-}
+    const struct step *repair;
+    if (!instant_watch_is_brief(&run->instants, step, &repair)) return NULL;
+    if (repair == step + 1) return "the next line undoes it at once; put a `wait` between them";
 
-/* Return true if `step` ends all faults of this command's kind, on all peers. */
-static bool undoes(const struct step *step, const struct command *fault)
-{
-    const struct command *repair = step->kind == STEP_COMMAND ? step->command : NULL;
-    if (repair == NULL || command_is_fault(repair)) return false;
-    if (fault->verb == VERB_LOAD) return repair->verb == VERB_LOAD;
+    if (repair != NULL) {
+        out_add(text, "line %u undoes it at the same instant; put a `wait` between them",
+                repair->line);
+        return text->text;
+    }
 
-    bool is_for_all = repair->group[0].words == SELECT_BIT(ALL);
-    bool has_same_peers = fault->groups == 1 && are_same_peers(repair->group, fault->group);
-    if (repair->groups != 1 || !(is_for_all || has_same_peers)) return false;
-
-    enum repaired repaired = verb_rows[fault->verb].repaired;
-    if (repaired == REPAIRED_BY_HEAL) return repair->verb == VERB_HEAL && !repair->only_cuts;
-    return repair->verb == (repaired == REPAIRED_BY_RESUME ? VERB_RESUME : fault->verb);
-}
-
-/* Return why no peer can have noticed the step's fault, or NULL. */
-static const char *find_brevity(const struct plan *plan, const struct step *step)
-{
-    if (step->kind != STEP_COMMAND || !needs_time(step->command)) return NULL;
-
-    if (step + 1 == plan->steps + plan->count)
-        return "the plan ends at once; add a `wait` or an expectation after this line";
-    return undoes(step + 1, step->command)
-               ? "the next line undoes it at once; put a `wait` between them"
-               : NULL;
+    /* a fault that nothing undoes is a state that an expectation can see */
+    bool has_ended = run->pc == run->plan->count && !run->is_left_running;
+    if (!has_ended || precedes_expectation(run->plan, step)) return NULL;
+    return "the plan ends at once; add a `wait` or an expectation after this line";
 }
 
 /* Return why a command that has been executed has had no effect after all, or NULL. The result may
@@ -243,7 +232,7 @@ static const char *find_late_lack(const struct interpreter *run, const struct st
         return text->text;
     }
 
-    const char *brevity = find_brevity(run->plan, step);
+    const char *brevity = find_brevity(run, step, text);
     if (brevity != NULL) return brevity;
     if (kind_watch_explain(&run->kinds, step, view, text)) return text->text;
 
@@ -264,9 +253,7 @@ static const char *find_lack(const struct interpreter *run, const struct step *s
     if (!effect->has_effect && effect->no_effect_text != NULL) return effect->no_effect_text;
 
     /* if the cluster goes on, any other line may still have its effect */
-    bool is_last = step + 1 == run->plan->steps + run->plan->count;
-    if (run->is_left_running)
-        return effect->has_effect && !is_last ? find_brevity(run->plan, step) : NULL;
+    if (run->is_left_running) return find_brevity(run, step, text);
 
     /* a failure that --ignore names may have ended the run before the effect was due */
     const struct ignore_list *ignored = run->backend->ignored;
@@ -340,6 +327,33 @@ static void note_doubt(struct interpreter *run, const struct step *step,
                          seen);
 }
 
+/* Record that a line names a type of message that is probably a slip. `faults optional` does not
+ * excuse that, because such a line can never have its effect. */
+static void note_misspelling(struct interpreter *run, const struct step *step,
+                             const struct expect_view *view)
+{
+    const struct command *command = step->command;
+    struct kinds_list lists[4] = { step_comparison(step)->kinds };
+    if (command != NULL) {
+        lists[1] = command->choice.kinds;
+        lists[2] = rule_kinds(&command->rule, false);
+        lists[3] = rule_kinds(&command->rule, true);
+    }
+
+    for (size_t i = 0; i < COUNT(lists); i++) {
+        struct misspelling slip = misspelling_find(&lists[i], view);
+        if (slip.typed == NULL) continue;
+
+        char line[16], typed[MESSAGE_TYPE_SIZE];
+        snprintf(line, sizeof(line), "%u", step->line);
+        message_kinds_print(&(struct out){ typed, sizeof(typed), 0 }, slip.typed);
+        caveat_add_formatted(&run->result.caveats, CAVEAT_MISSPELLED_KIND, line,
+                             "line %u: no node has sent '%s'; did you mean '%s'?", step->line,
+                             typed, slip.meant);
+        return;
+    }
+}
+
 /* Record that a fault could not hit, so that no later step blames the program for that. */
 static void note_hidden_kind(struct interpreter *run, const struct step *step,
                              const struct expect_view *view)
@@ -384,6 +398,7 @@ void interpreter_list_ineffective(struct interpreter *run)
     interpreter_collect_catches(run);
 
     for (size_t i = 0; i < run->plan->count; i++) {
+        note_misspelling(run, &run->plan->steps[i], &view);
         note_doubt(run, &run->plan->steps[i], &view);
         note_hidden_kind(run, &run->plan->steps[i], &view);
     }

@@ -199,6 +199,21 @@ static struct question question_of_failure(struct interpreter *run, const struct
     return question;
 }
 
+/* Return true if the step waits for entries that only a new write can commit [R §5.4.2]. */
+static bool needs_write(const struct interpreter *run, const struct step *step)
+{
+    bool awaits_applies = step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP;
+    if (!awaits_applies || run->has_load) return false;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    uint32_t id = expect_view_leader(&view, view.live);
+    if (id == PEER_NONE) return false;
+
+    const struct peer_facts *leader = &view.peer[id];
+    return leader->last_term < leader->term && leader->commit_index < leader->last_index;
+}
+
 static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
 {
     const char *seen = run->observed[0] != '\0' ? run->observed : "no peer has answered the get";
@@ -212,8 +227,11 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         return;
     }
 
+    char symptom[MESSAGE_SIZE];
+    out_add(&(struct out){ symptom, sizeof(symptom), 0 }, "%s%s", seen,
+            needs_write(run, step) ? "; add a `put` of a new key before this line" : "");
     interpreter_fail_stalled(run, step, question_of_failure(run, &run->expectation, within_ns),
-                             seen);
+                             symptom);
 }
 
 bool interpreter_find_silent_peer(const struct interpreter *run, char *text, size_t size)

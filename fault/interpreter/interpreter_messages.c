@@ -5,6 +5,10 @@
  * from it. These may never end, for example under load, so that wait has a short limit. */
 #include "fault/interpreter/interpreter_internal.h"
 
+#include "fault/expect/misspelling.h"
+
+#include <string.h>
+
 /* These times are for the usual election timeout. */
 static const uint64_t MESSAGES_WITHIN_NS = 10 * NS_PER_S;
 static const uint64_t SETTLED_WITHIN_NS = 200 * NS_PER_MS;
@@ -72,9 +76,19 @@ static bool try_command(struct interpreter *run, const struct step *step)
     snprintf(outcome, sizeof(outcome), "%s", err_context());
     if (err == ERR_EMPTY && !has_waited(run, MESSAGES_WITHIN_NS)) return false;
 
-    if (err == ERR_EMPTY && run->plan->has_optional_faults)
+    bool has_missed = err == ERR_EMPTY || err == ERR_DOWN;
+    if (has_missed && run->plan->has_optional_faults) {
         interpreter_record_lack(run, step, outcome);
-    else interpreter_fail_step(run, step, outcome);
+        return true;
+    }
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    struct misspelling slip = misspelling_find(&step->command->choice.kinds, &view);
+    if (slip.typed != NULL)
+        out_add(&(struct out){ outcome, sizeof(outcome), strlen(outcome) }, "; did you mean '%s'?",
+                slip.meant);
+    interpreter_fail_step(run, step, outcome);
     return true;
 }
 

@@ -186,7 +186,9 @@ static const struct row node_rows[] = {
       NAMED "drop 100% of appended\nput x 2 on old nowait\nexpect last > commit within 1s\n"
             "expect \"vote\" > 0\n",
       EXIT_OK, .node = TEMPLATE },
-    { "a misspelled type", NAMED "drop 100% of apended\nput x 2\n", EXIT_UNMET, "append_entries",
+    { "a misspelled type", NAMED "drop 100% of apended\nput x 2\n", EXIT_INPUT,
+      "did you mean 'appended'?", TEMPLATE },
+    { "an unknown type", NAMED "drop 100% of gossip\nput x 2\n", EXIT_UNMET, "append_entries",
       TEMPLATE },
     { "a node times out",
       NAMED "timeout a\nexpect role = leader on a within 10ms\nput x 2\nwait last = 2\ntimeout b\n"

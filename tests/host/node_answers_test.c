@@ -25,7 +25,7 @@
 #define ANSWERED_LATE                                                                              \
     BEGIN "cut followers > old\nput x 2 on old nowait\nwait 50ms\nisolate old\nwait 1s\nput y 3\n" \
           "drop 100% of AppendEntries on all > old\nheal cuts\nwait 60ms\nskew -99% on old\n"      \
-          "cut clients > old\nheal cuts\nwait 55ms\npause old\nheal\nwait 60ms\nresume old\nwait " \
+          "wait 55ms\npause old\nheal\nwait 60ms\nresume old\nwait "                               \
           "1s\n"
 #define TO_FOLLOWER BEGIN "wait 200ms\nput x 2 on follower expect any result\nwait 200ms\n"
 /* A late copy of the first forwarded write overwrites the second one. */
